@@ -76,7 +76,7 @@ std::string circle_title(const IsolationAnomaly& anomaly) {
   }
   if (anomaly.name.starts_with("G-nonadjacent")) return "A long fork";
   if (is_pair && is_about_one_key(anomaly)) return "A lost update";
-  return missed == anomaly.circle.size() ? "Write skew" : "A circle of missed writes";
+  return missed == anomaly.circle.size() ? "Write skew" : "A cycle of missed writes";
 }
 
 // For who does not know the name; empty where it speaks for itself.
