@@ -56,7 +56,9 @@ void each_line(const StoredLog& log, std::uint64_t offset,
   for (std::uint64_t read = offset;;) {
     const std::string more = read_from(log.file, read);
     text += more.empty() && !text.empty() ? "\n" : more;  // the last line may have no end
-    std::size_t begin = 0;
+    // A long run that was killed leaves a hole where the old lines were.
+    std::size_t begin = std::min(text.find_first_not_of('\0'), text.size());
+    offset += begin;
     for (std::size_t end; (end = text.find('\n', begin)) != std::string::npos; begin = end + 1) {
       offset += end + 1 - begin;
       while (length != log.lengths.end() && length->bytes < offset) ++length;

@@ -59,6 +59,8 @@ std::size_t memory_in_use() {
 
 }  // namespace
 
+std::size_t peak_memory() { return number_behind("/proc/self/status", "VmHWM:").value_or(0) << 10; }
+
 std::size_t available_memory() {
   std::size_t bytes = std::numeric_limits<std::size_t>::max();
   if (const auto kilobytes = number_behind("/proc/meminfo", "MemAvailable:")) {

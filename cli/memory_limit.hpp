@@ -12,6 +12,9 @@ namespace faultrig {
 // What the machine, and the container we may be in, can still give without killing somebody.
 std::size_t available_memory();
 
+// The most that this process has held at a time so far; 0 where the kernel does not say.
+std::size_t peak_memory();
+
 // What to say when memory has run out: that the process may take no more, if somebody has bounded
 // it, and what can be done.
 std::string words_of_no_memory();

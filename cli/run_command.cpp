@@ -21,6 +21,7 @@
 #include "cli/commands.hpp"
 #include "cli/experiment.hpp"
 #include "cli/interruption.hpp"
+#include "cli/long_run/long_run.hpp"
 #include "cli/machine/machine_run.hpp"
 #include "cli/machine/machine_seeds.hpp"
 #include "cli/machine/machine_turn.hpp"
@@ -86,7 +87,8 @@ class AsksSomeNodes final : public RunObserver {
 
 // Carries the experiment out; what comes back is the record of it, whatever happened on the way.
 RunRecord carry_out(const Experiment& experiment, Workload& workload, RunFolder& folder,
-                    const RunFlags& flags, const Launch& launch, MachineTurn* turn) {
+                    const RunFlags& flags, const Launch& launch, MachineTurn* turn,
+                    LongRun* long_run) {
   live::UndoJournal journal(folder, launch.launcher);
   const std::filesystem::path programs = programs_folder();
   const auto cluster =
@@ -103,6 +105,7 @@ RunRecord carry_out(const Experiment& experiment, Workload& workload, RunFolder&
   if (!behind_stdio(experiment.manifest.command).empty()) {
     observers.push_back(&services.emplace(*cluster, *experiment.plan.seed));
   }
+  if (long_run != nullptr) observers.push_back(long_run);
   Ground ground{*cluster, *driver, &folder};
   if (turn != nullptr) {
     observers.push_back(turn);
@@ -140,7 +143,11 @@ AttemptedRun run_once(const Experiment& begun, const RunFlags& flags, const Laun
   Workload workload = begun.workload();
   std::optional<MachineTurn> turn;
   if (live::repeated_from_outside()) turn.emplace(flags);
-  RunRecord record = carry_out(begun, workload, folder, flags, launch, turn ? &*turn : nullptr);
+  std::optional<LongRun> long_run;
+  if (begun.plan.keep_last.count() > 0) long_run.emplace(begun.plan, workload, folder, flags.quiet);
+  RunRecord record = carry_out(begun, workload, folder, flags, launch, turn ? &*turn : nullptr,
+                               long_run ? &*long_run : nullptr);
+  if (long_run) long_run->close_logs(record);
   const Experiment& experiment = turn ? turn->experiment(begun) : begun;
   if (live::repeated_from_outside()) record.folder = folder_in_machine(experiment.plan);
   const std::string last_lines = words_of(record.last_lines);
@@ -195,6 +202,9 @@ ExitCode run_command(const RunFlags& flags) {
   if (flags.seeds || flags.until_anomaly) {
     throw UsageError("--seeds and --until-anomaly are for runs that repeat",
                      "add --backend sim or machine; a live run repeats with --attempts");
+  }
+  if (const std::string why = why_too_long(experiment.plan); !why.empty() && !flags.quiet) {
+    fmt::print(stderr, "warning: {}\n", why);
   }
   const live::ProcessIdentity launcher = live::identity_of(getpid());
   const auto body = [&] {

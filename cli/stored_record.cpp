@@ -119,6 +119,10 @@ RunRecord run_record_from(const Value& stored) {
   if (const Value* rules = stored.find("rules"); rules && rules->is_map()) {
     record.rules = RulesRecord{texts(*rules, "names"), texts(*rules, "not_judged")};
   }
+  if (const Value* dropped = stored.find("dropped"); dropped && dropped->is_map()) {
+    record.dropped = DroppedRecord{instant_or_zero(*dropped, "until"),
+                                   dropped->integer_or("operations", 0), texts(*dropped, "doubts")};
+  }
   for (const Value& reading : items(stored, "clocks")) {
     record.clocks.push_back(clock_reading(reading));
   }

@@ -144,6 +144,9 @@ void judge_stored_rules(const fs::path& run, const std::string& rules, RunRecord
   const Asked asked = read_asked(rules, record.plan);
   RuleWatch watch(asked.manifest, record.plan, asked.rules, true);
   std::vector<NodeEvent> events = events_in_logs(run, asked, watch);
+  for (const NodeRecord& node : record.nodes) {
+    if (record.plan.keep_last.count() > 0) watch.note_gap(node.name);  // traces lack old lines
+  }
   if (record.healed) {
     const auto later = std::ranges::upper_bound(events, *record.healed, {}, &NodeEvent::at);
     events.insert(later, {"", healed_event, Value::map({}), *record.healed});

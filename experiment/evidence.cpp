@@ -4,8 +4,10 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <set>
+#include <span>
 #include <utility>
 
 #include "checkers/built_in_checks.hpp"
@@ -57,8 +59,7 @@ Damage damage_of(const FaultRecord& fault, const Names& nodes) {
 
 // The longest time up to `end` in which some fault was in force and a majority was up and in touch:
 // several short ones leave nobody the time to take over.
-Duration longest_with_majority(const std::vector<FaultRecord>& faults, const Names& nodes,
-                               Time end) {
+Duration longest_with_majority(std::span<const FaultRecord> faults, const Names& nodes, Time end) {
   std::set<Time> changes = {end};
   for (const FaultRecord& fault : faults) {
     changes.insert(std::min(end, fault.started));
@@ -112,7 +113,7 @@ std::set<std::string> untried_after_first_fault(const Kinds& kinds) {
 }
 
 // What the figures do not show of the kinds of operation.
-std::vector<std::string> gaps_of_kinds(const Kinds& kinds, const std::vector<FaultRecord>& faults,
+std::vector<std::string> gaps_of_kinds(const Kinds& kinds, std::span<const FaultRecord> faults,
                                        const Names& nodes, const RunPlan& plan, Time end) {
   std::vector<std::string> gaps;
   if (faults.empty() || !plan.workload_script.empty()) return gaps;
@@ -154,15 +155,26 @@ std::string why_too_little(const ServiceRecord& service, std::span<const Operati
     return fmt::format("only {} of {} changes succeeded, and at least {} are asked for: {}", done,
                        tried, fewest_changes, remedy);
   }
-  const std::uint64_t served = service.served_seconds, most = service.seconds / one_second_in;
-  if (served > most || most == 0) return "";
-  return fmt::format("changes succeeded in only {} of {} s, and more than {} are asked for: {}",
-                     served, service.seconds, most, remedy);
+  const std::string seldom = why_too_seldom(service.served_seconds, service.seconds);
+  return seldom.empty() ? "" : fmt::format("{}: {}", seldom, remedy);
+}
+
+// From when on the history has all of the main phase.
+Time whole_since(const RunRecord& record) {
+  return record.dropped ? record.dropped->until : record.ready.value_or(Time{});
+}
+
+// Without those of which a long run has dropped all that clients saw.
+std::span<const FaultRecord> faults_in_history(const RunRecord& record) {
+  const auto first = std::ranges::find_if(record.faults, [&](const FaultRecord& fault) {
+    return !record.dropped || fault.ended.value_or(Time::max()) >= record.dropped->until;
+  });
+  return {first, record.faults.end()};
 }
 
 // Whether a fault kept clients from the node for half of the time or more.
 bool is_kept_away(const std::string& node, const RunRecord& record) {
-  const Time begun = record.ready.value_or(Time{});
+  const Time begun = whole_since(record);
   const Time ended = record.main_ended.value_or(begun);
   Duration away{};
   for (const FaultRecord& fault : record.faults) {
@@ -173,7 +185,8 @@ bool is_kept_away(const std::string& node, const RunRecord& record) {
         std::find(fault.targets.begin(), fault.targets.end(), node) == fault.targets.end()) {
       continue;
     }
-    away += std::min(ended, fault.ended.value_or(ended)) - fault.started;
+    away += std::max(std::min(ended, fault.ended.value_or(ended)), begun) -
+            std::max(fault.started, begun);
   }
   return away * 2 >= ended - begun;
 }
@@ -218,6 +231,13 @@ void join(const Verdict& service, Verdict& activity) {
 
 }  // namespace
 
+std::string why_too_seldom(std::uint64_t served, std::uint64_t seconds) {
+  const std::uint64_t most = seconds / one_second_in;
+  if (served > most || most == 0) return "";
+  return fmt::format("changes succeeded in only {} of {} s, and more than {} are asked for", served,
+                     seconds, most);
+}
+
 Verdict judge_service(const ServiceRecord& service, const RunRecord& record) {
   Verdict verdict;
   verdict.checker = checks::activity;
@@ -225,8 +245,10 @@ Verdict judge_service(const ServiceRecord& service, const RunRecord& record) {
   Names nodes;
   for (const NodeRecord& node : record.nodes) nodes.push_back(node.name);
   Inactivity inactivity;
-  inactivity.gaps = gaps_of_kinds(service.kinds, record.faults, nodes, record.plan,
+  inactivity.gaps = gaps_of_kinds(service.kinds, faults_in_history(record), nodes, record.plan,
                                   record.main_ended.value_or(Time{}));
+  if (record.dropped)
+    std::ranges::copy(record.dropped->doubts, std::back_inserter(inactivity.gaps));
   for (const auto& [name, node] : service.nodes) {
     if (node.answered > 0 || name.empty() || is_kept_away(name, record)) continue;
     inactivity.gaps.push_back(
@@ -247,8 +269,8 @@ std::optional<ServiceRecord> judge_evidence(const History& history, const Client
   doubt_what_saw_nothing(history, judgement.verdicts);
   std::optional<ServiceRecord> got;
   if (record.ready && record.main_ended) {
-    got = measure_service(history.operations(), record.faults, *record.ready, *record.main_ended,
-                          codec);
+    got = measure_service(history.operations(), record.faults, whole_since(record),
+                          *record.main_ended, codec);
     Verdict service = judge_service(*got, record);
     const std::string little = why_too_little(*got, history.operations());
     if (service.validity == Validity::valid && !little.empty()) {

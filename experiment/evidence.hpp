@@ -17,6 +17,9 @@ namespace faultrig {
 // fault kept it from that.
 Verdict judge_service(const ServiceRecord& service, const RunRecord& record);
 
+// That changes succeeded in too few of these seconds to show anything, in a clause; else empty.
+std::string why_too_seldom(std::uint64_t served, std::uint64_t seconds);
+
 // Adds that to what was judged, and doubts verdicts of a run in which nothing succeeded. `codec` is
 // that of the run's clients. Returns what clients got, where the main phase came to its end.
 std::optional<ServiceRecord> judge_evidence(const History& history, const ClientCodec& codec,

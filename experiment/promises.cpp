@@ -109,7 +109,8 @@ void promise_consistency(RunPlan& plan, const TargetManifest& manifest) {
       !plan.workload_options.has("promise")) {
     plan.workload_options.set("promise", promise);
   }
-  if (made.is_hard_to_order) return;
+  // A long run cannot keep what an order of all transfers would need.
+  if (made.is_hard_to_order || (plan.keep_last.count() > 0 && made.model == "bank")) return;
   if (promise == "none" || promise_fits(promise, made.model)) plan.promise = promise;
 }
 

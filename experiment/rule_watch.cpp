@@ -88,6 +88,10 @@ RuleWatch::RuleWatch(const TargetManifest& manifest, const RunPlan& plan,
     : is_live_(is_live),
       reads_logs_(!manifest.events.empty()),
       keeps_data_(manifest.membership.keeps_data),
+      // A plan that expects the verdict of some checker waits for that one.
+      ends_run_(plan.keep_last.count() > 0 ||
+                (plan.stop_on_anomaly && plan.expected_checker.empty())),
+      keep_last_(plan.keep_last),
       judge_(rules, hearing_of(manifest, plan, is_live)) {
   for (const Rule& rule : rules) {
     names_.push_back(rule.name);
@@ -109,6 +113,17 @@ void RuleWatch::follow(RunParts& parts, RunCallbacks& callbacks) {
     });
   }
   if (asks_for_healing_ || counts_from_healing_) wait_after_healing(parts);
+  if (keep_last_ > Duration{}) {
+    callbacks.progress.join([this](const RunProgress& progress) {
+      if (progress.phase != "main" || progress.now < forgotten_ + 2 * keep_last_) return;
+      forgotten_ = progress.now - keep_last_;
+      judge_.forget_before(forgotten_);
+    });
+  }
+  if (!ends_run_) return;
+  callbacks.has_seen_enough.join([&broken = judge_.broken()] {
+    return broken.empty() ? "" : fmt::format("rule `{}` is broken", broken.front().rule);
+  });
 }
 
 // What has to follow gets its time before the nodes are stopped.

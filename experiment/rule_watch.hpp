@@ -58,7 +58,10 @@ class RuleWatch final : public RunObserver {
   bool asks_for_healing_ = false;
   bool counts_from_healing_ = false;  // a rule gives time from then on
   bool keeps_data_ = false;           // a node that joins again has what it had
+  bool ends_run_ = false;             // at the first broken rule
   Duration longest_wait_{};           // of the rules
+  Duration keep_last_{};              // of a long run; 0: nothing is forgotten
+  Time forgotten_{};                  // up to here
   // When it is over is known at the end only: until then what nodes say waits.
   bool is_healing_ = false;
   std::vector<NodeEvent> waiting_;

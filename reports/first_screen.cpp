@@ -7,6 +7,7 @@
 #include <map>
 
 #include "checkers/history/shown_text.hpp"
+#include "reports/hours.hpp"
 #include "reports/messages.hpp"
 #include "reports/text.hpp"
 #include "reports/way_on.hpp"
@@ -136,6 +137,7 @@ std::string fault_counts(const RunRecord& record) {
 
 void tell_run(const Report& report, ScreenText& text) {
   const RunRecord& record = *report.record;
+  if (record.dropped) text.entry("", dropped_words(*record.dropped));
   text.entry("faults", fault_counts(record));
   // Whoever spreads news is judged by both: how many messages it takes, and how long.
   const std::vector<std::string> figures = message_words(report);

@@ -11,6 +11,7 @@
 #include "reports/chart.hpp"
 #include "reports/escape.hpp"
 #include "reports/fault_activity.hpp"
+#include "reports/hours.hpp"
 #include "reports/page_bundle.hpp"
 #include "reports/page_drawings.hpp"
 #include "reports/page_frame.hpp"
@@ -211,6 +212,7 @@ std::string recovery_part(const RunRecord& record) {
   if (!record.environment_error.empty()) troubles.push_back(record.environment_error);
   if (!record.interrupted.empty()) troubles.push_back("cut short: " + record.interrupted);
   if (!record.saw_enough.empty()) troubles.push_back("ended early: " + record.saw_enough);
+  if (record.dropped) troubles.push_back(dropped_words(*record.dropped));
   for (const Connectivity::Broken& broken : record.connectivity.broken) {
     troubles.push_back(
         fmt::format("{} could not reach {}: {}", broken.from, broken.to, broken.why));

@@ -189,6 +189,11 @@ std::string lead(const Report& report) { return tell(report).lead; }
 
 std::string clean_words(const Report& report) {
   const auto count = std::count_if(report.operations.begin(), report.operations.end(), is_answered);
+  if (report.record != nullptr && report.record->dropped) {
+    const auto all = report.record->dropped->operations + std::ssize(report.operations);
+    return fmt::format("nothing wrong was seen in {}.",
+                       counted(static_cast<std::uint64_t>(all), "operation"));
+  }
   std::string text = fmt::format("nothing wrong was seen in {}",
                                  counted(static_cast<std::uint64_t>(count), "answered operation"));
   for (const Verdict& verdict : report.verdicts) {

@@ -7,6 +7,7 @@
 #include "checkers/history/shown_text.hpp"
 #include "checkers/transactions/transaction_checker.hpp"
 #include "reports/fault_activity.hpp"
+#include "reports/hours.hpp"
 #include "reports/messages.hpp"
 #include "reports/story.hpp"
 #include "reports/words.hpp"
@@ -150,6 +151,7 @@ std::string run_part(const Report& report) {
   if (!record.environment_error.empty()) text += block("machine", {record.environment_error});
   if (!record.interrupted.empty()) text += block("cut short", {record.interrupted});
   if (!record.saw_enough.empty()) text += block("ended early", {record.saw_enough});
+  if (record.dropped) text += block("long run", {dropped_words(*record.dropped)});
   text += block("warnings", warnings_of(record));
   if (validity == Validity::valid) text += block("hint", record.hints);
   if (!record.folder.empty()) {

@@ -100,6 +100,7 @@ WorkloadMaker read_bank_workload(const RunPlan& plan) {
       workload.final =
           clients(each_thread(until_ok(delay(between_final_reads, repeat(operation("read"))))));
     }
+    workload.sieve = bank_sieve();
     workload.checkers.push_back(std::make_unique<BankChecker>(rules_of(bank)));
     workload.checkers.push_back(std::make_unique<ActivityChecker>(required_kinds(
         settings, {{"read", bank.read_weight}, {"transfer", bank.transfer_weight}})));

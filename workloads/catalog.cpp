@@ -193,6 +193,8 @@ void hold_to(const std::string& promise, Workload& workload) {
   if (promise == "none") return;
   workload.checkers.insert(workload.checkers.begin(),
                            make_promise_checker(promise, workload.model));
+  // An order of a bank's operations needs every transfer since the start.
+  if (workload.model == "bank") workload.sieve = nullptr;
 }
 
 // Without the gap a run would be valid of which nobody knows what clients were told. A simulation

@@ -49,7 +49,7 @@ Completion QueueCodec::reply(const Invocation& invocation, const Value& body) co
 }
 
 WorkloadMaker read_queue_workload(const RunPlan& plan) {
-  return [queue = read_queue_options(plan.workload_options),
+  return [queue = read_queue_options(plan.workload_options), is_sifted = plan.keep_last.count() > 0,
           settings = read_workload_settings(plan, {"enqueue", "dequeue"})] {
     Workload workload;
     workload.is_hard_to_order = true;
@@ -63,7 +63,9 @@ WorkloadMaker read_queue_workload(const RunPlan& plan) {
     drain.quiet = queue.quiet;
     drain.patience = settings.settle;
     if (queue.is_drained) workload.final = final_operations(std::move(drain));
-    workload.checkers.push_back(make_total_queue_checker({.at_least_once = queue.at_least_once}));
+    workload.sieve = queue_sieve();
+    workload.checkers.push_back(
+        make_total_queue_checker({.at_least_once = queue.at_least_once, .is_sifted = is_sifted}));
     workload.checkers.push_back(
         std::make_unique<ActivityChecker>(required_kinds(settings, queue.kinds)));
     return workload;

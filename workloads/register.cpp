@@ -67,8 +67,10 @@ Completion RegisterCodec::reply(const Invocation& invocation, const Value& body)
 }
 
 WorkloadMaker read_register_workload(const RunPlan& plan) {
-  return [load = read_register_options(plan.workload_options, plan.clients),
+  const RegisterLoadOptions load = read_register_options(plan.workload_options, plan.clients);
+  return [load, kept = KeptKeys(plan, load.operations_per_key),
           has_final_reads = read_final_reads(plan.workload_options),
+          is_sifted = plan.keep_last.count() > 0,
           settings = read_workload_settings(plan, {"read", "write", "cas"})] {
     const auto used = std::make_shared<UsedKeys>();
     Workload workload;
@@ -76,6 +78,8 @@ WorkloadMaker read_register_workload(const RunPlan& plan) {
     workload.codec = std::make_unique<RegisterCodec>();
     workload.main = main_phase(settings, register_load(load, used));
     used->live = scripted_keys(settings);
+    if (is_sifted) used->kept = kept;
+    workload.sieve = register_sieve(kept);
     if (has_final_reads) workload.final = clients(register_final_reads(used, settings.settle));
     workload.checkers.push_back(make_linearizability_checker(workload.model));
     workload.online = make_online_linearizability(workload.model);

@@ -108,6 +108,7 @@ std::vector<OperationSpec> final_reads_of(const UsedKeys& used, std::size_t plac
   std::vector<std::int64_t> keys = used.live;
   for (auto key = static_cast<std::int64_t>(place); key < used.begun;
        key += static_cast<std::int64_t>(workers)) {
+    if (used.kept && !used.kept->has(key, used.begun)) continue;
     if (!std::binary_search(used.live.begin(), used.live.end(), key)) keys.push_back(key);
   }
   if (keys.empty()) keys = {0};  // nothing was invoked: does anyone answer?

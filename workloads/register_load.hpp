@@ -5,10 +5,12 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "harness/generators/generator.hpp"
 #include "workloads/settings.hpp"
+#include "workloads/sieves.hpp"
 
 namespace faultrig {
 
@@ -26,7 +28,8 @@ struct RegisterLoadOptions {
 // events that happened, so a repeated run sees the same.
 struct UsedKeys {
   std::vector<std::int64_t> live;
-  std::int64_t begun = 0;  // keys 0 ... begun - 1 were live at some time
+  std::int64_t begun = 0;             // keys 0 ... begun - 1 were live at some time
+  std::optional<KeptKeys> kept = {};  // of a long run: other retired keys may have been dropped
 };
 
 // Endless; by any client worker, as fast as asked.

@@ -112,6 +112,7 @@ WorkloadMaker read_set_workload(const RunPlan& plan) {
     workload.main = main_phase(settings, set_load(set));
     workload.probe = probe_with({"read"});
     if (set.has_final_reads) workload.final = final_reads(settings, set.quiet, known);
+    workload.sieve = set_sieve();
     workload.checkers.push_back(make_invariant_checker("set-full", set.promise));
     judge_agreement(settings, workload);
     workload.checkers.push_back(

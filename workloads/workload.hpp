@@ -12,6 +12,7 @@
 #include "harness/client.hpp"
 #include "harness/generators/generator.hpp"
 #include "harness/plan/plan.hpp"
+#include "workloads/sieves.hpp"
 
 namespace faultrig {
 
@@ -32,6 +33,7 @@ struct Workload {
   std::vector<std::unique_ptr<Checker>> checkers;
   // For runs that end at the first certain violation; nullptr where no such checker exists.
   std::unique_ptr<OnlineChecker> online;
+  Sieve sieve;  // for long runs; empty where nothing of a history can be dropped
   // Whether anybody looks at what clients were told, and not only at how many got an answer. Where
   // nobody does, no run is valid. Filled in by the catalogue.
   bool judges_answers = true;

@@ -87,6 +87,7 @@ class OneQueue {
  private:
   void take(const Operation& operation) {
     if (operation.f == "enqueue") {
+      if (options_.is_sifted) highest_ = operation.input;
       if (operation.outcome != Outcome::fail) ++totals_.enqueues;
       if (operation.outcome == Outcome::ok) ++totals_.acknowledged;
       (operation.outcome == Outcome::fail ? failed_ : in_)
@@ -192,6 +193,9 @@ class OneQueue {
       while (begun < in.size() && in[begun]->invoked_at < dequeue->completed_at) ++begun;
       if (explained < begun) {
         ++explained;
+      } else if (in.empty() && failed.empty() && was_dropped(value)) {
+        ++totals_.duplicated;
+        if (!options_.at_least_once) tell_dropped(value, *dequeue);
       } else if (begun == 0) {
         tell_unexpected(value, *dequeue, in, failed);
       } else {
@@ -200,6 +204,22 @@ class OneQueue {
       }
     }
     return explained;
+  }
+
+  bool was_dropped(std::uint32_t value) const {
+    const Value& element = numbers_.element(value);
+    return highest_.is_integer() && element.is_integer() && element.as_integer() > 0 &&
+           element < highest_;
+  }
+
+  void tell_dropped(std::uint32_t value, const Operation& dequeue) {
+    findings_.add("duplicated", key_, [&] {
+      return Told(
+          fmt::format("a {} of {} took out {}, which had come out, or whose enqueue had "
+                      "failed, in the part of the run that was judged and dropped",
+                      dequeue.f, who_answered(dequeue), numbers_.element(value).to_string()),
+          std::vector<Operation>{shown(dequeue, value)});
+    });
   }
 
   // A drain shows no more than concerns the value.
@@ -283,6 +303,7 @@ class OneQueue {
   std::uint64_t takers_ = 0;               // values that dequeues of unknown outcome may have taken
   std::vector<const Operation*> missing_;  // acknowledged before empty_, never came out
   std::uint64_t remaining_ = 0;
+  Value highest_;  // that was put into a sifted queue
 };
 
 class TotalQueueChecker final : public Checker {
@@ -292,7 +313,7 @@ class TotalQueueChecker final : public Checker {
 
   Verdict check(const History& history, const CheckBudget&) const override {
     PropertyFindings findings;
-    findings.stand_alone_for(name());
+    if (!options_.is_sifted) findings.stand_alone_for(name());
     QueueTotals totals;
     for (const ObjectOperations& object : objects_of(history)) {
       OneQueue(object, options_, findings, totals).judge();

@@ -29,6 +29,10 @@ namespace faultrig {
 struct TotalQueueOptions {
   bool at_least_once =
       false;  // a value may come out again: duplicates are counted, not held against
+  // Values are put in in ascending order, and the operations of some that came out, or whose
+  // enqueue failed, are no longer in the history. A value below the highest one, of which no
+  // enqueue is there, is one of these: it counts as duplicated.
+  bool is_sifted = false;
 };
 
 std::unique_ptr<Checker> make_total_queue_checker(const TotalQueueOptions& options = {});

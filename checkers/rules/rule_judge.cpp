@@ -292,6 +292,13 @@ void RuleJudge::report_silence(Followed& followed, const Waiting& asked) {
                      rule.of_healing ? fmt::format(" of healing at {}", when(*healed_)) : ""));
 }
 
+void RuleJudge::forget_before(Time time) {
+  for (Followed& followed : rules_) {
+    if (followed.rule.form != Rule::Form::one) continue;
+    std::erase_if(followed.said, [time](const auto& entry) { return entry.second.at < time; });
+  }
+}
+
 bool RuleJudge::awaits_answers() const {
   return std::ranges::any_of(rules_, [](const Followed& followed) {
     return followed.rule.of_healing && !followed.is_broken && !followed.open.empty();

@@ -54,6 +54,9 @@ class RuleJudge {
   void note_end(const std::string& node) { gone_.insert(node); }
   // When all faults were undone; known before finish.
   void note_healed(Time at) { healed_ = at; }
+  // For long runs: a rule of the form `one` no longer holds new events against those before this
+  // time. That hides a broken rule and never makes one.
+  void forget_before(Time time);
   // Whether somebody still has time for what must follow healing.
   bool awaits_answers() const;
   // Nothing follows.

@@ -12,6 +12,7 @@
 #include "cli/packages.hpp"
 #include "experiment/judge.hpp"
 #include "experiment/rule_watch.hpp"
+#include "experiment/sifting.hpp"
 #include "experiment/targets.hpp"
 #include "harness/errors.hpp"
 #include "workloads/workload.hpp"
@@ -83,6 +84,7 @@ void understand(Experiment& experiment) {
   const TargetManifest& manifest = experiment.manifest;
   experiment.workload = read_workload(plan);
   refuse_unserved_workload(plan, manifest);
+  refuse_what_needs_everything(plan, experiment.workload());
   refuse_unknown_bugs(plan, manifest);
   refuse_node_count(plan, manifest);
   warn_of_unknown_checker(plan, experiment.workload());

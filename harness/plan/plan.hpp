@@ -3,6 +3,7 @@
 //
 //   [run]      name label target workload backend seed nodes first_node clients duration_ms rate
 //              timeout_ms ready_ms progress_ms converge_ms settle_ms latency_ms capture
+//              keep_last_ms
 //   [client]   what clients speak, over what the manifest says (live/clients/catalog.hpp)
 //   [target]   bugs = ["raft-double-vote", "raft-no-fsync@n2"], and the target's own options
 //   [workload] options of the workload, and [[workload.script]] steps instead of its random load

@@ -32,6 +32,8 @@ struct PlanValues {
   std::chrono::milliseconds latency{0};  // of messages between servers, beside the network's own
   std::chrono::milliseconds settle{20'000};  // for connectivity and the first success after healing
   bool capture = false;                      // write capture.pcapng
+  // Of a long run: what is older than this is judged and dropped while it goes on; 0: all is kept.
+  std::chrono::milliseconds keep_last{0};
   // What the history is held against, a word of checkers/promises.hpp; "none"; empty: what the
   // workload is usually held against.
   std::string promise;
@@ -82,6 +84,9 @@ inline constexpr PlanField plan_fields[] = {
     {"run", "settle_ms", "--settle", &PlanValues::settle, "Time to recover after healing", 1,
      day_in_ms},
     {"run", "capture", "--capture", &PlanValues::capture, "Write capture.pcapng of all packets"},
+    {"run", "keep_last_ms", "--keep-last", &PlanValues::keep_last,
+     "For runs of hours: judge what is older than this while the run goes on, and drop it", 0,
+     day_in_ms},
     {"check", "promise", "--promise", &PlanValues::promise,
      "Hold the history against this instead of what the target promises; or none"},
     {"check", "rules", "--rules", &PlanValues::rules,

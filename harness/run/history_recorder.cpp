@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <memory>
+
 #include "checkers/history/jsonl.hpp"
 
 namespace faultrig {
@@ -15,9 +17,13 @@ std::string to_stored_line(const Event& event) {
   return line;
 }
 
+HistoryRecorder::Store HistoryRecorder::file_at(const std::filesystem::path& path) {
+  return [file = std::make_shared<LineFile>(path)](const std::string& line) { file->append(line); };
+}
+
 void HistoryRecorder::append(const std::string& line) {
   try {
-    file_->append(line);
+    store_(line);
   } catch (const EnvironmentError& error) {
     failure_ = error;
   }
@@ -25,14 +31,14 @@ void HistoryRecorder::append(const std::string& line) {
 
 void HistoryRecorder::write(const Event& event) {
   if (failure_) return;
-  if (file_) append(to_stored_line(event));
+  if (store_) append(to_stored_line(event));
   if (failure_) return;
   count(event);
   if (on_event_) on_event_(event);
 }
 
 void HistoryRecorder::note(Time time, std::string_view f, const Value& value) {
-  if (file_ && !failure_) append(to_json_line(time, f, value));
+  if (store_ && !failure_) append(to_json_line(time, f, value));
 }
 
 void HistoryRecorder::count(const Event& event) {

@@ -18,12 +18,14 @@ std::string to_stored_line(const Event& event);
 
 class HistoryRecorder {
  public:
-  // Where there is no path nothing is stored. `on_event` may be empty. Throws EnvironmentError.
-  HistoryRecorder(const std::optional<std::filesystem::path>& path,
-                  std::function<void(const Event&)> on_event)
-      : on_event_(std::move(on_event)) {
-    if (path) file_.emplace(*path);
-  }
+  // Takes a line without its end. Throws EnvironmentError.
+  using Store = std::function<void(const std::string&)>;
+  // Throws EnvironmentError.
+  static Store file_at(const std::filesystem::path& path);
+
+  // Either may be empty.
+  HistoryRecorder(Store store, std::function<void(const Event&)> on_event)
+      : store_(std::move(store)), on_event_(std::move(on_event)) {}
 
   // After a failure nothing more is written, so that the file stays a prefix of the history.
   void write(const Event& event);
@@ -46,7 +48,7 @@ class HistoryRecorder {
   void append(const std::string& line);
   void count(const Event& event);
 
-  std::optional<LineFile> file_;
+  Store store_;
   std::function<void(const Event&)> on_event_;
   std::optional<EnvironmentError> failure_;
   bool expects_ok_ = false;

@@ -62,14 +62,14 @@ class RunInProgress {
 
  private:
   void run_to_the_end() {
-    std::optional<std::filesystem::path> history_file;
+    HistoryRecorder::Store store = parts_.store_history;
     if (parts_.folder != nullptr) {
       const auto plan_file = parts_.folder->file("plan.toml");
       write_file(plan_file, to_toml(plan_));
       record_.started_at = written_at(plan_file);
-      history_file = parts_.folder->file("history.jsonl");
+      if (!store) store = HistoryRecorder::file_at(parts_.folder->file("history.jsonl"));
     }
-    history_.emplace(history_file, parts_.on_event);
+    history_.emplace(std::move(store), parts_.on_event);
     if (!get_ready()) return;
     main_phase();
   }

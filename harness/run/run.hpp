@@ -50,6 +50,9 @@ struct RunParts {
   GeneratorPtr probe = nullptr;
   std::set<NodeName> liars = {};  // whom no client asks
   DrawLog* chance = nullptr;      // told of what clients draw; may be nullptr
+  // Takes the lines of history.jsonl, without their ends, in place of that file; may be empty.
+  // Throws EnvironmentError.
+  std::function<void(const std::string&)> store_history = {};
 };
 
 // What a progress display may show; called a few times a second and at every change of phase.
@@ -72,8 +75,8 @@ struct RunCallbacks {
   Joined<std::string()> has_seen_enough = {};
 };
 
-// The record has no folder-independent fields missing but version, repeat_with and target_summary,
-// which the caller knows. Never throws EnvironmentError once the folder exists.
+// The caller fills in the record's version, repeat_with and target_summary. Never throws
+// EnvironmentError once the folder exists.
 RunRecord run_experiment(const RunPlan& plan, RunParts parts, const RunCallbacks& callbacks);
 
 }  // namespace faultrig

@@ -98,6 +98,13 @@ Value to_value(const std::optional<MessageCounts>& messages) {
                      {"clients", messages->clients}});
 }
 
+Value to_value(const std::optional<DroppedRecord>& dropped) {
+  if (!dropped) return Value();
+  return Value::map({{"until", dropped->until.count()},
+                     {"operations", dropped->operations},
+                     {"doubts", texts_value(dropped->doubts)}});
+}
+
 Value to_value(const std::optional<RunCosts>& costs) {
   if (!costs) return Value();
   return Value::map({{"first_operation_ns", time_value(costs->first_operation)},
@@ -156,6 +163,7 @@ Value to_value(const RunRecord& record) {
                      {"traces", to_value(record.traces)},
                      {"rules", to_value(record.rules)},
                      {"messages", to_value(record.messages)},
+                     {"dropped", to_value(record.dropped)},
                      {"nodes", Value(std::move(nodes))},
                      {"connectivity", to_value(record.connectivity)},
                      {"hints", texts_value(record.hints)},

@@ -93,6 +93,13 @@ struct RulesRecord {
   std::vector<std::string> not_judged;  // why: "no node logged `voted`"
 };
 
+// What a long run has judged and dropped while it went on.
+struct DroppedRecord {
+  Time until{};  // the history is whole from here on
+  std::int64_t operations = 0;
+  std::vector<std::string> doubts;  // why not all of it is known to be valid, in clauses
+};
+
 // What the run itself cost, beside the experiment; measured by whoever ran it.
 struct RunCosts {
   std::optional<Duration> first_operation;  // since the program was started
@@ -130,6 +137,7 @@ struct RunRecord {
   std::optional<TraceRecord> traces;      // where trace invariants were judged
   std::optional<RulesRecord> rules;       // where there are any
   std::optional<MessageCounts> messages;  // where somebody counted them
+  std::optional<DroppedRecord> dropped;   // where anything was
   std::vector<NodeRecord> nodes;
   Connectivity connectivity;       // the last measurement after healing
   std::vector<std::string> hints;  // what a failure looks like, in sentences

@@ -1,0 +1,69 @@
+#include "reports/hours.hpp"
+
+#include <fmt/format.h>
+
+#include "reports/page_frame.hpp"
+#include "reports/words.hpp"
+
+namespace faultrig {
+namespace {
+
+std::string in_megabytes(std::uint64_t bytes) {
+  constexpr std::uint64_t megabyte = 1'000'000;
+  return fmt::format("{} MB", (bytes + megabyte - 1) / megabyte);
+}
+
+std::string row_of_hour(const Hour& hour) {
+  const std::string cells[] = {
+      std::to_string(hour.ok),      std::to_string(hour.failed),
+      std::to_string(hour.unknown), fmt::format("{} of {}", hour.served, hour.seconds),
+      std::to_string(hour.faults),  in_megabytes(hour.memory_bytes),
+      in_megabytes(hour.disk_bytes)};
+  std::string row = fmt::format("<tr><td>{}</td>", hour.number);
+  for (const std::string& cell : cells) row += fmt::format("<td>{}</td>", cell);
+  return row + "</tr>\n";
+}
+
+}  // namespace
+
+std::string hour_line(const Hour& hour) {
+  return fmt::format(
+      "hour {}: {} ok, {} failed, {} unknown; updates in {} of {} s; {}; memory {}, disk {}",
+      hour.number, hour.ok, hour.failed, hour.unknown, hour.served, hour.seconds,
+      counted(hour.faults, "fault"), in_megabytes(hour.memory_bytes),
+      in_megabytes(hour.disk_bytes));
+}
+
+Value to_value(const Hour& hour) {
+  return Value::map({{"hour", hour.number},
+                     {"seconds", hour.seconds},
+                     {"seconds_with_update", hour.served},
+                     {"ok", hour.ok},
+                     {"fail", hour.failed},
+                     {"info", hour.unknown},
+                     {"faults", hour.faults},
+                     {"memory_bytes", hour.memory_bytes},
+                     {"disk_bytes", hour.disk_bytes}});
+}
+
+std::string dropped_words(const DroppedRecord& dropped) {
+  return fmt::format("{} judged and dropped; the history is whole from {} on",
+                     counted(static_cast<std::uint64_t>(dropped.operations), "earlier operation"),
+                     seconds(dropped.until));
+}
+
+std::string hours_page(const std::string& title, const std::string& state,
+                       std::span<const Hour> hours) {
+  std::string body =
+      "<div class='scroll'><table class='hours'><thead><tr><th>hour</th><th>ok</th><th>failed</th>"
+      "<th>unknown</th><th>seconds with an update</th><th>faults</th><th>most memory</th>"
+      "<th>disk</th></tr></thead><tbody>\n";
+  for (const Hour& hour : hours) body += row_of_hour(hour);
+  body +=
+      "</tbody></table></div>\n<p>This page has no verdict. That is in "
+      "<a href='report.html'>report.html</a> once the run has ended.</p>\n";
+  return list_page(title, ".hours th,.hours td{text-align:right}",
+                   page_banner("neutral", "HOURS", title, state), body);
+}
+
+}  // namespace faultrig
