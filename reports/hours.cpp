@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "reports/page_frame.hpp"
+#include "reports/web/list_style.hpp"
 #include "reports/words.hpp"
 
 namespace faultrig {
@@ -62,8 +63,9 @@ std::string hours_page(const std::string& title, const std::string& state,
   body +=
       "</tbody></table></div>\n<p>This page has no verdict. That is in "
       "<a href='report.html'>report.html</a> once the run has ended.</p>\n";
-  return list_page(title, ".hours th,.hours td{text-align:right}",
-                   page_banner("neutral", "HOURS", title, state), body);
+  const std::string style = std::string(list_style) + ".hours th,.hours td{text-align:right}";
+  return page_head(title, style, "default-src 'none'; style-src 'unsafe-inline'") +
+         page_banner("neutral", "HOURS", title, state) + body + "</main></body></html>\n";
 }
 
 }  // namespace faultrig

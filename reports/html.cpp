@@ -56,6 +56,10 @@ std::string banner(const Report& report, const Story& told) {
                         escape_markup(experiment_words(*report.record)),
                         escape_markup(report.record->folder),
                         minute.empty() ? "" : " &middot; " + escape_markup(minute));
+    // Without this the gap in the timeline looks like an outage.
+    if (const auto& dropped = report.record->dropped) {
+      text += fmt::format("<p class='details'>{}</p>\n", dropped_words(*dropped));
+    }
   } else if (!report.source.empty()) {
     text += "<p>" + escape_markup(shown(report.source)) + "</p>\n";
   }
@@ -212,7 +216,6 @@ std::string recovery_part(const RunRecord& record) {
   if (!record.environment_error.empty()) troubles.push_back(record.environment_error);
   if (!record.interrupted.empty()) troubles.push_back("cut short: " + record.interrupted);
   if (!record.saw_enough.empty()) troubles.push_back("ended early: " + record.saw_enough);
-  if (record.dropped) troubles.push_back(dropped_words(*record.dropped));
   for (const Connectivity::Broken& broken : record.connectivity.broken) {
     troubles.push_back(
         fmt::format("{} could not reach {}: {}", broken.from, broken.to, broken.why));

@@ -21,7 +21,7 @@ RunPlan long_plan(const std::string& target, const std::string& workload) {
   plan.backend = "sim";
   plan.duration = std::chrono::seconds(6);
   plan.rate = 150;
-  plan.faults = {"swarm"};
+  plan.faults = {workload == "register" ? "partition-leader" : "swarm"};
   plan.keep_last = kept_time;
   if (workload == "register") plan.workload_options.set("operations_per_key", 20);
   return plan;
