@@ -16,6 +16,7 @@
 #include "harness/plan/plan.hpp"
 #include "harness/plan/stdio_command.hpp"
 #include "harness/store.hpp"
+#include "live/command_words.hpp"
 #include "live/compose/compose_name.hpp"
 #include "workloads/workload.hpp"
 
@@ -23,32 +24,6 @@ namespace faultrig {
 namespace {
 
 namespace fs = std::filesystem;
-
-// What shell_word wrote, and what people write: plain words, '...', "..." and \.
-std::vector<std::string> split_words(const std::string& text) {
-  std::vector<std::string> words;
-  bool is_within = false;
-  char quote = 0;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const char c = text[i];
-    if (quote == 0 && c == ' ') {
-      is_within = false;
-      continue;
-    }
-    if (!is_within) words.emplace_back();
-    is_within = true;
-    if (quote == 0 && (c == '\'' || c == '"')) {
-      quote = c;
-    } else if (quote != 0 && c == quote) {
-      quote = 0;
-    } else if (c == '\\' && quote != '\'' && i + 1 < text.size()) {
-      words.back() += text[++i];
-    } else {
-      words.back() += c;
-    }
-  }
-  return words;
-}
 
 bool is_program(const fs::path& path) {
   std::error_code error;
@@ -69,7 +44,7 @@ std::string found_in_path(const std::string& name) {
 std::vector<std::string> command_of(const std::string& target) {
   if (names_manifest(target) || live::names_compose_file(target)) return {};
   if (target.find('/') != std::string::npos && is_program(target)) return {target};
-  std::vector<std::string> words = split_words(target);
+  std::vector<std::string> words = live::split_command(target).value_or(std::vector<std::string>());
   if (words.size() < 2) return {};
   if (words.front().find('/') == std::string::npos) words.front() = found_in_path(words.front());
   if (!is_program(words.front())) return {};

@@ -7,6 +7,7 @@
 #include <cstdlib>
 
 #include "checkers/history/whole.hpp"
+#include "live/command_words.hpp"
 
 namespace faultrig::live {
 namespace {
@@ -157,34 +158,6 @@ std::int64_t ComposeReading::bytes(const YamlTree& value, std::string_view name)
   }
   throw error(value, fmt::format("`{}` is {}, no size", name, value.text),
               "write for example 64m, or 1g");
-}
-
-std::optional<std::vector<std::string>> split_command(std::string_view text) {
-  std::vector<std::string> words;
-  bool is_within = false;
-  char quote = 0;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const char c = text[i];
-    const bool is_space = c == ' ' || c == '\t' || c == '\n' || c == '\r';
-    if (quote == 0 && is_space) {
-      is_within = false;
-      continue;
-    }
-    if (!is_within) words.emplace_back();
-    is_within = true;
-    const bool is_escaped = c == '\\' && quote != '\'' && i + 1 < text.size();
-    if (quote == 0 && (c == '\'' || c == '"')) {
-      quote = c;
-    } else if (quote != 0 && c == quote) {
-      quote = 0;
-    } else if (is_escaped && (quote == 0 || text[i + 1] == '"' || text[i + 1] == '\\')) {
-      words.back() += text[++i];
-    } else {
-      words.back() += c;
-    }
-  }
-  if (quote != 0) return std::nullopt;
-  return words;
 }
 
 int port_inside(std::string_view text) {

@@ -48,8 +48,6 @@ struct ComposeReading {
   std::int64_t bytes(const YamlTree& value, std::string_view name) const;
 };
 
-// As a shell does, without variables: 'a b', "a b", a\ b. Nothing when a quote is open.
-std::optional<std::vector<std::string>> split_command(std::string_view text);
 // The port inside of "8080:80", "127.0.0.1:8080:80/tcp", "80" and "3000-3005"; 0 when there is
 // none, or of UDP.
 int port_inside(std::string_view text);
