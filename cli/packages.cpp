@@ -43,6 +43,14 @@ bool uses_packages(const RunPlan& plan, const TargetManifest& manifest) {
   for (const NodeCommand& process : manifest.processes) {
     if (names_packages(process.command)) return true;
   }
+  const auto client = manifest.client.entries().find("command");
+  if (client != manifest.client.entries().end() &&
+      names_packages({client->second.value.to_string()})) {
+    return true;
+  }
+  for (const auto& [name, text] : manifest.environment) {
+    if (name == "PATH" && names_packages({text})) return true;
+  }
   return std::ranges::any_of(manifest.options.entries(), [&](const auto& option) {
     const Value& value = option.second.value;
     return value.is_string() && names_packages({value.as_string()}) &&
@@ -50,7 +58,8 @@ bool uses_packages(const RunPlan& plan, const TargetManifest& manifest) {
   });
 }
 
-void run_script(const std::vector<std::string>& words, const std::string& remedy) {
+void run_script(const std::vector<std::string>& words, const fs::path& folder,
+                const std::string& remedy) {
   std::vector<char*> arguments;
   for (const std::string& word : words) arguments.push_back(const_cast<char*>(word.c_str()));
   arguments.push_back(nullptr);
@@ -62,7 +71,8 @@ void run_script(const std::vector<std::string>& words, const std::string& remedy
   while (::waitpid(child, &status, 0) < 0 && errno == EINTR) {
   }
   if (status == 0) return;
-  throw EnvironmentError("cannot unpack the packages; why, it says above:", words[1], 0, remedy);
+  throw EnvironmentError("cannot unpack the packages; why, it says above:", folder.string(), 0,
+                         remedy);
 }
 
 }  // namespace
@@ -74,14 +84,16 @@ fs::path cache_folder() {
   return fs::path(home == nullptr ? "/tmp" : home) / ".cache/faultrig";
 }
 
-fs::path unpacked_packages(const std::vector<std::string>& names, const std::string& remedy) {
+fs::path unpacked_packages(const std::vector<std::string>& names, const std::string& remedy,
+                           Dependencies dependencies) {
   const fs::path folder = cache_folder() / "packages" / folder_name(names);
   if (fs::exists(folder)) return folder;
   fmt::print(stderr, "fetching {} of Debian into {}\n", fmt::join(names, ", "), folder.string());
-  std::vector<std::string> words = {(targets_folder() / "unpack_packages").string(),
-                                    folder.string()};
+  std::vector<std::string> words = {(targets_folder() / "unpack_packages").string()};
+  if (dependencies == Dependencies::left_out) words.emplace_back("--alone");
+  words.push_back(folder.string());
   words.insert(words.end(), names.begin(), names.end());
-  run_script(words, remedy);
+  run_script(words, folder, remedy);
   return folder;
 }
 
@@ -95,7 +107,8 @@ void provide_packages(const RunPlan& plan, TargetManifest& manifest) {
   if (fs::exists(folder) || !uses_packages(plan, manifest)) return;
   unpacked_packages(manifest.packages,
                     "or name the programs of your own with --set target.NAME=PATH; the manifest's "
-                    "[options] list them");
+                    "[options] list them",
+                    Dependencies::fetched);
 }
 
 }  // namespace faultrig

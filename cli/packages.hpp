@@ -16,8 +16,10 @@ std::filesystem::path cache_folder();
 
 // The folder into which these packages are unpacked, fetched unless it is there. Throws
 // EnvironmentError with `remedy`.
+enum class Dependencies { left_out, fetched };  // those that this machine lacks
 std::filesystem::path unpacked_packages(const std::vector<std::string>& names,
-                                        const std::string& remedy);
+                                        const std::string& remedy,
+                                        Dependencies dependencies = Dependencies::left_out);
 
 // Where the manifest has packages and the run uses them (an option may name other programs), sees
 // that they are there and fills in `packages_folder`. Says on standard error which placeholder of

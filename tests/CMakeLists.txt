@@ -227,6 +227,9 @@ add_test(NAME systems.own_manifests COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/systems/
 add_test(NAME systems.known_truth COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/systems/known_truth
          $<TARGET_FILE:faultrig_program> ${PROJECT_BINARY_DIR}/known_truth)
 set_tests_properties(systems.known_truth systems.own_manifests PROPERTIES
-                     SKIP_RETURN_CODE 77 LABELS systems TIMEOUT 1800 RUN_SERIAL TRUE)
+                     SKIP_RETURN_CODE 77 LABELS systems TIMEOUT 3600 RUN_SERIAL TRUE)
+add_test(NAME packages.come_with_dependencies COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/systems/dependencies
+         ${PROJECT_SOURCE_DIR}/targets/unpack_packages)
+set_tests_properties(packages.come_with_dependencies PROPERTIES SKIP_RETURN_CODE 77)
 add_test(NAME dev.says_what_a_machine_lacks COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/dev/bad_machine_test
          ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR}/bad_machine)
