@@ -10,6 +10,7 @@
 #include "live/member_tellers.hpp"
 #include "live/node_commands.hpp"
 #include "live/spawn/boot_time.hpp"
+#include "live/spawn/own_folders.hpp"
 #include "live/spawn/server.hpp"
 #include "live/switched_cluster.hpp"
 
@@ -80,6 +81,7 @@ void Local::plan_nodes(const RunPlan& plan, const RunFolder& folder, const fs::p
   for (NodeProgram& program : node_programs(plan, manifest_, places, programs)) {
     expect_executable(program, manifest_);
     program.hosts_file = hosts_file.string();
+    program.changes = places_.at(program.name).folder / node_changes;
     program.network = space_of(program.name).descriptor();
     if (options_.boot_times) program.since_boot = time_since_boot(plan, program.name);
     if (options_.has_clock_faults) {
@@ -93,6 +95,7 @@ void Local::plan_nodes(const RunPlan& plan, const RunFolder& folder, const fs::p
   tellers_ = plan_tellers(plan, manifest_, places, programs);
   for (auto& [what, program] : tellers_) {
     program.hosts_file = hosts_file.string();
+    program.changes = places_.at(what.first).folder / node_changes;
     program.network = space_of(what.first).descriptor();
   }
 }

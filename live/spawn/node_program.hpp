@@ -15,8 +15,11 @@ struct NodeProgram {
   std::vector<std::string> words_within;
   std::string folder;      // where the program starts; must exist
   std::string hosts_file;  // shown as /etc/hosts; empty: the machine's own
-  // What must stay visible although /tmp is private to the node: the files and folders the command
-  // uses. Paths outside /tmp need not be here.
+  // Takes what the program changes in /etc and /var, and its /run is empty then. Empty: all three
+  // are the machine's.
+  std::string changes;
+  // What must stay visible although such folders and /tmp are private to the node: the files and
+  // folders the command uses. Paths elsewhere need not be here.
   std::vector<std::string> visible;
   // Added to the monotonic clock and to the time since boot, in a time namespace of the node's own;
   // zero: none.

@@ -5,11 +5,13 @@
 #include <sys/mount.h>
 #include <sys/stat.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <filesystem>
 #include <system_error>
 
 #include "harness/errors.hpp"
+#include "live/spawn/own_folders.hpp"
 #include "live/switch/descriptor.hpp"
 
 namespace faultrig::live {
@@ -19,7 +21,7 @@ namespace fs = std::filesystem;
 
 const fs::path temporary = "/tmp";
 
-// Something below /tmp, held open so that it can be shown again after /tmp is covered.
+// Something held open, so that it can be shown again after a folder above it is covered.
 struct Held {
   fs::path path;
   bool is_folder;
@@ -41,16 +43,17 @@ std::vector<Held> hold(const std::vector<std::string>& paths) {
 void show_again(const Held& held) {
   std::error_code error;
   fs::create_directories(held.is_folder ? held.path : held.path.parent_path(), error);
-  if (!held.is_folder)
+  if (!held.is_folder && !fs::exists(held.path, error))
     Descriptor(::open(held.path.c_str(), O_CREAT | O_WRONLY | O_CLOEXEC, 0700)).reset();
   const std::string source = fmt::format("/proc/self/fd/{}", held.handle.get());
   if (::mount(source.c_str(), held.path.c_str(), nullptr, MS_BIND | MS_REC, nullptr) != 0)
     throw EnvironmentError("cannot show", held.path.string(), errno);
 }
 
-bool is_below_temporary(const std::string& path) {
+bool is_below(const fs::path& folder, const std::string& path) {
   const fs::path normal = fs::path(path).lexically_normal();
-  return normal != temporary && *normal.lexically_relative(temporary).begin() != "..";
+  return normal.is_absolute() && normal != folder &&
+         *normal.lexically_relative(folder).begin() != "..";
 }
 
 // A node's /tmp is its own and empty after every start. When the node is to see /tmp itself (the
@@ -59,11 +62,29 @@ void make_private_temporary(const NodeProgram& program) {
   std::vector<std::string> kept;
   for (const std::string& path : program.visible) {
     if (fs::path(path).lexically_normal() == temporary) return;
-    if (is_below_temporary(path)) kept.push_back(path);
+    if (is_below(temporary, path)) kept.push_back(path);
   }
   const std::vector<Held> held = hold(kept);
   if (::mount("tmpfs", temporary.c_str(), "tmpfs", MS_NOSUID | MS_NODEV, "mode=1777") != 0)
     throw EnvironmentError("cannot mount", "/tmp", errno);
+  for (const Held& item : held) show_again(item);
+}
+
+// As with /tmp, what the node is to see stays the machine's.
+void make_own_folders(const NodeProgram& program) {
+  if (program.changes.empty()) return;
+  std::vector<std::string> visible = program.visible;
+  visible.push_back(program.hosts_file);
+  std::vector<std::string> kept = mounts_below_own_folders();
+  std::vector<fs::path> covered;
+  for (const fs::path folder : {"/etc", "/var", "/run"}) {  // the changes may lie in /run
+    if (std::ranges::count(visible, folder.string()) > 0) continue;
+    covered.push_back(folder);
+    std::ranges::copy_if(visible, std::back_inserter(kept),
+                         [&](const std::string& path) { return is_below(folder, path); });
+  }
+  const std::vector<Held> held = hold(kept);
+  for (const fs::path& folder : covered) cover_own_folder(folder, program.changes, program.name);
   for (const Held& item : held) show_again(item);
 }
 
@@ -77,6 +98,7 @@ void set_up_node_view(const NodeProgram& program) {
   // sysfs shows the network namespace that mounted it. Where the kernel refuses a new one (parts
   // of /sys are covered), the node sees the machine's devices there; its sockets are right anyway.
   (void)::mount("sysfs", "/sys", "sysfs", MS_NOSUID | MS_NODEV | MS_NOEXEC | MS_RDONLY, nullptr);
+  make_own_folders(program);
   if (!program.hosts_file.empty() &&
       ::mount(program.hosts_file.c_str(), "/etc/hosts", nullptr, MS_BIND, nullptr) != 0 &&
       errno != ENOENT)

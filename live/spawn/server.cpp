@@ -53,7 +53,8 @@ void SpawnServer::start(const NodeProgram& program) {
                    pack(program.visible),
                    std::to_string(program.since_boot.count()),
                    program.trap_waits ? "trap" : "",
-                   lent};
+                   lent,
+                   program.changes};
   ask(std::move(request));
 }
 

@@ -1,0 +1,27 @@
+// The /etc, /var and /run of a node. It reads the machine's /etc and /var, and an overlay takes
+// what it writes there into a folder of its own, which outlasts its kills. Its /run is empty at
+// every start, as after a boot.
+//
+// Where the kernel refuses an overlay (before Linux 5.11, on another overlay, or for a folder that
+// holds the run itself) that folder stays the machine's. Cost: three mounts a start.
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+namespace faultrig::live {
+
+// In a node's folder: its NodeProgram::changes. Below are `etc`, `var` and, while it runs, `work`.
+inline constexpr const char* node_changes = "changes";
+inline constexpr const char* changes_in_work = "work";
+
+// File systems that are mounted below /etc and /var, which an overlay would hide.
+std::vector<std::string> mounts_below_own_folders();
+
+// Covers one of the three in the caller's mount namespace, as far as the kernel allows. Programs
+// that share `changes` differ in `program`.
+void cover_own_folder(const std::filesystem::path& folder, const std::filesystem::path& changes,
+                      const std::string& program);
+
+}  // namespace faultrig::live
