@@ -120,6 +120,8 @@ class Cluster {
   virtual int pause(const NodeName& node) = 0;
   virtual int resume(const NodeName& node) = 0;
   virtual NodeStatus status(const NodeName& node) = 0;
+  // The run is over. A node that ran before it goes on running; all others are killed.
+  virtual void release(const NodeName& node) { kill(node); }
 
   // What not every backend can do; those that cannot refuse with an EnvironmentError that says what
   // `cannot` says.

@@ -14,6 +14,7 @@
 #include "experiment/rule_watch.hpp"
 #include "experiment/targets.hpp"
 #include "harness/errors.hpp"
+#include "live/ssh/hosts.hpp"
 #include "workloads/workload.hpp"
 
 namespace faultrig {
@@ -85,6 +86,7 @@ void understand(Experiment& experiment) {
   refuse_unserved_workload(plan, manifest);
   refuse_unknown_bugs(plan, manifest);
   refuse_node_count(plan, manifest);
+  live::expect_allowed_units(plan, manifest.units);
   warn_of_unknown_checker(plan, experiment.workload());
   target_options(plan, manifest);
   read_rules(manifest, plan);

@@ -17,11 +17,12 @@ namespace {
 void read_node(const TomlTable& table, TargetManifest& manifest) {
   const Options& node = table.options;
   table.expect_only_tables({"environment", "processes", "files"});
-  node.expect_only({"command", "port", "environment", "user", "stdio"});
+  node.expect_only({"command", "port", "environment", "user", "stdio", "units"});
   manifest.command = node.texts("command", {});
   manifest.user = static_cast<int>(node.integer("user", 0, 0, 65'533));
   read_processes(table, manifest);
   read_files(table, manifest);
+  read_units(node, manifest);
   if (manifest.command.empty() || manifest.command.front().empty()) {
     throw node.error("command",
                      "`node.command` is missing: the program of one node, and its "
@@ -138,6 +139,7 @@ TargetManifest read_manifest(std::string_view toml, const std::string& file) {
   read_node(root.table("node"), manifest);
   read_container(root.table("docker").plain(), manifest);
   read_life(root, manifest);
+  refuse_beside_units(root.table("node").options, manifest);
   manifest.progress = read_promise(root.table("progress").plain(), manifest);
   manifest.convergence = read_promise(root.table("convergence").plain(), manifest);
   for (const TomlTable& bug : root.list("bugs")) {

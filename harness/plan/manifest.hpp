@@ -6,6 +6,7 @@
 //             environment = { KEY = "value" }
 //             user = 1000   (for programs that refuse root)
 //             [[node.processes]] name, command   (several programs instead of `command`)
+//             units = ["etcd"]   (instead of `command`: services of systemd that run already)
 //             [[node.files]] path, and text or from = FILE beside this one   (written once)
 //   [setup]   command = ["initdb", ...]   within = "60s"   (once, before the first start)
 //   [ready]   tcp = true   (the node's port accepts)   command = [...]   log = REGEX
@@ -111,6 +112,8 @@ struct TargetManifest {
   std::vector<std::string> command;  // program and arguments, with placeholders
   std::map<std::string, std::string> environment;
   std::vector<NodeCommand> processes;  // instead of `command`, which then is that of the first
+  // Of systemd, as "etcd.service": the node runs already, and `command` only follows its journal.
+  std::vector<std::string> units;
   std::vector<NodeFile> files;
   int user = 0;  // the id as which programs run; 0: as they are
   std::vector<std::string> setup;

@@ -4,9 +4,11 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <utility>
 
 #include "harness/errors.hpp"
 #include "harness/plan/manifest_words.hpp"
+#include "harness/plan/unit_name.hpp"
 #include "harness/store.hpp"
 
 namespace faultrig {
@@ -101,6 +103,41 @@ void read_files(const TomlTable& node, TargetManifest& manifest) {
     check_placeholders(options, "path", made.path, known);
     check_placeholders(options, options.has("from") ? "from" : "text", made.text, known);
     manifest.files.push_back(std::move(made));
+  }
+}
+
+void read_units(const Options& node, TargetManifest& manifest) {
+  if (!node.has("units")) return;
+  if (!manifest.command.empty()) {
+    throw node.error("units", "`node.units` and a command of the node exclude each other",
+                     "units run already; a command is started by the run");
+  }
+  manifest.command = {"journalctl", "--follow", "--lines=0", "--quiet", "--output=cat"};
+  for (const std::string& text : node.texts("units", {})) {
+    const std::string name = unit_name(text);
+    if (name.empty()) {
+      throw node.error("units", fmt::format("`{}` is no name of a service", text),
+                       "write it as `systemctl list-units --type=service` shows it");
+    }
+    if (std::ranges::count(manifest.units, name) > 0) continue;
+    manifest.units.push_back(name);
+    manifest.command.push_back("--unit=" + name);
+  }
+  if (manifest.units.empty()) {
+    throw node.error("units", "`node.units` is empty", "for example units = [\"etcd\"]");
+  }
+}
+
+void refuse_beside_units(const Options& node, const TargetManifest& manifest) {
+  if (manifest.units.empty()) return;
+  const std::pair<bool, const char*> changes[] = {
+      {!manifest.files.empty(), "node.files"},    {!manifest.setup.empty(), "setup"},
+      {manifest.user != 0, "node.user"},          {node.has("stdio"), "node.stdio"},
+      {!manifest.ready_log.empty(), "ready.log"}, {manifest.membership.is_given(), "membership"}};
+  for (const auto& [is_given, name] : changes) {
+    if (!is_given) continue;
+    throw node.error("units", fmt::format("`node.units` and `{}` exclude each other", name),
+                     "a cluster that runs already is not set up, started or emptied");
   }
 }
 

@@ -12,5 +12,8 @@ void read_processes(const TomlTable& node, TargetManifest& manifest);
 void read_files(const TomlTable& node, TargetManifest& manifest);
 // Of the whole manifest: nodes, packages, [setup], [ready], [roles], [logs], [client].
 void read_life(const TomlTable& root, TargetManifest& manifest);
+// `node.units`, after the node's commands; and, after all else, what does not go with them.
+void read_units(const Options& node, TargetManifest& manifest);
+void refuse_beside_units(const Options& node, const TargetManifest& manifest);
 
 }  // namespace faultrig

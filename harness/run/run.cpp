@@ -369,7 +369,7 @@ class RunInProgress {
 
   void stop_nodes() {
     for (const NodeName& node : parts_.cluster.nodes()) {
-      attempt([&] { parts_.cluster.kill(node); });
+      attempt([&] { parts_.cluster.release(node); });
     }
   }
 

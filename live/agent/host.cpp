@@ -80,11 +80,11 @@ AgentMessage AgentHost::answer(const AgentMessage& request) {
     case AgentVerb::told:
       return told();
     case AgentVerb::kill:
-      return {AgentVerb::done, server_->kill(node_)};
+      return {AgentVerb::done, units_ ? units_->kill() : server_->kill(node_)};
     case AgentVerb::pause:
-      return {AgentVerb::done, server_->pause(node_)};
+      return {AgentVerb::done, units_ ? units_->pause() : server_->pause(node_)};
     case AgentVerb::resume:
-      return {AgentVerb::done, server_->resume(node_)};
+      return {AgentVerb::done, units_ ? units_->resume() : server_->resume(node_)};
     case AgentVerb::news:
       return news(NewsRequest::from(request)).to_message();
     case AgentVerb::link:
@@ -99,7 +99,7 @@ AgentMessage AgentHost::answer(const AgentMessage& request) {
     case AgentVerb::clock_offset:
       return {AgentVerb::done, clock_offset().count()};
     case AgentVerb::remarks:
-      return {AgentVerb::done, 0, 0, node_clocks_.remarks()};
+      return {AgentVerb::done, 0, 0, remarks()};
     case AgentVerb::power_off:
       power_off();
     case AgentVerb::end:
@@ -118,7 +118,9 @@ HelloAnswer AgentHost::hello() {
   utsname about{};
   ::uname(&about);
   run_probe_program(*server_);
-  no_node_clock_ = node_clock_obstacle(*server_);
+  if (!place_.units.empty()) units_.emplace(place_);
+  no_node_clock_ = units_ ? "a program that runs already reads the clock of its host"
+                          : node_clock_obstacle(*server_);
   const char* connection = std::getenv("SSH_CONNECTION");
   const std::string client = connection == nullptr ? "" : connection;
   HelloAnswer hello;
@@ -140,6 +142,10 @@ SetUpAnswer AgentHost::set_up(const SetUpRequest& request) {
   answer.no_clock = set_up_clock(request.other_boots, request.clocks_lie);
   no_power_off_ =
       reset_obstacle(kernel_facts(), request.other_boots, place_.disposable, place_.folder);
+  if (units_) {
+    no_power_off_ = "a host whose cluster runs already is never reset";
+    units_->take_over();
+  }
   answer.no_power = no_power_off_;
   if (no_power_off_.empty()) make_durable();
   answer.no_packet = "links cannot be cut";
@@ -161,6 +167,10 @@ std::string AgentHost::set_up_clock(const std::vector<std::string>& other_boots,
 }
 
 void AgentHost::start(const StartRequest& request) {
+  if (units_) {
+    units_->start();
+    if (server_->status(node_).state == NodeState::running) return;
+  }
   NodeProgram program;
   program.name = node_;
   program.command = request.command;
@@ -208,7 +218,20 @@ AgentMessage AgentHost::told() {
 }
 
 NewsAnswer AgentHost::news(const NewsRequest& request) {
-  return {server_->status(node_), news_of(request, "")};
+  return {units_ ? units_->status() : server_->status(node_), news_of(request, "")};
+}
+
+std::vector<std::string> AgentHost::remarks() const {
+  if (!units_) return node_clocks_.remarks();
+  std::vector<std::string> all = units_->remarks(node_);
+  const NodeStatus watcher = server_->status(node_);
+  if (watcher.state == NodeState::exited) {
+    all.push_back(
+        fmt::format("the log and the role of node {} are not known to the end: "
+                    "journalctl ended ({})",
+                    node_, watcher.how));
+  }
+  return all;
 }
 
 // What is there before the node has run must outlast a reset: only what the node itself did not

@@ -2,9 +2,11 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "live/agent/host_units.hpp"
 #include "live/agent/link_host.hpp"
 #include "live/agent/protocol.hpp"
 #include "live/agent/requests.hpp"
@@ -31,6 +33,7 @@ class AgentHost {
   void start(const StartRequest& request);
   void tell(const StartRequest& request);
   AgentMessage told();
+  std::vector<std::string> remarks() const;
   NewsAnswer news(const NewsRequest& request);
   void make_durable();
   [[noreturn]] void power_off();
@@ -45,6 +48,8 @@ class AgentHost {
   std::string no_node_clock_;       // why it can have none
   std::string no_power_off_ = "nobody has said who else runs on its kernel";
   std::unique_ptr<SpawnServer> server_;
+  // Where they are the node, what `server_` runs only watches it, and no fault strikes that.
+  std::optional<HostUnits> units_;
   LinkHost links_;
   std::string node_ = "node";
   std::filesystem::path told_in_;  // the log of what tells the system of its members

@@ -1,14 +1,17 @@
 // faultrig_agent: started on a remote host by a run, over ssh; see agent.hpp.
-//   faultrig_agent --folder FOLDER --table TABLE [--keep] [--disposable]
+//   faultrig_agent --folder FOLDER --table TABLE [--keep] [--disposable] [--unit UNIT]...
+//   faultrig_agent --guard ...   with the same: started by that one through systemd; see undo.hpp
 //   faultrig_agent live LIFE     the program of a node; see live/runner/node_life.hpp
 //   faultrig_agent members ORDER   tells a system who belongs to it; live/runner/member_order.hpp
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <cstdio>
 #include <string>
 #include <vector>
 
 #include "harness/errors.hpp"
+#include "harness/plan/unit_name.hpp"
 #include "live/agent/agent.hpp"
 #include "live/agent/protocol.hpp"
 #include "live/agent/user_namespace.hpp"
@@ -29,6 +32,7 @@ int run(const std::vector<std::string>& arguments) {
     return 0;
   }
   AgentPlace place;
+  bool is_guard = false;
   for (std::size_t i = 0; i < arguments.size(); ++i) {
     const std::string& word = arguments[i];
     const bool has_value = i + 1 < arguments.size();
@@ -36,6 +40,10 @@ int run(const std::vector<std::string>& arguments) {
       place.folder = arguments[++i];
     } else if (word == "--table" && has_value) {
       place.table = arguments[++i];
+    } else if (word == "--unit" && has_value && !unit_name(arguments[i + 1]).empty()) {
+      place.units.push_back(unit_name(arguments[++i]));
+    } else if (word == "--guard") {
+      is_guard = true;
     } else if (word == "--keep") {
       place.keep_folder = true;
     } else if (word == "--disposable") {
@@ -52,6 +60,14 @@ int run(const std::vector<std::string>& arguments) {
   if (place.folder.filename().string().find("faultrig-") != 0 || place.table.empty()) {
     fmt::print(stderr, "faultrig_agent: it is started by `faultrig run`, not by hand\n");
     return 254;
+  }
+  if (!place.units.empty() && ::geteuid() != 0) {
+    fmt::print(stderr, "faultrig_agent: only root can kill and start units\n");
+    return 254;
+  }
+  if (is_guard) {
+    guard(place);
+    return 0;
   }
   gain_namespace_rights();
   return run_watched(place, serve_on_standard);

@@ -1,6 +1,7 @@
 #include "live/agent/undo.hpp"
 
 #include <fcntl.h>
+#include <sys/file.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
@@ -12,6 +13,7 @@
 #include <system_error>
 
 #include "harness/errors.hpp"
+#include "live/agent/host_units.hpp"
 #include "live/agent/packet_filter.hpp"
 #include "live/agent/packet_shaper.hpp"
 #include "live/switch/descriptor.hpp"
@@ -41,12 +43,23 @@ int wait_for_all(pid_t agent) {
   return code;
 }
 
+// The lock of the run's folder, which lasts as long as any process has this descriptor. Not open
+// when the folder is gone.
+Descriptor await_lock_of(const AgentPlace& place) {
+  Descriptor folder(::open(place.folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  while (folder.is_open() && ::flock(folder.get(), LOCK_EX) != 0) {
+    if (errno != EINTR) throw EnvironmentError("cannot lock", place.folder.string(), errno);
+  }
+  return folder;
+}
+
 }  // namespace
 
 void undo_everything(const AgentPlace& place, ClockState& clock) {
   HostClock(clock, kernel_clock_calls()).restore();
   PacketFilter::drop_table(place.table);
   PacketShaper::remove(place.table);
+  heal_units(place);
   std::error_code ignored;
   if (!place.keep_folder) std::filesystem::remove_all(place.folder, ignored);
 }
@@ -55,6 +68,7 @@ int run_watched(const AgentPlace& place, int (*serve)(const AgentPlace&, ClockSt
   ClockState& clock = shared_clock_state();
   for (const int number : {SIGHUP, SIGINT, SIGTERM, SIGPIPE}) ::signal(number, SIG_IGN);
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
+  const Descriptor lock = place.units.empty() ? Descriptor() : await_lock_of(place);
   const pid_t watcher = ::getpid();
   const pid_t agent = ::fork();
   if (agent < 0) throw EnvironmentError("cannot fork", "the agent", errno);
@@ -67,6 +81,11 @@ int run_watched(const AgentPlace& place, int (*serve)(const AgentPlace&, ClockSt
   const int code = wait_for_all(agent);
   undo_everything(place, clock);
   return code;
+}
+
+void guard(const AgentPlace& place) {
+  const Descriptor lock = await_lock_of(place);
+  undo_everything(place, shared_clock_state());
 }
 
 }  // namespace faultrig::live

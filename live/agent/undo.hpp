@@ -6,6 +6,7 @@
 
 #include <filesystem>
 #include <string>
+#include <vector>
 
 #include "live/agent/host_clock.hpp"
 
@@ -18,15 +19,21 @@ struct AgentPlace {
   std::filesystem::path folder;  // the run's own; removed at the end
   std::string table;             // the run's own in nftables
   bool keep_folder = false;
-  bool disposable = false;  // the host may be spoilt: its clock may be set
+  bool disposable = false;              // the host may be spoilt: its clock may be set
+  std::vector<std::string> units = {};  // that are the node (host_units.hpp); none: we start it
 };
 
-// Puts the clock right, drops the table and the queues, removes the folder. Never throws.
+// Puts the clock right, drops the table and the queues, heals the units, removes the folder. Never
+// throws.
 void undo_everything(const AgentPlace& place, ClockState& clock);
 
 // Runs `serve` in a child and waits for it and for everything it leaves behind; then undoes
 // everything, so that an agent that was killed leaves nothing. Returns what `serve` returned. Call
 // before any thread exists.
 int run_watched(const AgentPlace& place, int (*serve)(const AgentPlace&, ClockState&));
+
+// The last line of defence, for units: they outlive an agent and a watcher that are both killed.
+// Waits until those two have ended, however, and undoes everything.
+void guard(const AgentPlace& place);
 
 }  // namespace faultrig::live

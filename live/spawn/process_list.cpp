@@ -44,9 +44,10 @@ bool is_held(char state) { return is_stopped(state) || state == 'D' || is_dead(s
 
 }  // namespace
 
-ProcessCounts count_processes(int proc) {
+ProcessCounts count_processes(int proc, const std::function<bool(const std::string&)>& is_chosen) {
   ProcessCounts counts;
   for (const std::string& process : numbered_entries(proc, ".")) {
+    if (is_chosen && !is_chosen(process)) continue;
     if (process == "1" || is_dead(state_of(proc, process + "/stat"))) continue;
     ++counts.alive;
     bool held = true;

@@ -1,6 +1,9 @@
 // What runs in a PID namespace, read from its /proc by its init. Cost: two files a thread.
 #pragma once
 
+#include <functional>
+#include <string>
+
 namespace faultrig::live {
 
 struct ProcessCounts {
@@ -11,7 +14,9 @@ struct ProcessCounts {
   int stopped = 0;  // those of which some thread is stopped
 };
 
-// `proc` is a descriptor of the namespace's /proc.
-ProcessCounts count_processes(int proc);
+// `proc` is a descriptor of the namespace's /proc. `is_chosen` chooses processes by their numbers;
+// without it all count.
+ProcessCounts count_processes(int proc,
+                              const std::function<bool(const std::string&)>& is_chosen = nullptr);
 
 }  // namespace faultrig::live

@@ -117,7 +117,8 @@ std::vector<Deployment> plan_deployment(const RunPlan& plan, const TargetManifes
     const Places origins{{bin, programs}, {beside, fs::absolute(manifest.file).parent_path()}};
     for (NodeProgram& program : node_programs(plan, there, places, bin))
       if (program.name == deployment.node) deployment.program = std::move(program);
-    if (options.boot_times) deployment.program.since_boot = time_since_boot(plan, deployment.node);
+    if (options.boot_times && manifest.units.empty())
+      deployment.program.since_boot = time_since_boot(plan, deployment.node);
     plan_upload(deployment, deployment.program, manifest, origins);
     for (auto& [what, program] : plan_tellers(plan, there, places, bin)) {
       if (what.first != deployment.node) continue;

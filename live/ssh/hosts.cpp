@@ -9,6 +9,7 @@
 #include <filesystem>
 
 #include "harness/plan/toml_reader.hpp"
+#include "harness/plan/unit_name.hpp"
 #include "harness/store.hpp"
 #include "live/clock/node_clocks.hpp"
 
@@ -140,6 +141,17 @@ SshHost host_from(const std::string& text, const SshHost& shared, const Options&
   return host;
 }
 
+std::vector<std::string> allowed_units(const Options& options) {
+  std::vector<std::string> units;
+  for (const std::string& text : options.texts("allow_units", {})) {
+    units.push_back(unit_name(text));
+    if (!units.back().empty()) continue;
+    throw options.error("allow_units", fmt::format("`{}` is no name of a service", text),
+                        "name each of them; there are no patterns");
+  }
+  return units;
+}
+
 std::string host_of_jump(const std::string& jump) {
   const std::size_t at = jump.find('@');
   const std::string rest = at == std::string::npos ? jump : jump.substr(at + 1);
@@ -189,6 +201,10 @@ std::vector<SshHost> read_ssh_hosts(std::string_view toml, const std::string& fi
   const auto& list = root.list("hosts");
   if (list.empty())
     throw UsageError("there is no [[hosts]]", "a host says at least address = \"...\"", file);
+  if (root.options.has("allow_units")) {
+    throw root.options.error("allow_units", "`allow_units` stands above the hosts",
+                             "write it under each [[hosts]] that may be struck");
+  }
   root.options.expect_only(settings_and({"hosts"}));
   const fs::path base = fs::path(file).parent_path();
   SshHost common;
@@ -197,9 +213,10 @@ std::vector<SshHost> read_ssh_hosts(std::string_view toml, const std::string& fi
   std::vector<SshHost> hosts;
   for (const TomlTable& table : list) {
     const Options& options = table.plain();
-    options.expect_only(settings_and({"address", "listen"}));
+    options.expect_only(settings_and({"address", "listen", "allow_units"}));
     SshHost host = common;
     apply(options, base, host);
+    host.allowed_units = allowed_units(options);
     if (host.address.empty())
       throw options.error("address", "a host has no `address`", "a name, or digits and dots");
     hosts.push_back(std::move(host));
@@ -245,6 +262,31 @@ std::vector<SshHost> read_ssh_hosts(const RunPlan& plan) {
   for (const std::string& word : words) hosts.push_back(host_from(word, shared, options));
   refuse_twins(hosts, plan.file);
   return hosts;
+}
+
+void expect_allowed_units(const RunPlan& plan, const std::vector<std::string>& units) {
+  if (units.empty()) return;
+  const std::string file = backend_options(plan, "ssh").text("hosts_file", "");
+  if (plan.backend != "ssh" || file.empty()) {
+    throw UsageError(fmt::format("{} runs on hosts already, and no file names them", units.front()),
+                     "add --backend ssh --hosts FILE");
+  }
+  const std::vector<SshHost> hosts = read_ssh_hosts(plan);
+  if (hosts.size() != static_cast<std::size_t>(plan.nodes)) {
+    throw UsageError(fmt::format("the cluster runs on {} hosts, and the run has {} nodes",
+                                 hosts.size(), plan.nodes),
+                     "leave --nodes out: a partition has to know all members", file);
+  }
+  for (const SshHost& host : hosts) {
+    for (const std::string& unit : units) {
+      if (std::ranges::count(host.allowed_units, unit) > 0) continue;
+      throw UsageError(
+          fmt::format("host {} does not allow faults of {}", host.address, unit),
+          fmt::format("if it may be killed and cut off, add allow_units = [\"{}\"] to that host",
+                      unit),
+          file);
+    }
+  }
 }
 
 }  // namespace faultrig::live

@@ -7,6 +7,7 @@
 //   disposable = false     folder = "/var/tmp"   agent = "/usr/libexec/faultrig/faultrig_agent"
 //   keep_data = false      certificate = "FILE"  boot_patience_s = 300
 //   ssh_config = false | true | "FILE"
+//   allow_units = ["etcd"]   services that run there and may be struck; only a host itself says so
 //
 // With ssh_config the address may be an alias, and what is not said here is as ~/.ssh/config says,
 // or the file that is named (ssh_config.hpp).
@@ -45,6 +46,8 @@ struct SshHost {
   std::string listen;               // the node's own address; empty: `address`
   int listen_port = 0;              // 0: what the manifest says
 
+  std::vector<std::string> allowed_units = {};  // as "etcd.service"
+
   // What ssh_config adds.
   std::string name = {};   // where the alias `address` leads
   std::string proxy = {};  // the command that reaches the host, where `jump` is empty
@@ -69,6 +72,10 @@ SshOptions ssh_options(const RunPlan& plan);
 std::vector<SshHost> read_ssh_hosts(const RunPlan& plan);
 std::vector<SshHost> read_ssh_hosts(std::string_view toml, const std::string& file,
                                     const Options& shared = {});
+
+// Throws UsageError where the manifest has units, unless the plan runs on all hosts of a file in
+// which each of them allows these units.
+void expect_allowed_units(const RunPlan& plan, const std::vector<std::string>& units);
 
 // The command through which a host behind a jump host is reached, empty where there is none: the
 // `ssh` of this machine, which must not ask anybody anything, nor end by the Ctrl-C that is meant

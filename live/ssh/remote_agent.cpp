@@ -59,9 +59,11 @@ class SshAgentStream final : public AgentStream {
 
  private:
   void start_agent() {
-    session_.run(fmt::format("exec {} --folder {} --table {}{}{}", call_of_agent(task_),
+    std::string units;
+    for (const std::string& unit : task_.units) units += " --unit " + unit;
+    session_.run(fmt::format("exec {} --folder {} --table {}{}{}{}", call_of_agent(task_),
                              task_.folder, task_.table, task_.host.keep_data ? " --keep" : "",
-                             task_.host.disposable ? " --disposable" : ""),
+                             task_.host.disposable ? " --disposable" : "", units),
                  log_in_patience);
   }
   void upload_everything() {

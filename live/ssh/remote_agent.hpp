@@ -19,6 +19,7 @@ struct AgentTask {
   std::vector<std::pair<std::filesystem::path, std::string>> upload;  // files here, paths there
   std::filesystem::path agent;                                        // the program, here
   std::vector<FollowedFile> follow;
+  std::vector<std::string> units = {};  // that are the node and run already
 };
 
 class RemoteAgent final : public AgentCaller {

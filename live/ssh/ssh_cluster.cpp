@@ -79,6 +79,9 @@ class Ssh final : public LiveCluster {
   int pause(const NodeName& node) override { return machine(node).order(AgentVerb::pause); }
   int resume(const NodeName& node) override { return machine(node).order(AgentVerb::resume); }
   NodeStatus status(const NodeName& node) override { return machine(node).status(); }
+  void release(const NodeName& node) override {
+    if (!runs_already_) kill(node);
+  }
   void tell_members(const NodeName& node, MemberChange change) override {
     machine(node).tell_members(change);
   }
@@ -121,6 +124,7 @@ class Ssh final : public LiveCluster {
   std::vector<std::string> other_boots(const SshMachine& machine) const;
   SshMachine& machine(const std::string& node) const;
 
+  bool runs_already_;  // its nodes are units of the hosts
   std::vector<NodeName> nodes_;
   const std::vector<std::string> clients_{client};
   std::vector<std::unique_ptr<SshMachine>> machines_;
@@ -128,7 +132,8 @@ class Ssh final : public LiveCluster {
   std::string no_clock_, no_power_;
 };
 
-Ssh::Ssh(const SshOptions& options, const ClusterParts& parts) {
+Ssh::Ssh(const SshOptions& options, const ClusterParts& parts)
+    : runs_already_(!parts.manifest.units.empty()) {
   const std::string run = fresh_name();
   send_agents(options, parts, run);
   set_up(options.has_clock_faults);
@@ -146,9 +151,13 @@ void Ssh::send_agents(const SshOptions& options, const ClusterParts& parts,
         "on host {} node {}, its folder {} and the nftables table ip faultrig_{}; an agent there "
         "undoes them within {} s of losing us",
         there.host.address, there.node, there.folder, run, agent_lease.count() / 1000));
+    if (runs_already_) {
+      parts.journal.note(fmt::format("on host {} kills and pauses of {}, which that agent heals",
+                                     there.host.address, fmt::join(parts.manifest.units, ", ")));
+    }
     const fs::path here = fs::absolute(parts.folder.node(there.node));
-    AgentTask task{there.node, there.host, there.folder, "faultrig_" + run, there.upload,
-                   program,    {}};
+    AgentTask task{there.node,   there.host, there.folder, "faultrig_" + run,
+                   there.upload, program,    {},           parts.manifest.units};
     for (const char* name : {"log.txt", "trace.jsonl"})
       task.follow.push_back({there.node_folder + "/" + name, here / name});
     write_file(here / "log.txt", "");

@@ -74,7 +74,7 @@ void SshMachine::start_program() {
 }
 
 int SshMachine::order(AgentVerb verb) {
-  if (is_there()) return static_cast<int>(agent_->ask({verb}).number);
+  if (is_there()) return static_cast<int>(agent_->ask({verb}, start_patience).number);
   if (verb == AgentVerb::kill) is_to_start_ = false;
   return 0;
 }

@@ -38,6 +38,7 @@ class SshHosts {
   std::filesystem::path authority() const { return folder() / "authority"; }
   std::filesystem::path known_hosts() const { return folder() / "known_hosts"; }
   std::string address(int host) const { return to_string(machines_.address(host)); }
+  pid_t daemon_of(int host) const { return daemons_.at(static_cast<std::size_t>(host)); }
   // What a host's /proc/PID/root shows of it.
   std::filesystem::path inside(int host, const std::string& path) const;
   // Drops every packet between the host and the control machine, or lets them pass again.
