@@ -106,6 +106,7 @@ class LiveDriver : public Driver {
     client.in_flight = true;
     const auto done = [this, &client, &interpreter, &codec, invocation](const RpcResult& result) {
       client.in_flight = false;
+      interpreter.redirect(invocation.worker, client.rpc->server());
       interpreter.complete(invocation.worker, completion_of(codec, invocation, result), now());
     };
     client.rpc->call(invocation.process, invocation.node, codec.request(invocation), done);

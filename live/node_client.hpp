@@ -41,6 +41,8 @@ class NodeClient {
   virtual void call(ProcessId process, const std::string& node, const Value& body, Done done) = 0;
   // Drops the connection; a request in flight is forgotten.
   virtual void disconnect() = 0;
+  // The node to which the last request went, from `done` on; empty: the one that was named.
+  virtual std::string server() const { return ""; }
   // Whether the first answer takes long, as that of a program that has to be started.
   virtual bool starts_slowly() const { return false; }
 };

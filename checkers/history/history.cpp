@@ -133,7 +133,8 @@ void HistoryBuilder::add_completion(const Event& event, std::int64_t line, std::
   operation.complete_time = event.time;
   operation.completed_in_file = in_file;
   operation.error = event.error;
-  if (operation.node.empty()) operation.node = event.node;
+  // A client may have gone on to the primary: the completion knows who served it.
+  if (!event.node.empty()) operation.node = event.node;
   process.operation = Process::idle;
   process.is_retired = event.type == EventType::info;
   if (process.is_retired) process.line = line;

@@ -140,6 +140,11 @@ void Interpreter::complete(WorkerId id, const Completion& completion, Time now) 
   publish(std::move(ended), type_of(completion.outcome), completion.value, completion.error, now);
 }
 
+void Interpreter::redirect(WorkerId id, const std::string& node) {
+  std::optional<Invocation>& asked = worker(id).in_flight;
+  if (asked && std::ranges::count(options_.nodes, node) > 0) asked->node = node;
+}
+
 void Interpreter::replace_process(WorkerId id) {
   Worker& slot = worker(id);
   slot.process += options_.workers;

@@ -62,6 +62,9 @@ class Interpreter {
   Command next(Time now);
   // Throws std::logic_error when the worker has nothing in flight (a driver's bug).
   void complete(WorkerId worker, const Completion& completion, Time now);
+  // What the worker has in flight went to that node instead of its own, and its completion will
+  // say so. A name that is no node's changes nothing.
+  void redirect(WorkerId worker, const std::string& node);
   // Ends what is in flight as info ("cut off: ..."), and the generator, for a run that is
   // interrupted.
   void abandon(std::string_view why, Time now);

@@ -5,8 +5,10 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <random>
 
 #include "harness/errors.hpp"
+#include "harness/store.hpp"
 #include "live/clients/command.hpp"
 #include "live/clients/etcd.hpp"
 #include "live/clients/http.hpp"
@@ -64,6 +66,8 @@ ClientSettings settings_of(const TargetManifest& manifest, const RunPlan& plan) 
   ClientSettings settings;
   settings.options = merged(manifest, plan);
   settings.workload = plan.workload;
+  for (int i = 0; i < plan.nodes; ++i) settings.nodes.push_back(node_name(plan, i));
+  settings.runs_already = !manifest.units.empty();
   settings.port =
       static_cast<std::uint16_t>(settings.options.integer("port", manifest.port, 1, 65'535));
   if (plan.workload == "bank") {
@@ -74,6 +78,41 @@ ClientSettings settings_of(const TargetManifest& manifest, const RunPlan& plan) 
   return settings;
 }
 
+// What an earlier run has left would look like writes that nobody made.
+ClientSettings for_one_run(ClientSettings settings, const std::filesystem::path& log) {
+  if (!settings.runs_already) return settings;
+  std::random_device entropy;
+  settings.prefix += fmt::format("_{:08x}", entropy());
+  write_file(log, fmt::format("the keys, tables and streams of this run begin with {}\n",
+                              settings.prefix));
+  return settings;
+}
+
+// Requests that users have written keep runs apart only where they say {run}.
+void expect_own_keys(const ClientSettings& settings, const std::string& protocol) {
+  if (!settings.runs_already) return;
+  const auto refusal = [&](const std::string& name, const std::string& hint) {
+    return settings.options.error(
+        name,
+        "a cluster that runs already keeps the data of earlier runs, and these clients would "
+        "read them",
+        hint);
+  };
+  if (protocol == "json") {
+    throw refusal("protocol",
+                  "choose a `client.protocol`, or a `client.command` that is given {run}");
+  }
+  constexpr std::string_view requests[] = {"command", "read",    "write",   "cas",
+                                           "add",     "enqueue", "dequeue", "delete"};
+  for (const auto& [name, entry] : settings.options.entries()) {
+    if (std::ranges::find(requests, name) == std::end(requests)) continue;
+    if (word_of(entry.value).find("{run}") != std::string::npos) continue;
+    throw refusal(name, fmt::format("put {{run}} into `client.{}`: it is a new word in every run, "
+                                    "with which keys can begin",
+                                    name));
+  }
+}
+
 ClientSetup read_program(const TargetManifest& manifest, const RunPlan& plan,
                          const ClientSettings& settings) {
   const Options& options = settings.options;
@@ -82,10 +121,11 @@ ClientSetup read_program(const TargetManifest& manifest, const RunPlan& plan,
   if (program.command.empty()) throw options.error("command", "`client.command` is empty");
   program.values["manifest"] = std::filesystem::absolute(manifest.file).parent_path().string();
   program.values["workload"] = plan.workload;
-  for (int i = 0; i < plan.nodes; ++i) program.nodes.push_back(node_name(plan, i));
+  program.values.try_emplace("timeout_ms", fmt::format("{}", plan.timeout.count()));
+  program.nodes = settings.nodes;
   program.values["nodes"] = fmt::format("{}", fmt::join(program.nodes, ","));
   std::map<std::string, std::string> known = program.values;
-  for (const char* name : {"node", "address", "port", "peers"}) known[name] = "";
+  for (const char* name : {"node", "address", "port", "peers", "run"}) known[name] = "";
   std::vector<NodePlace> nodes;
   for (const std::string& name : program.nodes) nodes.push_back({name, {}, {}});
   const FormedValue formed = [&](const std::string& name, const std::string& form) {
@@ -101,15 +141,15 @@ ClientSetup read_program(const TargetManifest& manifest, const RunPlan& plan,
   return [settings, program](const std::filesystem::path& log) {
     ClientProgram logging = program;
     logging.log = log;
-    return command_client(settings, logging);
+    return command_client(for_one_run(settings, log), logging);
   };
 }
 
 }  // namespace
 
 const std::vector<ClientProtocol>& client_protocols() {
-  static const std::vector<std::string> sql = {"isolation", "user",     "password",
-                                               "database",  "refusals", "unknown"};
+  static const std::vector<std::string> sql = {"isolation", "user",     "password", "database",
+                                               "primary",   "refusals", "unknown"};
   static const std::vector<std::string> sql_workloads = {
       "register", "set", "bank", "counter", "delete", "txn", "append", "long_fork", "session"};
   static const std::vector<ClientProtocol> all = {
@@ -120,9 +160,9 @@ const std::vector<ClientProtocol>& client_protocols() {
        etcd_client,
        ""},
       {"redis",
-       "Redis and Valkey, alone or with Sentinel",
+       "Redis and Valkey, alone, with Sentinel or as a cluster",
        {},
-       {"sentinel", "sentinel_port", "password", "refusals", "unknown"},
+       {"sentinel", "sentinel_port", "cluster", "password", "refusals", "unknown"},
        make_redis,
        "libhiredis-dev"},
       {"postgres", "PostgreSQL", sql_workloads, sql, make_postgres, "libpq-dev"},
@@ -147,8 +187,9 @@ const std::vector<ClientProtocol>& client_protocols() {
 ClientSetup read_clients(const TargetManifest& manifest, const RunPlan& plan) {
   const ClientSettings settings = settings_of(manifest, plan);
   const Options& options = settings.options;
+  const std::string name = options.has("command") ? "" : options.text("protocol", "json");
+  expect_own_keys(settings, name);
   if (options.has("command")) return read_program(manifest, plan, settings);
-  const std::string name = options.text("protocol", "json");
   if (name == "json") {
     options.expect_only({"protocol"});
     return nullptr;
@@ -164,7 +205,10 @@ ClientSetup read_clients(const TargetManifest& manifest, const RunPlan& plan) {
         fmt::format("clients of {} have no words for workload `{}`", name, plan.workload),
         fmt::format("they serve {}", fmt::join(workloads, ", ")));
   }
-  return [maker = protocol.make(settings)](const std::filesystem::path&) { return maker; };
+  protocol.make(settings);  // refuses what is wrong before anything starts
+  return [settings, make = protocol.make](const std::filesystem::path& log) {
+    return make(for_one_run(settings, log));
+  };
 }
 
 std::string isolation_note(const TargetManifest& manifest, const RunPlan& plan) {

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <vector>
 
 #include "harness/plan/options.hpp"
 #include "live/node_client.hpp"
@@ -17,6 +18,12 @@ struct ClientSettings {
   // Of `bank`, whose accounts the client sets up.
   int accounts = 8;
   std::int64_t total = 100;
+  std::vector<std::string> nodes = {};  // of the run
+  // What keys, tables and streams begin with: letters, digits and _.
+  std::string prefix = "faultrig";
+  // The cluster was there before the run. It keeps the data of earlier runs, so the prefix is a new
+  // one, and it may have members that nobody allowed us to touch.
+  bool runs_already = false;
 };
 
 // Of a node, with the port for clients.

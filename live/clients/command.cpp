@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <linux/close_range.h>
 #include <sched.h>
 #include <sys/prctl.h>
@@ -22,10 +21,12 @@
 #include <cerrno>
 #include <csignal>
 #include <optional>
+#include <utility>
 
 #include "checkers/history/json.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/manifest.hpp"
+#include "harness/run/readiness.hpp"
 #include "harness/store.hpp"
 #include "live/clients/conversation.hpp"
 #include "live/node_commands.hpp"
@@ -45,12 +46,15 @@ constexpr int most_silences = 5;
 constexpr int most_silences_at_first = 30;
 // So often may the programs of a run end before any of them has answered.
 constexpr int most_ends_at_first = 5;
-constexpr std::size_t last_lines_shown = 4;  // of a traceback: where, and what
+constexpr std::size_t last_lines_shown = 30;  // a whole traceback
+constexpr const char* last_try_log = "last-client.txt";
 
 // What is known of all programs of a run together.
 struct FirstSteps {
   bool have_answered = false;
   int ends = 0;
+  // They write to one log, where their lines mix. So one more is started, with a log of its own.
+  bool wants_last_try = false, has_last_try = false;
   std::chrono::steady_clock::time_point first_end;
 
   // Whether there is no use in starting another one.
@@ -103,12 +107,11 @@ class ProgramConversation final : public Conversation {
           error.code() == asio::error::eof || error.code() == asio::error::broken_pipe;
       if (!has_ended) throw;
     }
+    if (is_last_try_ && !first_steps_->have_answered) refuse_program();
     if (!program_->log.empty() && first_steps_->are_in_vain(program_->patience_at_first)) {
-      throw EnvironmentError("cannot use the client program", program_->command.front(), 0,
-                             fmt::format("it ended {} times and never answered{}",
-                                         first_steps_->ends, last_words(last_lines_shown)));
+      first_steps_->wants_last_try = !first_steps_->has_last_try;
     }
-    throw LostPeer("the client program ended" + last_words(1));
+    throw LostPeer("the client program ended" + last_words());
   }
 
   // It may be slow and not stuck, and it takes long to start. A late answer is recognised by its
@@ -130,6 +133,7 @@ class ProgramConversation final : public Conversation {
 
   void hang_up() override {
     if (running_ == nullptr) return;
+    if (is_last_try_) first_steps_->has_last_try = false;  // it was stuck, and another may tell
     boost::system::error_code ignored;
     ignored = running_->input.close(ignored);
     ignored = running_->output.close(ignored);
@@ -155,7 +159,10 @@ class ProgramConversation final : public Conversation {
         const Value answer = body_of(*told);
         silences_ = 0;
         has_answered_ = first_steps_->have_answered = true;
-        if (answer.integer_or("in_reply_to", -1) == last_id_) co_return answer;
+        if (answer.integer_or("in_reply_to", -1) != last_id_) continue;
+        const Value& server = field(answer, "served_by");
+        if (server.is_string()) goes_to(server.as_string());
+        co_return answer;
       }
       if (received_.size() > longest_answer) {
         throw StrangeAnswer("expected an answer as one line, got no end");
@@ -168,13 +175,27 @@ class ProgramConversation final : public Conversation {
     }
   }
 
+  std::filesystem::path own_log() const {
+    return is_last_try_ ? program_->log.parent_path() / last_try_log : program_->log;
+  }
+
+  [[noreturn]] void refuse_program() const {
+    const std::vector<std::string> lines = last_lines(own_log(), last_lines_shown);
+    std::optional<LastLines> written;
+    if (!lines.empty()) written = LastLines{"", last_try_log, lines};
+    throw UnreadyTarget("", EndCause::unknown,
+                        fmt::format("the client program {} ended {} times and never answered",
+                                    program_->command.front(), first_steps_->ends + 1),
+                        lines.empty() ? "it wrote nothing" : "", std::move(written));
+  }
+
   // All clients of a run write to one log.
-  std::string last_words(std::size_t most) const {
+  std::string last_words() const {
     if (program_->log.empty()) return "";
-    const std::vector<std::string> lines = last_lines(program_->log, most);
+    const std::vector<std::string> lines = last_lines(program_->log, 1);
     const std::string name = program_->log.filename().string();
     if (lines.empty()) return fmt::format(" and wrote nothing to {}", name);
-    return fmt::format("; {} ends with: {}", name, fmt::join(lines, " | "));
+    return fmt::format("; {} ends with: {}", name, lines.back());
   }
 
   // As clients reach them.
@@ -189,6 +210,7 @@ class ProgramConversation final : public Conversation {
   void start(const std::string& node) {
     const NodeAddress address = client_address(place_, settings_, node);
     std::map<std::string, std::string> values = program_->values;
+    values.try_emplace("run", settings_.prefix);
     values["node"] = node;
     values["address"] = address.ip;
     values["port"] = fmt::format("{}", address.port);
@@ -206,10 +228,12 @@ class ProgramConversation final : public Conversation {
       throw EnvironmentError("cannot run the client program", words.front(),
                              file.empty() ? ENOENT : errno, "correct `client.command`");
     }
+    is_last_try_ = std::exchange(first_steps_->wants_last_try, false);
+    if (is_last_try_) first_steps_->has_last_try = true;
     const Descriptor log(
         program_->log.empty()
             ? ::dup(STDERR_FILENO)
-            : ::open(program_->log.c_str(), O_CREAT | O_WRONLY | O_APPEND | O_CLOEXEC, 0644));
+            : ::open(own_log().c_str(), O_CREAT | O_WRONLY | O_APPEND | O_CLOEXEC, 0644));
     auto running = std::make_shared<RunningProgram>(place_.loop);
     const std::vector<std::string> arguments(words.begin() + 1, words.end());
     const OnClientMachine there{place_.network.client_space(place_.worker)};
@@ -254,6 +278,7 @@ class ProgramConversation final : public Conversation {
   bool is_writing_ = false;
   int silences_ = 0;  // requests in a row that got no answer in time
   bool has_answered_ = false;
+  bool is_last_try_ = false;
   std::array<char, 16'384> chunk_;
   std::string received_;
 };

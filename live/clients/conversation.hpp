@@ -12,6 +12,7 @@
 #include <memory>
 #include <stdexcept>
 #include <string>
+#include <utility>
 
 #include "live/node_client.hpp"
 
@@ -47,13 +48,17 @@ class Conversation {
 
   void begin() {
     may_have_left_ = false;
+    server_.clear();
     lacks("nothing could be sent");
   }
   bool may_have_left() const { return may_have_left_; }
   // For a request that ran out of time before it left, as "not logged in".
   const char* missing() const { return missing_; }
+  // As NodeClient::server.
+  const std::string& server() const { return server_; }
 
  protected:
+  void goes_to(std::string node) { server_ = std::move(node); }
   void lacks(const char* what) { missing_ = what; }
   // To be called before the first byte that could make the operation happen.
   void leaves() { may_have_left_ = true; }
@@ -61,6 +66,7 @@ class Conversation {
  private:
   bool may_have_left_ = false;
   const char* missing_ = "";
+  std::string server_;
 };
 
 // The field of a body; nil where it has none.

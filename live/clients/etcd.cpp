@@ -15,10 +15,6 @@ namespace {
 
 namespace asio = boost::asio;
 
-constexpr std::string_view elements = "faultrig/set/";
-
-std::string register_key(const Value& key) { return to_base64("faultrig/key/" + key.to_string()); }
-
 // The first key that does not begin so.
 std::string end_of_range(std::string_view prefix) {
   std::string end(prefix);
@@ -57,6 +53,7 @@ class EtcdConversation final : public Conversation {
 
   asio::awaitable<Value> ask(const std::string& node, const Value& body) override {
     const std::string type = body.string_or("type", "");
+    const std::string elements = settings_.prefix + "/set/";
     std::string path = "/v3/kv/range";
     Value request;
     if (type == "read" && body.find("key") == nullptr) {
@@ -69,10 +66,10 @@ class EtcdConversation final : public Conversation {
     } else if (type == "add" && body.find("element") != nullptr) {
       const Value& element = *body.find("element");
       path = "/v3/kv/put";
-      request = put(to_base64(std::string(elements) + element.to_string()), element);
+      request = put(to_base64(elements + element.to_string()), element);
     } else if (type == "generate") {
       path = "/v3/kv/put";
-      request = put(to_base64("faultrig/id"), 1);
+      request = put(to_base64(settings_.prefix + "/id"), 1);
     } else if (type == "cas" || type == "txn") {
       path = "/v3/kv/txn";
       request = type == "cas" ? compare_and_set(body) : transaction(body);
@@ -91,13 +88,17 @@ class EtcdConversation final : public Conversation {
   void hang_up() override { wire_.close(); }
 
  private:
+  std::string register_key(const Value& key) const {
+    return to_base64(settings_.prefix + "/key/" + key.to_string());
+  }
+
   Value range(const std::string& key, const std::string& end) const {
     Value::Map request = {{"key", key}, {"serializable", is_serializable_}};
     if (!end.empty()) request.emplace_back("range_end", end);
     return Value(std::move(request));
   }
 
-  static Value compare_and_set(const Value& body) {
+  Value compare_and_set(const Value& body) const {
     const std::string key = register_key(field(body, "key"));
     return Value::map(
         {{"compare",

@@ -47,7 +47,8 @@ HttpTemplate template_of(const Options& options, const std::string& type) {
                         "write a method, a path and perhaps a body: \"PUT /kv/{key} {value}\"");
   }
   const std::map<std::string, std::string> known = {{"key", ""}, {"value", ""},   {"from", ""},
-                                                    {"to", ""},  {"element", ""}, {"delta", ""}};
+                                                    {"to", ""},  {"element", ""}, {"delta", ""},
+                                                    {"run", ""}};
   HttpTemplate made{parts[0], parts[1], parts.size() > 2 ? parts[2] : ""};
   for (const std::string& part : {made.path, made.body}) {
     try {
@@ -77,8 +78,9 @@ HttpTemplates templates_of(const Options& options) {
 }
 
 // The fields of the request, as they stand in a path or in a body.
-std::map<std::string, std::string> fields_of(const Value& body, bool in_path) {
-  std::map<std::string, std::string> fields;
+std::map<std::string, std::string> fields_of(const Value& body, const std::string& run,
+                                             bool in_path) {
+  std::map<std::string, std::string> fields = {{"run", run}};
   for (const auto& [name, value] : body.as_map()) {
     if (!in_path) {
       fields[name] = value.to_string();
@@ -101,8 +103,8 @@ class HttpConversation final : public Conversation {
     if (found == templates_->requests.end()) co_return not_served(body);
     HttpRequest request;
     request.method = found->second.method;
-    request.target = substitute(found->second.path, fields_of(body, true));
-    request.body = substitute(found->second.body, fields_of(body, false));
+    request.target = substitute(found->second.path, fields_of(body, settings_.prefix, true));
+    request.body = substitute(found->second.body, fields_of(body, settings_.prefix, false));
     request.content_type = templates_->content_type;
     request.authorization = templates_->authorization;
     const NodeAddress address = client_address(place_, settings_, node);

@@ -103,16 +103,18 @@ class MysqlSession final : public SqlSession {
         ::mysql_real_escape_string(connection_, escaped.data(), text.data(), text.size()));
     return "'" + escaped + "'";
   }
-  std::string upsert(const std::string& key, const std::string& value) override {
-    return fmt::format(
-        "INSERT INTO faultrig_register VALUES ({}, {}) ON DUPLICATE KEY UPDATE v = VALUES(v)", key,
-        value);
+  std::string standby_question() override { return "SELECT @@read_only NOT IN ('0', 'OFF')"; }
+  std::string upsert(const std::string& table, const std::string& key,
+                     const std::string& value) override {
+    return fmt::format("INSERT INTO {0} VALUES ({1}, {2}) ON DUPLICATE KEY UPDATE v = VALUES(v)",
+                       table, key, value);
   }
-  std::string append(const std::string& key, const std::string& element) override {
+  std::string append(const std::string& table, const std::string& key,
+                     const std::string& element) override {
     return fmt::format(
-        "INSERT INTO faultrig_list VALUES ({}, {}) ON DUPLICATE KEY UPDATE v = CONCAT(v, ',', "
+        "INSERT INTO {0} VALUES ({1}, {2}) ON DUPLICATE KEY UPDATE v = CONCAT(v, ',', "
         "VALUES(v))",
-        key, element);
+        table, key, element);
   }
 
  private:

@@ -121,7 +121,7 @@ class NatsConversation final : public Conversation {
   void hang_up() override { wire_.close(); }
 
  private:
-  std::string subject() const { return "faultrig." + settings_.workload; }
+  std::string subject() const { return settings_.prefix + "." + settings_.workload; }
 
   // An answer of JetStream; throws what it says instead.
   static Value heard(const NatsMessage& message) {
@@ -139,10 +139,11 @@ class NatsConversation final : public Conversation {
   // To make it again changes nothing.
   asio::awaitable<void> expect_stream() {
     if (has_stream_) co_return;
-    const std::string wanted = fmt::format(
-        R"({{"name":"faultrig","subjects":["faultrig.>"],"storage":"file","num_replicas":{}}})",
-        settings_.options.integer("replicas", 1, 1, 5));
-    const NatsMessage message = co_await wire_.ask("$JS.API.STREAM.CREATE.faultrig", wanted);
+    const std::string wanted =
+        fmt::format(R"({{"name":"{0}","subjects":["{0}.>"],"storage":"file","num_replicas":{1}}})",
+                    settings_.prefix, settings_.options.integer("replicas", 1, 1, 5));
+    const std::string order = "$JS.API.STREAM.CREATE." + settings_.prefix;
+    const NatsMessage message = co_await wire_.ask(order, wanted);
     heard(message);
     has_stream_ = true;
   }
@@ -160,13 +161,15 @@ class NatsConversation final : public Conversation {
 
   // By a consumer that the server forgets by itself.
   asio::awaitable<Value> read_all() {
-    const std::string wanted = fmt::format(
-        R"({{"stream_name":"faultrig","config":{{"deliver_policy":"all","ack_policy":"none",)"
-        R"("mem_storage":true,"filter_subject":"{}"}}}})",
-        subject());
-    const NatsMessage message = co_await wire_.ask("$JS.API.CONSUMER.CREATE.faultrig", wanted);
+    const std::string wanted =
+        fmt::format(R"({{"stream_name":"{}","config":{{"deliver_policy":"all","ack_policy":"none",)"
+                    R"("mem_storage":true,"filter_subject":"{}"}}}})",
+                    settings_.prefix, subject());
+    const std::string order = "$JS.API.CONSUMER.CREATE." + settings_.prefix;
+    const NatsMessage message = co_await wire_.ask(order, wanted);
     const Value consumer = heard(message);
-    const std::string next = "$JS.API.CONSUMER.MSG.NEXT.faultrig." + consumer.string_or("name", "");
+    const std::string next = fmt::format("$JS.API.CONSUMER.MSG.NEXT.{}.{}", settings_.prefix,
+                                         consumer.string_or("name", ""));
     const std::string batch = fmt::format(R"({{"batch":{},"no_wait":true}})", most_elements);
     co_await wire_.publish(next, batch);
     Value::List elements;

@@ -98,17 +98,20 @@ class PostgresSession final : public SqlSession {
     ::PQfreemem(made);
     return literal;
   }
-  std::string upsert(const std::string& key, const std::string& value) override {
+  std::string standby_question() override { return "SELECT pg_is_in_recovery()::int"; }
+  std::string upsert(const std::string& table, const std::string& key,
+                     const std::string& value) override {
     return fmt::format(
-        "INSERT INTO faultrig_register VALUES ({}, {}) ON CONFLICT (k) DO UPDATE SET v = "
+        "INSERT INTO {0} VALUES ({1}, {2}) ON CONFLICT (k) DO UPDATE SET v = "
         "excluded.v",
-        key, value);
+        table, key, value);
   }
-  std::string append(const std::string& key, const std::string& element) override {
+  std::string append(const std::string& table, const std::string& key,
+                     const std::string& element) override {
     return fmt::format(
-        "INSERT INTO faultrig_list VALUES ({}, {}) ON CONFLICT (k) DO UPDATE SET v = "
-        "faultrig_list.v || ',' || excluded.v",
-        key, element);
+        "INSERT INTO {0} VALUES ({1}, {2}) ON CONFLICT (k) DO UPDATE SET v = "
+        "{0}.v || ',' || excluded.v",
+        table, key, element);
   }
 
  private:

@@ -8,6 +8,8 @@
 #include <memory>
 
 #include "checkers/history/json.hpp"
+#include "checkers/history/whole.hpp"
+#include "harness/errors.hpp"
 #include "live/clients/conversation.hpp"
 #include "live/clients/outcomes/outcomes.hpp"
 #include "live/clients/wire.hpp"
@@ -129,6 +131,17 @@ Value each_stored(const Value& told) {
   return Value(std::move(values));
 }
 
+// Where "MOVED 3999 10.77.1.2:6379" leads; nothing for any other refusal.
+std::optional<NodeAddress> moved_to(std::string_view refused) {
+  if (!refused.starts_with("MOVED ")) return std::nullopt;
+  const std::string_view place = refused.substr(refused.rfind(' ') + 1);
+  const std::size_t colon = place.rfind(':');
+  if (colon == std::string_view::npos || colon == 0) return std::nullopt;
+  const auto port = whole<std::uint16_t>(place.substr(colon + 1));
+  if (!port) return std::nullopt;
+  return NodeAddress{std::string(place.substr(0, colon)), *port};
+}
+
 class RedisConversation final : public Conversation {
  public:
   RedisConversation(const ClientPlace& place, ClientSettings settings)
@@ -136,6 +149,9 @@ class RedisConversation final : public Conversation {
         settings_(std::move(settings)),
         sentinel_(settings_.options.text("sentinel", "")),
         password_(settings_.options.text("password", "")),
+        is_cluster_(settings_.options.boolean("cluster", false)),
+        // A cluster keeps keys with the same word in braces together, as scripts need them.
+        prefix_(is_cluster_ ? "{" + settings_.prefix + "}:" : settings_.prefix + ":"),
         outcomes_(redis_outcomes(), settings_.options),
         primary_(place),
         watcher_(place) {}
@@ -146,6 +162,7 @@ class RedisConversation final : public Conversation {
     std::string refused;
     try {
       const NodeAddress address = co_await find_primary(node);
+      if (known_primary_) goes_to(node_at(address));
       const bool is_new = co_await primary_.connect(address);
       if (is_new && !password_.empty()) {
         const Words login = {"AUTH", password_};
@@ -158,8 +175,7 @@ class RedisConversation final : public Conversation {
       refused = error.what();
     }
     // It may not be the primary any more; the next request asks anew.
-    if (!sentinel_.empty()) known_primary_.reset();
-    // "MOVED 3999 10.77.1.2:6379"
+    known_primary_ = is_cluster_ ? moved_to(refused) : std::nullopt;
     const Meaning meaning = outcomes_.of({refused.substr(0, refused.find(' '))});
     co_return refusal(may_have_left() ? error_of(meaning) : ErrorCode::abort, refused);
   }
@@ -169,10 +185,20 @@ class RedisConversation final : public Conversation {
   }
 
  private:
+  // Empty: it is no node's of the run.
+  std::string node_at(const NodeAddress& address) const {
+    for (const std::string& node : settings_.nodes) {
+      if (place_.network.address_of(node).ip == address.ip) return node;
+    }
+    if (!settings_.runs_already) return "";
+    throw EnvironmentError("cannot follow the cluster to its primary", address.ip, 0,
+                           "that host is not in the file of hosts; name all members there");
+  }
+
   asio::awaitable<NodeAddress> find_primary(std::string node) {
     NodeAddress address = client_address(place_, settings_, node);
-    if (sentinel_.empty()) co_return address;
     if (known_primary_) co_return *known_primary_;
+    if (sentinel_.empty()) co_return address;
     address.port =
         static_cast<std::uint16_t>(settings_.options.integer("sentinel_port", 26'379, 1, 65'535));
     co_await watcher_.connect(address);
@@ -192,7 +218,7 @@ class RedisConversation final : public Conversation {
   Words words_for(const Value& body) const {
     const std::string type = body.string_or("type", "");
     const Value& key = field(body, "key");
-    const std::string place = "faultrig:" + (key.is_nil() ? settings_.workload : key.to_string());
+    const std::string place = prefix_ + (key.is_nil() ? settings_.workload : key.to_string());
     const std::string value = field(body, "value").to_string();
     const bool has_members = settings_.workload == "set" || settings_.workload == "cart";
     if (settings_.workload == "bank") return bank_words(type, body);
@@ -213,10 +239,11 @@ class RedisConversation final : public Conversation {
     if (type == "dequeue") return {"LPOP", place};
     if (type == "generate") return {"INCR", place};
     if (type != "txn") return {};
-    Words words = {"EVAL", settings_.workload == "append" ? list_transaction : transaction, "0"};
+    Words words = {"EVAL", settings_.workload == "append" ? list_transaction : transaction, "1",
+                   place};
     for (const Value& step : field(body, "txn").as_list()) {
       words.push_back(step.as_list().at(0).as_string());
-      words.push_back("faultrig:" + step.as_list().at(1).to_string());
+      words.push_back(prefix_ + step.as_list().at(1).to_string());
       words.push_back(step.as_list().at(2).to_string());
     }
     return words;
@@ -226,7 +253,7 @@ class RedisConversation final : public Conversation {
     Words words = {"EVAL",
                    bank,
                    "1",
-                   "faultrig:bank",
+                   prefix_ + "bank",
                    fmt::format("{}", settings_.accounts),
                    fmt::format("{}", settings_.total)};
     if (type == "read") return words;
@@ -277,6 +304,8 @@ class RedisConversation final : public Conversation {
   ClientPlace place_;
   ClientSettings settings_;
   std::string sentinel_, password_;
+  bool is_cluster_;
+  std::string prefix_;  // of all keys
   Outcomes outcomes_;
   RedisWire primary_, watcher_;
   std::optional<NodeAddress> known_primary_;
@@ -287,6 +316,10 @@ class RedisConversation final : public Conversation {
 ClientMaker redis_client(const ClientSettings& settings) {
   settings.options.text("sentinel", "");  // refused here, with their places
   settings.options.text("password", "");
+  if (settings.options.boolean("cluster", false) && settings.options.has("sentinel")) {
+    throw settings.options.error("cluster",
+                                 "`client.cluster` and `client.sentinel` exclude each other");
+  }
   const Outcomes readable(redis_outcomes(), settings.options);
   settings.options.integer("sentinel_port", 1, 1, 65'535);
   return talking_client([settings](const ClientPlace& place) {

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <map>
 #include <utility>
 
 #include "checkers/history/json.hpp"
@@ -26,23 +28,35 @@ std::int64_t whole_number(const SqlRows& told) {
   return value.as_integer();
 }
 
+// What the clients of a run know beyond one conversation.
+struct SqlKnowledge {
+  bool has_tables = false;  // some client has found or made them
+  struct Search {
+    std::size_t steps = 0;    // from the client's own node to the one that it asks
+    bool is_in_vain = false;  // that one was asked, and has not shown to be the primary
+  };
+  std::map<int, Search> searches;  // by worker
+};
+
 class SqlConversation final : public Conversation {
  public:
-  // `are_made`: some client has found or made the tables.
   SqlConversation(const ClientPlace& place, ClientSettings settings,
-                  std::unique_ptr<SqlSession> session, std::shared_ptr<bool> are_made)
+                  std::unique_ptr<SqlSession> session, std::shared_ptr<SqlKnowledge> known)
       : place_(place),
         settings_(std::move(settings)),
         session_(std::move(session)),
-        are_made_(std::move(are_made)) {}
+        known_(std::move(known)),
+        seeks_primary_(settings_.options.boolean("primary", false)) {}
 
   asio::awaitable<Value> ask(const std::string& node, const Value& body) override {
     std::string refused;
     ErrorCode code = ErrorCode::abort;
     try {
-      const NodeAddress address = client_address(place_, settings_, node);
+      const std::string server = seeks_primary_ ? next_server(node) : node;
+      const NodeAddress address = client_address(place_, settings_, server);
       lacks("not logged in");
       co_await session_->connect(address);
+      if (seeks_primary_) co_await expect_primary();
       lacks("no tables yet");
       co_await expect_tables();
       lacks("not committed");
@@ -62,10 +76,35 @@ class SqlConversation final : public Conversation {
   void hang_up() override { session_->close(); }
   // Making tables takes longer than a request on a busy machine.
   std::chrono::milliseconds extra_time() const override {
-    return std::chrono::seconds(*are_made_ ? 0 : 10);
+    return std::chrono::seconds(known_->has_tables ? 0 : 10);
   }
 
  private:
+  std::string next_server(const std::string& own) {
+    const std::vector<std::string>& nodes = settings_.nodes;
+    SqlKnowledge::Search& search = known_->searches[place_.worker];
+    if (search.is_in_vain) {
+      ++search.steps;
+      session_->close();
+    }
+    search.is_in_vain = true;
+    const auto first = static_cast<std::size_t>(std::ranges::find(nodes, own) - nodes.begin());
+    goes_to(nodes.at((first + search.steps) % nodes.size()));
+    return server();
+  }
+
+  // Asked before every request: a connection may have been made anew, or the server demoted.
+  asio::awaitable<void> expect_primary() {
+    std::string question = session_->standby_question();
+    const SqlRows told = co_await session_->run(std::move(question));
+    if (whole_number(told) != 0) throw SqlRefusal("it is a standby", false);
+    known_->searches[place_.worker].is_in_vain = false;
+  }
+
+  std::string table(std::string_view name) const {
+    return fmt::format("{}_{}", settings_.prefix, name);
+  }
+
   asio::awaitable<Value> serve(const Value& body) {
     const std::string type = body.string_or("type", "");
     if (settings_.workload == "bank") co_return co_await serve_bank(type, body);
@@ -88,14 +127,17 @@ class SqlConversation final : public Conversation {
   asio::awaitable<Value> serve_register(std::string type, const Value& body) {
     const std::string key = key_of(field(body, "key"));
     if (type == "read") {
-      const SqlRows told = co_await decide("SELECT v FROM faultrig_register WHERE k = " + key);
+      const SqlRows told =
+          co_await decide(fmt::format("SELECT v FROM {} WHERE k = {}", table("register"), key));
       co_return Value::map({{"type", "read_ok"}, {"value", first_value(told)}});
     }
     std::string statement;
-    if (type == "write") statement = session_->upsert(key, text_of(field(body, "value")));
-    if (type == "delete") statement = "DELETE FROM faultrig_register WHERE k = " + key;
+    if (type == "write")
+      statement = session_->upsert(table("register"), key, text_of(field(body, "value")));
+    if (type == "delete")
+      statement = fmt::format("DELETE FROM {} WHERE k = {}", table("register"), key);
     if (type == "cas") {
-      statement = fmt::format("UPDATE faultrig_register SET v = {} WHERE k = {} AND v = {}",
+      statement = fmt::format("UPDATE {} SET v = {} WHERE k = {} AND v = {}", table("register"),
                               text_of(field(body, "to")), key, text_of(field(body, "from")));
     }
     if (statement.empty()) co_return not_served(body);
@@ -109,11 +151,11 @@ class SqlConversation final : public Conversation {
   asio::awaitable<Value> serve_set(std::string type, const Value& body) {
     if (type == "add") {
       const std::string element = text_of(field(body, "element"));
-      co_await decide(fmt::format("INSERT INTO faultrig_set (e) VALUES ({})", element));
+      co_await decide(fmt::format("INSERT INTO {} (e) VALUES ({})", table("set"), element));
       co_return ok(type);
     }
     if (type != "read") co_return not_served(body);
-    const SqlRows told = co_await decide("SELECT e FROM faultrig_set");
+    const SqlRows told = co_await decide("SELECT e FROM " + table("set"));
     Value::List elements;
     for (const auto& row : told.rows) elements.push_back(parse_json(row.at(0)));
     co_return Value::map({{"type", "read_ok"}, {"value", Value(std::move(elements))}});
@@ -122,11 +164,11 @@ class SqlConversation final : public Conversation {
   asio::awaitable<Value> serve_counter(std::string type, const Value& body) {
     if (type == "add") {
       const std::int64_t delta = field(body, "delta").as_integer();
-      co_await decide(fmt::format("UPDATE faultrig_counter SET sum = sum + ({})", delta));
+      co_await decide(fmt::format("UPDATE {} SET sum = sum + ({})", table("counter"), delta));
       co_return ok(type);
     }
     if (type != "read") co_return not_served(body);
-    const SqlRows told = co_await decide("SELECT sum FROM faultrig_counter");
+    const SqlRows told = co_await decide("SELECT sum FROM " + table("counter"));
     co_return Value::map({{"type", "read_ok"}, {"value", whole_number(told)}});
   }
 
@@ -146,17 +188,17 @@ class SqlConversation final : public Conversation {
 
   asio::awaitable<std::int64_t> balance_of(std::int64_t account) {
     const SqlRows told = co_await session_->run(
-        fmt::format("SELECT balance FROM faultrig_bank WHERE account = {}", account));
+        fmt::format("SELECT balance FROM {} WHERE account = {}", table("bank"), account));
     co_return whole_number(told);
   }
   asio::awaitable<void> set_balance(std::int64_t account, std::int64_t balance) {
-    co_await session_->run(
-        fmt::format("UPDATE faultrig_bank SET balance = {} WHERE account = {}", balance, account));
+    co_await session_->run(fmt::format("UPDATE {} SET balance = {} WHERE account = {}",
+                                       table("bank"), balance, account));
   }
 
   asio::awaitable<Value> serve_bank(std::string type, const Value& body) {
     if (type == "read") {
-      const SqlRows told = co_await decide("SELECT account, balance FROM faultrig_bank");
+      const SqlRows told = co_await decide("SELECT account, balance FROM " + table("bank"));
       Value::Map balances;
       for (const auto& row : told.rows) balances.emplace_back(row.at(0), parse_json(row.at(1)));
       co_return Value::map({{"type", "read_ok"}, {"balances", Value(std::move(balances))}});
@@ -196,8 +238,9 @@ class SqlConversation final : public Conversation {
         continue;
       }
       const std::string value = text_of(words.at(2));
-      std::string statement = words.at(0) == Value("append") ? session_->append(key, value)
-                                                             : session_->upsert(key, value);
+      std::string statement = words.at(0) == Value("append")
+                                  ? session_->append(table("list"), key, value)
+                                  : session_->upsert(table("register"), key, value);
       co_await session_->run(std::move(statement));
       done.push_back(step);
     }
@@ -207,8 +250,8 @@ class SqlConversation final : public Conversation {
 
   asio::awaitable<Value> read_in_transaction(std::string key) {
     const bool is_list = settings_.workload == "append";
-    std::string statement = fmt::format("SELECT v FROM {} WHERE k = {}",
-                                        is_list ? "faultrig_list" : "faultrig_register", key);
+    std::string statement =
+        fmt::format("SELECT v FROM {} WHERE k = {}", table(is_list ? "list" : "register"), key);
     const SqlRows told = co_await session_->run(std::move(statement));
     if (!is_list) co_return first_value(told);
     co_return parse_json(told.rows.empty() ? "[]" : "[" + told.rows.front().at(0) + "]");
@@ -220,13 +263,13 @@ class SqlConversation final : public Conversation {
     if (has_tables_) co_return;
     const bool there = co_await has_tables();
     if (!there) co_await make_tables();
-    has_tables_ = *are_made_ = true;
+    has_tables_ = known_->has_tables = true;
   }
 
   asio::awaitable<bool> has_tables() {
     try {
       // The last one that is made.
-      const SqlRows told = co_await session_->run("SELECT count(*) FROM faultrig_ready");
+      const SqlRows told = co_await session_->run("SELECT count(*) FROM " + table("ready"));
       co_return whole_number(told) > 0;
     } catch (const SqlRefusal&) {
       co_return false;
@@ -237,17 +280,20 @@ class SqlConversation final : public Conversation {
   // their next request.
   asio::awaitable<void> make_tables() {
     std::vector<std::string> statements = {
-        "CREATE TABLE IF NOT EXISTS faultrig_register (k VARCHAR(200) PRIMARY KEY, v TEXT)",
-        "CREATE TABLE IF NOT EXISTS faultrig_list (k VARCHAR(200) PRIMARY KEY, v TEXT)",
-        "CREATE TABLE IF NOT EXISTS faultrig_set (e TEXT)",
-        "CREATE TABLE IF NOT EXISTS faultrig_counter (id INT PRIMARY KEY, sum BIGINT)",
-        "CREATE TABLE IF NOT EXISTS faultrig_bank (account INT PRIMARY KEY, balance BIGINT)",
-        "CREATE TABLE IF NOT EXISTS faultrig_ready (id INT PRIMARY KEY)",
+        "CREATE TABLE IF NOT EXISTS {}_register (k VARCHAR(200) PRIMARY KEY, v TEXT)",
+        "CREATE TABLE IF NOT EXISTS {}_list (k VARCHAR(200) PRIMARY KEY, v TEXT)",
+        "CREATE TABLE IF NOT EXISTS {}_set (e TEXT)",
+        "CREATE TABLE IF NOT EXISTS {}_counter (id INT PRIMARY KEY, sum BIGINT)",
+        "CREATE TABLE IF NOT EXISTS {}_bank (account INT PRIMARY KEY, balance BIGINT)",
+        "CREATE TABLE IF NOT EXISTS {}_ready (id INT PRIMARY KEY)",
         "BEGIN",
-        "INSERT INTO faultrig_ready VALUES (1)",
-        "INSERT INTO faultrig_counter VALUES (1, 0)"};
+        "INSERT INTO {}_ready VALUES (1)",
+        "INSERT INTO {}_counter VALUES (1, 0)"};
+    for (std::string& statement : statements) {
+      statement = fmt::format(fmt::runtime(statement), settings_.prefix);
+    }
     for (int account = 0; account < settings_.accounts; ++account) {
-      statements.push_back(fmt::format("INSERT INTO faultrig_bank VALUES ({}, {})", account,
+      statements.push_back(fmt::format("INSERT INTO {} VALUES ({}, {})", table("bank"), account,
                                        account == 0 ? settings_.total : 0));
     }
     statements.emplace_back("COMMIT");
@@ -259,7 +305,8 @@ class SqlConversation final : public Conversation {
   ClientPlace place_;
   ClientSettings settings_;
   std::unique_ptr<SqlSession> session_;
-  std::shared_ptr<bool> are_made_;
+  std::shared_ptr<SqlKnowledge> known_;
+  bool seeks_primary_;
   bool has_tables_ = false;
   bool in_transaction_ = false;
 };
@@ -272,9 +319,10 @@ void throw_sql_error(Meaning meaning, const std::string& text) {
 }
 
 ClientMaker sql_client(const ClientSettings& settings, SqlSessionMaker maker) {
-  const auto are_made = std::make_shared<bool>(false);
-  return talking_client([settings, maker = std::move(maker), are_made](const ClientPlace& place) {
-    return std::make_shared<SqlConversation>(place, settings, maker(place), are_made);
+  settings.options.boolean("primary", false);  // refused here, with its place
+  const auto known = std::make_shared<SqlKnowledge>();
+  return talking_client([settings, maker = std::move(maker), known](const ClientPlace& place) {
+    return std::make_shared<SqlConversation>(place, settings, maker(place), known);
   });
 }
 

@@ -9,6 +9,9 @@
 // A transaction of `txn`, `append` or `long_fork` is one of the database, a statement a step. Every
 // key is a row, so what only touches other keys never conflicts (a write skew is possible), and a
 // list grows within one statement (its elements are not lost, whatever a transaction read before).
+//
+// With `primary` a client asks the node that takes writes. It tries one node a request, so each has
+// the whole time limit, and stays with the first that is no standby.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -50,10 +53,14 @@ class SqlSession {
   virtual void close() = 0;
 
   virtual std::string quoted(std::string_view text) = 0;  // as a literal
+  // A statement that finds 1 on a server that takes no writes, else 0.
+  virtual std::string standby_question() = 0;
   // Inserts the row, or replaces the value that the key has.
-  virtual std::string upsert(const std::string& key, const std::string& value) = 0;
+  virtual std::string upsert(const std::string& table, const std::string& key,
+                             const std::string& value) = 0;
   // Adds an element to the list that the key has, or begins one.
-  virtual std::string append(const std::string& key, const std::string& element) = 0;
+  virtual std::string append(const std::string& table, const std::string& key,
+                             const std::string& element) = 0;
 };
 
 using SqlSessionMaker = std::function<std::unique_ptr<SqlSession>(const ClientPlace&)>;

@@ -31,6 +31,7 @@ class TalkingClient final : public NodeClient {
     state_->start(state_, node, body, std::move(done));
   }
   void disconnect() override { state_->forget(); }
+  std::string server() const override { return state_->server; }
   bool starts_slowly() const override {
     if (state_->conversation == nullptr) state_->conversation = state_->maker(state_->place);
     return state_->conversation->extra_time().count() > 0;
@@ -61,10 +62,11 @@ class TalkingClient final : public NodeClient {
     void run_out(const std::string& node) {
       const bool left = conversation->may_have_left();
       const char* const what = left ? "no answer" : conversation->missing();
+      server = conversation->server();
       if (!conversation->give_up()) conversation.reset();
-      finish(request,
-             RpcFailure{left ? TransportFailure::timed_out : TransportFailure::not_sent,
-                        fmt::format("{}: {} within {} ms", node, what, place.timeout.count())});
+      finish(request, RpcFailure{left ? TransportFailure::timed_out : TransportFailure::not_sent,
+                                 fmt::format("{}: {} within {} ms", server.empty() ? node : server,
+                                             what, place.timeout.count())});
     }
 
     void finish(std::uint64_t id, const RpcResult& result) {
@@ -91,6 +93,7 @@ class TalkingClient final : public NodeClient {
     ConversationMaker maker;
     asio::steady_timer timer;
     std::shared_ptr<Conversation> conversation;
+    std::string server;         // of the request that ended last
     std::uint64_t request = 0;  // that is in flight, or the next one
     Done done;                  // empty: none is in flight
   };
@@ -114,6 +117,7 @@ class TalkingClient final : public NodeClient {
       result = broken(*conversation, node, error.code().message());
     }
     if (id != state->request) co_return;  // nobody waits for it any more
+    state->server = conversation->server();
     if (!goes_on) state->drop();
     state->finish(id, result);
   }
@@ -121,8 +125,9 @@ class TalkingClient final : public NodeClient {
   static RpcFailure broken(const Conversation& conversation, const std::string& node,
                            const std::string& why) {
     const bool left = conversation.may_have_left();
-    return {left ? TransportFailure::broken : TransportFailure::not_sent,
-            fmt::format("{}: {}", node, why)};
+    return {
+        left ? TransportFailure::broken : TransportFailure::not_sent,
+        fmt::format("{}: {}", conversation.server().empty() ? node : conversation.server(), why)};
   }
 
   std::shared_ptr<State> state_;

@@ -32,6 +32,7 @@ class AskingClient {
   }
   // The answer as JSON, or in a word why there is none.
   std::string told(const Value& body);
+  std::string server() const { return client_->server(); }
 
  private:
   boost::asio::io_context loop_;

@@ -6,6 +6,7 @@
 #include <csignal>
 
 #include "harness/errors.hpp"
+#include "harness/run/readiness.hpp"
 #include "harness/store.hpp"
 #include "tests/clients/client_support.hpp"
 #include "tests/live/live_support.hpp"
@@ -90,15 +91,25 @@ TEST_F(CommandClient, that_never_gets_to_answer_ends_the_run_with_its_reasons) {
                         folder_.path() / "log"};
   program.patience_at_first = {};
   AskingClient dying(command_client(settings, program), here_);
-  for (int i = 1; i < 5; ++i) EXPECT_EQ(dying.told(ask_anything), "broken");
+  for (int i = 0; i < 5; ++i) EXPECT_EQ(dying.told(ask_anything), "broken");
   try {
     dying.told(ask_anything);
     FAIL() << "it goes on for ever";
-  } catch (const EnvironmentError& error) {
-    EXPECT_EQ(error.hint,
-              "it ended 5 times and never answered; log ends with: line 2 | IndexError | line 2 | "
-              "IndexError");
+  } catch (const UnreadyTarget& error) {
+    EXPECT_EQ(error.object, "the client program /bin/sh ended 6 times and never answered");
+    ASSERT_TRUE(error.last_lines);
+    EXPECT_EQ(error.last_lines->lines, (std::vector<std::string>{"line 2", "IndexError"}));
   }
+}
+
+TEST_F(CommandClient, says_who_served_it) {
+  AskingClient asking =
+      client(R"(read a; echo '{{"body":{{"in_reply_to":1,"served_by":"n3"}}}}'; )" +
+             std::string(answering));
+  asking.ask(ask_anything);
+  EXPECT_EQ(asking.server(), "n3");
+  asking.ask(ask_anything);
+  EXPECT_EQ(asking.server(), "");
 }
 
 // Whoever spreads keys over all nodes has to know them.

@@ -206,6 +206,30 @@ TEST(RedisClient, asks_the_sentinel_for_the_primary) {
   AskingClient client(redis_client(settings), server);
   EXPECT_EQ(client.told(write_three), R"({"type":"write_ok"})");
 }
+
+TEST(RedisClient, goes_where_a_cluster_has_moved_its_keys_but_not_to_strangers) {
+  std::uint16_t port = 0;
+  LoopbackServer server([&](Peer& peer, int) {
+    for (const std::string& answer :
+         {"-MOVED 1 127.0.0.1:" + std::to_string(port), std::string("+OK"),
+          "-MOVED 1 127.0.0.2:" + std::to_string(port)}) {
+      EXPECT_EQ(read_command(peer).at(1), "{faultrig}:3");
+      peer.write(answer + "\r\n");
+    }
+    peer.wait_for_end();
+  });
+  port = server.address_of("n1").port;
+  ClientSettings settings = settings_for(server);
+  settings.options.set("cluster", true);
+  settings.nodes = {"n4"};
+  settings.runs_already = true;
+  AskingClient client(redis_client(settings), server);
+  EXPECT_EQ(parse_code(client.told(write_three)), 14) << "it is not sent again";
+  EXPECT_EQ(client.told(write_three), R"({"type":"write_ok"})");
+  EXPECT_EQ(client.server(), "n4");
+  EXPECT_EQ(parse_code(client.told(write_three)), 14);
+  EXPECT_THROW(client.told(write_three), EnvironmentError);
+}
 #endif
 
 }  // namespace

@@ -46,10 +46,13 @@ class SaidSession final : public SqlSession {
   }
   void close() override { never_.cancel(); }
   std::string quoted(std::string_view text) override { return "'" + std::string(text) + "'"; }
-  std::string upsert(const std::string& key, const std::string& value) override {
+  std::string standby_question() override { return "STANDBY?"; }
+  std::string upsert(const std::string&, const std::string& key,
+                     const std::string& value) override {
     return "SET " + key + " " + value;
   }
-  std::string append(const std::string& key, const std::string& element) override {
+  std::string append(const std::string&, const std::string& key,
+                     const std::string& element) override {
     return "APPEND " + key + " " + element;
   }
 
