@@ -70,6 +70,16 @@ std::string isolation_promised(const std::vector<std::string>& promises) {
   return "none";
 }
 
+// A broker that delivers again has to notice first that a consumer is gone. That is part of its
+// convergence, and until then its queue only looks empty.
+void allow_redelivery(RunPlan& plan, const TargetManifest& manifest) {
+  if (plan.workload != "queue" || std::ranges::count(manifest.promises, "redelivery") == 0) return;
+  Options& options = plan.workload_options;
+  if (!options.has("at_least_once")) options.set("at_least_once", true);
+  const auto quiet = length_of(manifest.convergence, target_options(plan, manifest));
+  if (!options.has("quiet_ms") && quiet.count() > 0) options.set("quiet_ms", quiet.count());
+}
+
 // What kind of a workload it is does not depend on its options.
 Workload usual_workload(const std::string& name) {
   RunPlan plan;
@@ -91,6 +101,7 @@ void promise_convergence(RunPlan& plan, const TargetManifest& manifest) {
 }
 
 void promise_consistency(RunPlan& plan, const TargetManifest& manifest) {
+  allow_redelivery(plan, manifest);
   if (!plan.promise.empty() || manifest.promises.empty()) return;
   refuse_misspelt_promises(manifest);
   const WorkloadDescription* workload = find_workload(plan.workload);

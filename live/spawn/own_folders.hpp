@@ -2,8 +2,8 @@
 // what it writes there into a folder of its own, which outlasts its kills. Its /run is empty at
 // every start, as after a boot.
 //
-// Where the kernel refuses an overlay (before Linux 5.11, on another overlay, or for a folder that
-// holds the run itself) that folder stays the machine's. Cost: three mounts a start.
+// Where the kernel refuses an overlay (before Linux 5.11, on another overlay, or without root
+// above other mounts) that folder stays the machine's. Cost: three mounts a start.
 #pragma once
 
 #include <filesystem>
