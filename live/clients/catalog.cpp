@@ -83,6 +83,7 @@ ClientSettings for_one_run(ClientSettings settings, const std::filesystem::path&
   if (!settings.runs_already) return settings;
   std::random_device entropy;
   settings.prefix += fmt::format("_{:08x}", entropy());
+  if (log.empty()) return settings;
   write_file(log, fmt::format("the keys, tables and streams of this run begin with {}\n",
                               settings.prefix));
   return settings;
@@ -121,11 +122,11 @@ ClientSetup read_program(const TargetManifest& manifest, const RunPlan& plan,
   if (program.command.empty()) throw options.error("command", "`client.command` is empty");
   program.values["manifest"] = std::filesystem::absolute(manifest.file).parent_path().string();
   program.values["workload"] = plan.workload;
-  program.values.try_emplace("timeout_ms", fmt::format("{}", plan.timeout.count()));
   program.nodes = settings.nodes;
   program.values["nodes"] = fmt::format("{}", fmt::join(program.nodes, ","));
   std::map<std::string, std::string> known = program.values;
-  for (const char* name : {"node", "address", "port", "peers", "run"}) known[name] = "";
+  for (const char* name : {"node", "address", "port", "peers", "run", "timeout_ms"})
+    known[name] = "";
   std::vector<NodePlace> nodes;
   for (const std::string& name : program.nodes) nodes.push_back({name, {}, {}});
   const FormedValue formed = [&](const std::string& name, const std::string& form) {

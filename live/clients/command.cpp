@@ -211,6 +211,7 @@ class ProgramConversation final : public Conversation {
     const NodeAddress address = client_address(place_, settings_, node);
     std::map<std::string, std::string> values = program_->values;
     values.try_emplace("run", settings_.prefix);
+    values.try_emplace("timeout_ms", fmt::format("{}", place_.timeout.count()));
     values["node"] = node;
     values["address"] = address.ip;
     values["port"] = fmt::format("{}", address.port);
