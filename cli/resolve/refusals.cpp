@@ -15,6 +15,7 @@
 #include "experiment/sifting.hpp"
 #include "experiment/targets.hpp"
 #include "harness/errors.hpp"
+#include "live/ssh/hosts.hpp"
 #include "workloads/workload.hpp"
 
 namespace faultrig {
@@ -87,6 +88,7 @@ void understand(Experiment& experiment) {
   refuse_what_needs_everything(plan, experiment.workload());
   refuse_unknown_bugs(plan, manifest);
   refuse_node_count(plan, manifest);
+  live::expect_allowed_units(plan, manifest.units);
   warn_of_unknown_checker(plan, experiment.workload());
   target_options(plan, manifest);
   read_rules(manifest, plan);
