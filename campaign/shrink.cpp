@@ -9,6 +9,7 @@
 #include "campaign/minimize.hpp"
 #include "checkers/built_in_checks.hpp"
 #include "checkers/parallel.hpp"
+#include "harness/sim/order.hpp"
 #include "nemesis/script.hpp"
 #include "workloads/operation_script.hpp"
 
@@ -36,6 +37,9 @@ class Shrinker {
     if (result_.failure.empty()) return std::nullopt;
     result_.faults_before = run->record.faults.size();
     result_.operations_before = run->history.operations().size();
+    if (const std::optional<sim::OrderSettings> order = sim::read_order(plan)) {
+      return with_shorter_order(*order);
+    }
     write_down(*run);
     shrink_both();
     shorten_faults();
@@ -52,6 +56,23 @@ class Shrinker {
     result_.operations = best_.workload_script.size();
     result_.was_stopped = stopped_;
     return std::move(result_);
+  }
+
+  // Its steps are about the roles and operations of one seed, and its crashes are among them.
+  Shrunk with_shorter_order(const sim::OrderSettings& order) {
+    seeds_ = 1;
+    const std::function<bool(const std::vector<sim::OrderStep>&)> still_fails =
+        [&](const std::vector<sim::OrderStep>& steps) {
+          RunPlan candidate = best_;
+          sim::write_order(steps, candidate);
+          return fails(std::move(candidate));
+        };
+    minimized(order.steps, still_fails, [this] { return is_stopped(); });
+    Shrunk shrunk = finished();
+    const JudgedRun run = simulate(best_, manifest_);
+    shrunk.faults = run.record.faults.size();
+    shrunk.operations = run.history.operations().size();
+    return shrunk;
   }
 
   void shrink_both() {

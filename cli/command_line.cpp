@@ -22,6 +22,7 @@
 #include "cli/maelstrom_words.hpp"
 #include "cli/manual_pages.hpp"
 #include "cli/output.hpp"
+#include "cli/search/search_flags.hpp"
 #include "cli/serve_command.hpp"
 #include "cli/suite_command.hpp"
 #include "harness/errors.hpp"
@@ -95,8 +96,7 @@ void add_run(CLI::App& app, Selected& selected) {
       "With --backend sim or machine: every seed of the range");
   run->add_flag("--until-anomaly", flags.until_anomaly,
                 "With --backend sim or machine: seed after seed, to the first that fails");
-  run->add_flag("--search", flags.search,
-                "With --backend sim: many runs that go back to the rarest moments of earlier ones");
+  add_search_flags(*run, flags);
   add(run, "--check-limit", flags.check_limit, "LIMIT",
       "Budget of the checkers like 60s,4GiB; past it the verdict is unknown");
   run->add_flag("--ladder", flags.ladder, "Also the strongest promises that the history keeps");

@@ -12,6 +12,15 @@
 
 namespace faultrig {
 
+// What nobody gives is chosen by cli/search/exhaustive_runs.
+struct ExhaustiveFlags {
+  bool is_asked = false;
+  int operations = 3;
+  std::optional<int> crashes;
+  int timers = 0;
+  int most_runs = 1'000'000;
+};
+
 struct RunFlags {
   std::string program = "faultrig";  // as it was called, for the command that repeats the run
   std::string target;  // a bundled name, a target.toml or a program; empty with --plan
@@ -30,6 +39,7 @@ struct RunFlags {
   std::optional<std::string> seeds;   // "1..1000"; simulations only
   bool until_anomaly = false;         // stop at the first seed that fails
   bool search = false;                // go on from what earlier runs showed, and not by seeds alone
+  ExhaustiveFlags exhaustive;
   std::optional<int> threads;
   std::optional<std::string> check_limit;  // "60s,4GiB"
   bool ladder = false;  // also tell the strongest promises that the history keeps

@@ -29,6 +29,7 @@
 #include "cli/progress.hpp"
 #include "cli/read_logs.hpp"
 #include "cli/run_reports.hpp"
+#include "cli/search/exhaustive_runs.hpp"
 #include "cli/simulate.hpp"
 #include "experiment/conduct.hpp"
 #include "experiment/judged_run.hpp"
@@ -178,6 +179,7 @@ ExitCode run_command(const RunFlags& flags) {
   const auto program_start = Clock::now();
   // A file size limit is then an error of write(2), which is told like a full disk.
   std::signal(SIGXFSZ, SIG_IGN);
+  if (flags.exhaustive.is_asked) return run_exhaustive(flags);
   std::random_device entropy;
   // Short enough to be typed again.
   Experiment experiment = resolve_experiment(flags, entropy() % 1'000'000);

@@ -19,7 +19,7 @@
 #include "cli/memory_limit.hpp"
 #include "cli/progress.hpp"
 #include "cli/run_reports.hpp"
-#include "cli/search_runs.hpp"
+#include "cli/search/search_runs.hpp"
 #include "cli/seeds_display.hpp"
 #include "experiment/simulated_run.hpp"
 #include "harness/errors.hpp"

@@ -11,6 +11,7 @@
 #include "experiment/rule_watch.hpp"
 #include "experiment/targets.hpp"
 #include "harness/sim/sim_cluster.hpp"
+#include "harness/sim/steering.hpp"
 #include "workloads/workload.hpp"
 
 namespace faultrig {
@@ -87,6 +88,25 @@ class SimulationWatch final : public RunObserver {
   HistoryBuilder history_;
 };
 
+// A run whose plan has an order.
+class OrderedRun final : public RunObserver {
+ public:
+  OrderedRun(sim::Simulation& simulation, const sim::OrderSettings& order, sim::Chooser* chooser)
+      : listed_(order.steps),
+        steering_(simulation, order, chooser != nullptr ? *chooser : listed_) {}
+
+  sim::Steering& steering() { return steering_; }
+  void follow(RunParts&, RunCallbacks& callbacks) override {
+    callbacks.should_stop.join(
+        [this] { return std::string(steering_.is_dropped() ? "its order was dropped" : ""); });
+  }
+  void note_in(RunRecord& record) override { steering_.add_crashes(record.faults); }
+
+ private:
+  sim::ListedOrder listed_;
+  sim::Steering steering_;
+};
+
 // `messages` may be nullptr.
 JudgedRun simulate_and_note(const ReadySimulation& ready, std::uint64_t seed,
                             const SimulationExtras& extras, MessageLog* messages) {
@@ -100,11 +120,17 @@ JudgedRun simulate_and_note(const ReadySimulation& ready, std::uint64_t seed,
   }
   if (extras.listener != nullptr) simulation.tell(*extras.listener);
   sim::SimCluster cluster(simulation, extras.folder, ready.manifest.membership);
-  sim::SimDriver driver(simulation);
   Workload workload = ready.workload();
   SimulationWatch watch(plan, target, simulation, extras);
+  std::vector<RunObserver*> observers = {&watch};
+  std::optional<OrderedRun> ordered;
+  if (const std::optional<sim::OrderSettings> order = sim::read_order(plan)) {
+    observers.push_back(&ordered.emplace(simulation, *order, extras.chooser));
+    workload.main = ordered->steering().gate(std::move(workload.main));
+  }
+  sim::SimDriver driver(simulation, ordered ? &ordered->steering() : nullptr);
   RunRecord record = conduct(plan, ready.manifest, {ready.faults, workload},
-                             {cluster, driver, extras.folder, simulation.chance()}, {&watch});
+                             {cluster, driver, extras.folder, simulation.chance()}, observers);
   return judge_run(std::move(record), watch.history(), workload);
 }
 

@@ -21,6 +21,9 @@
 #include "workloads/workload.hpp"
 
 namespace faultrig {
+namespace sim {
+class Chooser;  // harness/sim/order.hpp
+}
 
 struct SimulationExtras {
   const RunFolder* folder = nullptr;  // what a live run stores, and the nodes' traces
@@ -30,6 +33,7 @@ struct SimulationExtras {
   // Every trace line, as a live node would write it; may be empty. Costs about as much as the rest.
   std::function<void(const TraceEvent&)> on_trace = {};
   sim::RunListener* listener = nullptr;  // hears what nodes do; borrowed
+  sim::Chooser* chooser = nullptr;       // in place of the steps of the plan's order; borrowed
 };
 
 // A plan with all that it says of a simulation understood, whatever the seed.

@@ -63,6 +63,11 @@ void Disk::crash(Time now) {
   busy_until_ = now;
 }
 
+void Disk::lose_syncs(Time now) {
+  settle(now, stays_in_process);
+  pending_.clear();
+}
+
 PowerLoss Disk::lose_power(Time now) {
   settle(now, stays_in_kernel);
   while (!pending_.empty() && random_.chance({1, 3})) {

@@ -35,6 +35,8 @@ class Disk {
 
   // The process ends; the kernel goes on.
   void crash(Time now);
+  // The process is about to end, and none of the syncs that are under way will be done.
+  void lose_syncs(Time now);
   // Everything that was not durable is lost, but for what happened to get there: any number of the
   // oldest writes, and a torn beginning of the next.
   PowerLoss lose_power(Time now);

@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include "checkers/history/whole.hpp"
+#include "harness/sim/order.hpp"
 
 namespace faultrig::sim {
 namespace {
@@ -98,7 +99,9 @@ std::string to_text(const Branch& branch) {
 WorldOptions read_world(const RunPlan& plan) {
   const Options sim = backend_options(plan, "sim");
   sim.expect_only({"latency_min_us", "latency_max_us", "reorder", "sync_min_us", "sync_max_us",
-                   "branch_ms", "branch_seed", "branches"});
+                   "branch_ms", "branch_seed", "branches", "order", "order_from_ms",
+                   "order_operations"});
+  read_order(plan);
   WorldOptions world;
   world.shortest_latency = microseconds(sim, "latency_min_us");
   world.longest_latency = microseconds(sim, "latency_max_us");

@@ -6,6 +6,7 @@
 // From branch_ms on every chance is that of branch_seed, unless one of them is 0: a run that goes
 // another way from there.
 // `branches = ["3250000 us: 7"]` is less: only the fate of packets is another from there on.
+// With `order` nothing is left to chance for a few operations (order.hpp).
 #pragma once
 
 #include <map>

@@ -74,9 +74,13 @@ class SimCluster final : public Cluster {
   std::map<NodeName, std::unique_ptr<LineFile>> trace_files_;
 };
 
+class Steering;
+
 class SimDriver final : public Driver {
  public:
-  explicit SimDriver(Simulation& simulation) : simulation_(simulation) {}
+  // Both are borrowed; `steering` is nullptr where chance decides.
+  explicit SimDriver(Simulation& simulation, Steering* steering = nullptr)
+      : simulation_(simulation), steering_(steering) {}
   Time now() override { return simulation_.now(); }
   std::string drive(Interpreter& interpreter, const ClientCodec& codec, FaultInjector& injector,
                     const std::function<std::string()>& should_stop) override;
@@ -87,6 +91,7 @@ class SimDriver final : public Driver {
   void complete(Interpreter& interpreter, const ClientCodec& codec);
 
   Simulation& simulation_;
+  Steering* steering_;
   std::vector<std::optional<Invocation>> asked_;  // by worker
 };
 

@@ -3,6 +3,7 @@
 #include <string>
 
 #include "harness/sim/sim_cluster.hpp"
+#include "harness/sim/steering.hpp"
 
 namespace faultrig::sim {
 namespace {
@@ -30,18 +31,28 @@ std::string SimDriver::drive(Interpreter& interpreter, const ClientCodec& codec,
         asked_[worker].reset();
       }
       interpreter.abandon(why, now());
+      if (steering_ != nullptr) steering_->let_go();
       return why;
     }
     if (now() >= asleep_until) {
       Command command = interpreter.next(now());
-      if (std::holds_alternative<DoneCommand>(command)) return "";
+      if (std::holds_alternative<DoneCommand>(command)) {
+        if (steering_ != nullptr) steering_->let_go();
+        return "";
+      }
       if (auto* invoke = std::get_if<InvokeCommand>(&command)) {
         start(std::move(*invoke), interpreter, codec, injector);
         continue;
       }
       asleep_until = std::get<WaitCommand>(command).until.value_or(Time::max());
     }
-    simulation_.advance(std::min(asleep_until, now() + longest_wait));
+    const Time limit = std::min(asleep_until, now() + longest_wait);
+    if (steering_ == nullptr) {
+      simulation_.advance(limit);
+    } else {
+      steering_->advance(limit);
+      asleep_until = Time{};
+    }
     if (simulation_.has_results()) {
       complete(interpreter, codec);
       asleep_until = Time{};

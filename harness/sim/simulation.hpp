@@ -155,6 +155,8 @@ class Simulation {
   const TraceDigest& digest() const { return digest_; }
 
  private:
+  friend class Steering;  // takes the place of chance and time
+
   struct Timer {
     std::uint64_t setting = 0;  // a queued event of another setting is void
     bool is_set = false;

@@ -62,6 +62,7 @@ const std::vector<Room>& rooms() {
        {"checkers/", "harness/", "workloads/", "nemesis/", "reports/", "experiment/"}},
       {"campaign/", campaign_and({})},
       {"campaign/search/", campaign_and({"campaign/search/"})},
+      {"campaign/exhaustive/", campaign_and({"campaign/exhaustive/"})},
       {"campaign/suite/", campaign_and({"campaign/suite/"})},
       {"campaign/grade/", campaign_and({"campaign/grade/"})},
       {"cli/", {""}},

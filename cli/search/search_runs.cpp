@@ -1,4 +1,4 @@
-#include "cli/search_runs.hpp"
+#include "cli/search/search_runs.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -78,18 +78,22 @@ ExitCode report_find(const SearchFind& find, const Experiment& searched, const R
     one.seed = fmt::format("{}", find.outcome.seed);
     return simulate_and_report(resolve_experiment(one, find.outcome.seed), one).code;
   }
+  return report_plan(find.plan, searched, one);
+}
+
+}  // namespace
+
+ExitCode report_plan(const RunPlan& plan, const Experiment& searched, const RunFlags& flags) {
   Experiment experiment;
-  experiment.plan = find.plan;
+  experiment.plan = plan;
   experiment.plan.check_threads = searched.plan.check_threads;
   experiment.manifest = searched.manifest;
   experiment.simulation = read_simulation(experiment.plan, experiment.manifest);
   experiment.workload = experiment.simulation->workload;
   experiment.faults = experiment.simulation->faults;
   experiment.is_repeated_by_plan = true;
-  return simulate_and_report(experiment, one).code;
+  return simulate_and_report(experiment, flags).code;
 }
-
-}  // namespace
 
 ExitCode run_search(const Experiment& experiment, const RunFlags& flags) {
   const SeedRange seeds =

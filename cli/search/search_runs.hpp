@@ -9,4 +9,7 @@ namespace faultrig {
 
 ExitCode run_search(const Experiment& experiment, const RunFlags& flags);
 
+// Runs, stores and reports what a search has made of the plan of `searched`.
+ExitCode report_plan(const RunPlan& plan, const Experiment& searched, const RunFlags& flags);
+
 }  // namespace faultrig

@@ -1,0 +1,90 @@
+#include "campaign/exhaustive/all_orders.hpp"
+
+#include <algorithm>
+
+#include "campaign/difference.hpp"
+#include "checkers/built_in_checks.hpp"
+#include "reports/words.hpp"
+
+namespace faultrig {
+namespace {
+
+// Why the order could not be judged; empty when it could. That a few operations are little is
+// known.
+std::string why_order_is_open(const JudgedRun& run) {
+  for (const Verdict& verdict : run.judgement.verdicts) {
+    if (verdict.validity != Validity::unknown || verdict.checker == checks::activity) continue;
+    return verdict.reasons.empty() ? verdict.checker : without_particulars(verdict.reasons.front());
+  }
+  return "";
+}
+
+class OrdersSearch {
+ public:
+  OrdersSearch(const ReadySimulation& small, const AllOrdersOptions& options)
+      : small_(small), options_(options) {}
+
+  OrdersReport carry_out() {
+    for (int crashes = 0; crashes <= options_.bounds.crashes; ++crashes) {
+      OrdersCovered& covered = report_.covered.emplace_back();
+      covered.crashes = crashes;
+      OrderTree tree({crashes, options_.bounds.timers});
+      report_.valid = 0;  // they all come again
+      report_.unknowns.clear();
+      do {
+        if (!run_one(tree, covered)) return std::move(report_);
+      } while (tree.next());
+      covered.is_finished = covered.too_long == 0;
+    }
+    return std::move(report_);
+  }
+
+ private:
+  // False when the search is over.
+  bool run_one(OrderTree& tree, OrdersCovered& covered) {
+    if (report_.runs == options_.most_runs) return false;
+    SimulationExtras extras;
+    extras.chooser = &tree;
+    extras.callbacks.should_stop = [&] {
+      report_.was_stopped = report_.was_stopped || (options_.should_stop && options_.should_stop());
+      return std::string(report_.was_stopped ? "stopped" : "");
+    };
+    const JudgedRun run = simulate(small_, *small_.plan.seed, extras);
+    if (report_.was_stopped) return false;
+    ++report_.runs;
+    if (options_.progress) options_.progress(covered.crashes, report_.runs);
+    report_.difference = difference_within(run.record);
+    if (report_.difference.empty()) report_.difference = tree.difference();
+    if (!report_.difference.empty()) return false;
+    if (tree.drop() == OrderTree::Drop::too_long) ++covered.too_long;
+    // What a dropped run has shown up to there, another one shows as well.
+    if (tree.drop() != OrderTree::Drop::none) return true;
+    ++covered.orders;
+    if (run.judgement.validity == Validity::invalid) {
+      sim::write_order(tree.steps(), report_.find.emplace(small_.plan));
+      return false;
+    }
+    const std::string why = why_order_is_open(run);
+    ++(why.empty() ? report_.valid : report_.unknowns[why]);
+    return true;
+  }
+
+  const ReadySimulation& small_;
+  const AllOrdersOptions& options_;
+  OrdersReport report_;
+};
+
+}  // namespace
+
+OrdersReport run_all_orders(const ReadySimulation& small, const AllOrdersOptions& options) {
+  return OrdersSearch(small, options).carry_out();
+}
+
+Validity validity_of(const OrdersReport& report) {
+  if (report.find) return Validity::invalid;
+  const bool is_whole = std::ranges::all_of(report.covered, &OrdersCovered::is_finished);
+  return is_whole && report.valid > 0 && report.unknowns.empty() ? Validity::valid
+                                                                 : Validity::unknown;
+}
+
+}  // namespace faultrig

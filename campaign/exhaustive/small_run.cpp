@@ -1,0 +1,115 @@
+#include "campaign/exhaustive/small_run.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+#include <tuple>
+
+#include "checkers/invariants/shown.hpp"
+
+namespace faultrig {
+namespace {
+
+constexpr std::uint64_t seeds_of_pilots = 48;
+constexpr std::chrono::milliseconds longest_start{5'000}, calm_after_start{200};
+
+RunPlan without_faults(RunPlan plan) {
+  plan.faults.clear();
+  plan.fault_script.clear();
+  plan.progress = {};
+  plan.stop_on_anomaly = false;
+  // Shares and latencies of three operations say nothing.
+  plan.limits.clear();
+  plan.availability.clear();
+  plan.check_threads = 1;
+  return plan;
+}
+
+// When the system has done its first change, and a little longer: elections are over by then.
+std::chrono::milliseconds time_to_serve(RunPlan plan, const TargetManifest& manifest) {
+  plan.workload_script.clear();
+  plan.duration = longest_start;
+  plan.rate = 50;
+  std::optional<Time> served;
+  SimulationExtras extras;
+  extras.on_event = [&](const Event& event) {
+    if (!served && event.type == EventType::ok && role_of(event.f).changes) served = event.time;
+  };
+  extras.callbacks.should_stop = [&] { return std::string(served ? "it serves" : ""); };
+  simulate(plan, manifest, extras);
+  return std::chrono::ceil<std::chrono::milliseconds>(served.value_or(longest_start)) +
+         calm_after_start;
+}
+
+// Those of the order; final reads come behind them.
+std::vector<Operation> ordered_operations(const ReadySimulation& ready) {
+  bool is_over = false;
+  SimulationExtras extras;
+  extras.callbacks.progress = [&](const RunProgress& now) { is_over = now.phase == "healing"; };
+  extras.callbacks.should_stop = [&] { return std::string(is_over ? "it is over" : ""); };
+  const JudgedRun run = simulate(ready, *ready.plan.seed, extras);
+  return {run.history.operations().begin(), run.history.operations().end()};
+}
+
+// More is better.
+auto worth_of_operations(const std::vector<Operation>& operations) {
+  std::set<std::optional<Value>> keys;
+  std::ptrdiff_t changes = 0, tells = 0, done = 0;
+  for (const Operation& operation : operations) {
+    keys.insert(operation.key);
+    if (operation.outcome != Outcome::ok) continue;
+    ++done;
+    if (role_of(operation.f).changes) ++changes;
+    if (role_of(operation.f).tells) ++tells;
+  }
+  return std::tuple(changes > 0 && tells > 0, -std::ssize(keys), done, changes);
+}
+
+std::string in_short(const Operation& operation, int clients) {
+  std::string text = fmt::format("c{} {}", operation.process % clients, operation.f);
+  if (operation.key) text += fmt::format(" [{}]", operation.key->to_string());
+  if (!operation.input.is_nil()) text += " " + operation.input.to_string();
+  return text;
+}
+
+}  // namespace
+
+SmallRun small_run(const ReadySimulation& asked, int operations, OrderBounds bounds,
+                   bool keeps_seed) {
+  const RunPlan calm = without_faults(asked.plan);
+  if (sim::read_order(calm)) {
+    throw backend_options(calm, "sim")
+        .error("order_operations", "the plan has an order already",
+               "take it out, or run the plan without --exhaustive");
+  }
+  if (!calm.workload_script.empty()) operations = static_cast<int>(calm.workload_script.size());
+  const std::uint64_t seeds = keeps_seed || !calm.workload_script.empty() ? 1 : seeds_of_pilots;
+  std::optional<ReadySimulation> best;
+  std::vector<Operation> best_operations;
+  for (std::uint64_t i = 0; i < seeds; ++i) {
+    RunPlan plan = calm;
+    plan.seed = *calm.seed + i;
+    const std::chrono::milliseconds from = time_to_serve(plan, asked.manifest);
+    Options& sim = plan.backend_options.try_emplace("sim", plan.file, "sim").first->second;
+    sim.set("order_operations", operations);
+    sim.set("order_from_ms", from.count());
+    plan.rate = 0;
+    // The order ends the phase, long before.
+    const int waits = operations + bounds.timers + 1;
+    plan.duration = std::min(from + waits * (plan.timeout + std::chrono::seconds(1)),
+                             std::chrono::milliseconds(day_in_ms));
+    ReadySimulation ready = read_simulation(plan, asked.manifest);
+    std::vector<Operation> found = ordered_operations(ready);
+    if (best && worth_of_operations(found) <= worth_of_operations(best_operations)) continue;
+    best = std::move(ready);
+    best_operations = std::move(found);
+  }
+  SmallRun small{std::move(*best), {}};
+  for (const Operation& operation : best_operations) {
+    small.operations.push_back(in_short(operation, calm.clients));
+  }
+  return small;
+}
+
+}  // namespace faultrig

@@ -1,0 +1,157 @@
+#include "cli/search/exhaustive_runs.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdio>
+#include <utility>
+
+#include "campaign/exhaustive/all_orders.hpp"
+#include "campaign/exhaustive/small_run.hpp"
+#include "campaign/exit_code.hpp"
+#include "checkers/history/shown_text.hpp"
+#include "cli/interruption.hpp"
+#include "cli/memory_limit.hpp"
+#include "cli/search/search_runs.hpp"
+#include "cli/seeds_display.hpp"
+#include "harness/errors.hpp"
+#include "harness/faults/fault_catalog.hpp"
+#include "reports/words.hpp"
+
+namespace faultrig {
+namespace {
+
+constexpr int most_crashes_and_timers = 100;
+
+void refuse_bound(const char* flag, int value, int low, int high) {
+  if (low <= value && value <= high) return;
+  throw UsageError(fmt::format("{} {} is out of range", flag, value),
+                   fmt::format("give a number from {} to {}", low, high));
+}
+
+void refuse_wrong_bounds(const RunFlags& flags) {
+  const ExhaustiveFlags& bounds = flags.exhaustive;
+  refuse_bound("--operations", bounds.operations, 1, sim::OrderSettings::most_operations);
+  refuse_bound("--crashes", bounds.crashes.value_or(0), 0, most_crashes_and_timers);
+  refuse_bound("--timers", bounds.timers, 0, most_crashes_and_timers);
+  refuse_bound("--most-runs", bounds.most_runs, 1, INT32_MAX);
+  if (flags.fields.at("--backend") == "sim") return;
+  throw UsageError("--exhaustive is for simulations", "leave --backend out");
+}
+
+// Three nodes and two clients, or the fewest above that which the system and the workload take.
+Experiment smallest_experiment(const RunFlags& flags) {
+  Experiment usual = resolve_experiment(flags, 1);
+  if (!flags.plan.empty()) return usual;
+  for (int nodes = 3; nodes <= std::max(3, usual.plan.nodes); ++nodes) {
+    for (int clients = 2; clients <= std::max(2, usual.plan.clients); ++clients) {
+      RunFlags small = flags;
+      small.fields.try_emplace("--nodes", std::to_string(std::min(nodes, usual.plan.nodes)));
+      small.fields.try_emplace("--clients", std::to_string(clients));
+      try {
+        return resolve_experiment(small, 1);
+      } catch (const UsageError&) {  // too few
+      }
+    }
+  }
+  return usual;
+}
+
+bool kills_nodes(const RunPlan& plan) {
+  return std::ranges::any_of(fault_words(plan), [](const std::string& word) {
+    const FaultDescription* const fault = find_fault(word);
+    const std::string family = fault != nullptr ? fault->family_name() : word;
+    return family == "swarm" || family == "kill" || family == "power";
+  });
+}
+
+std::string crashes_in_words(int crashes) {
+  if (crashes == 0) return "without a crash";
+  return fmt::format("with up to {} {}", crashes, crashes == 1 ? "crash" : "crashes");
+}
+
+void say_small_run(const SmallRun& small) {
+  const RunPlan& plan = small.ready.plan;
+  fmt::print("{} on {}, seed {}: {}\n", counted(small.operations.size(), "operation"),
+             counted(static_cast<std::uint64_t>(plan.nodes), "node"), *plan.seed,
+             shown(fmt::format("{}", fmt::join(small.operations, ", "))));
+  std::fflush(stdout);
+}
+
+void say_covered(const OrdersCovered& covered, const OrdersReport& report) {
+  const std::string orders = counted(covered.orders, "order");
+  if (covered.is_finished) {
+    return fmt::print("  {:<10} all {} {}\n", "finished", orders,
+                      crashes_in_words(covered.crashes));
+  }
+  const std::string why = report.find                  ? "the last one failed"
+                          : report.was_stopped         ? "it was interrupted"
+                          : !report.difference.empty() ? "the program does not repeat"
+                          : covered.too_long > 0       ? fmt::format("{} had more than {} steps",
+                                                                     counted(covered.too_long, "other"),
+                                                                     OrderTree::most_steps)
+                                                       : "--most-runs allows no more";
+  fmt::print("  {:<10} {} {}; {}\n", "unfinished", orders, crashes_in_words(covered.crashes), why);
+}
+
+// What `finished` does not mean.
+void say_left_out(const SmallRun& small, OrderBounds bounds) {
+  const char* title = "left out";
+  const auto say = [&](const std::string& what, const std::string& flags) {
+    fmt::print("  {:<10} {}  (try {})\n", std::exchange(title, ""), what, flags);
+  };
+  say("other operations, and other luck of the nodes", "--operations, --seed");
+  if (!small.ready.settings.with(0).network.reorders) {
+    say("messages that overtake others on their link", "--set sim.reorder=true");
+  }
+  say(bounds.timers == 0 ? "timers that fire while messages are under way"
+                         : "more timers that fire while messages are under way",
+      fmt::format("--timers {}", bounds.timers + 1));
+  say("nodes that stay down, messages that are lost or come twice, wrong clocks", "--search");
+}
+
+}  // namespace
+
+ExitCode run_exhaustive(const RunFlags& asked) {
+  RunFlags flags = asked;
+  flags.fields.try_emplace("--backend", "sim");
+  refuse_wrong_bounds(flags);
+  const MemoryLimit limit(available_memory() / 10 * 9);
+  const Experiment experiment = smallest_experiment(flags);
+  AllOrdersOptions options;
+  options.bounds = {flags.exhaustive.crashes.value_or(kills_nodes(experiment.plan) ? 1 : 0),
+                    flags.exhaustive.timers};
+  options.most_runs = static_cast<std::uint64_t>(flags.exhaustive.most_runs);
+  const SmallRun small = small_run(*experiment.simulation, flags.exhaustive.operations,
+                                   options.bounds, flags.seed.has_value());
+  say_small_run(small);
+
+  using Steady = std::chrono::steady_clock;
+  constexpr std::chrono::seconds between_lines{10};
+  const auto start = Steady::now();
+  auto next_line = start + between_lines;
+  options.progress = [&](int crashes, std::uint64_t runs) {
+    if (flags.quiet || Steady::now() < next_line) return;
+    next_line = Steady::now() + between_lines;
+    fmt::print(stderr, "{} so far, now {}\n", counted(runs, "run"), crashes_in_words(crashes));
+  };
+  const Interruption interruption;
+  options.should_stop = [&] { return !interruption.reason().empty(); };
+  const OrdersReport report = run_all_orders(small.ready, options);
+
+  const Validity validity = validity_of(report);
+  fmt::print("{} in {:.1f} s: {}\n", counted(report.runs, "run"),
+             std::chrono::duration<double>(Steady::now() - start).count(), to_string(validity));
+  for (const OrdersCovered& covered : report.covered) say_covered(covered, report);
+  say_counts("unknown", report.unknowns);
+  if (!report.difference.empty()) fmt::print("  {:<10} {}\n", "differs", shown(report.difference));
+  if (validity == Validity::valid) say_left_out(small, options.bounds);
+  std::fflush(stdout);
+  if (!report.find) return report.was_stopped ? ExitCode::interrupted : exit_code_of(validity);
+  fmt::print("\nthe order that failed:\n\n");
+  return report_plan(*report.find, experiment, flags);
+}
+
+}  // namespace faultrig
