@@ -1,18 +1,22 @@
-// Random seeds against `--search`: how many runs and how much processor time until clients are told
-// something wrong, for planted bugs that clients seldom notice. Nobody looks inside the nodes: no
-// rule and no invariant ends a run. Each bug several times, each time with seeds of its own.
-//   bench_search [RUNS] [TIMES] [BUG...]   at most so many runs a time; bugs as TARGET/NAME
+// Random seeds against `--search` and against Mallory's idea: how much processor time until clients
+// are told something wrong. Nobody looks inside the nodes: no rule and no invariant ends a run.
+// Each bug several times, each time with seeds of its own.
+//   bench_search [MS] [TIMES] [BUG...]   at most so much processor time a time
+// A BUG is TARGET/NAME, or TARGET for all of its bugs; without any, those of all bundled targets.
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdio>
 #include <cstdlib>
 #include <ctime>
+#include <limits>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "bench/plain_mallory.hpp"
 #include "campaign/search/behaviour.hpp"
 #include "campaign/search/corpus.hpp"
 #include "campaign/search/sightings.hpp"
@@ -26,30 +30,18 @@ namespace {
 
 using namespace faultrig;
 
-// Of 30 seeds with the target's first workload clients notice these in none to six.
-const std::vector<std::string> seldom_noticed = {
-    "raft_kv/raft-double-vote",
-    "raft_kv/raft-stale-read-from-old-leader",
-    "raft_kv/raft-truncate-on-any-append",
-    "raft_kv/raft-readindex-before-noop",
-    "raft_kv/raft-skip-prev-check",
-    "raft_kv/raft-commit-min-of-last-log",
-    "raft_kv/raft-no-persist-vote",
-    "paxos_kv/paxos-accept-below-promise",
-    "paxos_kv/paxos-adopt-any-accepted",
-    "paxos_kv/paxos-count-duplicate-acks",
-    "paxos_kv/paxos-ballot-not-unique",
-    "pb_kv/vs-restart-undetected",
-    "pb_kv/pb-forward-reorder",
-    "mvcc_kv/mvcc-half-commit",
-    "bank_2pc/tpc-coordinator-forgets-decision",
-    "causal_kv/causal-sync-adopts-clock",
-};
+constexpr double not_found = std::numeric_limits<double>::infinity();
+constexpr std::uint64_t endless = 1'000'000;  // runs
 
-struct Effort {
-  std::uint64_t runs = 0;
-  double seconds = 0;  // of a processor
-  bool found = false;
+// Milliseconds of a processor.
+class Stopwatch {
+ public:
+  double read() const {
+    return static_cast<double>(std::clock() - start_) * 1'000 / CLOCKS_PER_SEC;
+  }
+
+ private:
+  std::clock_t start_ = std::clock();
 };
 
 // What the clients of a run saw.
@@ -67,35 +59,43 @@ SeedOutcome judged_by_clients(const JudgedRun& run, std::uint64_t seed) {
   return outcome;
 }
 
-template <typename Work>
-Effort measured(const Work& work) {
-  const std::clock_t start = std::clock();
-  Effort effort = work();
-  effort.seconds = static_cast<double>(std::clock() - start) / CLOCKS_PER_SEC;
-  return effort;
+bool fails_for_clients(const JudgedRun& run) {
+  return judged_by_clients(run, 0).validity == Validity::invalid;
 }
 
-Effort by_seeds(const ReadySimulation& ready, std::uint64_t first, std::uint64_t most) {
-  SeedsOptions options;
-  options.threads = 1;
-  options.until_anomaly = true;
-  const TrySeed try_seed = [&](std::uint64_t seed, const auto&) {
-    return std::optional(judged_by_clients(simulate(ready, seed), seed));
+// Each of these goes on to the first failure, or until it is too late.
+using IsLate = std::function<bool()>;
+
+bool by_seeds(const ReadySimulation& ready, std::uint64_t seed, const IsLate& is_late) {
+  while (!is_late()) {
+    if (fails_for_clients(simulate(ready, seed++))) return true;
+  }
+  return false;
+}
+
+bool by_search(const ReadySimulation& ready, std::uint64_t first, const IsLate& is_late) {
+  SearchGround ground = simulated_ground(ready, judged_by_clients);
+  ground.run = [&, run = ground.run](const RunPlan& plan, bool is_seed_alone, const auto&) {
+    return is_late() ? std::nullopt : run(plan, is_seed_alone, {});
   };
-  const SeedsResult result = run_seeds(try_seed, {first, first + most - 1}, options);
-  return {result.outcomes.size(), 0, result.first_anomaly.has_value()};
-}
-
-Effort by_search(const ReadySimulation& ready, std::uint64_t first, std::uint64_t most) {
   SearchOptions options;
   options.threads = 1;
   options.until_anomaly = true;
   options.first_seed = first;
-  options.runs = most;
-  const SearchReport result =
-      search(ready.plan, simulated_ground(ready, judged_by_clients), options);
-  return {result.runs, 0, result.first_anomaly.has_value()};
+  options.runs = endless;
+  return search(ready.plan, ground, options).first_anomaly.has_value();
 }
+
+bool by_mallory(const ReadySimulation& ready, std::uint64_t seed, const IsLate& is_late) {
+  PlainMallory mallory(ready, seed);
+  while (!is_late()) {
+    if (fails_for_clients(mallory.run(seed++))) return true;
+  }
+  return false;
+}
+
+constexpr std::array ways = {by_seeds, by_search, by_mallory};
+using Times = std::array<double, ways.size()>;
 
 ReadySimulation with_bug(const std::string& name) {
   const std::size_t slash = name.find('/');
@@ -108,60 +108,106 @@ ReadySimulation with_bug(const std::string& name) {
   return read_simulation(experiment.plan, experiment.manifest);
 }
 
-std::string words_of(std::vector<Effort> efforts) {
-  std::ranges::sort(efforts, {}, &Effort::seconds);
-  const Effort& median = efforts[efforts.size() / 2];
-  const Effort& worst = efforts.back();
-  const auto found = std::ranges::count(efforts, true, &Effort::found);
-  return fmt::format("{}/{} {:>5} {:>6.2f} s {:>5} {:>6.2f} s", found, efforts.size(), median.runs,
-                     median.seconds, worst.runs, worst.seconds);
+double median_of(std::vector<double> all) {
+  std::ranges::sort(all);
+  return all[all.size() / 2];
+}
+
+Times times_to_find(const std::string& bug, double most_ms, std::uint64_t times) {
+  const ReadySimulation ready = with_bug(bug);
+  Times medians{};
+  for (std::size_t way = 0; way < ways.size(); ++way) {
+    std::vector<double> all;
+    // Where most have missed it, the median has.
+    for (std::uint64_t i = 0; i < times; ++i) {
+      const bool is_missed =
+          2 * static_cast<std::uint64_t>(std::ranges::count(all, not_found)) >= times;
+      const Stopwatch watch;
+      const bool is_found =
+          !is_missed && ways[way](ready, 1 + i * 100'000, [&] { return watch.read() > most_ms; });
+      all.push_back(is_found ? watch.read() : not_found);
+    }
+    medians[way] = median_of(all);
+  }
+  return medians;
+}
+
+std::vector<std::string> bugs_named(std::vector<std::string> names) {
+  if (names.empty()) names = bundled_targets();
+  std::vector<std::string> bugs;
+  for (const std::string& name : names) {
+    if (name.find('/') != std::string::npos) {
+      bugs.push_back(name);
+      continue;
+    }
+    for (const PlantedBug& bug : find_target(name).bugs) bugs.push_back(name + "/" + bug.name);
+  }
+  return bugs;
+}
+
+void sum_up(const std::vector<Times>& all, double most_ms) {
+  std::array<std::vector<double>, ways.size()> of_found;  // that any way has found
+  std::vector<double> ratios;                             // where seeds have
+  std::size_t twice_as_slow = 0;
+  for (const Times& times : all) {
+    if (std::ranges::min(times) == not_found) continue;
+    for (std::size_t way = 0; way < ways.size(); ++way) of_found[way].push_back(times[way]);
+    if (times[0] == not_found) continue;
+    ratios.push_back(times[1] / times[0]);
+    if ((times[1] == not_found ? most_ms : times[1]) > 2 * times[0]) ++twice_as_slow;
+  }
+  if (ratios.empty()) return;
+  const auto found = [](const std::vector<double>& times) {
+    return std::ssize(times) - std::ranges::count(times, not_found);
+  };
+  fmt::print("{:<50} {:>8} {:>8} {:>8}\n", fmt::format("found, of {}", all.size()),
+             found(of_found[0]), found(of_found[1]), found(of_found[2]));
+  fmt::print("{:<50} {:>8.1f} {:>8.1f} {:>8.1f}\n",
+             fmt::format("median of the {} that any has found", of_found[0].size()),
+             median_of(of_found[0]), median_of(of_found[1]), median_of(of_found[2]));
+  fmt::print(
+      "--search takes {:.2f} of the time of seeds in the median, and more than twice for {}\n",
+      median_of(ratios), twice_as_slow);
 }
 
 // The same seeds without a search and with all that a search does with a run.
 void measure_listening(const std::string& target) {
-  constexpr std::uint64_t seeds = 100;
+  constexpr std::uint64_t seeds = 40;
   const ReadySimulation ready = with_bug(target);
   const SearchGround ground = simulated_ground(ready, judged_by_clients);
-  const Effort alone = measured([&] {
-    for (std::uint64_t seed = 1; seed <= seeds; ++seed) simulate(ready, seed);
-    return Effort{seeds, 0, false};
-  });
-  const Effort listening = measured([&] {
-    SearchCorpus corpus;
-    Sightings sightings(ground.leader_event, ground.expected_events);
-    for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
-      RunPlan plan = ready.plan;
-      plan.seed = seed;
-      std::optional<SearchedRun> run = ground.run(plan, true, {});
-      sightings.add(run->notes, run->faults, run->waits);
-      corpus.learn(behaviour_of(run->notes, run->faults),
-                   {{}, std::move(run->faults), run->begun, run->ended});
-    }
-    return Effort{seeds, 0, false};
-  });
-  fmt::print("a run of {} takes {:.1f} ms, and {:+.0f} % in a search\n", target,
-             alone.seconds * 1'000 / seeds, (listening.seconds / alone.seconds - 1) * 100);
+  SearchCorpus corpus;
+  Sightings sightings(ground.leader_event, ground.expected_events);
+  double alone = 0, listening = 0;
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+    const Stopwatch first;
+    simulate(ready, seed);
+    alone += first.read();
+    const Stopwatch second;
+    RunPlan plan = ready.plan;
+    plan.seed = seed;
+    std::optional<SearchedRun> run = ground.run(plan, true, {});
+    sightings.add(run->notes, run->faults, run->waits);
+    const std::vector<Feature> behaviour = behaviour_of(run->notes, run->faults);
+    corpus.learn(behaviour, {{}, std::move(run->faults), run->begun, run->ended});
+    listening += second.read();
+  }
+  fmt::print("a run of {} takes {:.1f} ms, and {:+.0f} % in a search\n", target, alone / seeds,
+             (listening / alone - 1) * 100);
 }
 
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::uint64_t most = argc > 1 ? std::strtoull(argv[1], nullptr, 10) : 400;
-  const std::uint64_t times = argc > 2 ? std::strtoull(argv[2], nullptr, 10) : 5;
-  std::vector<std::string> bugs(argv + std::min(argc, 3), argv + argc);
-  if (bugs.empty()) bugs = seldom_noticed;
-  fmt::print("{:<42} {:^32}   {:^32}\n", "found; runs and processor time, median, worst", "seeds",
-             "--search");
-  for (const std::string& bug : bugs) {
-    const ReadySimulation ready = with_bug(bug);
-    std::vector<Effort> seeds, searches;
-    for (std::uint64_t i = 0; i < times; ++i) {
-      const std::uint64_t first = 1 + i * 100'000;
-      seeds.push_back(measured([&] { return by_seeds(ready, first, most); }));
-      searches.push_back(measured([&] { return by_search(ready, first, most); }));
-    }
-    fmt::print("{:<42} {}   {}\n", bug, words_of(seeds), words_of(searches));
+  const double most_ms = argc > 1 ? std::strtod(argv[1], nullptr) : 500;
+  const std::uint64_t times = std::max(1ULL, argc > 2 ? std::strtoull(argv[2], nullptr, 10) : 3);
+  fmt::print("{:<50} {:>8} {:>8} {:>8}\n", "median ms to the first failure; inf: not found",
+             "seeds", "--search", "Mallory");
+  std::vector<Times> all;
+  for (const std::string& bug : bugs_named({argv + std::min(argc, 3), argv + argc})) {
+    const Times& found = all.emplace_back(times_to_find(bug, most_ms, times));
+    fmt::print("{:<50} {:>8.1f} {:>8.1f} {:>8.1f}\n", bug, found[0], found[1], found[2]);
     std::fflush(stdout);
   }
-  measure_listening("raft_kv");
+  sum_up(all, most_ms);
+  for (const char* target : {"raft_kv", "bank_2pc", "dynamo"}) measure_listening(target);
 }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <numeric>
 
 #include "campaign/failure.hpp"
 #include "campaign/minimize.hpp"
@@ -67,6 +68,13 @@ class Shrinker {
           sim::write_order(steps, candidate);
           return fails(std::move(candidate));
         };
+    // The steps of the last operation are then left out like any that cannot be taken.
+    for (int count = std::reduce(order.operations.begin(), order.operations.end()) - 1;
+         count > 0 && best_.workload_script.empty(); --count) {
+      RunPlan candidate = best_;
+      candidate.backend_options.at("sim").set("order_operations", count);
+      if (!fails(std::move(candidate))) break;
+    }
     minimized(order.steps, still_fails, [this] { return is_stopped(); });
     Shrunk shrunk = finished();
     const JudgedRun run = simulate(best_, manifest_);

@@ -22,6 +22,7 @@
 #include "cli/experiment.hpp"
 #include "cli/interruption.hpp"
 #include "cli/machine/machine_run.hpp"
+#include "cli/machine/machine_search.hpp"
 #include "cli/machine/machine_seeds.hpp"
 #include "cli/machine/machine_turn.hpp"
 #include "cli/maelstrom_words.hpp"
@@ -184,15 +185,15 @@ ExitCode run_command(const RunFlags& flags) {
   // Short enough to be typed again.
   Experiment experiment = resolve_experiment(flags, entropy() % 1'000'000);
   if (experiment.plan.backend == "sim") return run_simulated(experiment, flags);
-  if (flags.search) {
-    throw UsageError("--search is for runs that can go on otherwise from any moment",
-                     "add --backend sim");
-  }
   const live::Backend& backend = *live::find_backend(experiment.plan.backend);
   const std::optional<std::string> repeat_with = live::repeated_from_outside();
   if (backend.repeats && !repeat_with) {
+    if (flags.search) return run_search_in_machines(experiment, flags);
     const bool has_many = flags.seeds || flags.until_anomaly;
     return has_many ? run_seeds_in_machines(experiment, flags) : run_in_machine(experiment, flags);
+  }
+  if (flags.search) {
+    throw UsageError("--search is for runs that repeat", "add --backend sim or machine");
   }
   if (flags.seeds || flags.until_anomaly) {
     throw UsageError("--seeds and --until-anomaly are for runs that repeat",

@@ -146,7 +146,8 @@ ExitCode report_run(const Experiment& experiment, JudgedRun& run, const RunFolde
                                : experiment.repeat_with;
   if (!run.record.costs) run.record.costs.emplace();
   const std::vector<std::string> untried = untried_families(run.record.plan);
-  if (run.judgement.validity == Validity::valid && run.record.hints.empty() && !untried.empty()) {
+  const bool has_advice = !run.record.hints.empty() && !run.record.hints[0].starts_with("never: ");
+  if (run.judgement.validity == Validity::valid && !has_advice && !untried.empty()) {
     run.record.hints.push_back(fmt::format("faults of {} were not tried: --faults {}",
                                            listed(untried), fmt::join(untried, ",")));
   }

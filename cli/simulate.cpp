@@ -157,6 +157,8 @@ StoredSimulation simulate_and_report(const Experiment& experiment, const RunFlag
   const Interruption interruption;
   SimulationExtras extras;
   extras.folder = &folder;
+  NoteTaker notes;
+  extras.listener = &notes;
   extras.callbacks.should_stop = [&] { return interruption.reason(); };
   const auto start = Clock::now();
   JudgedRun run = simulate(*experiment.simulation, *experiment.plan.seed, extras);
@@ -167,6 +169,10 @@ StoredSimulation simulate_and_report(const Experiment& experiment, const RunFlag
   StoredSimulation stored;
   stored.folder = folder.path().string();
   run.record.hints = hints_for(run, experiment);
+  if (run.judgement.validity == Validity::valid) {
+    std::string never = never_hint(*experiment.simulation, run, notes.take());
+    if (!never.empty()) run.record.hints.push_back(std::move(never));
+  }
   stored.code = report_run(experiment, run, folder, output_flags(flags));
   if (flags.ladder) say_ladder(run.history, experiment.workload().model, experiment.plan);
   stored.run = std::move(run);

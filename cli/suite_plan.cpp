@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <map>
 
+#include "campaign/search/simulated.hpp"
 #include "checkers/models/catalog.hpp"
 #include "checkers/rules/rule.hpp"
 #include "cli/bundled.hpp"
@@ -153,6 +154,7 @@ RunCommand command_for_cells(const std::string& suite_file) {
     flags.runs_folder = runs.string();
     return run_command(flags);
   };
+  command.simulate_and_listen = simulate_and_listen;
   command.to_repeat = [=](const PlannedCell& cell, const RunPlan& plan) {
     return command_to_repeat(flags_with_seed(cell), plan);
   };

@@ -96,15 +96,23 @@ class OrderedRun final : public RunObserver {
         steering_(simulation, order, chooser != nullptr ? *chooser : listed_) {}
 
   sim::Steering& steering() { return steering_; }
-  void follow(RunParts&, RunCallbacks& callbacks) override {
+  void follow(RunParts& parts, RunCallbacks& callbacks) override {
+    folder_ = parts.folder;
     callbacks.should_stop.join(
         [this] { return std::string(steering_.is_dropped() ? "its order was dropped" : ""); });
   }
-  void note_in(RunRecord& record) override { steering_.add_crashes(record.faults); }
+  void note_in(RunRecord& record) override {
+    const std::size_t others = record.faults.size();
+    steering_.add_crashes(record.faults);
+    for (std::size_t i = others; i < record.faults.size() && folder_ != nullptr; ++i) {
+      LineFile(folder_->file("faults.jsonl")).append(to_stored_line(record.faults[i]));
+    }
+  }
 
  private:
   sim::ListedOrder listed_;
   sim::Steering steering_;
+  const RunFolder* folder_ = nullptr;
 };
 
 // `messages` may be nullptr.

@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "checkers/invariants/shown.hpp"
+#include "harness/errors.hpp"
 
 namespace faultrig {
 namespace {
@@ -24,6 +25,19 @@ RunPlan without_faults(RunPlan plan) {
   plan.availability.clear();
   plan.check_threads = 1;
   return plan;
+}
+
+// Where the workload has several keys, and the plan does not say how many.
+RunPlan with_one_key(const RunPlan& plan) {
+  if (plan.workload_options.has("keys")) return plan;
+  RunPlan narrow = plan;
+  narrow.workload_options.set("keys", 1);
+  try {
+    read_workload(narrow);
+    return narrow;
+  } catch (const UsageError&) {
+    return plan;
+  }
 }
 
 // When the system has done its first change, and a little longer: elections are over by then.
@@ -46,7 +60,9 @@ std::chrono::milliseconds time_to_serve(RunPlan plan, const TargetManifest& mani
 std::vector<Operation> ordered_operations(const ReadySimulation& ready) {
   bool is_over = false;
   SimulationExtras extras;
-  extras.callbacks.progress = [&](const RunProgress& now) { is_over = now.phase == "healing"; };
+  extras.callbacks.progress = [&](const RunProgress& now) {
+    is_over = is_over || now.phase == "healing";
+  };
   extras.callbacks.should_stop = [&] { return std::string(is_over ? "it is over" : ""); };
   const JudgedRun run = simulate(ready, *ready.plan.seed, extras);
   return {run.history.operations().begin(), run.history.operations().end()};
@@ -77,7 +93,7 @@ std::string in_short(const Operation& operation, int clients) {
 
 SmallRun small_run(const ReadySimulation& asked, int operations, OrderBounds bounds,
                    bool keeps_seed) {
-  const RunPlan calm = without_faults(asked.plan);
+  const RunPlan calm = with_one_key(without_faults(asked.plan));
   if (sim::read_order(calm)) {
     throw backend_options(calm, "sim")
         .error("order_operations", "the plan has an order already",

@@ -11,7 +11,6 @@
 namespace faultrig {
 namespace {
 
-constexpr std::size_t runs_at_once = 8;
 constexpr std::size_t most_never = 6;
 
 class BehaviourSearch {
@@ -22,13 +21,15 @@ class BehaviourSearch {
         options_(options),
         random_(Random(options.first_seed).fork("search")),
         next_seed_(options.first_seed),
+        shares_(static_cast<double>(ground.means.shortest_run.count()) /
+                static_cast<double>(plan.duration.count())),
         sightings_(ground.leader_event, ground.expected_events) {}
 
   SearchReport carry_out() {
     while (!is_over_ && result_.runs < options_.runs) {
       std::vector<PlannedRun> batch;
       const std::uint64_t left = options_.runs - result_.runs;
-      for (std::size_t i = 0; i < std::min<std::uint64_t>(runs_at_once, left); ++i) {
+      for (std::size_t i = 0; i < std::min<std::uint64_t>(searched_at_once, left); ++i) {
         batch.push_back(next());
       }
       carry_out(batch);
@@ -51,7 +52,7 @@ class BehaviourSearch {
     // Nodes that promise to agree in time promise it for the network that they have.
     if (!ground_.means.slow_down || plan_.convergence.count() > 0) way.low = way.high = {};
     if (way.start == SearchWay::Start::seed) {
-      planned.variant = fresh_variant(plan_, way, next_seed_++, random);
+      planned.variant = fresh_variant(plan_, way, next_seed(planned.way), ground_.means, random);
       return planned;
     }
     const SearchCorpus::Pick pick = corpus_.pick(random);
@@ -59,6 +60,17 @@ class BehaviourSearch {
                           ? with_other_luck(pick.run, pick.moment, ground_.means, random)
                           : with_other_future(pick.run, pick.moment, ground_.means, random);
     return planned;
+  }
+
+  // Seeds as they are leave none out, so they find what --seeds finds after as many of them.
+  std::uint64_t next_seed(std::size_t way) {
+    constexpr std::uint64_t apart = 1'000'000;
+    return way == 0 ? next_seed_++ : options_.first_seed + apart + made_;
+  }
+
+  bool ends_search(const SearchedRun& run) const {
+    return !run.difference.empty() ||
+           (options_.until_anomaly && run.outcome.validity == Validity::invalid);
   }
 
   // The runs of a batch count in its order, whichever ended first.
@@ -70,9 +82,7 @@ class BehaviourSearch {
       const RunVariant& variant = batch[i].variant;
       runs[i] = ground_.run(plan_of(plan_, variant, ground_.means), variant.is_seed_alone(),
                             options_.should_stop);
-      if (!runs[i] || runs[i]->outcome.validity != Validity::invalid || !options_.until_anomaly) {
-        return;
-      }
+      if (!runs[i] || !ends_search(*runs[i])) return;
       std::size_t lowest = last;
       while (i < lowest && !last.compare_exchange_weak(lowest, i)) {
       }
@@ -94,7 +104,8 @@ class BehaviourSearch {
       result_.first_anomaly =
           SearchFind{run.outcome, plan_of(plan_, variant, ground_.means), is_fresh, result_.runs};
     }
-    is_over_ = is_invalid && options_.until_anomaly;
+    is_over_ = ends_search(run);
+    result_.difference = run.difference;
     sightings_.add(run.notes, run.faults, run.waits);
     const std::vector<Feature> behaviour = behaviour_of(run.notes, run.faults);
     const double worth =

@@ -21,6 +21,8 @@
 
 namespace faultrig {
 
+inline constexpr std::size_t searched_at_once = 8;  // runs in a batch
+
 // A run as a search sees it.
 struct SearchedRun {
   SeedOutcome outcome;
@@ -29,6 +31,7 @@ struct SearchedRun {
   Time begun{}, ended{};                     // the main phase
   std::vector<std::pair<Time, Time>> waits;  // when clients waited long, ascending
   double work = 1;                           // what it cost, in any unit but time
+  std::string difference;                    // where its program does not repeat
 };
 
 struct SearchGround {

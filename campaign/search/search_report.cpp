@@ -23,6 +23,7 @@ bool SearchReport::count(const SeedOutcome& outcome, bool is_fresh) {
 
 Validity validity_of(const SearchReport& result) {
   if (result.invalid > 0) return Validity::invalid;
+  if (!result.difference.empty()) return Validity::unknown;
   return result.unknown > 0 || result.valid == 0 ? Validity::unknown : Validity::valid;
 }
 

@@ -27,6 +27,7 @@ struct SearchReport {
   std::uint64_t unknown = 0;          // of fresh seeds
   std::uint64_t changed_unknown = 0;  // a changed run that left clients too little proves nothing
   bool was_stopped = false;
+  std::string difference;  // of a program that does not repeat, which has ended the search
   std::optional<SearchFind> first_anomaly;
   std::map<std::string, std::uint64_t> anomalies;  // by name
   std::map<std::string, std::uint64_t> unknowns;   // of fresh seeds, by reason

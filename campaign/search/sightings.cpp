@@ -108,6 +108,16 @@ void Sightings::add(const RunNotes& notes, const std::vector<FaultRecord>& fault
   }
 }
 
+std::vector<NeverSeen> Sightings::never_of_named(std::size_t most) const {
+  Sightings named = *this;
+  std::erase_if(named.events_, [&](const auto& event) {
+    return event.first != leader_change && std::ranges::count(expected_, event.first) == 0;
+  });
+  // That those of rules came at all is enough.
+  for (auto& [name, event] : named.events_) event.is_whole = name == leader_change;
+  return named.never(most);
+}
+
 std::vector<NeverSeen> Sightings::never(std::size_t most) const {
   std::vector<NeverSeen> all;
   std::vector<std::string> expected = expected_;

@@ -39,6 +39,9 @@ class Sightings {
   // First what never came at all, then what never met though both came often. At most so many.
   std::vector<NeverSeen> never(std::size_t most) const;
 
+  // The same as far as the manifest names the event: of all others, one run leaves most apart.
+  std::vector<NeverSeen> never_of_named(std::size_t most) const;
+
   // In how many runs, for each family of faults and for clients that wait.
   static constexpr std::size_t circumstance_count = 9;
   using Counts = std::array<std::uint64_t, circumstance_count>;

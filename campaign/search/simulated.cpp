@@ -1,20 +1,17 @@
 #include "campaign/search/simulated.hpp"
 
-#include <fmt/format.h>
-
 #include <memory>
 #include <new>
 #include <utility>
 
-#include "experiment/rule_watch.hpp"
+#include "campaign/search/plan_ground.hpp"
 #include "harness/sim/sim_cluster.hpp"
-#include "nemesis/swarm.hpp"
-#include "reports/words.hpp"
 
 namespace faultrig {
 namespace {
 
-constexpr Duration long_wait = std::chrono::milliseconds(100);
+// Putting a run together and judging it takes as long as so many events.
+constexpr std::uint64_t events_of_any_run = 500;
 
 using Judge = std::function<SeedOutcome(const JudgedRun&, std::uint64_t)>;
 
@@ -35,39 +32,15 @@ std::optional<SearchedRun> run_and_listen(const ReadySimulation& ready, std::uin
   try {
     JudgedRun run = simulate(ready, seed, extras);
     if (was_stopped) return std::nullopt;
+    searched = searched_run_of(run.record, run.history.operations());
     searched.outcome = judge(run, seed);
-    searched.begun = run.record.ready.value_or(Time{});
-    searched.ended = run.record.main_ended.value_or(searched.begun);
-    searched.faults = std::move(run.record.faults);
-    for (const Operation& operation : run.history.operations()) {
-      const Time answered = ended_at(operation);
-      if (answered - operation.invoke_time < long_wait) continue;
-      searched.waits.emplace_back(operation.invoke_time, answered);
-    }
     searched.notes = notes.take();
-    searched.work = static_cast<double>(run.record.simulation->events + 1);
+    searched.work = static_cast<double>(run.record.simulation->events + events_of_any_run);
   } catch (const std::bad_alloc&) {
     searched.outcome.seed = seed;
     searched.outcome.reason = "there was no memory left for the run";
   }
   return searched;
-}
-
-// Orders from which the plan draws; those of a swarm are drawn anew with all that belongs to them.
-FaultOrder draw_fault(const FaultChoice& faults, const std::vector<NodeName>& nodes,
-                      Random& random) {
-  FaultOrder order;
-  if (faults.swarm) {
-    const auto can = [](Capability capability) { return sim::sim_cannot(capability).empty(); };
-    const std::vector<FaultStreamOptions> streams =
-        draw_swarm(random.fork(random.next()), can, nodes, *faults.swarm);
-    if (!streams.empty()) order = random.pick(random.pick(streams).choices);
-  } else if (!faults.streams.empty()) {
-    order = random.pick(random.pick(faults.streams).choices);
-  } else if (!faults.script.empty()) {
-    order = random.pick(faults.script).order;
-  }
-  return order;
 }
 
 Options& options_of_simulation(RunPlan& plan) {
@@ -76,16 +49,22 @@ Options& options_of_simulation(RunPlan& plan) {
 
 }  // namespace
 
+JudgedRun simulate_and_listen(const ReadySimulation& ready, std::uint64_t seed,
+                              std::vector<std::uint32_t>& behaviour) {
+  NoteTaker notes;
+  SimulationExtras extras;
+  extras.listener = &notes;
+  JudgedRun run = simulate(ready, seed, extras);
+  for (const Feature& feature : behaviour_of(notes.take(), run.record.faults)) {
+    behaviour.push_back(feature.what);
+  }
+  return run;
+}
+
 SearchGround simulated_ground(const ReadySimulation& ready, Judge judge) {
-  SearchGround ground;
-  ground.leader_event = ready.manifest.leader_event;
-  ground.expected_events = events_of(read_rules(ready.manifest, ready.plan));
-  std::vector<NodeName> nodes;
-  for (int i = 1; i <= ready.plan.nodes; ++i) nodes.push_back(fmt::format("n{}", i));
-  ground.means.nodes = nodes.size();
-  ground.means.draw_fault = [&ready, nodes](Random& random) {
-    return draw_fault(ready.faults, nodes, random);
-  };
+  const auto can = [](Capability capability) { return sim::sim_cannot(capability).empty(); };
+  SearchGround ground = ground_of_plan(ready.plan, ready.manifest, ready.faults, can);
+  ground.means.shortest_run = std::chrono::seconds(1);
   ground.means.branch = [](const RunBranches& branches, RunPlan& plan) {
     Value::List texts;
     for (const auto& [at, number] : branches) texts.emplace_back(to_text(sim::Branch{at, number}));

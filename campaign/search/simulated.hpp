@@ -10,4 +10,8 @@ namespace faultrig {
 SearchGround simulated_ground(const ReadySimulation& ready,
                               std::function<SeedOutcome(const JudgedRun&, std::uint64_t)> judge);
 
+// One run, and the features of its behaviour as hashes.
+JudgedRun simulate_and_listen(const ReadySimulation& ready, std::uint64_t seed,
+                              std::vector<std::uint32_t>& behaviour);
+
 }  // namespace faultrig

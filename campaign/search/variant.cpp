@@ -1,7 +1,5 @@
 #include "campaign/search/variant.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cstdint>
 
@@ -40,12 +38,13 @@ Options new_step(FaultOrder order, milliseconds at, milliseconds length) {
 }
 
 // Whom the moment is about is worth a strike, and so is any other.
-void aim_at(std::size_t node, std::size_t nodes, FaultOrder& order, Random& random) {
+void aim_at(std::size_t node, const std::vector<NodeName>& nodes, FaultOrder& order,
+            Random& random) {
   const FaultDescription& fault = *find_fault(order.kind);
   const std::uint64_t choice = random.below(4);
   if (!fault.takes_targets || fault.quorum == QuorumEffect::majority || fault.in_turn) return;
   if (choice == 0) return;
-  order.targets = {fmt::format("n{}", (choice < 3 ? node : random.below(nodes)) + 1)};
+  order.targets = {nodes[choice < 3 ? node : random.below(nodes.size())]};
 }
 
 void add_strike(std::size_t node, milliseconds at, const VariantMeans& means, Random& random,
@@ -80,21 +79,27 @@ RunPlan plan_of(const RunPlan& asked, const RunVariant& variant, const VariantMe
   }
   if (!variant.faults.empty()) plan.fault_script = variant.faults;
   if (!variant.branches.empty()) means.branch(variant.branches, plan);
-  if (variant.latency) {
-    means.slow_down(*variant.latency, plan);
-    plan.progress = milliseconds(0);
+  if (variant.latency) means.slow_down(*variant.latency, plan);
+  if (variant.latency || variant.first) plan.progress = milliseconds(0);
+  if (!variant.is_seed_alone()) {
+    plan.limits.clear();
+    plan.availability.clear();
   }
   return plan;
 }
 
 RunVariant fresh_variant(const RunPlan& asked, const SearchWay& way, std::uint64_t seed,
-                         Random random) {
+                         const VariantMeans& means, Random random) {
   RunVariant variant;
   variant.seed = seed;
-  if (way.is_short) variant.duration = std::max(asked.duration * 2 / 5, milliseconds(1'000));
-  if (way.high.count() > 0)
+  if (way.length < 1) {
+    variant.duration =
+        std::max(std::chrono::floor<milliseconds>(asked.duration * way.length), means.shortest_run);
+    variant.first = std::min(*variant.duration, asked.duration) * 3 / 10;
+  }
+  if (way.high.count() > 0) {
     variant.latency = some_length(way.low.count(), way.high.count(), random);
-  if (way.is_short && random.below(2) == 0) variant.first = milliseconds(500);
+  }
   return variant;
 }
 
@@ -142,7 +147,8 @@ RunVariant with_other_future(const VariantRun& run, const Feature& moment,
                next.faults);
   }
   // What a change leads to shows soon; what follows belongs to other runs.
-  next.duration = turn + milliseconds(random.between(1'000, 3'000));
+  const std::int64_t shortest = means.shortest_run.count();
+  next.duration = turn + milliseconds(random.between(shortest, 3 * shortest));
   return next;
 }
 

@@ -37,7 +37,8 @@ struct RunVariant {
 
 // What the ground of a search can do.
 struct VariantMeans {
-  std::size_t nodes = 0;
+  std::vector<NodeName> nodes;
+  std::chrono::milliseconds shortest_run{5'000};  // that is worth starting
   // A fault that the plan might have drawn, with all that chance decides but its time; without a
   // kind where the plan has none.
   std::function<FaultOrder(Random&)> draw_fault;
@@ -47,7 +48,8 @@ struct VariantMeans {
   std::function<void(std::chrono::milliseconds latency, RunPlan&)> slow_down;
 };
 
-// In a slower network nobody asks that clients are served in time.
+// In a slower network or a shorter run nobody asks that clients are served in time, and limits on
+// latency and errors hold for seeds as they are alone.
 RunPlan plan_of(const RunPlan& asked, const RunVariant& variant, const VariantMeans& means);
 
 // A run that has been, for those that come of it.
@@ -59,7 +61,7 @@ struct VariantRun {
 
 // `way` starts from a seed.
 RunVariant fresh_variant(const RunPlan& asked, const SearchWay& way, std::uint64_t seed,
-                         Random random);
+                         const VariantMeans& means, Random random);
 // The same schedule of faults, a little changed, and everything else drawn from another seed.
 RunVariant with_other_luck(const VariantRun& run, const Feature& moment, const VariantMeans& means,
                            Random random);

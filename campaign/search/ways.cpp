@@ -1,15 +1,15 @@
 #include "campaign/search/ways.hpp"
 
 #include <algorithm>
-#include <cstdlib>
+#include <numeric>
 
 namespace faultrig {
 
-// Seeds as they are keep theirs; the others get between half and twice theirs.
-double WorkShares::share_of(std::size_t way) const {
+// Between half and twice its share.
+double WorkShares::weight_of(std::size_t way) const {
   constexpr double most = 2, enough_runs = 4;
   const Account& own = accounts_[way];
-  if (way == 0 || own.runs < enough_runs) return search_ways[way].share;
+  if (own.runs < enough_runs) return search_ways[way].share;
   double work = 0, worth = 0;
   for (std::size_t i = 1; i < accounts_.size(); ++i) {
     work += accounts_[i].work;
@@ -20,17 +20,34 @@ double WorkShares::share_of(std::size_t way) const {
   return search_ways[way].share * std::clamp(factor, 1 / most, most);
 }
 
-double WorkShares::spent_on(std::size_t way) const {
-  const Account& own = accounts_[way];
-  const double usual = own.runs > 0 ? own.work / own.runs : 1;
-  return own.work + own.under_way * usual;
+double WorkShares::length_of(std::size_t way) const {
+  return std::min(1.0, std::max(search_ways[way].length, shortest_));
+}
+
+// Before a way has had a run, that of the others for as long a one.
+double WorkShares::usual_work(std::size_t way) const {
+  if (accounts_[way].runs > 0) return accounts_[way].work / accounts_[way].runs;
+  double work = 0, length = 0;
+  for (std::size_t i = 0; i < accounts_.size(); ++i) {
+    work += accounts_[i].work;
+    length += accounts_[i].runs * length_of(i);
+  }
+  return length_of(way) * (length > 0 ? work / length : 1);
 }
 
 std::size_t WorkShares::next(bool can_go_back) {
+  // Seeds as they are keep their share, and the others divide the rest.
+  std::array<double, search_ways.size()> weights{};
+  for (std::size_t way = 1; way < weights.size(); ++way) weights[way] = weight_of(way);
+  const double share = search_ways[0].share;
+  weights[0] = std::accumulate(weights.begin(), weights.end(), 0.0) * share / (1 - share);
+  const auto done_at = [&](std::size_t way) {
+    return (accounts_[way].work + (accounts_[way].under_way + 1) * usual_work(way)) / weights[way];
+  };
   std::size_t best = 0;
   for (std::size_t way = 1; way < accounts_.size(); ++way) {
     if (search_ways[way].start != SearchWay::Start::seed && !can_go_back) continue;
-    if (spent_on(way) / share_of(way) < spent_on(best) / share_of(best)) best = way;
+    if (done_at(way) < done_at(best)) best = way;
   }
   accounts_[best].under_way += 1;
   return best;

@@ -1,10 +1,11 @@
 // The ways in which a search makes a run, and how it shares its work out among them.
 //
-// Two fifths of the work go to seeds as they are, so that whatever these find is found nearly as
-// soon. The rest is for ways that ask more of a system in less time: short runs, slow networks,
-// schedules of faults that led to something rare, other futures of rare moments. Each gets the more
-// the more rare behaviour it shows for its work: which network is slow for a system depends on its
-// timers, and nobody has to say them.
+// More than half of the work goes to seeds as they are, so that whatever these find takes less than
+// twice as long. Whoever would be done first at its share has its turn, so a search begins with
+// short runs, and these find most bugs. The rest is for ways that ask more of a system in less
+// time: short runs, slow networks, schedules of faults that led to something rare, other futures of
+// rare moments. Each gets the more the more rare behaviour it shows for its work: which network is
+// slow for a system depends on its timers, and nobody has to say them.
 //
 // Work is counted by what was simulated and not by a clock, so a search repeats. Cost: nothing.
 #pragma once
@@ -22,27 +23,31 @@ struct SearchWay {
     moment,    // an earlier run up to a moment, and something else from there on
   };
   Start start = Start::seed;
-  bool is_short = false;
+  double length = 1;  // as a part of the plan's duration; a guess where it starts from a run
   // Between these lies the longest latency; 0: as the plan has it.
   std::chrono::milliseconds low{}, high{};
   double share = 0;  // of the work, before anything is known
 };
 
-inline constexpr std::array<SearchWay, 7> search_ways = {{
-    {SearchWay::Start::seed, false, {}, {}, 0.40},
-    {SearchWay::Start::seed, true, {}, {}, 0.10},
-    {SearchWay::Start::seed, true, std::chrono::milliseconds(30), std::chrono::milliseconds(80),
-     0.12},
-    {SearchWay::Start::moment, true, {}, {}, 0.16},
-    {SearchWay::Start::seed, true, std::chrono::milliseconds(8), std::chrono::milliseconds(30),
-     0.09},
-    {SearchWay::Start::schedule, true, {}, {}, 0.08},
-    {SearchWay::Start::seed, true, std::chrono::milliseconds(80), std::chrono::milliseconds(250),
-     0.05},
+inline constexpr std::array<SearchWay, 8> search_ways = {{
+    {SearchWay::Start::seed, 1, {}, {}, 0.55},
+    {SearchWay::Start::seed, 0.1, {}, {}, 0.16},
+    {SearchWay::Start::seed, 0.2, {}, {}, 0.06},
+    {SearchWay::Start::seed, 0.15, std::chrono::milliseconds(30), std::chrono::milliseconds(80),
+     0.06},
+    {SearchWay::Start::moment, 0.4, {}, {}, 0.06},
+    {SearchWay::Start::seed, 0.1, std::chrono::milliseconds(8), std::chrono::milliseconds(30),
+     0.04},
+    {SearchWay::Start::schedule, 0.4, {}, {}, 0.04},
+    {SearchWay::Start::seed, 0.3, std::chrono::milliseconds(80), std::chrono::milliseconds(250),
+     0.03},
 }};
 
 class WorkShares {
  public:
+  // No run is shorter than this part of the plan's duration.
+  explicit WorkShares(double shortest = 0) : shortest_(shortest) {}
+
   // Whose turn it is. Such a run counts as an average one until its work is known.
   std::size_t next(bool can_go_back);
   // `work` of a run, above 0, and how much rare behaviour it showed.
@@ -53,9 +58,11 @@ class WorkShares {
     double work = 0, worth = 0;
     double runs = 0, under_way = 0;
   };
-  double share_of(std::size_t way) const;
-  double spent_on(std::size_t way) const;
+  double weight_of(std::size_t way) const;
+  double length_of(std::size_t way) const;
+  double usual_work(std::size_t way) const;
 
+  double shortest_;
   std::array<Account, search_ways.size()> accounts_{};
 };
 

@@ -46,6 +46,7 @@ struct Cell {
   std::optional<std::uint64_t> seed;  // empty: a fresh one each time the suite runs
   std::uint64_t round = 0;  // its place among the seeds of its combination; low ones are run first
   bool is_regression = false;  // its seed failed once, and is run before all others
+  bool comes_first = false;    // for that reason, or since it failed the last time
   Expectation expectation;
 };
 

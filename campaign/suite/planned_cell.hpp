@@ -33,6 +33,9 @@ struct RunCommand {
       to_start;
   // The same within this process.
   std::function<ExitCode(const PlannedCell&, const std::filesystem::path& runs)> carry_out;
+  // A simulated run that also tells, as hashes, the kinds of behaviour that it has shown.
+  std::function<JudgedRun(const ReadySimulation&, std::uint64_t seed, std::vector<std::uint32_t>&)>
+      simulate_and_listen;
   // What a person types to repeat the run of this plan.
   std::function<std::string(const PlannedCell&, const RunPlan&)> to_repeat;
   // Does what a process is for. An exception becomes a message, and its exit code.

@@ -32,6 +32,7 @@ SuiteRun::SuiteRun(SuiteFolder& folder, const std::vector<PlannedCell>& cells,
                    SuiteObserver& observer)
     : folder_(folder), cells_(cells), command_(command), options_(options), observer_(observer) {
   for (std::size_t i = 0; i < cells.size(); ++i) numbers_.emplace(cells[i].cell.id, i);
+  if (options.deadline) worth_.emplace(cells);
   for (const auto& [id, result] : folder.finished()) {
     if (!result.page.empty()) ++examples_[problem_name(result)];
   }
@@ -177,7 +178,7 @@ std::size_t SuiteRun::gather_simulated(std::size_t number, std::size_t place) {
   const auto behind = waiting_.begin();
   waiting_.erase(behind + static_cast<std::ptrdiff_t>(place),
                  behind + static_cast<std::ptrdiff_t>(end));
-  simulated_.emplace(std::move(cells));
+  simulated_.emplace(std::move(cells), worth_ ? &*worth_ : nullptr);
   copies_for_them_ = 0;
   return place;
 }

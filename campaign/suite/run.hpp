@@ -104,7 +104,8 @@ class SuiteRun {
   ChildProcesses processes_;
   std::map<std::string_view, std::size_t> numbers_;  // by id
   std::vector<std::size_t> waiting_;                 // the next one last
-  std::optional<SimulatedCells> simulated_;          // begun, and waiting for a copy to take them
+  std::optional<SeedWorth> worth_;           // where a budget may end before all cells are run
+  std::optional<SimulatedCells> simulated_;  // begun, and waiting for a copy to take them
   std::size_t copies_for_them_ = 0;
   std::size_t copies_ = 0;
   std::map<std::size_t, Started> started_;  // by cell; copies have the numbers behind them

@@ -69,6 +69,7 @@ std::vector<Cell> repeated(const std::vector<Cell>& cells, int times) {
 
 std::vector<Cell> most_valuable_first(std::vector<Cell> cells,
                                       const std::set<std::string>& failed) {
+  for (Cell& cell : cells) cell.comes_first = cell.is_regression || failed.contains(cell.id);
   std::stable_sort(cells.begin(), cells.end(), [&](const Cell& a, const Cell& b) {
     const auto key = [&](const Cell& cell) {
       return std::tuple(!cell.is_regression, !failed.contains(cell.id), cell.round);

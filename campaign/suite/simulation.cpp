@@ -25,8 +25,10 @@ namespace fs = std::filesystem;
 // longer. One that was not brought to its end has no result, and `code` says why.
 std::optional<CellResult> carry_out_one(const SimulatingCopy::One& one, const RunCommand& command,
                                         const std::function<bool(const CellResult&)>& is_enough,
-                                        ExitCode& code) {
-  JudgedRun run = simulate(*one.cell.simulation, one.cell.seed);
+                                        std::vector<std::uint32_t>* behaviour, ExitCode& code) {
+  JudgedRun run = behaviour == nullptr ? simulate(*one.cell.simulation, one.cell.seed)
+                                       : command.simulate_and_listen(*one.cell.simulation,
+                                                                     one.cell.seed, *behaviour);
   run.record.repeat_with = command.to_repeat(one.cell, run.record.plan);
   std::optional<CellResult> result = result_of(one.cell, figures_of(run), command.program);
   if (!is_enough(*result)) {
@@ -68,19 +70,33 @@ std::vector<CellResult> results_in(std::string& text, const fs::path& file) {
 
 }  // namespace
 
+SimulatedCells::SimulatedCells(std::vector<std::size_t> numbers, const SeedWorth* worth)
+    : numbers_(std::move(numbers)), worth_(size() <= most_cells ? worth : nullptr) {
+  if (worth_ != nullptr) claims_.emplace();
+}
+
 std::optional<std::size_t> SimulatedCells::next() const {
-  const std::size_t taken = shared_->taken;
-  return taken < numbers_.size() ? std::optional(numbers_[taken]) : std::nullopt;
+  const std::size_t looked = shared_->looked;
+  return looked < places() ? std::optional(numbers_[std::min(looked, size() - 1)]) : std::nullopt;
 }
 
 std::optional<std::size_t> SimulatedCells::take() const {
-  const std::size_t place = shared_->taken++;
-  return place < numbers_.size() ? std::optional(numbers_[place]) : std::nullopt;
+  for (std::size_t looked = 0; (looked = shared_->looked++) < places();) {
+    const std::size_t place = looked % size();
+    if (!claims_) return numbers_[place];
+    if (worth_->rank_of(numbers_[place]) > looked / size()) continue;
+    if (!(*claims_)->is_taken[place].exchange(true)) return numbers_[place];
+  }
+  return std::nullopt;
 }
 
 std::vector<std::size_t> SimulatedCells::take_all() const {
-  const std::size_t taken = std::min(shared_->taken.exchange(numbers_.size()), numbers_.size());
-  return {numbers_.begin() + static_cast<std::ptrdiff_t>(taken), numbers_.end()};
+  const std::size_t looked = shared_->looked.exchange(places());
+  std::vector<std::size_t> left;
+  for (std::size_t place = claims_ ? 0 : looked; place < size(); ++place) {
+    if (!claims_ || !(*claims_)->is_taken[place].exchange(true)) left.push_back(numbers_[place]);
+  }
+  return left;
 }
 
 SimulatingCopy::SimulatingCopy(const fs::path& stem, MachineClock clock)
@@ -105,7 +121,11 @@ ExitCode SimulatingCopy::carry_out(const SimulatedCells& cells, const RunCommand
     forget_output();
     ExitCode code = ExitCode::valid;
     const auto is_enough_of_it = [&](const CellResult& one) { return is_enough(*number, one); };
-    auto result = carry_out_one(cell_of(*number), command, is_enough_of_it, code);
+    const SeedWorth* const worth = cells.worth();
+    std::vector<std::uint32_t> behaviour;
+    auto result = carry_out_one(cell_of(*number), command, is_enough_of_it,
+                                worth != nullptr ? &behaviour : nullptr, code);
+    if (worth != nullptr) worth->note(*number, behaviour);
     if (!result) return code;
     result->seconds = std::chrono::duration<double>(clock_() - begun).count();
     results.append(to_json(to_value(*result)));

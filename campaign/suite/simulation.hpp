@@ -7,6 +7,7 @@
 // is left.
 #pragma once
 
+#include <array>
 #include <atomic>
 #include <chrono>
 #include <cstddef>
@@ -20,18 +21,23 @@
 #include "campaign/machine_clock.hpp"
 #include "campaign/shared_memory.hpp"
 #include "campaign/suite/planned_cell.hpp"
+#include "campaign/suite/seed_worth.hpp"
 #include "reports/suite_results.hpp"
 
 namespace faultrig {
 
-// Cells by the caller's numbers, from which all copies take. Each is taken once.
+// Cells by the caller's numbers, from which all copies take. Each is taken once: in their order,
+// or, where their worth is known, in one pass through them for each of its ranks.
 class SimulatedCells {
  public:
-  // Throws EnvironmentError where there is no memory to share.
-  explicit SimulatedCells(std::vector<std::size_t> numbers) : numbers_(std::move(numbers)) {}
+  // `worth` is borrowed and may be nullptr. Throws EnvironmentError where there is no memory to
+  // share.
+  SimulatedCells(std::vector<std::size_t> numbers, const SeedWorth* worth);
 
   std::size_t size() const { return numbers_.size(); }
-  // What the next call of take() returns, if nobody comes first; nothing when all are taken.
+  const SeedWorth* worth() const { return worth_; }
+  // Where take() goes on, if nobody comes first; the last cell in later passes; nothing behind
+  // them.
   std::optional<std::size_t> next() const;
   std::optional<std::size_t> take() const;
   // All that are left.
@@ -39,10 +45,17 @@ class SimulatedCells {
 
  private:
   struct Shared {
-    std::atomic<std::size_t> taken{0};  // or more
+    std::atomic<std::size_t> looked{0};  // at so many places in all passes, or more
   };
+  struct Claims {
+    std::array<std::atomic<bool>, most_cells> is_taken;  // by place
+  };
+  std::size_t places() const { return size() * (claims_ ? SeedWorth::ranks : 1); }
+
   std::vector<std::size_t> numbers_;
+  const SeedWorth* worth_;
   SharedWithCopies<Shared> shared_;
+  std::optional<SharedWithCopies<Claims>> claims_;  // with several passes
 };
 
 // One copy, as both sides see it.

@@ -9,17 +9,20 @@
 #include <utility>
 
 #include "campaign/exit_code.hpp"
+#include "campaign/search/plan_ground.hpp"
 #include "campaign/search/simulated.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "cli/interruption.hpp"
 #include "cli/seeds_display.hpp"
 #include "cli/simulate.hpp"
+#include "experiment/rule_watch.hpp"
 #include "reports/words.hpp"
 
 namespace faultrig {
 namespace {
 
-constexpr std::uint64_t usual_runs = 1'000;
+constexpr std::size_t longest_difference = 1'000;
+constexpr std::uint64_t usual_simulations = 1'000;
 constexpr std::uint64_t most_runs_until_anomaly = 10'000;
 
 // How many behaviours were known after each doubling of the runs.
@@ -62,7 +65,10 @@ void say_search(const SearchReport& result, double seconds) {
     fmt::print("  {:<10} {:>6} x too little was left of a changed run to judge it\n",
                result.unknowns.empty() ? "unknown" : "", result.changed_unknown);
   }
-  if (result.invalid == 0) {
+  if (!result.difference.empty()) {
+    fmt::print("  {:<10} the program does not repeat, so it cannot be searched: {}\n", "differs",
+               shown(result.difference, longest_difference));
+  } else if (result.invalid == 0) {
     say_curve(result);
     say_never(result);
   }
@@ -95,22 +101,40 @@ ExitCode report_plan(const RunPlan& plan, const Experiment& searched, const RunF
   return simulate_and_report(experiment, flags).code;
 }
 
+std::string never_hint(const ReadySimulation& ready, const JudgedRun& run, const RunNotes& notes) {
+  Sightings sightings(ready.manifest.leader_event,
+                      events_of(read_rules(ready.manifest, ready.plan)));
+  const SearchedRun searched = searched_run_of(run.record, run.history.operations());
+  sightings.add(notes, searched.faults, searched.waits);
+  const std::vector<NeverSeen> never = sightings.never_of_named(1);
+  if (never.empty()) return "";
+  return fmt::format("never: {} (try {})", never.front().what, never.front().reached_by);
+}
+
 ExitCode run_search(const Experiment& experiment, const RunFlags& flags) {
+  SearchMeans means{simulated_ground(*experiment.simulation, outcome_of),
+                    usual_simulations,
+                    experiment.plan.check_threads,
+                    {}};
+  means.report = [&](const SearchFind& find) { return report_find(find, experiment, flags); };
+  return search_and_report(experiment, flags, means);
+}
+
+ExitCode search_and_report(const Experiment& experiment, const RunFlags& flags,
+                           const SearchMeans& means) {
   const SeedRange seeds =
-      seeds_of(experiment, flags, flags.until_anomaly ? most_runs_until_anomaly : usual_runs);
+      seeds_of(experiment, flags, flags.until_anomaly ? most_runs_until_anomaly : means.usual_runs);
   const Interruption interruption;
   SeedsDisplay display(flags.quiet);
   SearchOptions options;
   options.first_seed = seeds.first;
   options.runs = seeds.count();
-  options.threads = static_cast<unsigned>(
-      flags.threads.value_or(static_cast<int>(experiment.plan.check_threads)));
+  options.threads = static_cast<unsigned>(flags.threads.value_or(static_cast<int>(means.threads)));
   options.until_anomaly = flags.until_anomaly;
   options.progress = [&](const SeedsProgress& progress) { display.show(progress); };
   options.should_stop = [&] { return !interruption.reason().empty(); };
   const auto start = std::chrono::steady_clock::now();
-  const SearchReport result =
-      search(experiment.plan, simulated_ground(*experiment.simulation, outcome_of), options);
+  const SearchReport result = search(experiment.plan, means.ground, options);
   display.finish();
   say_search(result,
              std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count());
@@ -118,7 +142,7 @@ ExitCode run_search(const Experiment& experiment, const RunFlags& flags) {
     return result.was_stopped ? ExitCode::interrupted : exit_code_of(validity_of(result));
   }
   fmt::print("\nthe first that failed, run {}:\n\n", result.first_anomaly->run);
-  return report_find(*result.first_anomaly, experiment, flags);
+  return means.report(*result.first_anomaly);
 }
 
 }  // namespace faultrig

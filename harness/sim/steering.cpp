@@ -29,7 +29,7 @@ class Steering::Gate final : public Wrapper {
     Random own = Random(steering_.simulation_.settings_.seed)
                      .fork("order")
                      .fork(worker)
-                     .fork(static_cast<std::uint64_t>(steering_.turns_[worker].left));
+                     .fork(static_cast<std::uint64_t>(steering_.turns_[worker].taken));
     GeneratorContext alone = context;
     alone.free = context.free.only(*steering_.called_);
     alone.random = &own;
@@ -97,7 +97,8 @@ std::vector<OfferedStep> Steering::offers() const {
   }
   for (std::uint32_t client = 0; client < turns_.size(); ++client) {
     const Turns& turns = turns_[client];
-    if (turns.left == 0 || turns.is_stalled || simulation_.clients_[client].in_flight) continue;
+    if (turns.taken == turns.all || turns.is_stalled || simulation_.clients_[client].in_flight)
+      continue;
     offered.push_back({{OrderStep::Kind::ask, client}, turns.cause});
   }
   if (offered.empty()) offered.push_back({{OrderStep::Kind::rest}});
@@ -143,7 +144,7 @@ void Steering::after_call() {
   called_.reset();
   Turns& turns = turns_[step_.from];
   turns.is_stalled = !was_given_ && !turns.has_waited;
-  if (!turns.is_stalled) --turns.left;
+  if (!turns.is_stalled) ++turns.taken;
   turns.has_waited = false;
   outcome_.asks = true;
   outcome_.actor = was_given_ ? static_cast<std::uint32_t>(simulation_.clients_[step_.from].node)

@@ -49,7 +49,7 @@ class Steering {
     Scheduled event;
   };
   struct Turns {
-    int left = 0;
+    int all = 0, taken = 0;
     int cause = -1;
     bool is_stalled = false;  // the workload had nothing for it: it is asked again after a rest
     bool has_waited = false;  // for nothing else

@@ -103,5 +103,19 @@ TEST_F(MachineRun, the_first_seed_that_fails_is_kept) {
   EXPECT_TRUE(is_said("every file byte for byte", same)) << same.output;
 }
 
+TEST_F(MachineRun, the_find_of_a_search_is_kept_and_replayed) {
+  const Result result =
+      run_raft({"--search", "--until-anomaly", "--bug", "raft-no-fsync", "--faults",
+                "partition-leader,kill", "--rate", "50", "--duration", "5s", "--threads", "1"});
+  if (is_said("could not fetch", result)) {
+    GTEST_SKIP() << "NOT TESTED, it needs Debian's kernel:\n" << result.output;
+  }
+  EXPECT_EQ(result.exit_code, 1) << result.output;
+  EXPECT_TRUE(is_said("the first that failed, run", result)) << result.output;
+  EXPECT_EQ(std::distance(fs::directory_iterator(scratch.path() / "runs"), {}), 2);
+  const Result same = faultrig({"replay", "runs/latest"}, scratch.path());
+  EXPECT_TRUE(is_said("every file byte for byte", same)) << same.output;
+}
+
 }  // namespace
 }  // namespace faultrig::end_to_end

@@ -97,7 +97,8 @@ TEST(WorkShares, seeds_keep_their_share_and_the_others_compete) {
     shares.note(way, 10, way == 1 ? 5 : 1);
   }
   EXPECT_NEAR(work[0] / 20'000, search_ways[0].share, 0.08);
-  EXPECT_GT(work[1], 2 * work[2]) << "it shows five times as much, and both began alike";
+  EXPECT_GT(work[1] / search_ways[1].share, 2 * work[2] / search_ways[2].share)
+      << "it shows five times as much";
   for (const double each : work) EXPECT_GT(each, 0);
 }
 
