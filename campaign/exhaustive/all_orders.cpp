@@ -1,9 +1,11 @@
 #include "campaign/exhaustive/all_orders.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "campaign/difference.hpp"
 #include "checkers/built_in_checks.hpp"
+#include "checkers/invariants/shown.hpp"
 #include "reports/words.hpp"
 
 namespace faultrig {
@@ -17,6 +19,10 @@ std::string why_order_is_open(const JudgedRun& run) {
     return verdict.reasons.empty() ? verdict.checker : without_particulars(verdict.reasons.front());
   }
   return "";
+}
+
+bool is_change(const Operation& operation) {
+  return operation.outcome == Outcome::ok && role_of(operation.f).changes;
 }
 
 class OrdersSearch {
@@ -35,6 +41,9 @@ class OrdersSearch {
         if (!run_one(tree, covered)) return std::move(report_);
       } while (tree.next());
       covered.is_finished = covered.too_long == 0;
+    }
+    if (!has_changed_ && report_.valid > 0) {
+      report_.unknowns["no change succeeded in any order"] = std::exchange(report_.valid, 0);
     }
     return std::move(report_);
   }
@@ -64,6 +73,7 @@ class OrdersSearch {
       sim::write_order(tree.steps(), report_.find.emplace(small_.plan));
       return false;
     }
+    has_changed_ = has_changed_ || std::ranges::any_of(run.history.operations(), is_change);
     const std::string why = why_order_is_open(run);
     ++(why.empty() ? report_.valid : report_.unknowns[why]);
     return true;
@@ -72,6 +82,7 @@ class OrdersSearch {
   const ReadySimulation& small_;
   const AllOrdersOptions& options_;
   OrdersReport report_;
+  bool has_changed_ = false;  // some order has, so there was something to get wrong
 };
 
 }  // namespace

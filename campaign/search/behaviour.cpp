@@ -67,7 +67,10 @@ class BehaviourSummary {
         if (number == note.numbers[i]) ++same;
         if (number > note.numbers[i]) ++higher;
       }
-      add(note, Sort::across, {word, i, same, std::uint64_t{higher > 0}});
+      const bool is_new = add(note, Sort::across, {word, i, same, std::uint64_t{higher > 0}});
+      if (is_new && same > 0 && higher == 0) {
+        features_.back().is_clash = !notes_.names[note.name].starts_with(RunNotes::of_messages);
+      }
       by_node[note.node] = note.numbers[i];
     }
   }
@@ -85,11 +88,14 @@ class BehaviourSummary {
     }
   }
 
-  void add(const RunNote& note, Sort sort, std::initializer_list<std::uint64_t> parts) {
+  // True when the run had not shown it yet.
+  bool add(const RunNote& note, Sort sort, std::initializer_list<std::uint64_t> parts) {
     std::uint64_t hash = static_cast<std::uint64_t>(sort);
     for (const std::uint64_t part : parts) hash = mix64(hash ^ part) + 1;
     const auto what = static_cast<std::uint32_t>(hash >> 32);
-    if (seen_.insert(what).second) features_.push_back({what, note.node, note.at});
+    if (!seen_.insert(what).second) return false;
+    features_.push_back({what, note.node, note.at});
+    return true;
   }
 
   const RunNotes& notes_;

@@ -21,6 +21,8 @@ struct Feature {
   std::uint32_t what = 0;
   std::uint16_t node = 0;  // whose note completed it
   Time at{};               // when it was seen first
+  // Another node has logged the same event with the same number: two candidates of one term.
+  bool is_clash = false;
   friend bool operator==(const Feature&, const Feature&) = default;
 };
 

@@ -19,8 +19,34 @@ double SearchCorpus::learn(const std::vector<Feature>& behaviour, VariantRun run
     order_.push_back(feature.what);
     is_kept = true;
   }
+  if (run.variant.faults.empty()) keep_clashes(behaviour, run);
   if (is_kept) runs_.push_back(std::move(run));
   return worth;
+}
+
+void SearchCorpus::keep_clashes(const std::vector<Feature>& behaviour, const VariantRun& run) {
+  constexpr std::size_t most_places = 8;
+  std::shared_ptr<const VariantRun> kept;
+  for (const Feature& feature : behaviour) {
+    if (!feature.is_clash || feature.at > run.ended) continue;
+    if (kept == nullptr) kept = std::make_shared<const VariantRun>(run);
+    std::vector<ClashPlace>& places = clashes_[feature.what];
+    if (places.size() == most_places) places.erase(places.begin());
+    places.push_back({kept, feature});
+  }
+}
+
+SearchCorpus::Pick SearchCorpus::pick_clash(Random& random) {
+  const auto rarest = std::ranges::min_element(clashes_, {}, [&](const auto& clash) {
+    const KnownFeature& known = features_.at(clash.first);
+    return known.runs + known.picks;
+  });
+  ++features_.at(rarest->first).picks;
+  // The way to an early one costs less.
+  const ClashPlace& one = rarest->second[random.below(rarest->second.size())];
+  const ClashPlace& other = rarest->second[random.below(rarest->second.size())];
+  const ClashPlace& place = one.where.at <= other.where.at ? one : other;
+  return {*place.run, place.where};
 }
 
 std::uint64_t SearchCorpus::seen_once() const {

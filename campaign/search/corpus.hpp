@@ -3,6 +3,7 @@
 //
 // The rarest moments attract. A feature that few runs show, and that the search has seldom gone
 // back to, is taken before others; a sample decides, so that a few odd ones never take all runs.
+// Clashes (behaviour.hpp) are kept apart from the rest: they are near to a broken promise.
 // Source: the power schedules of Böhme et al., "Coverage-based Greybox Fuzzing as Markov Chain",
 // CCS 2016. Cost: a look-up a feature; a run is kept for as long as the search lasts, without its
 // history.
@@ -10,6 +11,8 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
+#include <memory>
 #include <unordered_map>
 #include <vector>
 
@@ -36,6 +39,10 @@ class SearchCorpus {
   // Requires that something can be gone back to.
   Pick pick(Random& random);
 
+  bool has_clash() const { return !clashes_.empty(); }
+  // The rarest kind of clash, in one of the last runs that came to it by themselves. Requires one.
+  Pick pick_clash(Random& random);
+
  private:
   struct KnownFeature {
     std::uint32_t runs = 0;
@@ -43,7 +50,14 @@ class SearchCorpus {
     std::uint32_t run = 0;  // in runs_
     Feature where;
   };
+  struct ClashPlace {
+    std::shared_ptr<const VariantRun> run;
+    Feature where;
+  };
+  void keep_clashes(const std::vector<Feature>& behaviour, const VariantRun& run);
+
   std::unordered_map<std::uint32_t, KnownFeature> features_;
+  std::map<std::uint32_t, std::vector<ClashPlace>> clashes_;  // by feature; the newest last
   std::vector<std::uint32_t> order_;  // of those to go back to, as they were found
   std::vector<VariantRun> runs_;
 };

@@ -40,7 +40,7 @@ std::uint32_t NoteTaker::place_of(Kind kind, std::string_view word) {
   constexpr std::size_t most_names = 200;
   if (known == known_.end() && known_.size() == most_names) return most_names - 1;
   if (known == known_.end()) {
-    constexpr std::string_view before[] = {"", "message ", "error "};
+    constexpr std::string_view before[] = {"", RunNotes::of_messages, "error "};
     notes_.names.push_back(std::string(before[static_cast<std::size_t>(kind)]) + std::string(word));
     notes_.times.push_back(0);
     known = known_.insert(known_.end(), Known{word, std::string(word), kind});

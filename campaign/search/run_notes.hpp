@@ -43,6 +43,7 @@ struct RunNotes {
   std::vector<std::uint64_t> times;  // how often each was said
   std::vector<RunNote> notes;        // ascending in time; the first `most_of_a_name` of each
 
+  static constexpr std::string_view of_messages = "message ";  // begins their names
   static constexpr std::uint64_t most_of_a_name = 400;
   // Whether every time is noted.
   bool is_whole(std::size_t name) const { return times[name] <= most_of_a_name; }

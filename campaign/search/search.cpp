@@ -55,6 +55,12 @@ class BehaviourSearch {
       planned.variant = fresh_variant(plan_, way, next_seed(planned.way), ground_.means, random);
       return planned;
     }
+    if (way.start == SearchWay::Start::clash) {
+      const SearchCorpus::Pick pick =
+          corpus_.has_clash() ? corpus_.pick_clash(random) : corpus_.pick(random);
+      planned.variant = with_strike_at(pick.run, pick.moment, ground_.means, random);
+      return planned;
+    }
     const SearchCorpus::Pick pick = corpus_.pick(random);
     planned.variant = way.start == SearchWay::Start::schedule
                           ? with_other_luck(pick.run, pick.moment, ground_.means, random)
@@ -107,11 +113,12 @@ class BehaviourSearch {
     is_over_ = ends_search(run);
     result_.difference = run.difference;
     sightings_.add(run.notes, run.faults, run.waits);
-    const std::vector<Feature> behaviour = behaviour_of(run.notes, run.faults);
-    const double worth =
-        corpus_.learn(behaviour, {variant, std::move(run.faults), run.begun, run.ended});
     // Where clients got nothing done, they were told nothing wrong.
     const bool is_judged = run.outcome.validity != Validity::unknown;
+    std::vector<Feature> behaviour = behaviour_of(run.notes, run.faults);
+    for (Feature& feature : behaviour) feature.is_clash = feature.is_clash && is_judged;
+    const double worth =
+        corpus_.learn(behaviour, {variant, std::move(run.faults), run.begun, run.ended});
     shares_.note(planned.way, run.work, is_judged ? worth : 0);
     result_.behaviours.push_back(corpus_.size());
     if (!options_.progress) return;

@@ -69,7 +69,7 @@ std::vector<CircumstanceSpan> spans_of(const std::vector<FaultRecord>& faults,
 }  // namespace
 
 std::string Sightings::name_of(const std::string& event) {
-  constexpr std::string_view message = "message ", error = "error ";
+  constexpr std::string_view message = RunNotes::of_messages, error = "error ";
   if (event.starts_with(message))
     return fmt::format("a message `{}`", event.substr(message.size()));
   if (event.starts_with(error)) return "an answer with " + event;

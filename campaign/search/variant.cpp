@@ -47,12 +47,24 @@ void aim_at(std::size_t node, const std::vector<NodeName>& nodes, FaultOrder& or
   order.targets = {nodes[choice < 3 ? node : random.below(nodes.size())]};
 }
 
-void add_strike(std::size_t node, milliseconds at, const VariantMeans& means, Random& random,
-                std::vector<Options>& steps) {
-  FaultOrder order = means.draw_fault(random);
+void add_strike(FaultOrder order, std::size_t node, milliseconds at, milliseconds length,
+                const VariantMeans& means, Random& random, std::vector<Options>& steps) {
   if (order.kind.empty()) return;
   aim_at(node, means.nodes, order, random);
-  steps.push_back(new_step(std::move(order), at, some_length(1, longest_new_fault, random)));
+  steps.push_back(new_step(std::move(order), at, length));
+}
+
+// A clash ends when the two hear of each other. So mostly a fault that keeps nodes apart, where the
+// plan has any.
+FaultOrder fault_for_clash(const VariantMeans& means, Random& random) {
+  constexpr int most_draws = 12;
+  const auto keeps_apart = [](const FaultOrder& order) {
+    return order.kind.empty() || find_fault(order.kind)->family == FaultFamily::partition;
+  };
+  FaultOrder order = means.draw_fault(random);
+  if (random.below(4) == 0) return order;
+  for (int i = 1; i < most_draws && !keeps_apart(order); ++i) order = means.draw_fault(random);
+  return order;
 }
 
 // What the faults of a run did, as steps that do it again.
@@ -118,8 +130,9 @@ RunVariant with_other_luck(const VariantRun& run, const Feature& moment, const V
   }
   if (next.faults.empty() || random.below(2) == 0) {
     const auto main = std::chrono::floor<milliseconds>(run.ended - run.begun);
-    add_strike(moment.node, milliseconds(random.between(0, main.count())), means, random,
-               next.faults);
+    const milliseconds at(random.between(0, main.count()));
+    const milliseconds length = some_length(1, longest_new_fault, random);
+    add_strike(means.draw_fault(random), moment.node, at, length, means, random, next.faults);
   }
   return next;
 }
@@ -143,12 +156,28 @@ RunVariant with_other_future(const VariantRun& run, const Feature& moment,
                 [&](const Options& step) { return start_of(step) > turn && !keeps_later_ones; });
   const std::uint64_t strikes = std::max<std::uint64_t>(random.below(3), next.faults.empty());
   for (std::uint64_t i = 0; i < strikes; ++i) {
-    add_strike(moment.node, turn + some_length(1, longest_after, random), means, random,
-               next.faults);
+    const milliseconds at = turn + some_length(1, longest_after, random);
+    const milliseconds length = some_length(1, longest_new_fault, random);
+    add_strike(means.draw_fault(random), moment.node, at, length, means, random, next.faults);
   }
   // What a change leads to shows soon; what follows belongs to other runs.
   const std::int64_t shortest = means.shortest_run.count();
   next.duration = turn + milliseconds(random.between(shortest, 3 * shortest));
+  return next;
+}
+
+RunVariant with_strike_at(const VariantRun& run, const Feature& moment, const VariantMeans& means,
+                          Random random) {
+  RunVariant next = run.variant;
+  const auto when = std::chrono::ceil<milliseconds>(std::max(moment.at - run.begun, Time{}));
+  if (means.branch) next.branches = {{run.begun + when, random.below(most_seeds_of_variants)}};
+  next.faults = steps_of(run);
+  std::erase_if(next.faults, [&](const Options& step) { return start_of(step) > when; });
+  // Long enough for clients to be served meanwhile, and they go on for a while behind it.
+  const std::int64_t shortest = means.shortest_run.count();
+  const milliseconds length = some_length(shortest / 4, 2 * shortest, random);
+  add_strike(fault_for_clash(means, random), moment.node, when, length, means, random, next.faults);
+  next.duration = when + length + means.shortest_run;
   return next;
 }
 

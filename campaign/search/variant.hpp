@@ -68,5 +68,8 @@ RunVariant with_other_luck(const VariantRun& run, const Feature& moment, const V
 // The same up to about `moment`, bit for bit where the backend repeats, and then something else.
 RunVariant with_other_future(const VariantRun& run, const Feature& moment,
                              const VariantMeans& means, Random random);
+// The same up to `moment`, and right then a fault.
+RunVariant with_strike_at(const VariantRun& run, const Feature& moment, const VariantMeans& means,
+                          Random random);
 
 }  // namespace faultrig

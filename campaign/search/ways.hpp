@@ -21,6 +21,7 @@ struct SearchWay {
     seed,      // afresh
     schedule,  // the faults of an earlier run, a little changed, with everything else afresh
     moment,    // an earlier run up to a moment, and something else from there on
+    clash,     // an earlier run up to where two nodes claimed the same, and a fault right then
   };
   Start start = Start::seed;
   double length = 1;  // as a part of the plan's duration; a guess where it starts from a run
@@ -29,17 +30,18 @@ struct SearchWay {
   double share = 0;  // of the work, before anything is known
 };
 
-inline constexpr std::array<SearchWay, 8> search_ways = {{
+inline constexpr std::array<SearchWay, 9> search_ways = {{
     {SearchWay::Start::seed, 1, {}, {}, 0.55},
-    {SearchWay::Start::seed, 0.1, {}, {}, 0.16},
-    {SearchWay::Start::seed, 0.2, {}, {}, 0.06},
+    {SearchWay::Start::seed, 0.1, {}, {}, 0.13},
+    {SearchWay::Start::seed, 0.2, {}, {}, 0.05},
     {SearchWay::Start::seed, 0.15, std::chrono::milliseconds(30), std::chrono::milliseconds(80),
-     0.06},
-    {SearchWay::Start::moment, 0.4, {}, {}, 0.06},
+     0.05},
+    {SearchWay::Start::clash, 0.3, {}, {}, 0.10},
+    {SearchWay::Start::moment, 0.4, {}, {}, 0.03},
     {SearchWay::Start::seed, 0.1, std::chrono::milliseconds(8), std::chrono::milliseconds(30),
-     0.04},
-    {SearchWay::Start::schedule, 0.4, {}, {}, 0.04},
-    {SearchWay::Start::seed, 0.3, std::chrono::milliseconds(80), std::chrono::milliseconds(250),
+     0.03},
+    {SearchWay::Start::schedule, 0.4, {}, {}, 0.03},
+    {SearchWay::Start::seed, 0.4, std::chrono::milliseconds(80), std::chrono::milliseconds(250),
      0.03},
 }};
 

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "campaign/search/corpus.hpp"
 #include "campaign/search/simulated.hpp"
 #include "tests/campaign/plans_support.hpp"
 
@@ -68,6 +69,22 @@ TEST(BehaviourSearch, a_find_is_repeated_by_its_plan) {
   options.threads = 1;
   search(ready.plan, ground, options);
   EXPECT_GT(compared, 15);
+}
+
+TEST(BehaviourSearch, two_leaders_of_a_term_are_a_clash_to_go_back_to) {
+  const auto shown_with = [](std::int64_t second_term) {
+    NoteTaker notes;
+    notes.on_trace(Time(1), 0, TraceEffect{"leads", Value::map({{"term", 3}})});
+    notes.on_trace(Time(2), 1, TraceEffect{"leads", Value::map({{"term", second_term}})});
+    return behaviour_of(notes.take(), {});
+  };
+  SearchCorpus corpus;
+  corpus.learn(shown_with(4), {{}, {}, Time(0), Time(9)});
+  EXPECT_FALSE(corpus.has_clash());
+  corpus.learn(shown_with(3), {{}, {}, Time(0), Time(9)});
+  ASSERT_TRUE(corpus.has_clash());
+  Random random(1);
+  EXPECT_EQ(corpus.pick_clash(random).moment.at, Time(2));
 }
 
 TEST(BehaviourSearch, a_stop_ends_it) {

@@ -56,6 +56,38 @@ TEST(RunVariant, another_future_is_the_same_run_up_to_its_moment) {
   }
 }
 
+TEST(RunVariant, a_strike_at_a_clash_keeps_what_came_before_and_mostly_cuts_links) {
+  const RunPlan plan = simulated_plan("", "[nemesis]\nfaults = [\"swarm\"]\nfirst_ms = 300\n");
+  const ReadySimulation ready = read_simulation(plan, raft_kv_manifest());
+  const VariantMeans means = simulated_ground(ready, outcome_of).means;
+  const Heard before = hear(plan);
+  const RunRecord& record = before.run.record;
+  VariantRun run{{}, record.faults, *record.ready, *record.main_ended};
+  run.variant.seed = *plan.seed;
+  const Feature moment{1, 1, run.begun + milliseconds(1'000)};
+  int cuts = 0;
+  for (std::uint64_t i = 0; i < 10; ++i) {
+    const RunVariant next = with_strike_at(run, moment, means, Random(i));
+    EXPECT_EQ(next.faults.back().integer("at_ms", 0, 0, INT64_MAX), 1'000);
+    cuts += next.faults.back().text("fault", "").starts_with("partition") ? 1 : 0;
+    EXPECT_EQ(until(hear(plan_of(plan, next, means)).events, moment.at),
+              until(before.events, moment.at));
+  }
+  EXPECT_GT(cuts, 5);
+}
+
+TEST(RunVariant, limits_hold_for_seeds_as_they_are_alone) {
+  const RunPlan plan = simulated_plan("", "[check]\nlimits = \"p99 < 20ms\"\n");
+  RunVariant variant;
+  EXPECT_EQ(plan_of(plan, variant, {}).limits, plan.limits);
+  variant.duration = milliseconds(500);
+  EXPECT_EQ(plan_of(plan, variant, {}).limits, "");
+}
+
+TEST(WorkShares, short_runs_come_first) {
+  EXPECT_LT(search_ways[WorkShares().next(false)].length, 1);
+}
+
 TEST(RunVariant, a_slower_network_is_asked_for_nothing_in_time) {
   const RunPlan plan = simulated_plan("progress_ms = 3000", "[nemesis]\nfaults = [\"swarm\"]\n");
   const ReadySimulation ready = read_simulation(plan, raft_kv_manifest());
