@@ -56,30 +56,30 @@ std::chrono::milliseconds time_to_serve(RunPlan plan, const TargetManifest& mani
          calm_after_start;
 }
 
-// Those of the order; final reads come behind them.
-std::vector<Operation> ordered_operations(const ReadySimulation& ready) {
+// Without the final reads.
+JudgedRun first_order_of(const ReadySimulation& ready) {
   bool is_over = false;
   SimulationExtras extras;
   extras.callbacks.progress = [&](const RunProgress& now) {
     is_over = is_over || now.phase == "healing";
   };
   extras.callbacks.should_stop = [&] { return std::string(is_over ? "it is over" : ""); };
-  const JudgedRun run = simulate(ready, *ready.plan.seed, extras);
-  return {run.history.operations().begin(), run.history.operations().end()};
+  return simulate(ready, *ready.plan.seed, extras);
 }
 
 // More is better.
 auto worth_of_operations(const std::vector<Operation>& operations) {
   std::set<std::optional<Value>> keys;
-  std::ptrdiff_t changes = 0, tells = 0, done = 0;
+  std::ptrdiff_t done = 0;
+  bool changes = false, tells = false;
   for (const Operation& operation : operations) {
     keys.insert(operation.key);
     if (operation.outcome != Outcome::ok) continue;
     ++done;
-    if (role_of(operation.f).changes) ++changes;
-    if (role_of(operation.f).tells) ++tells;
+    changes = changes || role_of(operation.f).changes;
+    tells = tells || role_of(operation.f).tells;
   }
-  return std::tuple(changes > 0 && tells > 0, -std::ssize(keys), done, changes);
+  return std::tuple(changes, tells, -std::ssize(keys), done);
 }
 
 std::string in_short(const Operation& operation, int clients) {
@@ -116,10 +116,18 @@ SmallRun small_run(const ReadySimulation& asked, int operations, OrderBounds bou
     plan.duration = std::min(from + waits * (plan.timeout + std::chrono::seconds(1)),
                              std::chrono::milliseconds(day_in_ms));
     ReadySimulation ready = read_simulation(plan, asked.manifest);
-    std::vector<Operation> found = ordered_operations(ready);
-    if (best && worth_of_operations(found) <= worth_of_operations(best_operations)) continue;
-    best = std::move(ready);
-    best_operations = std::move(found);
+    const JudgedRun pilot = first_order_of(ready);
+    std::vector<Operation> found(pilot.history.operations().begin(),
+                                 pilot.history.operations().end());
+    // No seed helps a program that ends by itself, and to start it again takes long.
+    const bool has_ended = std::ranges::any_of(
+        pilot.record.nodes, [](const NodeRecord& node) { return !node.end_causes.empty(); });
+    if (!best || has_ended || worth_of_operations(found) > worth_of_operations(best_operations)) {
+      best = std::move(ready);
+      best_operations = std::move(found);
+    }
+    if (has_ended || worth_of_operations(best_operations) == std::tuple(true, true, -1, operations))
+      break;
   }
   SmallRun small{std::move(*best), {}};
   for (const Operation& operation : best_operations) {

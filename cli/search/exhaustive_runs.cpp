@@ -80,20 +80,20 @@ void say_small_run(const SmallRun& small) {
   std::fflush(stdout);
 }
 
+std::string why_unfinished(const OrdersCovered& covered, const OrdersReport& report) {
+  if (report.find) return "the last one failed";
+  if (report.was_stopped) return "it was interrupted";
+  if (!report.difference.empty()) return "the program does not repeat";
+  if (covered.too_long == 0) return "--most-runs allows no more";
+  return fmt::format("{} had more than {} steps", counted(covered.too_long, "other"),
+                     OrderTree::most_steps);
+}
+
 void say_covered(const OrdersCovered& covered, const OrdersReport& report) {
-  const std::string orders = counted(covered.orders, "order");
-  if (covered.is_finished) {
-    return fmt::print("  {:<10} all {} {}\n", "finished", orders,
-                      crashes_in_words(covered.crashes));
-  }
-  const std::string why = report.find                  ? "the last one failed"
-                          : report.was_stopped         ? "it was interrupted"
-                          : !report.difference.empty() ? "the program does not repeat"
-                          : covered.too_long > 0       ? fmt::format("{} had more than {} steps",
-                                                                     counted(covered.too_long, "other"),
-                                                                     OrderTree::most_steps)
-                                                       : "--most-runs allows no more";
-  fmt::print("  {:<10} {} {}; {}\n", "unfinished", orders, crashes_in_words(covered.crashes), why);
+  const std::string orders =
+      counted(covered.orders, "order") + " " + crashes_in_words(covered.crashes);
+  if (covered.is_finished) return fmt::print("  {:<10} all {}\n", "finished", orders);
+  fmt::print("  {:<10} {}; {}\n", "unfinished", orders, why_unfinished(covered, report));
 }
 
 // What `finished` does not mean.

@@ -1,28 +1,15 @@
 // The flags of `faultrig run` that ask for a search.
 #pragma once
 
-#include <CLI/CLI.hpp>
-
 #include "cli/commands.hpp"
+
+namespace CLI {
+class App;
+}
 
 namespace faultrig {
 
 // Behind --seeds and --until-anomaly, which --exhaustive excludes.
-inline void add_search_flags(CLI::App& run, RunFlags& flags) {
-  run.add_flag("--search", flags.search,
-               "With --backend sim or machine: many runs that learn from the earlier ones");
-  ExhaustiveFlags& all = flags.exhaustive;
-  CLI::Option* const exhaustive =
-      run.add_flag("--exhaustive", all.is_asked,
-                   "Simulate a few operations with their messages in every order")
-          ->excludes("--search", "--seeds", "--until-anomaly");
-  const auto add_bound = [&](const char* name, auto& bound, const char* help, const char* usual) {
-    run.add_option(name, bound, help)->type_name("N")->default_str(usual)->needs(exhaustive);
-  };
-  add_bound("--operations", all.operations, "Operations of all clients together", "3");
-  add_bound("--crashes", all.crashes, "Crashes at most; 0 where --faults kills nobody", "1");
-  add_bound("--timers", all.timers, "Timers at most that fire while messages are under way", "0");
-  add_bound("--most-runs", all.most_runs, "Give up after so many runs", "1000000");
-}
+void add_search_flags(CLI::App& run, RunFlags& flags);
 
 }  // namespace faultrig

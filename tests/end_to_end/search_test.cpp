@@ -44,11 +44,17 @@ TEST_F(Searched, one_valid_run_says_what_it_never_reached) {
 }
 
 TEST_F(Searched, a_small_system_is_finished) {
-  const Result all = call({"run", "raft_kv", "--exhaustive", "--operations", "1"});
+  const Result all = call({"run", "raft_kv", "--exhaustive", "--operations", "2"});
   EXPECT_EQ(all.exit_code, 0) << all.output;
   EXPECT_TRUE(has_words(all, "orders with up to 1 crash")) << all.output;
   EXPECT_TRUE(has_words(all, "left out")) << all.output;
   EXPECT_FALSE(has_words(all, "unfinished")) << all.output;
+}
+
+TEST_F(Searched, orders_without_a_change_show_nothing) {
+  const Result read = call({"run", "raft_kv", "--exhaustive", "--operations", "1"});
+  EXPECT_EQ(read.exit_code, 2) << read.output;
+  EXPECT_TRUE(has_words(read, "no change succeeded in any order")) << read.output;
 }
 
 TEST_F(Searched, what_is_not_finished_is_unknown) {
@@ -114,7 +120,7 @@ faultrig.run(One)
   }
   Result run_program(std::vector<std::string> more) {
     more.insert(more.begin(), {"run", "./target.toml", "--backend", "sim", "--nodes", "1", "--rate",
-                               "20", "--duration", "1s"});
+                               "200", "--duration", "1s"});
     return call(more);
   }
 };
