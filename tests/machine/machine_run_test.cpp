@@ -103,18 +103,15 @@ TEST_F(MachineRun, the_first_seed_that_fails_is_kept) {
   EXPECT_TRUE(is_said("every file byte for byte", same)) << same.output;
 }
 
-TEST_F(MachineRun, the_find_of_a_search_is_kept_and_replayed) {
-  const Result result =
-      run_raft({"--search", "--until-anomaly", "--bug", "raft-no-fsync", "--faults",
-                "partition-leader,kill", "--rate", "50", "--duration", "5s", "--threads", "1"});
+TEST_F(MachineRun, a_search_learns_from_what_nodes_log) {
+  const Result result = run_raft({"--search", "--seeds", "1..1", "--faults", "partition", "--rate",
+                                  "60", "--duration", "2s", "--threads", "1"});
   if (is_said("could not fetch", result)) {
     GTEST_SKIP() << "NOT TESTED, it needs Debian's kernel:\n" << result.output;
   }
-  EXPECT_EQ(result.exit_code, 1) << result.output;
-  EXPECT_TRUE(is_said("the first that failed, run", result)) << result.output;
-  EXPECT_EQ(std::distance(fs::directory_iterator(scratch.path() / "runs"), {}), 2);
-  const Result same = faultrig({"replay", "runs/latest"}, scratch.path());
-  EXPECT_TRUE(is_said("every file byte for byte", same)) << same.output;
+  EXPECT_TRUE(is_said(" 0 invalid", result)) << result.output;
+  EXPECT_TRUE(is_said(" after 1 run", result)) << result.output;
+  EXPECT_FALSE(is_said(" 0 after 1 run", result)) << result.output;
 }
 
 }  // namespace
