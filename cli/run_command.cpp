@@ -23,6 +23,7 @@
 #include "cli/interruption.hpp"
 #include "cli/long_run/long_run.hpp"
 #include "cli/machine/machine_run.hpp"
+#include "cli/machine/machine_search.hpp"
 #include "cli/machine/machine_seeds.hpp"
 #include "cli/machine/machine_turn.hpp"
 #include "cli/maelstrom_words.hpp"
@@ -30,6 +31,7 @@
 #include "cli/progress.hpp"
 #include "cli/read_logs.hpp"
 #include "cli/run_reports.hpp"
+#include "cli/search/exhaustive_runs.hpp"
 #include "cli/simulate.hpp"
 #include "experiment/conduct.hpp"
 #include "experiment/judged_run.hpp"
@@ -185,19 +187,20 @@ ExitCode run_command(const RunFlags& flags) {
   const auto program_start = Clock::now();
   // A file size limit is then an error of write(2), which is told like a full disk.
   std::signal(SIGXFSZ, SIG_IGN);
+  if (flags.exhaustive.is_asked) return run_exhaustive(flags);
   std::random_device entropy;
   // Short enough to be typed again.
   Experiment experiment = resolve_experiment(flags, entropy() % 1'000'000);
   if (experiment.plan.backend == "sim") return run_simulated(experiment, flags);
-  if (flags.search) {
-    throw UsageError("--search is for runs that can go on otherwise from any moment",
-                     "add --backend sim");
-  }
   const live::Backend& backend = *live::find_backend(experiment.plan.backend);
   const std::optional<std::string> repeat_with = live::repeated_from_outside();
   if (backend.repeats && !repeat_with) {
+    if (flags.search) return run_search_in_machines(experiment, flags);
     const bool has_many = flags.seeds || flags.until_anomaly;
     return has_many ? run_seeds_in_machines(experiment, flags) : run_in_machine(experiment, flags);
+  }
+  if (flags.search) {
+    throw UsageError("--search is for runs that repeat", "add --backend sim or machine");
   }
   if (flags.seeds || flags.until_anomaly) {
     throw UsageError("--seeds and --until-anomaly are for runs that repeat",

@@ -69,7 +69,7 @@ std::vector<CircumstanceSpan> spans_of(const std::vector<FaultRecord>& faults,
 }  // namespace
 
 std::string Sightings::name_of(const std::string& event) {
-  constexpr std::string_view message = "message ", error = "error ";
+  constexpr std::string_view message = RunNotes::of_messages, error = "error ";
   if (event.starts_with(message))
     return fmt::format("a message `{}`", event.substr(message.size()));
   if (event.starts_with(error)) return "an answer with " + event;
@@ -106,6 +106,16 @@ void Sightings::add(const RunNotes& notes, const std::vector<FaultRecord>& fault
     if (name < notes.names.size() && !notes.is_whole(name)) event.is_whole = false;
     count(seen[name].second, event.under);
   }
+}
+
+std::vector<NeverSeen> Sightings::never_of_named(std::size_t most) const {
+  Sightings named = *this;
+  std::erase_if(named.events_, [&](const auto& event) {
+    return event.first != leader_change && std::ranges::count(expected_, event.first) == 0;
+  });
+  // That those of rules came at all is enough.
+  for (auto& [name, event] : named.events_) event.is_whole = name == leader_change;
+  return named.never(most);
 }
 
 std::vector<NeverSeen> Sightings::never(std::size_t most) const {

@@ -1,7 +1,5 @@
 #include "campaign/search/variant.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cstdint>
 
@@ -40,20 +38,33 @@ Options new_step(FaultOrder order, milliseconds at, milliseconds length) {
 }
 
 // Whom the moment is about is worth a strike, and so is any other.
-void aim_at(std::size_t node, std::size_t nodes, FaultOrder& order, Random& random) {
+void aim_at(std::size_t node, const std::vector<NodeName>& nodes, FaultOrder& order,
+            Random& random) {
   const FaultDescription& fault = *find_fault(order.kind);
   const std::uint64_t choice = random.below(4);
   if (!fault.takes_targets || fault.quorum == QuorumEffect::majority || fault.in_turn) return;
   if (choice == 0) return;
-  order.targets = {fmt::format("n{}", (choice < 3 ? node : random.below(nodes)) + 1)};
+  order.targets = {nodes[choice < 3 ? node : random.below(nodes.size())]};
 }
 
-void add_strike(std::size_t node, milliseconds at, const VariantMeans& means, Random& random,
-                std::vector<Options>& steps) {
-  FaultOrder order = means.draw_fault(random);
+void add_strike(FaultOrder order, std::size_t node, milliseconds at, milliseconds length,
+                const VariantMeans& means, Random& random, std::vector<Options>& steps) {
   if (order.kind.empty()) return;
   aim_at(node, means.nodes, order, random);
-  steps.push_back(new_step(std::move(order), at, some_length(1, longest_new_fault, random)));
+  steps.push_back(new_step(std::move(order), at, length));
+}
+
+// A clash ends when the two hear of each other. So mostly a fault that keeps nodes apart, where the
+// plan has any.
+FaultOrder fault_for_clash(const VariantMeans& means, Random& random) {
+  constexpr int most_draws = 12;
+  const auto keeps_apart = [](const FaultOrder& order) {
+    return order.kind.empty() || find_fault(order.kind)->family == FaultFamily::partition;
+  };
+  FaultOrder order = means.draw_fault(random);
+  if (random.below(4) == 0) return order;
+  for (int i = 1; i < most_draws && !keeps_apart(order); ++i) order = means.draw_fault(random);
+  return order;
 }
 
 // What the faults of a run did, as steps that do it again.
@@ -80,21 +91,27 @@ RunPlan plan_of(const RunPlan& asked, const RunVariant& variant, const VariantMe
   }
   if (!variant.faults.empty()) plan.fault_script = variant.faults;
   if (!variant.branches.empty()) means.branch(variant.branches, plan);
-  if (variant.latency) {
-    means.slow_down(*variant.latency, plan);
-    plan.progress = milliseconds(0);
+  if (variant.latency) means.slow_down(*variant.latency, plan);
+  if (variant.latency || variant.first) plan.progress = milliseconds(0);
+  if (!variant.is_seed_alone()) {
+    plan.limits.clear();
+    plan.availability.clear();
   }
   return plan;
 }
 
 RunVariant fresh_variant(const RunPlan& asked, const SearchWay& way, std::uint64_t seed,
-                         Random random) {
+                         const VariantMeans& means, Random random) {
   RunVariant variant;
   variant.seed = seed;
-  if (way.is_short) variant.duration = std::max(asked.duration * 2 / 5, milliseconds(1'000));
-  if (way.high.count() > 0)
+  if (way.length < 1) {
+    variant.duration =
+        std::max(std::chrono::floor<milliseconds>(asked.duration * way.length), means.shortest_run);
+    variant.first = std::min(*variant.duration, asked.duration) * 3 / 10;
+  }
+  if (way.high.count() > 0) {
     variant.latency = some_length(way.low.count(), way.high.count(), random);
-  if (way.is_short && random.below(2) == 0) variant.first = milliseconds(500);
+  }
   return variant;
 }
 
@@ -113,8 +130,9 @@ RunVariant with_other_luck(const VariantRun& run, const Feature& moment, const V
   }
   if (next.faults.empty() || random.below(2) == 0) {
     const auto main = std::chrono::floor<milliseconds>(run.ended - run.begun);
-    add_strike(moment.node, milliseconds(random.between(0, main.count())), means, random,
-               next.faults);
+    const milliseconds at(random.between(0, main.count()));
+    const milliseconds length = some_length(1, longest_new_fault, random);
+    add_strike(means.draw_fault(random), moment.node, at, length, means, random, next.faults);
   }
   return next;
 }
@@ -138,11 +156,28 @@ RunVariant with_other_future(const VariantRun& run, const Feature& moment,
                 [&](const Options& step) { return start_of(step) > turn && !keeps_later_ones; });
   const std::uint64_t strikes = std::max<std::uint64_t>(random.below(3), next.faults.empty());
   for (std::uint64_t i = 0; i < strikes; ++i) {
-    add_strike(moment.node, turn + some_length(1, longest_after, random), means, random,
-               next.faults);
+    const milliseconds at = turn + some_length(1, longest_after, random);
+    const milliseconds length = some_length(1, longest_new_fault, random);
+    add_strike(means.draw_fault(random), moment.node, at, length, means, random, next.faults);
   }
   // What a change leads to shows soon; what follows belongs to other runs.
-  next.duration = turn + milliseconds(random.between(1'000, 3'000));
+  const std::int64_t shortest = means.shortest_run.count();
+  next.duration = turn + milliseconds(random.between(shortest, 3 * shortest));
+  return next;
+}
+
+RunVariant with_strike_at(const VariantRun& run, const Feature& moment, const VariantMeans& means,
+                          Random random) {
+  RunVariant next = run.variant;
+  const auto when = std::chrono::ceil<milliseconds>(std::max(moment.at - run.begun, Time{}));
+  if (means.branch) next.branches = {{run.begun + when, random.below(most_seeds_of_variants)}};
+  next.faults = steps_of(run);
+  std::erase_if(next.faults, [&](const Options& step) { return start_of(step) > when; });
+  // Long enough for clients to be served meanwhile, and they go on for a while behind it.
+  const std::int64_t shortest = means.shortest_run.count();
+  const milliseconds length = some_length(shortest / 4, 2 * shortest, random);
+  add_strike(fault_for_clash(means, random), moment.node, when, length, means, random, next.faults);
+  next.duration = when + length + means.shortest_run;
   return next;
 }
 

@@ -103,5 +103,16 @@ TEST_F(MachineRun, the_first_seed_that_fails_is_kept) {
   EXPECT_TRUE(is_said("every file byte for byte", same)) << same.output;
 }
 
+TEST_F(MachineRun, a_search_learns_from_what_nodes_log) {
+  const Result result = run_raft({"--search", "--seeds", "1..1", "--faults", "partition", "--rate",
+                                  "60", "--duration", "2s", "--threads", "1"});
+  if (is_said("could not fetch", result)) {
+    GTEST_SKIP() << "NOT TESTED, it needs Debian's kernel:\n" << result.output;
+  }
+  EXPECT_TRUE(is_said(" 0 invalid", result)) << result.output;
+  EXPECT_TRUE(is_said(" after 1 run", result)) << result.output;
+  EXPECT_FALSE(is_said(" 0 after 1 run", result)) << result.output;
+}
+
 }  // namespace
 }  // namespace faultrig::end_to_end
