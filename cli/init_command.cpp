@@ -33,7 +33,9 @@ void make_folder(const fs::path& folder) {
 
 std::vector<fs::path> files_in(const fs::path& folder) {
   std::vector<fs::path> files;
-  for (const auto& entry : fs::directory_iterator(folder)) files.push_back(entry.path());
+  for (const auto& entry : fs::recursive_directory_iterator(folder)) {
+    if (entry.is_regular_file()) files.push_back(entry.path());
+  }
   std::sort(files.begin(), files.end());
   return files;
 }
@@ -64,7 +66,8 @@ ExitCode init_command(const InitFlags& flags) {
   const fs::path folder = flags.folder, kit = kits_folder() / flags.language;
   make_folder(folder);
   for (const fs::path& file : files_in(kit)) {
-    const fs::path copy = folder / file.filename();
+    const fs::path copy = folder / file.lexically_relative(kit);
+    make_folder(copy.parent_path());
     const bool is_there = fs::exists(copy);
     if (!is_there) write_file(copy, read_file(file));
     fmt::print("{:<8} {}\n", is_there ? "kept" : "written", copy.lexically_normal().string());
@@ -74,7 +77,8 @@ ExitCode init_command(const InitFlags& flags) {
   if (const std::string build = build_command(kit / "target.toml"); !build.empty()) {
     fmt::print("  {}\n", build);
   }
-  fmt::print("  faultrig run ./target.toml --backend sim\n");
+  const bool is_stepped = !flags.language.ends_with("-threads");
+  fmt::print("  faultrig run ./target.toml{}\n", is_stepped ? " --backend sim" : "");
   return ExitCode::valid;
 }
 

@@ -9,8 +9,10 @@
 
 #include "campaign/child_processes.hpp"
 #include "campaign/exit_code.hpp"
+#include "campaign/grade/give_up.hpp"
 #include "campaign/grade/judge_item.hpp"
 #include "campaign/grade/kept_grades.hpp"
+#include "campaign/grade/mistakes.hpp"
 #include "campaign/grade/scratch_room.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
@@ -92,6 +94,7 @@ class ClassRun {
     note_basis(grade, lab_, digest_of_work(work.work));
     if (const std::optional<Grade> before = options_.earlier(work.name))
       keep_judged(grade, *before);
+    for (ItemGrade& item : grade.items) name_mistake(lab_, item);  // in the words of today
   }
 
   // From there on.

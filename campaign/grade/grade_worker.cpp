@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <optional>
 
 #include "campaign/grade/guarded_nodes.hpp"
 #include "campaign/grade/handed_in.hpp"
@@ -12,6 +13,7 @@
 #include "campaign/grade/mistakes.hpp"
 #include "campaign/grade/seed_look.hpp"
 #include "campaign/grade/students_tests.hpp"
+#include "campaign/grade/threaded_work.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
 
@@ -54,6 +56,7 @@ class OneWork {
     if (!in.missing.empty()) return leave_ungraded(in.missing);
     if (!in.trouble.empty()) return leave_to_staff(in.trouble);
     if (!in.refusal.empty()) return refuse(in.refusal);
+    if (in.has_threads) threaded_.emplace(lab_, folder, tools_);
     for (std::size_t i = 0; i < grade_.items.size(); ++i) {
       if (grade_.items[i].standing != ItemStanding::waiting) continue;
       if (!judge(grade_.items[i], in.manifest, grade_.items.size() - i)) return;
@@ -94,6 +97,7 @@ class OneWork {
     judging.threads = order_.jobs;
     judging.is_over = [this, end] { return tools_.clock() >= end; };
     judging.messages = messages_in_this_thread;
+    judging.disk_bytes = take_fullest_disk;
     const unsigned runs_at_once = std::min(order_.jobs, most_runs_at_once);
     const Patience patience =
         patience_with_programs(runs_at_once, tools_.time_of_programs, tools_.clock);
@@ -177,9 +181,14 @@ class OneWork {
     }
     const std::string basis = grade.basis;
     try {
-      grade =
-          judge_item(item, ready_item(item, manifest, tools_), lab_.seeds, judging_of(items_left));
+      const ReadyItem ready =
+          threaded_ ? threaded_->ready(item) : ready_item(item, manifest, tools_);
+      grade = judge_item(item, ready, threaded_ ? seeds_for_threads(lab_) : lab_.seeds,
+                         judging_of(items_left));
       grade.basis = basis;
+    } catch (const RunRefused& error) {
+      leave_to_staff(error.what());
+      return false;
     } catch (const UsageError& error) {
       refuse("Your program cannot be run: " + error.message + "\n");
       return false;
@@ -196,13 +205,15 @@ class OneWork {
 
   void add_lab(std::string& repeat_with) const {
     if (repeat_with.empty()) return;
-    repeat_with = fmt::format("faultrig grade {} . {}", lab_.name, repeat_with);
+    repeat_with = fmt::format("faultrig grade {} . {}{}", lab_.name, repeat_with,
+                              threaded_ && lab_.is_live ? " --live" : "");
   }
 
   const Lab& lab_;
   const WorkerOrder& order_;
   const GradingTools& tools_;
   Grade grade_;
+  std::optional<ThreadedWork> threaded_;  // empty: it is stepped
   std::chrono::nanoseconds start_ = tools_.clock();
 };
 

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -19,6 +20,7 @@ constexpr std::size_t most_steps_a_moment = 20'000;
 constexpr NodeTime moment = std::chrono::milliseconds(1);
 
 thread_local std::uint64_t sent_messages = 0;  // a run stays within its thread
+thread_local std::uint64_t fullest_disk = 0;
 
 class GuardedNode final : public Node {
  public:
@@ -35,11 +37,18 @@ class GuardedNode final : public Node {
                       "length, again and again?",
                       steps_));
     }
-    if (const auto* start = std::get_if<Start>(&input)) others_ = others_of(*start);
+    if (const auto* start = std::get_if<Start>(&input)) {
+      others_ = others_of(*start);
+      for (const auto& [file, bytes] : start->disk) note_size(file, bytes.size());
+    }
     node_->step(clocks, input, effects);
     for (const Effect& effect : effects.all()) {
       const auto* send = std::get_if<SendEffect>(&effect);
       if (send != nullptr && others_.contains(send->message.dest)) ++sent_messages;
+      if (const auto* write = std::get_if<DiskWrite>(&effect)) {
+        const std::size_t kept = write->kind == DiskWrite::Kind::append ? sizes_[write->file] : 0;
+        note_size(write->file, kept + write->bytes.size());
+      }
     }
   }
   std::string describe() const override { return node_->describe(); }
@@ -52,7 +61,14 @@ class GuardedNode final : public Node {
     return others;
   }
 
+  void note_size(const std::string& file, std::size_t size) {
+    disk_bytes_ = disk_bytes_ + size - std::exchange(sizes_[file], size);
+    fullest_disk = std::max(fullest_disk, disk_bytes_);
+  }
+
   std::unique_ptr<Node> node_;
+  std::map<std::string, std::size_t> sizes_;  // of its files
+  std::uint64_t disk_bytes_ = 0;              // their sum
   std::set<NodeName> others_;
   NodeTime began_{};
   std::size_t steps_ = 0;  // since then
@@ -74,5 +90,7 @@ const SimulatedTarget* guarded_target(const SimulatedTarget* target) {
 }
 
 std::uint64_t messages_in_this_thread() { return sent_messages; }
+
+std::uint64_t take_fullest_disk() { return std::exchange(fullest_disk, 0); }
 
 }  // namespace faultrig

@@ -14,5 +14,7 @@ const SimulatedTarget* guarded_target(const SimulatedTarget* target);
 
 // What such nodes have sent each other in all runs of the calling thread.
 std::uint64_t messages_in_this_thread();
+// The most bytes that the files of one of them had there, since the last call.
+std::uint64_t take_fullest_disk();
 
 }  // namespace faultrig

@@ -8,15 +8,15 @@
 #include <cctype>
 #include <chrono>
 #include <cstdlib>
-#include <set>
+#include <functional>
 #include <sstream>
 
 #include "campaign/child_processes.hpp"
 #include "campaign/grade/lab_files.hpp"
 #include "campaign/grade/node_ends.hpp"
+#include "campaign/grade/work_manifest.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "harness/errors.hpp"
-#include "harness/plan/toml_reader.hpp"
 #include "harness/store.hpp"
 
 namespace faultrig {
@@ -35,15 +35,18 @@ constexpr int first_stranger = 1'000'000'000;  // user ids far from any that a m
 fs::path folder_with(const fs::path& root, const std::vector<LabProgram>& programs) {
   const auto is_here = [&](const fs::path& folder) {
     return std::any_of(programs.begin(), programs.end(), [&](const LabProgram& program) {
-      return fs::exists(folder / program.file);
+      std::error_code ignored;
+      return fs::exists(folder / program.file, ignored);
     });
   };
   fs::path folder = root;
   for (int depth = 0; depth < 3 && !is_here(folder); ++depth) {
     std::vector<fs::path> inner;
-    for (const auto& entry : fs::directory_iterator(folder)) {
-      const bool is_noise = entry.path().filename().string().starts_with("__MACOSX");
-      if (entry.is_directory() && !entry.is_symlink() && !is_noise) inner.push_back(entry.path());
+    for (const auto& entry :
+         fs::directory_iterator(folder, fs::directory_options::skip_permission_denied)) {
+      const std::string name = entry.path().filename().string();
+      const bool is_noise = name.starts_with("__MACOSX") || name.starts_with('.');
+      if (!entry.is_symlink() && entry.is_directory() && !is_noise) inner.push_back(entry.path());
     }
     if (inner.size() != 1) return root;
     folder = inner.front();
@@ -69,6 +72,11 @@ bool is_left_by_us(const fs::path& folder, const fs::path& work, const fs::path&
   return name == "grades" || name == "runs" || (!inside.empty() && *inside.begin() != "..");
 }
 
+std::string too_much_work() {
+  return fmt::format("Your work has more than {} files or {} MB. Hand in the source only.\n",
+                     most_files, most_bytes >> 20);
+}
+
 // Links, sockets and the like stay behind. What is too much for a student's work is said.
 std::string copy_work(const fs::path& from, const fs::path& to) {
   std::uintmax_t files = 0, bytes = 0;
@@ -85,10 +93,7 @@ std::string copy_work(const fs::path& from, const fs::path& to) {
       }
     } else if (at->is_regular_file()) {
       bytes += at->file_size();
-      if (++files > most_files || bytes > most_bytes) {
-        return fmt::format("Your work has more than {} files or {} MB. Hand in the source only.\n",
-                           most_files, most_bytes >> 20);
-      }
+      if (++files > most_files || bytes > most_bytes) return too_much_work();
       copy_work_file(at->path(), place);
     }
   }
@@ -97,7 +102,7 @@ std::string copy_work(const fs::path& from, const fs::path& to) {
 
 // The first program of the machine that the work takes and that is not here. A program with a path
 // is the work's own.
-std::string missing_program(const LabProgram& work) {
+std::string missing_program(const LabProgram& work, const Lab& lab, const GradingTools& tools) {
   for (const auto* command : {&work.build, &work.command}) {
     if (command->empty() || command->front().find('/') != std::string::npos) continue;
     std::istringstream folders(confined_path);
@@ -107,7 +112,8 @@ std::string missing_program(const LabProgram& work) {
     }
     if (!is_here) return command->front();
   }
-  return "";
+  const bool needs_machines = work.has_threads && !lab.is_live;
+  return needs_machines && !tools.machines_lack().empty() ? missing_machines : "";
 }
 
 bool is_blank(const fs::path& file) {
@@ -133,7 +139,9 @@ std::string misspelt(const std::vector<std::string>& wanted,
 
 std::string what_is_missing(const Lab& lab, const fs::path& folder) {
   std::vector<std::string> wanted, there;
-  for (const LabProgram& program : lab.programs) wanted.push_back(program.file);
+  for (const LabProgram& program : lab.programs) {
+    if (std::ranges::count(wanted, program.file) == 0) wanted.push_back(program.file);
+  }
   bool has_archive = false;
   for (const auto& entry : fs::directory_iterator(folder)) {
     const std::string name = entry.path().filename().string();
@@ -261,34 +269,30 @@ void build(const LabProgram& program, Confinement limits, const fs::path& folder
   }
 }
 
-// In a manifest braces are placeholders.
-std::string command_in_manifest(const std::vector<std::string>& command) {
-  Value::List words;
-  for (const std::string& word : command) {
-    std::string text;
-    for (const char c : word) text += c == '{' || c == '}' ? std::string(2, c) : std::string(1, c);
-    words.emplace_back(std::move(text));
+// Of those whose file is there. The kit of one with threads tells it from a stepped one.
+const LabProgram* program_in(const Lab& lab, const std::function<bool(const fs::path&)>& is_there,
+                             const GradingTools& tools) {
+  const LabProgram* first = nullptr;
+  for (const LabProgram& program : lab.programs) {
+    if (!is_there(program.file)) continue;
+    const bool may_go_first = program.has_threads && !program.kit.empty();
+    if (may_go_first && std::ranges::any_of(files_of_kit(program.kit, tools), is_there)) {
+      return &program;
+    }
+    if (first == nullptr) first = &program;
   }
-  return toml_value(Value(std::move(words)));
+  return first;
 }
 
-void write_manifest(const Lab& lab, const LabProgram& program, const Confinement& limits,
-                    const fs::path& file, const GradingTools& tools) {
-  const auto command =
-      confined_command((tools.programs / confining_program).string(), limits, program.command);
-  std::set<std::string> workloads;
-  for (const LabItem& item : lab.items) {
-    for (std::size_t i = 0; i < item.plan_count(); ++i) workloads.insert(item.plan_at(i).workload);
+// So that the program speaks the protocol, whatever became of these files.
+void add_kit(const std::string& kit, const fs::path& work, const GradingTools& tools) {
+  for (const fs::path& file : files_of_kit(kit, tools)) {
+    const fs::path place = work / file;
+    if (!fs::is_directory(place.parent_path())) fs::remove(place.parent_path());
+    fs::remove_all(place);
+    fs::create_directories(place.parent_path());
+    copy_work_file(tools.shared / "kits" / kit / file, place);
   }
-  std::string text =
-      fmt::format("name = {}\nworkloads = {}\n\n[node]\ncommand = {}\nstdio = true\n",
-                  toml_value(Value(lab.name)),
-                  toml_value(Value(Value::List(workloads.begin(), workloads.end()))),
-                  command_in_manifest(command));
-  if (!lab.leader.empty()) {
-    text += fmt::format("\n[roles]\nleader = {}\n", toml_value(Value(lab.leader)));
-  }
-  write_file(file, text);
 }
 
 }  // namespace
@@ -307,15 +311,16 @@ std::uint64_t memory_mb_for(const Lab& lab, unsigned at_once) {
   return std::max(for_compilers_mb, programs * mb_of_each);
 }
 
-std::string missing_for(const Lab& lab, const fs::path& given) {
+std::string missing_for(const Lab& lab, const fs::path& given, const GradingTools& tools) {
   const bool is_folder = fs::is_directory(given);
+  if (is_folder && ::access(given.c_str(), R_OK | X_OK) != 0) return "";  // its grade says so
   const fs::path folder = is_folder ? folder_with(given, lab.programs) : given.parent_path();
-  for (const LabProgram& program : lab.programs) {
-    const bool is_it =
-        is_folder ? fs::is_regular_file(folder / program.file) : given.filename() == program.file;
-    if (is_it) return missing_program(program);
-  }
-  return "";
+  const auto is_there = [&](const fs::path& file) {
+    std::error_code ignored;
+    return is_folder ? fs::is_regular_file(folder / file, ignored) : given.filename() == file;
+  };
+  const LabProgram* const program = program_in(lab, is_there, tools);
+  return program == nullptr ? "" : missing_program(*program, lab, tools);
 }
 
 HandedIn take_in(const Lab& lab, const fs::path& given, const fs::path& folder,
@@ -324,27 +329,27 @@ HandedIn take_in(const Lab& lab, const fs::path& given, const fs::path& folder,
   const fs::path work = folder / "work";
   fs::create_directories(work);
   if (!fs::is_directory(given)) {
-    copy_work_file(given, work / given.filename());
+    in.refusal = fs::file_size(given) > most_bytes ? too_much_work() : "";
+    if (in.refusal.empty()) copy_work_file(given, work / given.filename());
   } else {
     in.refusal = copy_work(folder_with(given, lab.programs), work);
   }
-  const auto program = std::find_if(lab.programs.begin(), lab.programs.end(), [&](const auto& one) {
-    return fs::is_regular_file(work / one.file);
-  });
-  if (in.refusal.empty() && program == lab.programs.end()) in.refusal = what_is_missing(lab, work);
-  if (in.refusal.empty() && is_blank(work / program->file)) {
+  if (!in.refusal.empty()) return in;
+  const auto is_there = [&work](const fs::path& file) { return fs::is_regular_file(work / file); };
+  const LabProgram* const program = program_in(lab, is_there, tools);
+  if (program == nullptr) {
+    in.refusal = what_is_missing(lab, work);
+    return in;
+  }
+  if (is_blank(work / program->file)) {
     in.refusal =
         fmt::format("{} is empty: did you save it before you handed it in?\n", program->file);
+    return in;
   }
-  if (!in.refusal.empty()) return in;
-  in.missing = missing_program(*program);
+  in.has_threads = program->has_threads;
+  in.missing = missing_program(*program, lab, tools);
   if (!in.missing.empty()) return in;
-  if (!program->kit.empty()) {
-    // So that it speaks the protocol, whatever became of the file.
-    for (const fs::path& file : files_of_kit(program->kit, tools)) {
-      copy_work_file(file, work / file.filename());
-    }
-  }
+  if (!program->kit.empty()) add_kit(program->kit, work, tools);
   Confinement limits = lab.limits;
   limits.folder = fs::absolute(work).lexically_normal().string();
   limits.user = first_stranger + ::getpid();
@@ -361,7 +366,7 @@ HandedIn take_in(const Lab& lab, const fs::path& given, const fs::path& folder,
     in.for_staff.push_back("the work ran " + told.output);
   build(*program, limits, folder, in, tools);
   in.manifest = (folder / "target.toml").string();
-  write_manifest(lab, *program, limits, in.manifest, tools);
+  write_file(in.manifest, manifest_of_work(lab, *program, limits, tools));
   return in;
 }
 

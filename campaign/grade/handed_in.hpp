@@ -22,14 +22,19 @@ struct HandedIn {
   std::string trouble;   // why the machine could not do it; empty when it could
   std::string missing;   // a program of the machine that the work takes and that is not here: "go"
   std::vector<std::string> for_staff;
+  bool has_threads = false;
 };
+
+// What is missing where no machine that repeats can start.
+inline constexpr const char* missing_machines = "--backend machine";
 
 // How much memory all processes of one submission may have together, of which so many runs go on
 // `at_once`.
 std::uint64_t memory_mb_for(const Lab& lab, unsigned at_once);
 
 // The program of the machine that the work takes and that is not here: "go"; else empty.
-std::string missing_for(const Lab& lab, const std::filesystem::path& work);
+std::string missing_for(const Lab& lab, const std::filesystem::path& work,
+                        const GradingTools& tools);
 
 // `work`: a folder, or the one file. `folder` must exist. `group`: the folder of the control group
 // in which it runs; may be empty. Of the student's only the build is run;

@@ -27,6 +27,8 @@ constexpr const char* not_repeatable = "not repeatable";
 constexpr std::uint64_t enough_to_log = 10;
 // Fewer seeds than one in so many are no judgement.
 constexpr std::uint64_t fewest_judged = 10;
+// Of runs that do not repeat: so many more are made of a seed that failed, and so many must fail.
+constexpr int live_repeats = 5, live_failures = 2;
 
 // A process that is gone does not say who ended it: want of memory does that as well. One that
 // gives two answers to the same inputs was seen to do so.
@@ -54,16 +56,17 @@ class OneItem {
 
   ItemGrade judge(const std::vector<std::uint64_t>& seeds) {
     grade_.asked = seeds.size();
-    for (std::size_t from = 0; from < seeds.size() && is_open(); from += most_runs_at_once) {
-      const std::size_t count = std::min<std::size_t>(most_runs_at_once, seeds.size() - from);
+    const std::size_t at_once = ready_.outside ? 1 : most_runs_at_once;
+    for (std::size_t from = 0; from < seeds.size() && is_open(); from += at_once) {
+      const std::size_t count = std::min(at_once, seeds.size() - from);
       std::vector<std::optional<SeedLook>> looks(count);
-      parallel_for(count, judging_.threads, [&](std::size_t i) {
+      parallel_for(count, ready_.outside ? 1 : judging_.threads, [&](std::size_t i) {
         const bool is_first = from + i == 0;  // who is slow enough is judged all the same
         if (!is_first && judging_.is_over && judging_.is_over()) return;
         const auto messages = [this] { return judging_.messages ? judging_.messages() : 0; };
         const std::uint64_t before = messages();
         looks[i] = look(seeds[from + i]);
-        looks[i]->messages = messages() - before;
+        looks[i]->messages += messages() - before;
       });
       for (const std::optional<SeedLook>& look : looks) {
         if (!look) is_out_of_time_ = true;
@@ -79,11 +82,22 @@ class OneItem {
   bool is_open() const { return is_waiting() && !is_out_of_time_; }
 
   JudgedRun run(std::uint64_t seed, SimulationExtras extras = {}) const {
+    if (ready_.outside) return ready_.outside(seed).run;
     if (judging_.patience) extras.callbacks.should_stop = judging_.patience();
     return simulate(ready_.of(seed), seed, extras);
   }
 
+  SeedLook look_outside(std::uint64_t seed) const {
+    OutsideRun outside = ready_.outside(seed);
+    SeedLook look = look_at(outside.run, item_);
+    look.disk_bytes = outside.disk_bytes;
+    for (const std::string& event : item_.logs) look.logged[event] = outside.logged[event];
+    if (outside.run.record.messages) look.messages = outside.run.record.messages->nodes;
+    return look;
+  }
+
   SeedLook look(std::uint64_t seed) const {
+    if (ready_.outside) return look_outside(seed);
     std::map<std::string, std::set<std::string>> logged;
     for (const std::string& event : item_.logs) logged[event];
     SimulationExtras extras;
@@ -93,7 +107,9 @@ class OneItem {
         if (asked != logged.end()) asked->second.insert(event.node);
       };
     }
+    if (judging_.disk_bytes) judging_.disk_bytes();  // of runs before
     SeedLook look = look_at(run(seed, std::move(extras)), item_);
+    if (judging_.disk_bytes) look.disk_bytes = judging_.disk_bytes();
     look.logged = std::move(logged);
     return look;
   }
@@ -105,13 +121,15 @@ class OneItem {
       grade_.for_staff.push_back(look.ends.refusal);
       return;
     }
-    if (!look.failure.empty()) return confirm(look);
+    if (!look.failure.empty()) return ready_.outside ? confirm_outside(look) : confirm(look);
+    if (!judge_disk(look)) return;
     ++grade_.seeds;
     if (look.is_unknown) ++grade_.unknown;
     if (look.is_unknown && !look.ends.first.empty()) {
       ++ended_;
       first_end_ = first_end_.value_or(look.seed);
     }
+    if (grade_.seeds == 1 || look.untried_rule.empty()) untried_rule_ = look.untried_rule;
     messages_ += look.messages;
     for (const auto& [kind, answers] : look.answers) {
       answers_[kind].asked += answers.asked;
@@ -135,11 +153,7 @@ class OneItem {
     const JudgedRun again = run(first.seed);
     const SeedLook second = look_at(again, item_);
     if (!second.failure.empty()) {
-      std::string headline;
-      std::string story = story_of_failure(again, headline);
-      const bool tells_end = is_about_processes(second.failure);
-      if (tells_end && !second.ends.first.empty()) headline = second.ends.first;
-      lose(second.failure, headline, first.seed, std::move(story));
+      lose_by(again, second);
     } else if (first.may_be_machine || ended_unseen(first) || second.may_be_machine ||
                !second.ends.refusal.empty()) {
       const bool tells_end = first.failure == node_ended && !first.ends.first.empty();
@@ -154,6 +168,25 @@ class OneItem {
                        "threads, global\nvariables, or the order of a hash table.\n",
                        first.failure));
     }
+  }
+
+  void confirm_outside(const SeedLook& first) {
+    const int repeats = ready_.repeats ? 1 : live_repeats;
+    int missing = ready_.repeats ? 1 : live_failures;
+    for (int left = repeats; left >= missing; --left) {
+      const JudgedRun again = run(first.seed);
+      const SeedLook next = look_at(again, item_);
+      if (!next.failure.empty() && --missing == 0) return lose_by(again, next);
+    }
+    grade_.for_staff.push_back(fmt::format("seed {}: {}, which did not repeat and costs nothing",
+                                           first.seed, first.failure));
+  }
+
+  void lose_by(const JudgedRun& failed, const SeedLook& look) {
+    std::string headline;
+    std::string story = story_of_failure(failed, headline);
+    if (is_about_processes(look.failure) && !look.ends.first.empty()) headline = look.ends.first;
+    lose(look.failure, headline, look.seed, std::move(story));
   }
 
   void lose(const std::string& finding, const std::string& headline, std::uint64_t seed,
@@ -237,7 +270,34 @@ class OneItem {
           event);
       return false;
     }
-    return true;
+    if (logged_.empty() || untried_rule_.empty()) return true;
+    lose("events are missing", "", first_seed_.value_or(1), "");
+    grade_.reason = fmt::format("in {}, {}", counted(grade_.seeds, "seed"), untried_rule_);
+    grade_.hint = "Events have the fields that the lab names, in the same spelling.";
+    return false;
+  }
+
+  bool judge_disk(const SeedLook& look) {
+    const std::uint64_t kb = look.disk_bytes / 1'000;
+    if (item_.disk_kb == 0 || kb <= static_cast<std::uint64_t>(item_.disk_kb)) return true;
+    lose("too much on the disk",
+         fmt::format("the files of a node took {} kB; {} are allowed", kb, item_.disk_kb),
+         look.seed, "");
+    return false;
+  }
+
+  bool judge_successes() {
+    const auto few = std::ranges::find_if(answers_, [this](const auto& kind) {
+      const Answers& answers = kind.second;
+      return answers.asked >= enough_requests &&
+             answers.done * 100 < answers.asked * static_cast<std::uint64_t>(item_.succeeded);
+    });
+    if (few == answers_.end()) return true;
+    lose("too few succeed", "", first_seed_.value_or(1), "");
+    grade_.reason =
+        fmt::format("{} of {} requests `{}` succeeded in {}; at least {} % must", few->second.done,
+                    few->second.asked, few->first, counted(grade_.seeds, "seed"), item_.succeeded);
+    return false;
   }
 
   bool judge_messages() {
@@ -262,8 +322,8 @@ class OneItem {
   }
 
   void decide(std::size_t asked_for) {
-    if (grade_.seeds > 0 &&
-        (!judge_ends() || !judge_answers() || !judge_logs() || !judge_messages())) {
+    if (grade_.seeds > 0 && (!judge_ends() || !judge_answers() || !judge_successes() ||
+                             !judge_logs() || !judge_messages())) {
       return;
     }
     const std::uint64_t telling = telling_seeds();
@@ -303,6 +363,7 @@ class OneItem {
   ItemGrade grade_;
   std::map<std::string, Answers> answers_;
   std::map<std::string, std::set<std::string>> logged_;  // by event: the nodes
+  std::string untried_rule_;                             // empty: some run has tried all rules
   std::uint64_t messages_ = 0;
   std::optional<std::uint64_t> first_seed_;  // that did not fail
   std::uint64_t ended_ = 0;                  // unknown since a node ended by itself
@@ -328,30 +389,6 @@ ItemGrade waiting_item(const LabItem& item) {
 ItemGrade judge_item(const LabItem& item, const ReadyItem& ready,
                      const std::vector<std::uint64_t>& seeds, const ItemJudging& judging) {
   return OneItem(item, ready, judging).judge(seeds);
-}
-
-void give_up_rest(Grade& grade, const std::string& why, GivenUp how) {
-  const auto has = [&grade](const char* finding) {
-    return std::any_of(grade.items.begin(), grade.items.end(), [&](const ItemGrade& item) {
-      return item.standing == ItemStanding::lost && item.finding == finding;
-    });
-  };
-  const bool forks = has(forks_endlessly), is_slow = forks || has(too_slow);
-  for (ItemGrade& item : grade.items) {
-    if (item.standing != ItemStanding::waiting) continue;
-    item.for_staff.push_back(why);
-    if (how == GivenUp::late_tests || (how == GivenUp::late && is_slow)) {
-      item.standing = ItemStanding::lost;
-      item.reason = how == GivenUp::late_tests ? "your tests take too much time"
-                    : forks                    ? forked_before
-                                               : too_slow_before;
-      item.hint.clear();
-    } else {
-      item.standing = ItemStanding::unjudged;
-      item.reason = not_judged;
-    }
-  }
-  grade.is_complete = true;
 }
 
 }  // namespace faultrig

@@ -5,12 +5,17 @@
 // defect. Who serves too few requests in all runs together breaks no promise and keeps none, and
 // loses it, too. Runs that say neither yes nor no cost nothing.
 //
+// Nobody is blamed for another way of a run that is no simulation. Where such runs do not repeat, a
+// failure counts when two of five more runs of its seed show it, too.
+//
 // What comes out is a function of the program and the seeds, as long as `is_over` leaves time for
 // all of them.
 #pragma once
 
 #include <cstdint>
 #include <functional>
+#include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -31,11 +36,22 @@ struct ItemJudging {
   std::function<std::function<std::string()>()> patience;
   // How many messages nodes have sent each other in all runs of the calling thread; may be empty.
   std::function<std::uint64_t()> messages;
+  // The most that the files of a node took in them since this was asked last; may be empty.
+  std::function<std::uint64_t()> disk_bytes;
+};
+
+// A run that was no simulation.
+struct OutsideRun {
+  JudgedRun run;
+  std::map<std::string, std::set<std::string>> logged;  // by event: the nodes
+  std::uint64_t disk_bytes = 0;                         // of the node with the most, at the end
 };
 
 // The plans of an item with a program as their target, each in its turn.
 struct ReadyItem {
   std::vector<ReadySimulation> turns;
+  std::function<OutsideRun(std::uint64_t seed)> outside;  // in their place; one at a time
+  bool repeats = true;                                    // a seed gives the same run again
 
   ReadyItem() = default;
   ReadyItem(ReadySimulation only) : turns{std::move(only)} {}
@@ -46,10 +62,5 @@ struct ReadyItem {
 ItemGrade waiting_item(const LabItem& item);
 ItemGrade judge_item(const LabItem& item, const ReadyItem& ready,
                      const std::vector<std::uint64_t>& seeds, const ItemJudging& judging);
-
-// Ends the grading with items that have not been judged. That costs no points, unless the time was
-// up for work that is known to be what takes so long, or for tests: what they try is quick.
-enum class GivenUp { worker_ended, late, late_tests };
-void give_up_rest(Grade& grade, const std::string& why, GivenUp how);
 
 }  // namespace faultrig

@@ -2,11 +2,13 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <string_view>
 #include <vector>
 
+#include "campaign/grade/lab_files.hpp"
 #include "harness/store.hpp"
 
 namespace faultrig {
@@ -14,21 +16,33 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// FNV-1a, 64 bits (Fowler, Noll, Vo).
-std::uint64_t digest_of(std::string_view text, std::uint64_t start = 0xcbf29ce484222325) {
-  std::uint64_t digest = start;
-  for (const char c : text) digest = (digest ^ static_cast<unsigned char>(c)) * 0x100000001b3;
-  return digest;
+// Larger files are known by their size: no work that has one is run.
+constexpr std::uintmax_t largest_read = std::uintmax_t{256} << 20;
+
+std::string text_of(const LabProgram& program, const Lab& lab) {
+  const std::string text =
+      fmt::format("{}\n{}\n{}\n{}\n", program.file, program.kit, program.build, program.command);
+  return program.has_threads ? fmt::format("{}{} {}\n", text, lab.machine_seeds, lab.is_live)
+                             : text;
 }
 
-std::string text_of(const LabProgram& program) {
-  return fmt::format("{}\n{}\n{}\n{}\n", program.file, program.kit, program.build, program.command);
+// What is wrong with one work is told to its student, and stops nobody else's grade.
+std::uint64_t digest_of_file(const fs::path& file, std::uint64_t start) {
+  std::error_code ignored;
+  const std::uintmax_t size = fs::file_size(file, ignored);
+  if (size > largest_read || ::access(file.c_str(), R_OK) != 0) {
+    return digest_of(std::to_string(size), start);
+  }
+  return digest_of(read_file(file), start);
 }
 
 std::string basis_of(const Grade& grade, const Lab& lab, const LabItem& item, std::uint64_t work) {
   std::string text = fmt::format("{}\n{}\n{}\n{}\n{}\n", grade.version, work, lab.seeds, lab.leader,
                                  item.judged_by);
-  for (const LabProgram& program : lab.programs) text += text_of(program);
+  for (const LabProgram& program : lab.programs) text += text_of(program, lab);
+  for (const std::string& script : scripts_of(item)) {
+    text += read_file(fs::path(lab.folder) / script);
+  }
   text += fmt::format("{} {} {} {}\n", lab.limits.processes, lab.limits.memory_mb, lab.limits.cpu_s,
                       lab.limits.disk_mb);
   if (lab.tests) text += lab.tests->target + "\n" + lab.tests->file;
@@ -42,21 +56,27 @@ bool is_decided(const ItemGrade& item) {
 
 }  // namespace
 
+std::uint64_t digest_of(std::string_view text, std::uint64_t start) {
+  std::uint64_t digest = start;
+  for (const char c : text) digest = (digest ^ static_cast<unsigned char>(c)) * 0x100000001b3;
+  return digest;
+}
+
 std::uint64_t digest_of_work(const fs::path& work) {
-  if (!fs::is_directory(work))
-    return digest_of(read_file(work), digest_of(work.filename().string()));
+  if (!fs::is_directory(work)) return digest_of_file(work, digest_of(work.filename().string()));
   std::vector<fs::path> files;
-  for (auto at = fs::recursive_directory_iterator(work); at != fs::recursive_directory_iterator();
-       ++at) {
+  for (auto at =
+           fs::recursive_directory_iterator(work, fs::directory_options::skip_permission_denied);
+       at != fs::recursive_directory_iterator(); ++at) {
     const std::string name = at->path().lexically_relative(work).string();
     if (name == "grades" || name == "runs") at.disable_recursion_pending();
-    if (at->is_regular_file() && !at->is_symlink()) files.push_back(at->path());
+    if (!at->is_symlink() && at->is_regular_file()) files.push_back(at->path());
   }
   std::ranges::sort(files);
   std::uint64_t digest = digest_of("");
   for (const fs::path& file : files) {
     digest = digest_of(file.lexically_relative(work).string() + "\n", digest);
-    digest = digest_of(read_file(file), digest);
+    digest = digest_of_file(file, digest);
   }
   return digest;
 }

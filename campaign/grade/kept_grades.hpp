@@ -2,18 +2,22 @@
 // items that it changes.
 //
 // An item's judgement is a function of its basis: the work, the program that judges, and what
-// lab.toml says that can change a run. Titles, points, hints and mistakes are no part of it. Cost:
-// one look at every file of the work.
+// lab.toml and the item's scripts say that can change a run. Titles, points, hints and mistakes are
+// no part of it. Cost: one look at every file of the work.
 #pragma once
 
 #include <cstdint>
 #include <filesystem>
 #include <string>
+#include <string_view>
 
 #include "campaign/grade/lab.hpp"
 #include "reports/grade_results.hpp"
 
 namespace faultrig {
+
+// FNV-1a, 64 bits (Fowler, Noll, Vo); `start` is the digest of what came before.
+std::uint64_t digest_of(std::string_view text, std::uint64_t start = 0xcbf29ce484222325);
 
 // Of all names and contents; results of before are left out.
 std::uint64_t digest_of_work(const std::filesystem::path& work);

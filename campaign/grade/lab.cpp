@@ -60,9 +60,10 @@ std::string read_name(const Options& options, const char* key, const char* examp
 }
 
 LabProgram read_program(const Options& options) {
-  options.expect_only({"file", "kit", "build", "command"});
+  options.expect_only({"file", "kit", "build", "command", "threads"});
   LabProgram program{required(options, "file", "\"register.py\""), options.text("kit", ""),
-                     options.texts("build", {}), options.texts("command", {})};
+                     options.texts("build", {}), options.texts("command", {}),
+                     options.boolean("threads", false)};
   if (!program.command.empty()) return program;
   throw options.error("command", "`program.command` is missing: how one node is started",
                       "for example command = [\"python3\", \"register.py\"]");
@@ -139,8 +140,9 @@ LabItem read_item(const TomlTable& table, const TomlTable& root, const std::stri
                   bool is_of_tests) {
   const Options& options = table.options;
   const std::vector<std::string>& plans = plan_tables_of_labs();
-  std::vector<std::string> keys = {"id",         "title",    "guarantee", "points", "hint",
-                                   "visibility", "answered", "messages",  "needs",  "logs"};
+  std::vector<std::string> keys = {"id",    "title",      "guarantee", "points",
+                                   "hint",  "visibility", "answered",  "messages",
+                                   "needs", "logs",       "succeeded", "disk_kb"};
   if (is_of_tests) keys = {"id", "title", "points", "hint", "visibility", "bug"};
   keys.insert(keys.end(), plans.begin(), plans.end());
   keys.emplace_back("schedule");
@@ -158,6 +160,8 @@ LabItem read_item(const TomlTable& table, const TomlTable& root, const std::stri
   item.answered =
       static_cast<int>(options.integer("answered", usual_answers(item.guarantee), 0, 100));
   item.messages = static_cast<int>(options.integer("messages", 0, 0, 1'000'000));
+  item.succeeded = static_cast<int>(options.integer("succeeded", 0, 0, 100));
+  item.disk_kb = static_cast<int>(options.integer("disk_kb", 0, 0, 1'000'000));
   item.needs = options.texts("needs", {});
   item.logs = options.texts("logs", {});
   if (is_of_tests) item.bug = required(options, "bug", "\"raft-no-fsync\"");
@@ -234,11 +238,12 @@ std::vector<std::uint64_t> hidden_seeds(std::string_view toml, const std::string
 }
 
 void read_lab_head(const Options& head, Lab& lab) {
-  head.expect_only({"name", "title", "seeds", "time_limit", "packages", "leader"});
+  head.expect_only({"name", "title", "seeds", "time_limit", "packages", "leader", "machine_seeds"});
   lab.name = read_name(head, "name", "\"register\"");
   lab.title = head.text("title", lab.name);
   lab.seeds = read_lab_seeds(head);
   lab.public_seeds = lab.seeds.size();
+  lab.machine_seeds = static_cast<std::size_t>(head.integer("machine_seeds", 4, 1, 10'000));
   lab.time_limit = read_time(head, "time_limit", "8m");
   lab.packages = head.texts("packages", {});
   lab.leader = head.text("leader", "");

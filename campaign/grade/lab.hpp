@@ -1,13 +1,13 @@
 // A lab: what students are to build, by which items it is graded, and what each is worth. A folder
 // with lab.toml:
 //
-//   [lab]       name title seeds time_limit packages leader
-//   [[program]] file kit build command   the first whose file is among the work is how it runs
+//   [lab]       name title seeds time_limit packages leader machine_seeds
+//   [[program]] file kit build command threads   the first whose file is among the work is how it
+//               runs; one with threads goes first when its kit is there, too
 //   [limits]    processes memory_mb cpu_s disk_mb
 //   [run] [workload] [nemesis] [sim] [check]   as in a plan, for all items
-//   [[item]]    id title guarantee points hint visibility answered messages needs logs, and the
-//   same
-//               tables as [item.run] ...: their keys win over those above
+//   [[item]]    id title guarantee points hint visibility answered succeeded messages disk_kb needs
+//               logs, and the same tables as [item.run] ...: their keys win over those above
 //   [[item.schedule]]   the same tables once more: seeds take turns among the schedules of an item
 //   [[mistake]] finding items says       in plain words for who loses an item so
 //
@@ -37,6 +37,7 @@ struct LabProgram {
   std::string kit;                 // whose files take the place of what was handed in; may be empty
   std::vector<std::string> build;  // in the folder of the work; may be empty
   std::vector<std::string> command;  // of one node, in the same folder
+  bool has_threads = false;          // so it is not stepped (threaded_work.hpp)
 };
 
 // What an item is about, from the first that a program keeps to the last.
@@ -58,6 +59,8 @@ struct LabItem {
   std::string hint;                    // for who loses it; may be empty
   std::string visibility = "visible";  // a word of Gradescope's
   int answered = 0;                    // percent of the requests, at least
+  int succeeded = 0;                   // the same, without an error
+  int disk_kb = 0;                     // that the files of a node take, at most; 0: any
   int messages = 0;                    // between nodes for an answered request, at most; 0: any
   std::vector<std::string> needs;      // ids of items above, without which it is lost
   std::vector<std::string> logs;       // events that nodes must log, or it is lost
@@ -88,6 +91,8 @@ struct Lab {
   std::string title;
   std::vector<std::uint64_t> seeds;  // the public ones, then the hidden ones
   std::size_t public_seeds = 0;      // how many
+  std::size_t machine_seeds = 0;     // how many of them judge work with threads
+  bool is_live = false;              // such work runs live, not in a machine; by a flag
   std::chrono::milliseconds time_limit{};
   std::vector<std::string> packages;  // of Debian and Ubuntu, that programs need
   std::string leader;  // trace event after which a node leads, for faults that strike leaders

@@ -1,8 +1,14 @@
 #include "campaign/grade/lab_files.hpp"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <filesystem>
 
+#include "checkers/models/catalog.hpp"
+#include "checkers/rules/rule.hpp"
+#include "experiment/rule_watch.hpp"
 #include "harness/errors.hpp"
 #include "harness/sim/settings.hpp"
 #include "harness/sim/sim_cluster.hpp"
@@ -33,6 +39,7 @@ void understand_plan(const RunPlan& plan) {
   read_workload(plan);
   read_faults(plan, scene_before("sim", plan.nodes, sim::sim_cannot));
   sim::read_world(plan);
+  read_rules(plan.rules, place_of(plan, "check.rules"));  // or every student would be blamed
 }
 
 void refuse_unplanted(const Lab& lab, const GradingTools& tools) {
@@ -86,14 +93,33 @@ std::vector<fs::path> files_of_kit(const std::string& kit, const GradingTools& t
     throw UsageError("there is no kit for `" + kit + "`", did_you_mean(kit, known));
   }
   std::vector<fs::path> files;
-  for (const auto& entry : fs::directory_iterator(kits / kit)) {
+  for (const auto& entry : fs::recursive_directory_iterator(kits / kit)) {
     const std::string name = entry.path().filename().string();
-    const bool is_kit = name.starts_with("faultrig.") || name.starts_with("Faultrig.");
-    if (is_kit || name == "turns.go") {  // which a program has only if it uses it
-      files.push_back(entry.path());
+    const bool is_kit = name.starts_with("faultrig") || name.starts_with("Faultrig.");
+    // A program has turns.go only if it uses it.
+    if (entry.is_regular_file() && (is_kit || name == "turns.go")) {
+      files.push_back(entry.path().lexically_relative(kits / kit));
     }
   }
   return files;
+}
+
+void rename_scripts(RunPlan& plan, const std::function<std::string(const std::string&)>& renamed) {
+  if (is_script_name(plan.workload)) plan.workload = renamed(plan.workload);
+  std::vector<std::string> rules = split_rules(plan.rules);
+  for (std::string& rule : rules) {
+    if (is_script_name(rule)) rule = renamed(rule);
+  }
+  plan.rules = fmt::format("{}", fmt::join(rules, "; "));
+}
+
+std::set<std::string> scripts_of(const LabItem& item) {
+  std::set<std::string> scripts;
+  for (std::size_t i = 0; i < item.plan_count(); ++i) {
+    RunPlan plan = item.plan_at(i);
+    rename_scripts(plan, [&](const std::string& name) { return *scripts.insert(name).first; });
+  }
+  return scripts;
 }
 
 ReadyItem ready_item(const LabItem& item, const std::string& manifest_file,

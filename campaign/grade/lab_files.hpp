@@ -2,6 +2,8 @@
 #pragma once
 
 #include <filesystem>
+#include <functional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -15,8 +17,13 @@ namespace faultrig {
 // the nearest name, or with the place in a file of the lab.
 Lab find_lab(const std::string& name_or_folder, const GradingTools& tools);
 
-// What a program of that language needs beside it, without the example. Throws UsageError.
+// What a program of that language needs beside it, without the example: paths below the folder of
+// the kit. Throws UsageError.
 std::vector<std::filesystem::path> files_of_kit(const std::string& kit, const GradingTools& tools);
+
+// The files in Lua that plans name, as workload or among their rules; relative to the lab.
+std::set<std::string> scripts_of(const LabItem& item);
+void rename_scripts(RunPlan& plan, const std::function<std::string(const std::string&)>& renamed);
 
 // The item's plans with this program. Throws UsageError or EnvironmentError when the program does
 // not start, which is tried once in a process.

@@ -77,8 +77,8 @@ void add_kits(ZipFile& zip, const Lab& lab, const GradingTools& tools) {
   }
   for (const std::string& kit : kits) {
     for (const fs::path& file : files_of_kit(kit, tools)) {
-      zip.add("faultrig/share/faultrig/kits/" + kit + "/" + file.filename().string(),
-              read_file(file));
+      const fs::path place = fs::path("kits") / kit / file;
+      zip.add("faultrig/share/faultrig/" + place.string(), read_file(tools.shared / place));
     }
   }
 }
@@ -101,6 +101,8 @@ constexpr Language languages[] = {{"python3", "python", "python3"},
                                   {"gcc", "gcc", "gcc"},
                                   {"node", "nodejs", "nodejs"},
                                   {"javac", "jdk", "default-jdk-headless"},
+                                  {"java", "jdk", "default-jdk-headless"},
+                                  {"ruby", "ruby", "ruby"},
                                   {"rustc", "rust", "rustc"}};
 
 // The programs of the machine that the lab's work takes.
@@ -116,8 +118,8 @@ std::set<std::string> programs_for(const Lab& lab) {
   return programs;
 }
 
-bool has_package(const Lab& lab, std::string_view part) {
-  return std::ranges::any_of(lab.packages, [&](const std::string& package) {
+bool has_package(const std::vector<std::string>& packages, std::string_view part) {
+  return std::ranges::any_of(packages, [&](const std::string& package) {
     return package.find(part) != std::string::npos;
   });
 }
@@ -128,7 +130,7 @@ std::vector<std::string> packages_for(const Lab& lab) {
   const std::set<std::string> programs = programs_for(lab);
   for (const Language& language : languages) {
     const bool is_missing =
-        programs.contains(std::string(language.program)) && !has_package(lab, language.part);
+        programs.contains(std::string(language.program)) && !has_package(packages, language.part);
     if (is_missing) packages.emplace_back(language.package);
   }
   return packages;

@@ -48,6 +48,7 @@ bool is_in(const std::string& finding, std::string_view part) {
 
 void name_mistake(const Lab& lab, ItemGrade& item) {
   if (item.standing != ItemStanding::lost || item.finding.empty()) return;
+  item.mistake.clear();
   for (const LabMistake& mistake : lab.mistakes) {
     const bool is_meant = mistake.items.empty() || std::ranges::count(mistake.items, item.id) > 0;
     if (!is_meant || !is_in(item.finding, mistake.finding)) continue;

@@ -53,6 +53,10 @@ SeedLook look_at(const JudgedRun& run, const LabItem& item) {
     if (is_answered(operation)) ++answers.answered;
     if (operation.outcome == Outcome::ok) ++answers.done;
   }
+  const RulesRecord rules = run.record.rules.value_or(RulesRecord{});
+  for (const std::string& why : rules.not_judged) {
+    if (why.find(" was not tried: no ") != std::string::npos) look.untried_rule = why;
+  }
   if (run.record.simulation) {
     look.digest = run.record.simulation->digest;
   }

@@ -35,9 +35,11 @@ struct SeedLook {
   std::string failure;          // by name; empty: none
   bool may_be_machine = false;  // it took too long, or was killed: a busy machine does that as well
   bool is_unknown = false;
-  NodeEnds ends;  // where the machine refused something, the run says nothing
+  std::string untried_rule;  // why one met nothing: "rule ... was not tried: no `voted` had term"
+  NodeEnds ends;             // where the machine refused something, the run says nothing
   std::map<std::string, Answers> answers;  // by kind of operation
   std::uint64_t messages = 0;              // between nodes; filled in by who ran it
+  std::uint64_t disk_bytes = 0;            // of the node with the most; the same
   std::string digest;
   // By event that the item asks for: the nodes that logged it; filled in by who ran it.
   std::map<std::string, std::set<std::string>> logged;

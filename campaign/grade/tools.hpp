@@ -25,6 +25,11 @@ struct GradingTools {
   std::function<ProgramTime()> time_of_programs;  // of all processes below this one
   std::function<void()> end_programs;             // the same ones
   std::function<std::string()> secret;            // a new word that nobody can guess
+  // For work with threads. A copy of the folder whose place and times depend on the name alone.
+  std::function<std::filesystem::path(const std::filesystem::path& folder, const std::string& name)>
+      keep_for_machines;
+  std::function<JudgedRun(const std::filesystem::path& run_folder)> stored_run;
+  std::function<std::string()> machines_lack;  // why none can start here; empty when one can
 };
 
 }  // namespace faultrig

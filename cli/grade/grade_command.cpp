@@ -2,21 +2,18 @@
 #include "cli/grade/grade_command.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <chrono>
 #include <cmath>
 #include <cstdio>
 #include <filesystem>
-#include <map>
 #include <set>
 
 #include "campaign/grade/handed_in.hpp"
 #include "campaign/grade/lab_files.hpp"
 #include "campaign/grade/students_tests.hpp"
+#include "campaign/grade/threaded_work.hpp"
 #include "campaign/seed_range.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "cli/experiment.hpp"
@@ -25,7 +22,6 @@
 #include "cli/output.hpp"
 #include "cli/simulate.hpp"
 #include "harness/errors.hpp"
-#include "harness/plan/confined_command.hpp"
 #include "harness/store.hpp"
 #include "reports/grade_class.hpp"
 #include "reports/gradescope.hpp"
@@ -91,33 +87,56 @@ ExitCode code_of_grades(const std::vector<Grade>& grades) {
   return ExitCode::valid;
 }
 
-// Ready to be shown; or why not, to the student.
-struct ShownWork {
-  std::optional<ReadySimulation> simulation;
-  std::string refusal;
-  GroupFolder group = nullptr;  // in which it runs
-};
-
-// Tests are shown on the system as it should be: there they must not fail.
-ShownWork show_tests(const Lab& lab, const LabItem& item, const fs::path& work,
-                     const GradingTools& tools) {
-  const fs::path file = file_of_tests(lab, work);
-  if (file.empty()) return {std::nullopt, fmt::format("There is no {}.\n", lab.tests->file)};
-  return {ready_tests(lab, item, file, tools).clean, ""};
+ExitCode show_refusal(const std::string& refusal) {
+  fmt::print("{}", visible(refusal));
+  return ExitCode::anomaly;
 }
 
-ShownWork show_program(const Lab& lab, const LabItem& item, const ClassWork& work,
-                       const GradeFlags& flags, const GradingTools& tools) {
+ExitCode show_simulation(ReadySimulation simulation, const Lab& lab, const GradeFlags& flags) {
+  RunFlags run;
+  run.seed = flags.seed;
+  run.quiet = flags.quiet;
+  Experiment experiment;
+  experiment.plan = simulation.plan;
+  experiment.plan.seed = seed_of(*flags.seed);
+  experiment.plan.name = lab.name;
+  experiment.manifest = simulation.manifest;
+  experiment.workload = simulation.workload;
+  experiment.faults = simulation.faults;
+  experiment.simulation = std::move(simulation);
+  experiment.repeat_with = fmt::format("faultrig grade {} {} --item {} --seed {}", flags.lab,
+                                       flags.work[0], flags.items[0], *flags.seed);
+  return simulate_and_report(experiment, run).code;
+}
+
+// Tests are shown on the system as it should be: there they must not fail.
+ExitCode show_tests(const Lab& lab, const LabItem& item, const ClassWork& work,
+                    const GradeFlags& flags, const GradingTools& tools) {
+  const fs::path file = file_of_tests(lab, work.work);
+  if (file.empty()) return show_refusal(fmt::format("There is no {}.\n", lab.tests->file));
+  return show_simulation(ready_tests(lab, item, file, tools).clean, lab, flags);
+}
+
+ExitCode show_program(const Lab& lab, const LabItem& item, const ClassWork& work,
+                      const GradeFlags& flags, const GradingTools& tools) {
+  const std::uint64_t seed = seed_of(*flags.seed);
   const fs::path folder =
       fs::absolute(flags.results_folder).lexically_normal() / work.name / "submission";
+  refuse_without_tools(lab, {work}, tools);
   fs::remove_all(folder);
   make_results_folder(folder);
-  GroupFolder group = control_group_for(lab, flags.control_group, 1);
+  const GroupFolder group = control_group_for(lab, flags.control_group, 1);
   const HandedIn in = take_in(lab, work.work, folder, group ? group->string() : "", tools);
   if (!in.trouble.empty()) throw EnvironmentError("cannot run", work.name, 0, in.trouble);
   if (!in.missing.empty()) throw EnvironmentError("cannot find", in.missing, 0, "install it");
-  if (!in.refusal.empty()) return {std::nullopt, in.refusal};
-  return {ready_item(item, in.manifest, tools).of(seed_of(*flags.seed)), "", std::move(group)};
+  if (!in.refusal.empty()) return show_refusal(in.refusal);
+  if (!in.has_threads) {
+    return show_simulation(ready_item(item, in.manifest, tools).of(seed), lab, flags);
+  }
+  const fs::path output = folder / "output.txt";
+  const int code = ThreadedWork(lab, folder, tools).run(item, seed, RunFlags().runs_folder, output);
+  fmt::print("{}", read_file(output));
+  return static_cast<ExitCode>(code);
 }
 
 // One run, stored like any other: to be looked at, replayed and shrunk.
@@ -135,26 +154,8 @@ ExitCode show_run(const Lab& lab, const GradeFlags& flags, const GradingTools& t
                      did_you_mean(flags.items[0], known));
   }
   const ClassWork work = name_work(flags.work).front();
-  ShownWork shown = lab.tests ? show_tests(lab, *item, work.work, tools)
-                              : show_program(lab, *item, work, flags, tools);
-  if (!shown.simulation) {
-    fmt::print("{}", visible(shown.refusal));
-    return ExitCode::anomaly;
-  }
-  RunFlags run;
-  run.seed = flags.seed;
-  run.quiet = flags.quiet;
-  Experiment experiment;
-  experiment.simulation = std::move(shown.simulation);
-  experiment.plan = experiment.simulation->plan;
-  experiment.plan.seed = seed_of(*flags.seed);
-  experiment.plan.name = lab.name;
-  experiment.manifest = experiment.simulation->manifest;
-  experiment.workload = experiment.simulation->workload;
-  experiment.faults = experiment.simulation->faults;
-  experiment.repeat_with = fmt::format("faultrig grade {} {} --item {} --seed {}", flags.lab,
-                                       flags.work[0], item->id, *flags.seed);
-  return simulate_and_report(experiment, run).code;
+  return lab.tests ? show_tests(lab, *item, work, flags, tools)
+                   : show_program(lab, *item, work, flags, tools);
 }
 
 // An old or broken file is no reason to stop: its work is judged again.
@@ -208,39 +209,12 @@ ClassGrades grade_and_tell(const Lab& lab, const std::vector<ClassWork>& works,
   });
 }
 
-// A class is graded on a machine that can grade all of it: points of some and none of others would
-// be compared.
-void refuse_without_tools(const Lab& lab, const std::vector<ClassWork>& works,
-                          const GradingTools& tools) {
-  const fs::path helper = tools.programs / confining_program;
-  if (::access(helper.c_str(), X_OK) != 0) {
-    throw EnvironmentError("cannot grade without", helper.string(), errno,
-                           "it belongs to faultrig: install or build all of its programs");
-  }
-  std::map<std::string, std::vector<std::string>> needed_by;
-  for (const ClassWork& work : works) {
-    const std::string program = missing_for(lab, work.work);
-    if (!program.empty()) needed_by[program].push_back(visible_line(work.name));
-  }
-  if (needed_by.empty()) return;
-  std::vector<std::string> lines;
-  for (auto& [program, names] : needed_by) {
-    const std::size_t count = names.size();
-    names.resize(std::min<std::size_t>(count, 3));
-    lines.push_back(fmt::format("`{}`, which {} of {} submissions need{} ({}{})", program, count,
-                                works.size(), count == 1 ? "s" : "", fmt::join(names, ", "),
-                                count > names.size() ? " ..." : ""));
-  }
-  throw EnvironmentError("cannot grade: this machine lacks",
-                         fmt::format("{}", fmt::join(lines, "; ")), 0,
-                         "install it, then grade again; nobody was graded");
-}
-
 }  // namespace
 
 ExitCode grade_command(const GradeFlags& flags) {
   const GradingTools tools = grading_tools();
   Lab lab = find_lab(flags.lab, tools);
+  lab.is_live = flags.live;
   if (flags.seed) return show_run(lab, flags, tools);
   if (flags.seeds) lab.seeds = read_seed_range(*flags.seeds, "--seeds", most_lab_seeds).all();
   const std::vector<ClassWork> works = name_work(flags.work);

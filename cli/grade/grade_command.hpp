@@ -29,6 +29,7 @@ struct GradeFlags {
   std::string control_group;
   bool quiet = false;
   bool anew = false;   // judges again what was judged
+  bool live = false;   // work with threads runs live, not in a machine
   std::string worker;  // of a process that judges one submission: the grade.json that it keeps
 };
 
@@ -38,9 +39,11 @@ struct LabFlags {
   std::optional<std::string> time;
   unsigned jobs = 1;
   std::string results_folder = "grades";
-  bool all_items = false;     // also for wrong solutions
-  std::string output;         // of `package`; empty: NAME.zip
-  bool for_students = false;  // without hidden seeds, solutions and the grader itself
+  std::vector<std::string> solutions;  // names; empty: all
+  bool live = false;                   // as in GradeFlags
+  bool all_items = false;              // also for wrong solutions
+  std::string output;                  // of `package`; empty: NAME.zip
+  bool for_students = false;           // without hidden seeds, solutions and the grader itself
 };
 
 ExitCode grade_command(const GradeFlags& flags);

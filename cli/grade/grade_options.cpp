@@ -8,6 +8,9 @@
 namespace faultrig {
 namespace {
 
+constexpr const char* live_help =
+    "Run work with threads live and unconfined, not in a machine; for work that you trust";
+
 template <typename Target>
 CLI::Option* grade_option(CLI::App* command, const char* name, Target& target, const char* type,
                           const char* help, const char* fallback = "") {
@@ -40,6 +43,7 @@ void add_grade(CLI::App& app, std::function<ExitCode()>& command) {
   grade_option(grade, "--csv", flags->csv, "FILE", "Write a table of points");
   grade_option(grade, "--html", flags->html, "FILE", "Write the page of the class");
   grade->add_flag("--anew", flags->anew, "Judge again what was judged and has not changed");
+  grade->add_flag("--live", flags->live, live_help);
   grade->add_flag("--quiet", flags->quiet, "Only a line a submission");
   grade->add_option("--worker", flags->worker)->group("");  // of our own processes
   grade->callback([flags, &command] {
@@ -63,6 +67,9 @@ void add_lab(CLI::App& app, std::function<ExitCode()>& command) {
       ->check(CLI::Range(1, 256));
   grade_option(check, "--results", flags->results_folder, "FOLDER", "Where results are kept",
                "grades");
+  grade_option(check, "--solution", flags->solutions, "NAME", "Only this one; may be repeated")
+      ->allow_extra_args(false);
+  check->add_flag("--live", flags->live, live_help);
   check->add_flag("--all-items", flags->all_items,
                   "Judge wrong solutions by all items, not only until one is lost that they should "
                   "lose");

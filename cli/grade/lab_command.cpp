@@ -38,7 +38,7 @@ std::vector<ClassWork> write_solutions(const Lab& lab, const std::vector<LabSolu
                                        const std::string& file, const fs::path& to) {
   std::vector<ClassWork> works;
   for (const LabSolution& solution : solutions) {
-    const fs::path from = fs::path(lab.folder) / "solutions" / solution.folder;
+    const fs::path from = (fs::path(lab.folder) / "solutions" / solution.folder).lexically_normal();
     if (!fs::is_directory(from)) {
       throw UsageError(
           fmt::format("the solution `{}` is not there: {}", solution.name, from.string()), "", file,
@@ -53,6 +53,19 @@ std::vector<ClassWork> write_solutions(const Lab& lab, const std::vector<LabSolu
     works.push_back({solution.name, folder, solution.loses});
   }
   return works;
+}
+
+void keep_named(const std::vector<std::string>& names, std::vector<LabSolution>& solutions) {
+  std::vector<std::string> known;
+  known.reserve(solutions.size());
+  for (const LabSolution& solution : solutions) known.push_back(solution.name);
+  for (const std::string& name : names) {
+    if (std::ranges::count(known, name) > 0) continue;
+    throw UsageError(fmt::format("the lab has no solution `{}`", name), did_you_mean(name, known));
+  }
+  std::erase_if(solutions, [&](const LabSolution& solution) {
+    return !names.empty() && std::ranges::count(names, solution.name) == 0;
+  });
 }
 
 // Students are judged by the lab's seeds, so these must find what is wrong, and more of them would
@@ -132,6 +145,7 @@ class LabCheck {
     grading.seeds = seeds;
     grading.time = flags_.time.value_or("24h");
     grading.jobs = flags_.jobs;
+    grading.live = flags_.live;
     std::vector<ClassWork> works;
     for (const std::size_t i : chosen) {
       works.push_back(works_[i]);
@@ -178,7 +192,9 @@ class LabCheck {
 }  // namespace
 
 ExitCode lab_check_command(const LabFlags& flags) {
-  const Lab lab = find_lab(flags.lab, grading_tools());
+  const GradingTools tools = grading_tools();
+  Lab lab = find_lab(flags.lab, tools);
+  lab.is_live = flags.live;
   std::vector<std::string> items;
   for (const LabItem& item : lab.items) items.push_back(item.id);
   const fs::path file = fs::path(lab.folder) / "solutions.toml";
@@ -186,9 +202,11 @@ ExitCode lab_check_command(const LabFlags& flags) {
     throw UsageError("the lab has no solutions.toml, by which it could be tried",
                      "docs/grading.md says what belongs there", file.string());
   }
-  const auto solutions = read_solutions(read_file(file), file.string(), items);
+  auto solutions = read_solutions(read_file(file), file.string(), items);
+  keep_named(flags.solutions, solutions);
   const fs::path folder = fs::path(flags.results_folder) / ("check-" + lab.name);
   const auto works = write_solutions(lab, solutions, file.string(), folder);
+  if (!lab.tests) refuse_without_tools(lab, works, tools);
   LabCheck check(flags, lab, solutions, works);
   if (!check.run()) return ExitCode::interrupted;
   fmt::print("\n{}", worth_of_items(solutions, check.grades()));

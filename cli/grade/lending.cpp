@@ -1,17 +1,26 @@
 #include "cli/grade/lending.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <unistd.h>
 
+#include <algorithm>
+#include <cerrno>
 #include <filesystem>
+#include <map>
 #include <memory>
 #include <random>
 
 #include "campaign/grade/handed_in.hpp"
 #include "campaign/seed_range.hpp"
+#include "checkers/history/shown_text.hpp"
 #include "cli/bundled.hpp"
 #include "cli/commands.hpp"
+#include "cli/grade/lent_machines.hpp"
 #include "cli/machine_clock.hpp"
 #include "cli/resolve/defaults.hpp"
+#include "harness/errors.hpp"
+#include "harness/plan/confined_command.hpp"
 #include "harness/plan/plan_fields.hpp"
 #include "live/spawn/control_group.hpp"
 #include "live/spawn/orphans.hpp"
@@ -47,6 +56,7 @@ std::vector<std::string> words_of_worker(const GradeFlags& flags, const WorkerOr
                                       "--time",
                                       fmt::format("{}ms", order.time.count())};
   if (flags.seeds) command.insert(command.end(), {"--seeds", *flags.seeds});
+  if (flags.live) command.emplace_back("--live");
   command.insert(command.end(), {"--jobs", fmt::format("{}", order.jobs)});
   if (!order.control_group.empty()) {
     command.insert(command.end(), {"--control-group", order.control_group});
@@ -69,6 +79,9 @@ GradingTools grading_tools() {
   };
   tools.end_programs = live::end_all_children;
   tools.secret = new_secret;
+  tools.keep_for_machines = keep_for_machines;
+  tools.stored_run = judged_run_in;
+  tools.machines_lack = what_machines_lack;
   return tools;
 }
 
@@ -89,6 +102,34 @@ ClassOptions class_options(const GradeFlags& flags, const Lab& lab, const Interr
     return words_of_worker(flags, order);
   };
   return options;
+}
+
+void refuse_without_tools(const Lab& lab, const std::vector<ClassWork>& works,
+                          const GradingTools& tools) {
+  const fs::path helper = tools.programs / confining_program;
+  if (::access(helper.c_str(), X_OK) != 0) {
+    throw EnvironmentError("cannot grade without", helper.string(), errno,
+                           "it belongs to faultrig: install or build all of its programs");
+  }
+  std::map<std::string, std::vector<std::string>> needed_by;
+  for (const ClassWork& work : works) {
+    const std::string program = missing_for(lab, work.work, tools);
+    if (!program.empty()) needed_by[program].push_back(visible_line(work.name));
+  }
+  if (needed_by.empty()) return;
+  std::vector<std::string> lines;
+  for (auto& [program, names] : needed_by) {
+    const std::size_t count = names.size();
+    names.resize(std::min<std::size_t>(count, 3));
+    lines.push_back(fmt::format("`{}`, which {} of {} submissions need{} ({}{})", program, count,
+                                works.size(), count == 1 ? "s" : "", fmt::join(names, ", "),
+                                count > names.size() ? " ..." : ""));
+  }
+  const std::string remedy =
+      needed_by.contains(missing_machines) ? tools.machines_lack() : "install it";
+  throw EnvironmentError("cannot grade: this machine lacks",
+                         fmt::format("{}", fmt::join(lines, "; ")), 0,
+                         remedy + ", then grade again; nobody was graded");
 }
 
 GroupFolder control_group_for(const Lab& lab, const std::string& above, unsigned at_once) {

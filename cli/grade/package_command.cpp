@@ -1,6 +1,7 @@
 // `faultrig lab package`: a lab as one zip archive, for Gradescope or for students.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstdio>
 
 #include "campaign/grade/lab_files.hpp"
@@ -24,6 +25,9 @@ ExitCode lab_package_command(const LabFlags& flags) {
   for (const UngradedWork& work : work_without_language(lab)) {
     fmt::print("  {} will not be graded there: no package of the lab has `{}`\n", work.file,
                work.program);
+  }
+  if (std::ranges::any_of(lab.programs, &LabProgram::has_threads)) {
+    fmt::print("  work with threads will not be graded there: the autograder has no machines\n");
   }
   return ExitCode::valid;
 }

@@ -3,6 +3,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdio>
 #include <new>
 
@@ -39,12 +40,15 @@ int exit_code_of_work(const Lab& lab, const WorkerOrder& order, const GradingToo
 }  // namespace
 
 ExitCode grade_one(const GradeFlags& flags) {
-  const rlimit memory{most_memory, most_memory};
+  rlimit memory{};
+  ::getrlimit(RLIMIT_DATA, &memory);
+  memory.rlim_cur = std::min(most_memory, memory.rlim_max);  // a machine gets more
   ::setrlimit(RLIMIT_DATA, &memory);
   live::adopt_orphans();
   find_program_target = guarded_program;
   const GradingTools tools = grading_tools();
   Lab lab = find_lab(flags.lab, tools);
+  lab.is_live = flags.live;
   if (flags.seeds) lab.seeds = read_seed_range(*flags.seeds, "--seeds", most_lab_seeds).all();
   WorkerOrder order;
   order.work = flags.work.front();

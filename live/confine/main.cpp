@@ -97,6 +97,7 @@ void clear_environment() {
       {"PYTHONDONTWRITEBYTECODE", "1"},
       {"GOCACHE", "/tmp/go-cache"},
       {"GOPATH", "/tmp/go"},
+      {"GOPROXY", "off"},  // so Go says at once that a module has to be in vendor/
       {"GOTOOLCHAIN", "local"},
   };
   for (const auto& [name, value] : variables) ::setenv(name, value, 1);

@@ -6,6 +6,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "campaign/grade/give_up.hpp"
 #include "campaign/grade/judge_item.hpp"
 #include "campaign/grade/judge_tests.hpp"
 #include "cli/bundled.hpp"

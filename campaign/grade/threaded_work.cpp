@@ -1,0 +1,188 @@
+#include "campaign/grade/threaded_work.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <sys/resource.h>
+
+#include <algorithm>
+#include <sstream>
+
+#include "campaign/child_processes.hpp"
+#include "campaign/grade/kept_grades.hpp"
+#include "campaign/grade/lab_files.hpp"
+#include "checkers/history/shown_text.hpp"
+#include "harness/node/trace_event.hpp"
+#include "harness/sim/settings.hpp"
+
+namespace faultrig {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::chrono::seconds time_to_get_ready{30};
+constexpr std::size_t lines_of_refusal = 3;
+
+// The limit on the memory of a grader is not meant for the machines that it starts.
+class AllMemory {
+ public:
+  AllMemory() {
+    ::getrlimit(RLIMIT_DATA, &before_);
+    const rlimit all{before_.rlim_max, before_.rlim_max};
+    ::setrlimit(RLIMIT_DATA, &all);
+  }
+  ~AllMemory() { ::setrlimit(RLIMIT_DATA, &before_); }
+  AllMemory(const AllMemory&) = delete;
+  AllMemory& operator=(const AllMemory&) = delete;
+
+ private:
+  rlimit before_{};
+};
+
+// Nodes that end or stay silent before the first request are the work's doing. All else that ends a
+// run early is the computer's.
+bool is_cut_short_by_computer(const RunRecord& record) {
+  if (!record.interrupted.empty()) return true;
+  const std::string& error = record.environment_error;
+  const bool is_unready = !record.ready && (error.find(" ended by itself") != std::string::npos ||
+                                            error.find(" ms") != std::string::npos);
+  return !error.empty() && !is_unready;
+}
+
+// A node may have put anything in the place of its trace.
+std::map<std::string, std::set<std::string>> events_in(const fs::path& run,
+                                                       const RunRecord& record) {
+  std::map<std::string, std::set<std::string>> logged;
+  for (const NodeRecord& node : record.nodes) {
+    const fs::path trace = run / "nodes" / node.name / "trace.jsonl";
+    if (!fs::is_regular_file(fs::symlink_status(trace))) continue;
+    std::istringstream lines(read_file(trace));
+    for (std::string line; std::getline(lines, line);) {
+      if (const auto event = read_trace_line(node.name, line)) {
+        logged[event->event].insert(node.name);
+      }
+    }
+  }
+  return logged;
+}
+
+std::uint64_t fullest_disk_in(const fs::path& run, const RunRecord& record) {
+  std::uint64_t most = 0;
+  for (const NodeRecord& node : record.nodes) {
+    const fs::path data = run / "nodes" / node.name / "data";
+    if (!fs::is_directory(fs::symlink_status(data))) continue;
+    std::uint64_t bytes = 0;
+    for (const auto& entry : fs::recursive_directory_iterator(data)) {
+      if (!entry.is_symlink() && entry.is_regular_file()) bytes += entry.file_size();
+    }
+    most = std::max(most, bytes);
+  }
+  return most;
+}
+
+}  // namespace
+
+std::vector<std::uint64_t> seeds_for_threads(const Lab& lab) {
+  std::vector<std::uint64_t> seeds = lab.seeds;
+  if (seeds.size() <= lab.machine_seeds) return seeds;
+  const auto last = static_cast<std::ptrdiff_t>(lab.machine_seeds / 2);
+  const auto first = static_cast<std::ptrdiff_t>(lab.machine_seeds) - last;
+  seeds.erase(seeds.begin() + first, seeds.end() - last);
+  return seeds;
+}
+
+RunPlan plan_for_threads(RunPlan plan, bool is_live) {
+  const sim::WorldOptions world = sim::read_world(plan);
+  if (world.longest_latency) {
+    const Duration mean =
+        (world.shortest_latency.value_or(Duration{}) + *world.longest_latency) / 2;
+    plan.latency = std::chrono::duration_cast<std::chrono::milliseconds>(mean);
+  }
+  plan.backend_options.erase("sim");
+  plan.backend = is_live ? "local" : "machine";
+  plan.ready = std::max<std::chrono::milliseconds>(plan.ready, time_to_get_ready);
+  plan.check_threads = 1;
+  return plan;
+}
+
+ThreadedWork::ThreadedWork(const Lab& lab, const fs::path& folder, const GradingTools& tools)
+    : lab_(lab), tools_(tools), scratch_(folder / "runs"), node_(folder / "node") {
+  fs::create_directories(node_ / "scripts");
+  fs::rename(folder / "work", node_ / "work");
+  fs::rename(folder / "target.toml", node_ / "target.toml");
+  for (const LabItem& item : lab.items) {
+    for (const std::string& script : scripts_of(item)) {
+      write_file(node_ / "scripts" / fs::path(script).filename(),
+                 read_file(fs::path(lab.folder) / script));
+    }
+  }
+  if (!lab.is_live) {
+    node_ = tools.keep_for_machines(node_, fmt::format("{:016x}", digest_of_work(node_)));
+  }
+}
+
+// Beside what nodes see, so that no plan changes the machine of another one.
+fs::path ThreadedWork::plan_file(const LabItem& item, std::uint64_t seed) const {
+  RunPlan plan = plan_for_threads(item.plan_at(seed % item.plan_count()), lab_.is_live);
+  plan.name = lab_.name;
+  plan.target = (node_ / "target.toml").string();
+  rename_scripts(plan, [this](const std::string& script) {
+    return (node_ / "scripts" / fs::path(script).filename()).string();
+  });
+  const std::string text = to_toml(plan);
+  const fs::path file = node_.parent_path() / fmt::format("{:016x}.toml", digest_of(text));
+  if (!fs::exists(file)) write_file(file, text);
+  return file;
+}
+
+int ThreadedWork::run(const LabItem& item, std::uint64_t seed, const fs::path& runs,
+                      const fs::path& output) const {
+  const std::vector<std::string> command = {(tools_.programs / "faultrig").string(),
+                                            "run",
+                                            "--plan",
+                                            plan_file(item, seed).string(),
+                                            "--seed",
+                                            std::to_string(seed),
+                                            "--runs",
+                                            runs.string()};
+  ChildProcesses processes;
+  {
+    const AllMemory all;
+    processes.start(0, command, output);
+  }
+  while (true) {  // a machine has a budget, and a live run ends by its plan
+    if (const auto ended = processes.wait(std::chrono::seconds(1))) return ended->exit_code;
+  }
+}
+
+OutsideRun ThreadedWork::run_and_read(const LabItem& item, std::uint64_t seed) const {
+  fs::remove_all(scratch_);
+  fs::create_directories(scratch_);
+  const fs::path output = scratch_ / "output.txt", folder = scratch_ / "latest";
+  run(item, seed, scratch_, output);
+  const auto refused = [&](const std::string& why) {
+    return RunRefused(fmt::format("item `{}`, seed {}: {}", item.id, seed, visible_line(why)));
+  };
+  if (!fs::exists(folder / "verdict.json")) {
+    throw refused(fmt::format("{}", fmt::join(last_lines(output, lines_of_refusal), " ")));
+  }
+  OutsideRun outside{tools_.stored_run(folder), {}, 0};
+  RunRecord& record = outside.run.record;
+  const bool was_stopped = fs::exists(folder / "console.txt");
+  if (was_stopped || is_cut_short_by_computer(record)) {
+    throw refused(record.environment_error + record.interrupted);
+  }
+  outside.logged = events_in(folder, record);
+  outside.disk_bytes = fullest_disk_in(folder, record);
+  record.folder.clear();  // both are gone when anybody reads the story
+  record.repeat_with.clear();
+  return outside;
+}
+
+ReadyItem ThreadedWork::ready(const LabItem& item) const {
+  ReadyItem ready;
+  ready.outside = [this, &item](std::uint64_t seed) { return run_and_read(item, seed); };
+  ready.repeats = !lab_.is_live;
+  return ready;
+}
+
+}  // namespace faultrig

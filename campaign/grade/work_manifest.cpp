@@ -1,0 +1,74 @@
+#include "campaign/grade/work_manifest.hpp"
+
+#include <fmt/format.h>
+
+#include <filesystem>
+#include <set>
+
+#include "harness/plan/toml_reader.hpp"
+
+namespace faultrig {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr const char* keys_for_threads = R"(user = 1000
+
+[node.environment]
+FAULTRIG_TRACE = "{trace}"
+FAULTRIG_ADDRESSES = "{peers:NAME=ADDRESS}"
+PYTHONDONTWRITEBYTECODE = "1"
+)";
+
+// In a manifest braces are placeholders.
+std::string without_placeholders(const std::string& word) {
+  std::string text;
+  for (const char c : word) text.append(c == '{' || c == '}' ? 2 : 1, c);
+  return text;
+}
+
+Value::List confined_words(const LabProgram& program, const Confinement& limits,
+                           const GradingTools& tools) {
+  Value::List words;
+  for (const std::string& word :
+       confined_command((tools.programs / confining_program).string(), limits, program.command)) {
+    words.emplace_back(without_placeholders(word));
+  }
+  return words;
+}
+
+// A live node works in the folder of its data, so files of the work are named in full.
+Value::List live_words(const LabProgram& program, const fs::path& work) {
+  Value::List words;
+  for (const std::string& word : program.command) {
+    const bool is_of_machine = words.empty() && word.find('/') == std::string::npos;
+    std::error_code ignored;
+    const bool is_of_work =
+        !is_of_machine && fs::path(word).is_relative() && fs::exists(work / word, ignored);
+    words.emplace_back((is_of_work ? "{manifest}/work/" : "") + without_placeholders(word));
+  }
+  return words;
+}
+
+}  // namespace
+
+std::string manifest_of_work(const Lab& lab, const LabProgram& program, const Confinement& limits,
+                             const GradingTools& tools) {
+  std::set<std::string> workloads;
+  for (const LabItem& item : lab.items) {
+    for (std::size_t i = 0; i < item.plan_count(); ++i) workloads.insert(item.plan_at(i).workload);
+  }
+  const Value command(program.has_threads ? live_words(program, limits.folder)
+                                          : confined_words(program, limits, tools));
+  std::string text = fmt::format(
+      "name = {}\nworkloads = {}\n\n[node]\ncommand = {}\nstdio = true\n",
+      toml_value(Value(lab.name)),
+      toml_value(Value(Value::List(workloads.begin(), workloads.end()))), toml_value(command));
+  if (program.has_threads) text += keys_for_threads;
+  if (!lab.leader.empty()) {
+    text += fmt::format("\n[roles]\nleader = {}\n", toml_value(Value(lab.leader)));
+  }
+  return text;
+}
+
+}  // namespace faultrig

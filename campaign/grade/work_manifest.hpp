@@ -1,0 +1,16 @@
+// The target.toml by which a student's program is run. It lies beside the folder `work`.
+#pragma once
+
+#include <string>
+
+#include "campaign/grade/lab.hpp"
+#include "campaign/grade/tools.hpp"
+
+namespace faultrig {
+
+// A stepped program runs behind faultrig_confine, within `limits`. One with threads has a machine
+// for walls, and runs there as a user who cannot write what its run is judged by.
+std::string manifest_of_work(const Lab& lab, const LabProgram& program, const Confinement& limits,
+                             const GradingTools& tools);
+
+}  // namespace faultrig

@@ -1,0 +1,25 @@
+"""Ids that are given out once: the first node counts, and the others call it."""
+
+import threading
+
+import faultrig_threads
+
+node = faultrig_threads.Node()
+lock = threading.Lock()
+
+
+@node.on("next")
+def next_id(_request):
+    with lock:
+        last = node.load("last", 0) + 1
+        node.save("last", last)  # before anybody hears of it
+    return {"type": "generate_ok", "id": last}
+
+
+@node.on("generate")
+def generate(_request):
+    silent = {"type": "error", "code": 13, "text": "the first node is silent"}
+    return node.call(node.ids[0], {"type": "next"}) or silent
+
+
+node.run()
