@@ -56,11 +56,11 @@ class OneItem {
 
   ItemGrade judge(const std::vector<std::uint64_t>& seeds) {
     grade_.asked = seeds.size();
-    const std::size_t at_once = ready_.outside ? 1 : most_runs_at_once;
+    const std::size_t at_once = ready_.outside || judging_.threads < 2 ? 1 : most_runs_at_once;
     for (std::size_t from = 0; from < seeds.size() && is_open(); from += at_once) {
       const std::size_t count = std::min(at_once, seeds.size() - from);
       std::vector<std::optional<SeedLook>> looks(count);
-      parallel_for(count, ready_.outside ? 1 : judging_.threads, [&](std::size_t i) {
+      parallel_for(count, at_once == 1 ? 1 : judging_.threads, [&](std::size_t i) {
         const bool is_first = from + i == 0;  // who is slow enough is judged all the same
         if (!is_first && judging_.is_over && judging_.is_over()) return;
         const auto messages = [this] { return judging_.messages ? judging_.messages() : 0; };

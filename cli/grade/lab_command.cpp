@@ -122,7 +122,7 @@ class LabCheck {
     if (flags_.all_items) return open.empty() || grade(open, seeds, {});
     for (std::size_t turn = 0;; ++turn) {
       std::erase_if(open, [&](std::size_t i) {
-        return turn == solutions_[i].loses.size() || keep_lost(grades_[i]);
+        return keep_lost(grades_[i]) || turn == solutions_[i].loses.size();
       });
       if (open.empty()) return true;
       if (!grade(open, seeds, turn)) return false;
