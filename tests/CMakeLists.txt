@@ -226,7 +226,9 @@ add_test(NAME systems.own_manifests COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/systems/
          $<TARGET_FILE:faultrig_program> ${PROJECT_BINARY_DIR}/own_manifests)
 add_test(NAME systems.known_truth COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/systems/known_truth
          $<TARGET_FILE:faultrig_program> ${PROJECT_BINARY_DIR}/known_truth)
-set_tests_properties(systems.known_truth systems.own_manifests PROPERTIES
+add_test(NAME systems.goroutines_graded COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/grading/goroutines_graded
+         $<TARGET_FILE:faultrig_program> ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR}/goroutines_graded)
+set_tests_properties(systems.known_truth systems.own_manifests systems.goroutines_graded PROPERTIES
                      SKIP_RETURN_CODE 77 LABELS systems TIMEOUT 1800 RUN_SERIAL TRUE)
 add_test(NAME dev.says_what_a_machine_lacks COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/dev/bad_machine_test
          ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR}/bad_machine)

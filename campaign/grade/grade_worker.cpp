@@ -38,6 +38,16 @@ std::string without_folder(std::string text, const fs::path& file) {
   return text;
 }
 
+std::string why_not_run(const Lab& lab, const UsageError& error) {
+  if (error.message.find("\"stepped\": true") == std::string::npos) return error.message;
+  return std::string(
+             "it has threads or timers of its own, and is not written with a stepped kit. ") +
+         (std::ranges::any_of(lab.programs, &LabProgram::has_threads)
+              ? "Hand in the kit for threads with it, as `faultrig init go-threads` or `faultrig "
+                "init python-threads` has written it."
+              : "This lab takes stepped programs only: `faultrig init python` writes one.");
+}
+
 class OneWork {
  public:
   OneWork(const Lab& lab, const WorkerOrder& order, const GradingTools& tools)
@@ -190,7 +200,7 @@ class OneWork {
       leave_to_staff(error.what());
       return false;
     } catch (const UsageError& error) {
-      refuse("Your program cannot be run: " + error.message + "\n");
+      refuse("Your program cannot be run: " + why_not_run(lab_, error) + "\n");
       return false;
     } catch (const EnvironmentError& error) {
       const std::string refusal = refusal_of_machine(error.what());

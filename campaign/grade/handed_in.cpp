@@ -100,6 +100,14 @@ std::string copy_work(const fs::path& from, const fs::path& to) {
   return "";
 }
 
+std::string copy_given(const Lab& lab, const fs::path& given, const fs::path& to) {
+  if (fs::is_directory(given)) return copy_work(folder_with(given, lab.programs), to);
+  if (!fs::is_regular_file(given)) return "";
+  if (fs::file_size(given) > most_bytes) return too_much_work();
+  copy_work_file(given, to / given.filename());
+  return "";
+}
+
 // The first program of the machine that the work takes and that is not here. A program with a path
 // is the work's own.
 std::string missing_program(const LabProgram& work, const Lab& lab, const GradingTools& tools) {
@@ -144,7 +152,7 @@ std::string what_is_missing(const Lab& lab, const fs::path& folder) {
   }
   bool has_archive = false;
   for (const auto& entry : fs::directory_iterator(folder)) {
-    const std::string name = entry.path().filename().string();
+    const std::string name = entry.path().filename().string() + (entry.is_directory() ? "/" : "");
     there.push_back(visible_line(shortened(name, 80)));
     for (const char* ending : {".zip", ".tar", ".gz", ".rar", ".7z", ".xz"}) {
       has_archive = has_archive || name.ends_with(ending);
@@ -328,11 +336,11 @@ HandedIn take_in(const Lab& lab, const fs::path& given, const fs::path& folder,
   HandedIn in;
   const fs::path work = folder / "work";
   fs::create_directories(work);
-  if (!fs::is_directory(given)) {
-    in.refusal = fs::file_size(given) > most_bytes ? too_much_work() : "";
-    if (in.refusal.empty()) copy_work_file(given, work / given.filename());
-  } else {
-    in.refusal = copy_work(folder_with(given, lab.programs), work);
+  try {
+    in.refusal = copy_given(lab, given, work);
+  } catch (const fs::filesystem_error& error) {
+    in.trouble = visible_line(error.what());  // the grader may not read it
+    return in;
   }
   if (!in.refusal.empty()) return in;
   const auto is_there = [&work](const fs::path& file) { return fs::is_regular_file(work / file); };

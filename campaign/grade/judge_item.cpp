@@ -186,7 +186,9 @@ class OneItem {
     std::string headline;
     std::string story = story_of_failure(failed, headline);
     if (is_about_processes(look.failure) && !look.ends.first.empty()) headline = look.ends.first;
-    lose(look.failure, headline, look.seed, std::move(story));
+    const bool wavers =
+        look.failure == node_ended && look.ends.causes.contains(EndCause::differing_answers);
+    lose(wavers ? not_repeatable : look.failure, headline, look.seed, std::move(story));
   }
 
   void lose(const std::string& finding, const std::string& headline, std::uint64_t seed,

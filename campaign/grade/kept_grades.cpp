@@ -28,9 +28,9 @@ std::string text_of(const LabProgram& program, const Lab& lab) {
 
 // What is wrong with one work is told to its student, and stops nobody else's grade.
 std::uint64_t digest_of_file(const fs::path& file, std::uint64_t start) {
-  std::error_code ignored;
-  const std::uintmax_t size = fs::file_size(file, ignored);
-  if (size > largest_read || ::access(file.c_str(), R_OK) != 0) {
+  std::error_code no_file;
+  const std::uintmax_t size = fs::file_size(file, no_file);
+  if (no_file || size > largest_read || ::access(file.c_str(), R_OK) != 0) {
     return digest_of(std::to_string(size), start);
   }
   return digest_of(read_file(file), start);

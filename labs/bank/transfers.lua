@@ -11,7 +11,8 @@ function request()
   return {type = "transfer", from = from, to = to, amount = math.random(12)}
 end
 
-function final() return {type = "read"} end
+-- One reader only: many at once would meet each other's locks.
+function final(client) return client.number == 1 and {{type = "read"}} or {} end
 
 -- The least and the most that the account can have had during the operation.
 local function bounds(transfers, account, during)

@@ -84,6 +84,47 @@ TEST(JudgeItem, whose_nodes_log_no_leader_has_shown_no_election) {
       << grade.reason;
 }
 
+TEST(JudgeItem, whose_events_lack_a_field_is_lost_and_not_left_to_staff) {
+  LabItem item = item_with(Guarantee::safe, "\"kill-leader\"");
+  item.logs = {"raft.become_leader"};
+  item.plan.rules = "raft.become_leader: one node per epoch";
+  const ItemGrade grade = judged(item, 2);
+  EXPECT_EQ(grade.finding, "events are missing");
+  EXPECT_NE(grade.reason.find("had epoch"), std::string::npos) << grade.reason;
+}
+
+TEST(JudgeItem, may_ask_for_requests_that_succeed) {
+  LabItem item = item_with(Guarantee::safe, "");
+  item.succeeded = 1;
+  EXPECT_EQ(judged(item, 1).standing, ItemStanding::earned);
+  item.succeeded = 100;  // some cas meets another value
+  EXPECT_EQ(judged(item, 1).finding, "too few succeed");
+}
+
+// Of one seed whose runs fail, or do not, in this order.
+ItemGrade judged_outside(const std::vector<bool>& fails, bool repeats) {
+  const LabItem right = item_with(Guarantee::safe, "");
+  JudgedRun good = simulate(ready(right), 1), bad = simulate(ready(right), 1);
+  bad.record.ready.reset();
+  std::size_t runs = 0;
+  ReadyItem outside;
+  outside.repeats = repeats;
+  outside.outside = [&](std::uint64_t) { return OutsideRun{fails.at(runs++) ? bad : good, {}, 0}; };
+  ItemGrade grade = judge_item(right, outside, {1}, {});
+  EXPECT_EQ(runs, fails.size());
+  return grade;
+}
+
+TEST(JudgeItem, is_not_lost_by_a_run_outside_that_does_not_repeat) {
+  EXPECT_EQ(judged_outside({true, true}, true).standing, ItemStanding::lost);
+  EXPECT_EQ(judged_outside({true, false}, true).standing, ItemStanding::unjudged);
+  EXPECT_EQ(judged_outside({true, false, true, false, false, true}, false).standing,
+            ItemStanding::lost);
+  const ItemGrade once = judged_outside({true, true, false, false, false, false}, false);
+  EXPECT_EQ(once.standing, ItemStanding::unjudged);
+  EXPECT_NE(once.for_staff.at(0).find("did not repeat"), std::string::npos);
+}
+
 TEST(JudgeItem, seeds_take_turns_among_schedules) {
   const LabItem right = item_with(Guarantee::safe, "\"partition-leader\"");
   const LabItem wrong =

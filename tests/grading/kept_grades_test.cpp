@@ -48,6 +48,18 @@ std::string edited(std::string text, const std::string& from, const std::string&
   return text.replace(text.find(from), from.size(), to);
 }
 
+TEST(KeptGrades, of_an_item_do_not_hold_when_its_script_is_another_one) {
+  const end_to_end::ScratchFolder folder;
+  const Lab lab = read_lab(std::string(two_items) + "[item.check]\nrules = \"mine.lua\"\n",
+                           folder.path().string());
+  folder.write("mine.lua", "-- before");
+  const Grade before = waiting_grade(lab, 7);
+  folder.write("mine.lua", "-- after");
+  const Grade after = waiting_grade(lab, 7);
+  EXPECT_EQ(after.items.at(0).basis, before.items.at(0).basis);
+  EXPECT_NE(after.items.at(1).basis, before.items.at(1).basis);
+}
+
 TEST(KeptGrades, hold_while_work_and_lab_are_the_same) {
   Grade grade = waiting_grade(read_lab(two_items, "here"), 7);
   keep_judged(grade, judged_grade());

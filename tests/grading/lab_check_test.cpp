@@ -84,6 +84,27 @@ TEST_F(LabCheck, is_done_with_a_wrong_solution_that_has_lost_an_item) {
   EXPECT_EQ(result.output.find("lost slow"), std::string::npos) << result.output;
 }
 
+TEST_F(LabCheck, is_content_with_the_last_item_that_a_wrong_solution_may_lose) {
+  folder_.write("lab/lab.toml", std::string(smallest_lab) + R"([[item]]
+id = "frugal"
+guarantee = "works"
+points = 10
+disk_kb = 1
+)");
+  folder_.write("lab/solutions.toml", R"toml([[solution]]
+name = "right"
+[[solution]]
+name = "keeps-all"
+folder = "right"
+loses = ["works", "frugal"]
+)toml");
+  const Result result = check({"--seeds", "1..1", "--solution", "keeps-all"});
+  EXPECT_EQ(result.exit_code, 0) << result.output;
+  EXPECT_NE(result.output.find("lost frugal: seed 1: the files of a node took"), std::string::npos)
+      << result.output;
+  EXPECT_EQ(check({"--solution", "rihgt"}).exit_code, 254);
+}
+
 TEST_F(LabCheck, names_a_wrong_solution_that_loses_nothing) {
   folder_.write("lab/solutions.toml", R"toml([[solution]]
 name = "right"

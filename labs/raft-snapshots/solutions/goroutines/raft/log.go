@@ -60,7 +60,7 @@ func (rf *Raft) Start(command Command) bool {
 func (rf *Raft) put(index int, entries []Entry) {
 	rf.Log = append(rf.Log[:index-rf.First], entries...)
 	for i, entry := range entries {
-		rf.node.Log("appended", faultrig.Body{"index": index + i, "term": entry.Term})
+		rf.node.Log("appended", faultrig.Body{"index": index + i, "term": entry.Term, "last_term": rf.termAt(rf.last())})
 	}
 	rf.persist()
 }
