@@ -3,10 +3,10 @@
 
 #include <filesystem>
 
-#include "campaign/grade/lab_files.hpp"
+#include "campaign/grade/lab.hpp"
 #include "campaign/grade/solutions.hpp"
-#include "cli/grade/lending.hpp"
 #include "harness/store.hpp"
+#include "tests/end_to_end/program_support.hpp"
 
 namespace faultrig {
 namespace {
@@ -22,12 +22,17 @@ std::vector<WorkFile> files_below(const fs::path& folder) {
 }
 
 TEST(ShippedLabs, have_a_sheet_100_points_and_solutions_whose_changes_fit) {
+  const end_to_end::ScratchFolder folder;
   for (const auto& entry : fs::directory_iterator(fs::path(FAULTRIG_SOURCE_DIR) / "labs")) {
     SCOPED_TRACE(entry.path().string());
-    const Lab lab = find_lab(entry.path().string(), grading_tools());
+    // The program reads its plans and scripts before it packs them.
+    const auto packed = end_to_end::faultrig(
+        {"lab", "package", entry.path().string(), "--for-students"}, folder.path());
+    EXPECT_EQ(packed.exit_code, 0) << packed.output;
+    const Lab lab = read_lab(read_file(entry.path() / "lab.toml"), entry.path().string());
     EXPECT_NE(read_file(entry.path() / "task.md").find("faultrig grade " + lab.name),
               std::string::npos);
-    EXPECT_TRUE(lab.tests || lab.seeds.size() > lab.public_seeds) << "no hidden seeds";
+    EXPECT_TRUE(lab.tests || fs::exists(entry.path() / "hidden.toml"));
     int points = 0;
     std::vector<std::string> items;
     for (const LabItem& item : lab.items) {
