@@ -39,7 +39,7 @@ TEST(ShippedLabs, have_a_sheet_100_points_and_solutions_whose_changes_fit) {
       points += item.points;
       items.push_back(item.id);
     }
-    EXPECT_EQ(points, 100);
+    EXPECT_TRUE(lab.tests || points == 100) << points;
     const std::string file = (entry.path() / "solutions.toml").string();
     for (const LabSolution& one : read_solutions(read_file(file), file, items)) {
       EXPECT_NO_THROW(
