@@ -12,8 +12,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr const char* keys_for_threads = R"(user = 1000
-
+constexpr const char* keys_for_threads = R"(
 [node.environment]
 FAULTRIG_TRACE = "{trace}"
 FAULTRIG_ADDRESSES = "{peers:NAME=ADDRESS}"
@@ -64,6 +63,7 @@ std::string manifest_of_work(const Lab& lab, const LabProgram& program, const Co
       "name = {}\nworkloads = {}\n\n[node]\ncommand = {}\nstdio = true\n",
       toml_value(Value(lab.name)),
       toml_value(Value(Value::List(workloads.begin(), workloads.end()))), toml_value(command));
+  if (program.has_threads && !lab.is_live) text += "user = 1000\n";
   if (program.has_threads) text += keys_for_threads;
   if (!lab.leader.empty()) {
     text += fmt::format("\n[roles]\nleader = {}\n", toml_value(Value(lab.leader)));
