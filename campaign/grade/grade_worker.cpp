@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <optional>
 
 #include "campaign/grade/guarded_nodes.hpp"
 #include "campaign/grade/handed_in.hpp"
@@ -12,6 +13,7 @@
 #include "campaign/grade/mistakes.hpp"
 #include "campaign/grade/seed_look.hpp"
 #include "campaign/grade/students_tests.hpp"
+#include "campaign/grade/threaded_work.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
 
@@ -36,6 +38,16 @@ std::string without_folder(std::string text, const fs::path& file) {
   return text;
 }
 
+std::string why_not_run(const Lab& lab, const UsageError& error) {
+  if (error.message.find("\"stepped\": true") == std::string::npos) return error.message;
+  return std::string(
+             "it has threads or timers of its own, and is not written with a stepped kit. ") +
+         (std::ranges::any_of(lab.programs, &LabProgram::has_threads)
+              ? "Hand in the kit for threads with it, as `faultrig init go-threads` or `faultrig "
+                "init python-threads` has written it."
+              : "This lab takes stepped programs only: `faultrig init python` writes one.");
+}
+
 class OneWork {
  public:
   OneWork(const Lab& lab, const WorkerOrder& order, const GradingTools& tools)
@@ -54,6 +66,7 @@ class OneWork {
     if (!in.missing.empty()) return leave_ungraded(in.missing);
     if (!in.trouble.empty()) return leave_to_staff(in.trouble);
     if (!in.refusal.empty()) return refuse(in.refusal);
+    if (in.has_threads) threaded_.emplace(lab_, folder, tools_);
     for (std::size_t i = 0; i < grade_.items.size(); ++i) {
       if (grade_.items[i].standing != ItemStanding::waiting) continue;
       if (!judge(grade_.items[i], in.manifest, grade_.items.size() - i)) return;
@@ -94,6 +107,7 @@ class OneWork {
     judging.threads = order_.jobs;
     judging.is_over = [this, end] { return tools_.clock() >= end; };
     judging.messages = messages_in_this_thread;
+    judging.disk_bytes = take_fullest_disk;
     const unsigned runs_at_once = std::min(order_.jobs, most_runs_at_once);
     const Patience patience =
         patience_with_programs(runs_at_once, tools_.time_of_programs, tools_.clock);
@@ -177,11 +191,16 @@ class OneWork {
     }
     const std::string basis = grade.basis;
     try {
-      grade =
-          judge_item(item, ready_item(item, manifest, tools_), lab_.seeds, judging_of(items_left));
+      const ReadyItem ready =
+          threaded_ ? threaded_->ready(item) : ready_item(item, manifest, tools_);
+      grade = judge_item(item, ready, threaded_ ? seeds_for_threads(lab_) : lab_.seeds,
+                         judging_of(items_left));
       grade.basis = basis;
+    } catch (const RunRefused& error) {
+      leave_to_staff(error.what());
+      return false;
     } catch (const UsageError& error) {
-      refuse("Your program cannot be run: " + error.message + "\n");
+      refuse("Your program cannot be run: " + why_not_run(lab_, error) + "\n");
       return false;
     } catch (const EnvironmentError& error) {
       const std::string refusal = refusal_of_machine(error.what());
@@ -196,13 +215,15 @@ class OneWork {
 
   void add_lab(std::string& repeat_with) const {
     if (repeat_with.empty()) return;
-    repeat_with = fmt::format("faultrig grade {} . {}", lab_.name, repeat_with);
+    repeat_with = fmt::format("faultrig grade {} . {}{}", lab_.name, repeat_with,
+                              threaded_ && lab_.is_live ? " --live" : "");
   }
 
   const Lab& lab_;
   const WorkerOrder& order_;
   const GradingTools& tools_;
   Grade grade_;
+  std::optional<ThreadedWork> threaded_;  // empty: it is stepped
   std::chrono::nanoseconds start_ = tools_.clock();
 };
 
