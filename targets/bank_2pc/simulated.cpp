@@ -4,6 +4,7 @@
 
 #include "harness/errors.hpp"
 #include "targets/bank_2pc/invariants.hpp"
+#include "targets/kit/accounts.hpp"
 
 namespace faultrig::bank_2pc {
 
@@ -18,19 +19,6 @@ static BankConfig config_from(const NodeSettings& settings,
 }
 
 namespace {
-
-// Workload `bank`, whose defaults are those of the nodes, must speak of the accounts and the total
-// that there are: else every read would look wrong.
-void check_workload(const std::string& name, std::int64_t actual, std::int64_t standard,
-                    const std::map<std::string, Value>& options) {
-  const auto said = options.find(name);
-  const Value expected = said == options.end() ? Value(standard) : said->second;
-  if (expected == Value(actual)) return;
-  throw UsageError(
-      fmt::format("target.{} is {} and workload.{} is {}", name, actual, name,
-                  expected.to_string()),
-      fmt::format("they must be the same: --set target.{}=N --set workload.{}=N", name, name));
-}
 
 // The transaction; trace lines have its name already.
 std::vector<std::string> topics_of(std::string_view, const Value& body) {
@@ -50,10 +38,8 @@ SimulatedTarget simulated_target() {
   // Many times what a participant in doubt needs to hear the decision.
   target.rest = std::chrono::seconds(2);
   target.check = [](const NodeSettings& settings, const Surroundings& around) {
-    const BankConfig config = config_from(settings, config_options(), "bank_2pc"), standard;
-    if (settings.workload != "bank") return;
-    check_workload("accounts", config.accounts, standard.accounts, around.workload_options);
-    check_workload("total", config.total, standard.total, around.workload_options);
+    const BankConfig config = config_from(settings, config_options(), "bank_2pc");
+    check_accounts({config.accounts, config.total}, settings, around);
   };
   target.make_observer = [](const NodeSettings& settings) -> std::unique_ptr<ClusterObserver> {
     bugs_named(settings.bugs);  // refused here as well; what they are is no business of an observer

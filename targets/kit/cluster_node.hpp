@@ -47,6 +47,7 @@ class ClusterNode : public Node {
       self_ = std::find(nodes_.begin(), nodes_.end(), start.self) - nodes_.begin();
       derived().on_start(start);
     }
+    if constexpr (requires { derived().after_input(); }) derived().after_input();
     log_.write_out(effects);
     act_on(log_.hoped_for());
     effects_ = nullptr;
@@ -109,6 +110,8 @@ class ClusterNode : public Node {
 
  private:
   friend Derived;
+  template <typename, typename, typename>
+  friend class WriteAheadNode;
   // `syncs` false is a planted bug: what was written counts as safe before the disk has it.
   explicit ClusterNode(bool syncs = true, std::string log_file = "log")
       : log_(std::move(log_file), syncs) {}

@@ -2,9 +2,7 @@
 // nodes execute the same request in each slot.
 #include <fmt/format.h>
 
-#include <set>
-
-#include "harness/errors.hpp"
+#include "targets/kit/liars.hpp"
 #include "targets/kit/step_watch.hpp"
 #include "targets/pbft_kv/pbft_node.hpp"
 
@@ -33,25 +31,6 @@ class HonestWatch final : public StepWatch {
   std::map<std::size_t, std::size_t> seen_;
 };
 
-void check_liars(const Config& config, std::size_t nodes) {
-  std::set<std::int64_t> liars = {config.silent, config.equivocates, config.forges};
-  liars.erase(0);
-  if (liars.empty()) return;
-  if (*liars.rbegin() > static_cast<std::int64_t>(nodes)) {
-    throw UsageError(fmt::format("node {} is to lie, and there are {}", *liars.rbegin(), nodes),
-                     "`silent`, `equivocates` and `forges` are numbers of nodes, from 1");
-  }
-  const std::size_t needed = 3 * liars.size() + 1;
-  if (nodes >= needed) return;
-  throw UsageError(
-      fmt::format("{} nodes do not stand {} that lie{}", nodes, liars.size(),
-                  liars.size() == 1 ? "s" : ""),
-      fmt::format(
-          "f liars take 3f + 1 nodes: a quorum has to do without f silent ones, and most of "
-          "it must be honest (Castro and Liskov, 1999): --nodes {}",
-          needed));
-}
-
 }  // namespace
 
 SimulatedTarget simulated_target();
@@ -60,7 +39,9 @@ SimulatedTarget simulated_target() {
   SimulatedTarget target =
       simulated_target_of<PbftNode, HonestWatch>("pbft_kv", config_options(), bugs_named);
   target.check = [](const NodeSettings& settings, const Surroundings& around) {
-    check_liars(config_from(settings, config_options(), "pbft_kv"), around.nodes);
+    const Config config = config_from(settings, config_options(), "pbft_kv");
+    check_liars({config.silent, config.equivocates, config.forges}, around.nodes,
+                "`silent`, `equivocates` and `forges`");
   };
   return target;
 }

@@ -1,0 +1,104 @@
+// A ClusterNode that says nothing before its disk has all that it knew when it said it. A protocol
+// on top of it is written as if the disk took no time, and no restart takes back a word:
+//
+//   void apply(const Promised& record);   // one for each struct of Record: changes the state
+//
+//   replay(start);                        // in on_start: applies what the disk has
+//   keep(Promised{ballot});               // applies it now, and writes it down
+//   post(from, Promise{ballot});          // leaves when all that was kept so far is safe
+//
+// Messages, answers and trace lines leave in the order in which they were given. A message to the
+// node itself is handled after the handler that posted it has returned. Cost: a message may wait
+// for a record that has nothing to do with it.
+#pragma once
+
+#include <deque>
+#include <string>
+#include <utility>
+#include <variant>
+
+#include "harness/node/error_body.hpp"
+#include "targets/kit/cluster_node.hpp"
+
+namespace faultrig {
+
+template <typename Derived, typename PeerMessage, typename Record>
+class WriteAheadNode : public ClusterNode<Derived, PeerMessage, Record, bool> {
+  using Base = ClusterNode<Derived, PeerMessage, Record, bool>;
+
+ protected:
+  // As ClusterNode::recover. What `apply` says meanwhile was said in an earlier life, and is
+  // dropped.
+  Random replay(const Start& start) {
+    Random chance = this->recover(start, [this](const Record& record) { take(record); });
+    outbox_.clear();
+    return chance;
+  }
+  // `is_written` false is a planted bug: the record is in memory only.
+  void keep(const Record& record, bool is_written = true) {
+    if (is_written) {
+      this->add(record);
+      ++kept_;
+    }
+    take(record);
+  }
+
+  void post(Place to, PeerMessage message) {
+    outbox_.emplace_back(kept_, ToPeer{to, std::move(message)});
+  }
+  // Also to itself.
+  void post_to_all(PeerMessage message) { post(everybody, std::move(message)); }
+  void reply(const Message& client, Value::Map body) {
+    outbox_.emplace_back(kept_, ToClient{client, std::move(body)});
+  }
+  void decline(const Message& client, ErrorCode code, std::string why) {
+    reply(client, error_body(code, std::move(why)));
+  }
+  // A line of the trace, which rules may take for a promise.
+  void announce(std::string event, Value::Map fields) {
+    outbox_.emplace_back(kept_, ToTrace{std::move(event), std::move(fields)});
+  }
+
+ private:
+  friend Base;
+  static constexpr Place everybody = -2;
+  struct ToPeer {
+    Place to = 0;
+    PeerMessage message;
+  };
+  struct ToClient {
+    Message client;
+    Value::Map body;
+  };
+  struct ToTrace {
+    std::string event;
+    Value::Map fields;
+  };
+  using Word = std::variant<ToPeer, ToClient, ToTrace>;
+
+  void take(const Record& record) {
+    std::visit([this](const auto& content) { static_cast<Derived&>(*this).apply(content); },
+               record);
+  }
+  void on_safe(const Record&, bool) { ++safe_; }
+  void after_input() {
+    while (!outbox_.empty() && outbox_.front().first <= safe_) {
+      Word word = std::move(outbox_.front().second);
+      outbox_.pop_front();
+      if (auto* letter = std::get_if<ToPeer>(&word)) {
+        if (letter->to == everybody) this->send_to_all(letter->message);
+        this->tell(letter->to == everybody ? this->place() : letter->to,
+                   std::move(letter->message));
+      } else if (auto* told = std::get_if<ToClient>(&word)) {
+        this->answer(told->client, std::move(told->body));
+      } else if (auto* line = std::get_if<ToTrace>(&word)) {
+        this->trace(std::move(line->event), std::move(line->fields));
+      }
+    }
+  }
+
+  std::int64_t kept_ = 0, safe_ = 0;                  // records of this life
+  std::deque<std::pair<std::int64_t, Word>> outbox_;  // each with the records that it waits for
+};
+
+}  // namespace faultrig
