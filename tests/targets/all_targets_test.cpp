@@ -3,6 +3,9 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
+#include "harness/errors.hpp"
 #include "harness/sim/simulation.hpp"
 #include "tests/targets/chaos_support.hpp"
 
@@ -53,6 +56,11 @@ Value any_request(std::int64_t number, Random& random) {
       {{"type", "view"}, {"stream", "a"}},
       {{"type", "pay"}, {"payment", number}},
       {{"type", "call"}},
+      {{"type", "propose"}, {"decree", number / 50}, {"value", number}},
+      {{"type", "book"}, {"trip", number}, {"seats", Value::list({1, 2, random.between(8, 10)})}},
+      {{"type", "insert"}, {"at", key}, {"words", Value::list({"a", "b"})}},
+      {{"type", "put"}, {"key", key}, {"value", key}},
+      {{"type", "open"}, {"file", "a"}},
       {{"type", "leave"}, {"node", "n5"}},
       {{"type", "join"}, {"node", "n5"}},
       {{"type", "txn"},
@@ -196,6 +204,42 @@ TEST_P(EveryTarget, understands_its_messages_as_text) {
 INSTANTIATE_TEST_SUITE_P(Bundled, EveryTarget,
                          testing::Range<std::size_t>(0, every_target().size()),
                          [](const auto& each) { return every_target()[each.param].name; });
+
+struct Refusal {
+  std::string target;
+  std::map<std::string, Value> options;
+  std::string reason;  // a part of it
+};
+
+TEST(BundledTargets, refuse_options_that_cannot_work_and_say_why) {
+  const Refusal refusals[] = {
+      {"hotstuff_kv", {{"silent", 1}, {"forks", 2}}, "3f + 1"},
+      {"hotstuff_kv", {{"equivocates", 6}}, "there are 5"},
+      {"hotstuff_kv", {{"tick_ms", 500}}, "an honest leader must propose"},
+      {"pbft_kv", {{"silent", 1}, {"forges", 2}}, "3f + 1"},
+      {"epaxos_kv", {{"tick_ms", 500}}, "slow path"},
+      {"bank_2pc", {{"total", 7}}, "workload.total is 100"},
+      {"bank_3pc", {{"accounts", 7}}, "workload.accounts is 8"},
+      {"bank_3pc", {{"doubt_ms", 20}}, "still collects votes"},
+      {"calvin", {{"total", 7}}, "workload.total is 100"},
+      {"saga", {{"resend_ms", 500}}, "a lost call must be repeated"},
+      {"accrual", {{"beat_ms", 500}}, "gaps to learn from"},
+      {"kademlia", {{"alpha", 4}}, "k closest"},
+      {"hash_ring", {{"load_percent", 100}}, "above 100"},
+      {"mutex", {{"lamport", 1}, {"token", 1}}, "choose one"},
+  };
+  for (const Refusal& refusal : refusals) {
+    const auto target = std::ranges::find(every_target(), refusal.target, &SimulatedTarget::name);
+    ASSERT_NE(target, every_target().end()) << refusal.target;
+    EXPECT_NO_THROW(target->check({{}, {}, "bank"}, {5, {}})) << refusal.target;
+    try {
+      target->check({{}, refusal.options, "bank"}, {5, {}});
+      ADD_FAILURE() << refusal.target << " does not say: " << refusal.reason;
+    } catch (const UsageError& error) {
+      EXPECT_NE(std::string(error.what()).find(refusal.reason), std::string::npos) << error.what();
+    }
+  }
+}
 
 }  // namespace
 }  // namespace faultrig

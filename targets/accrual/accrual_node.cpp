@@ -1,0 +1,62 @@
+#include "targets/accrual/accrual_node.hpp"
+
+namespace faultrig::accrual {
+namespace {
+
+constexpr TimerId beat = 1;
+
+}  // namespace
+
+std::int64_t AccrualNode::milliseconds() const {
+  const NodeTime time = bugs_.has(Bug::phi_wall_clock) ? wall() : now();
+  return std::chrono::duration_cast<std::chrono::milliseconds>(time).count();
+}
+
+void AccrualNode::on_start(const Start& start) {
+  Random chance = recover(start, [](const NoRecord&) {});
+  life_ = chance.between(1, std::int64_t{1} << 52);
+  peers_.assign(static_cast<std::size_t>(cluster_size()),
+                {Arrivals(config_.beat_ms), milliseconds()});
+  set_timer(beat, chance.between(1, config_.beat_ms));
+}
+
+void AccrualNode::on_timer(TimerId) {
+  set_timer(beat, config_.beat_ms);
+  send_to_all(Heartbeat{life_ + ++beats_});
+}
+
+void AccrualNode::handle(Place from, const Heartbeat& heartbeat) {
+  Peer& peer = peers_[static_cast<std::size_t>(from)];
+  // The network has repeated it.
+  if (heartbeat.number == std::exchange(peer.number, heartbeat.number)) return;
+  const std::int64_t gap = milliseconds() - std::exchange(peer.last, milliseconds());
+  const bool is_usual = gap <= config_.outage_ms || bugs_.has(Bug::phi_window_eats_outage);
+  if (peer.heard++ > 0 && is_usual) {
+    peer.arrivals.learn(gap, static_cast<std::size_t>(config_.window));
+  }
+}
+
+double AccrualNode::phi_of(const Peer& peer) const {
+  if (peer.heard == 0 && bugs_.has(Bug::phi_never_expires)) return 0;
+  const std::int64_t least = bugs_.has(Bug::phi_no_min_stddev) ? 1 : config_.least_deviation_ms;
+  return peer.arrivals.phi(milliseconds() - peer.last, static_cast<double>(least));
+}
+
+void AccrualNode::on_request(const Message& request) {
+  if (request.body.string_or("type", "") != "suspects") {
+    return refuse(request, ErrorCode::not_supported, "only suspects, which asks who is silent");
+  }
+  Value::List nodes;
+  for (Place node = 0; node < cluster_size(); ++node) {
+    Peer& peer = peers_[static_cast<std::size_t>(node)];
+    const double phi = node == place() ? 0 : phi_of(peer);
+    peer.was_suspected = phi >= static_cast<double>(config_.threshold) ||
+                         (peer.was_suspected && bugs_.has(Bug::phi_never_forgives));
+    nodes.push_back(Value::map({{"heard", peer.heard},
+                                {"phi", static_cast<std::int64_t>(phi)},
+                                {"suspect", peer.was_suspected}}));
+  }
+  answer(request, {{"type", "suspects_ok"}, {"life", life_}, {"nodes", Value(std::move(nodes))}});
+}
+
+}  // namespace faultrig::accrual

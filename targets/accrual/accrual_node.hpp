@@ -1,0 +1,71 @@
+// Nodes that send each other heartbeats, and say of each other not "dead" or "alive" but how
+// suspicious its silence is (arrivals.hpp). Above `threshold` it is a suspect, until it is heard
+// again. Nothing is written down.
+//
+// Source: Hayashibara, Defago, Yared, Katayama, "The phi Accrual Failure Detector" (2004).
+#pragma once
+
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "harness/node/config_options.hpp"
+#include "targets/accrual/arrivals.hpp"
+#include "targets/accrual/bugs.hpp"
+#include "targets/kit/cluster_node.hpp"
+#include "targets/kit/small_structs.hpp"
+
+namespace faultrig::accrual {
+
+using Heartbeat = NumberMessage<"heartbeat">;
+using PeerMessage = std::variant<Heartbeat>;
+
+struct Config {
+  std::int64_t beat_ms = 100;
+  std::int64_t outage_ms = 500;
+  std::int64_t least_deviation_ms = 120;
+  std::int64_t threshold = 8;
+  std::int64_t window = 30;
+};
+inline const std::vector<ConfigOptionOf<Config>>& config_options() {
+  static const std::vector<ConfigOptionOf<Config>> options = {
+      {"beat-ms", &Config::beat_ms, 1, 60'000, "time between two heartbeats"},
+      {"outage-ms", &Config::outage_ms, 2, 600'000, "a longer gap says nothing of the network"},
+      {"least-deviation-ms", &Config::least_deviation_ms, 1, 60'000,
+       "that is assumed however regular the gaps are"},
+      {"threshold", &Config::threshold, 1, 100, "phi from which a node is a suspect"},
+      {"window", &Config::window, 2, 10'000, "gaps that are remembered of each node"},
+  };
+  return options;
+}
+
+class AccrualNode final : public ClusterNode<AccrualNode, PeerMessage, NoRecord, bool> {
+ public:
+  explicit AccrualNode(Config config = {}, BugSet bugs = {}) : config_(config), bugs_(bugs) {}
+  std::string describe() const override { return std::to_string(beats_) + " heartbeats"; }
+
+ private:
+  friend ClusterNode;
+  struct Peer {
+    Arrivals arrivals;
+    std::int64_t last = 0;    // when it was heard; before that, when this node started
+    std::int64_t heard = 0;   // so many times
+    std::int64_t number = 0;  // of its last heartbeat
+    bool was_suspected = false;
+  };
+
+  void on_start(const Start& start);
+  void on_timer(TimerId timer);
+  void on_request(const Message& request);
+  void on_safe(const NoRecord&, bool) {}
+  void handle(Place from, const Heartbeat& heartbeat);
+  std::int64_t milliseconds() const;
+  double phi_of(const Peer& peer) const;
+
+  Config config_;
+  BugSet bugs_;
+  std::int64_t life_ = 0, beats_ = 0;
+  std::vector<Peer> peers_;
+};
+
+}  // namespace faultrig::accrual

@@ -1,0 +1,21 @@
+// txn_queue for a simulation (harness/node/simulated_target.hpp).
+#include "targets/kit/option_order.hpp"
+#include "targets/kit/paxos/observer.hpp"
+#include "targets/txn_queue/broker.hpp"
+
+namespace faultrig::txn_queue {
+
+SimulatedTarget simulated_target();
+
+SimulatedTarget simulated_target() {
+  SimulatedTarget target =
+      simulated_target_of<paxos::PaxosNode<Broker>, paxos::PaxosObserver<Broker>>(
+          "txn_queue", config_options(), bugs_named);
+  expect_order<BrokerConfig>(
+      target, config_options(),
+      {"heartbeat_ms", &BrokerConfig::heartbeat_ms, "election_ms", &BrokerConfig::election_ms,
+       "a leader that is there would count as dead"});
+  return target;
+}
+
+}  // namespace faultrig::txn_queue
