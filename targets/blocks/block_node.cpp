@@ -9,7 +9,7 @@ namespace {
 
 constexpr TimerId tick = 1;
 constexpr std::int64_t ticks_between_repeats = 5;
-constexpr std::int64_t deep = 6;
+constexpr std::int64_t hopeless = 3;  // blocks behind, at which an attacker begins anew
 
 }  // namespace
 
@@ -37,9 +37,8 @@ void BlockNode::on_start(const Start& start) {
 
 void BlockNode::on_timer(TimerId) {
   set_timer(tick, config_.tick_ms);
-  const auto chances = static_cast<std::uint64_t>(
-      std::max<std::int64_t>(1, config_.block_ms * cluster_size() / config_.tick_ms));
-  if (chance_.below(chances) == 0) find_block();
+  if (finds(100 - config_.attacker_percent, cluster_size())) find_block();
+  if (config_.attacker_percent > 0 && place() == cluster_size() - 1) attack();
   vote_once();
   answer_payers();
   if (++ticks_ % ticks_between_repeats != 0) return;
@@ -84,7 +83,7 @@ Checkpoint BlockNode::final_block() const {
   const std::int64_t top = chain_.height(chain_.head());
   std::int64_t height = -1;
   if (bugs_.has(Bug::blocks_one_confirmation)) height = top;
-  if (bugs_.has(Bug::blocks_deep_is_final)) height = std::max<std::int64_t>(0, top - deep);
+  if (bugs_.has(Bug::blocks_deep_is_final)) height = std::max<std::int64_t>(0, top - config_.depth);
   if (height < 0) return chain_.final_checkpoint();
   return {height, chain_.ancestor(chain_.head(), height).value_or(0)};
 }
@@ -102,6 +101,27 @@ void BlockNode::answer_payers() {
 }
 
 // --- blocks ---
+
+// A throw of the dice by one of so many nodes, which together have that share of the work.
+bool BlockNode::finds(std::int64_t percent, std::int64_t nodes) {
+  const std::int64_t chances = config_.block_ms * nodes * 100 / (config_.tick_ms * percent);
+  return chance_.below(static_cast<std::uint64_t>(std::max<std::int64_t>(1, chances))) == 0;
+}
+
+// Builds empty blocks beside the chain, and shows them when they undo a block that is deep
+// (Nakamoto, section 11).
+void BlockNode::attack() {
+  const std::int64_t top = chain_.height(chain_.head());
+  if (!secret_.empty() && secret_.back().height + hopeless <= top) secret_.clear();
+  if (finds(config_.attacker_percent, 1)) {
+    const BlockId parent = secret_.empty() ? chain_.head() : secret_.back().id();
+    const std::int64_t below = secret_.empty() ? top : secret_.back().height;
+    secret_.push_back({parent, below + 1, place(), chance_.between(1, 1 << 30), {}});
+  }
+  if (secret_.empty() || secret_.back().height <= top) return;
+  if (top <= secret_.front().height + config_.depth) return;
+  for (const Block& block : std::exchange(secret_, {})) add(block, true);
+}
 
 void BlockNode::find_block() {
   if (chain_.missing_behind(chain_.head())) return;

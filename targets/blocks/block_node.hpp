@@ -18,11 +18,16 @@ namespace faultrig::blocks {
 struct Config {
   std::int64_t block_ms = 50;
   std::int64_t tick_ms = 10;
+  std::int64_t depth = 6;
+  std::int64_t attacker_percent = 0;
 };
 inline const std::vector<ConfigOptionOf<Config>>& config_options() {
   static const std::vector<ConfigOptionOf<Config>> options = {
       {"block-ms", &Config::block_ms, 1, 600'000, "mean time between two blocks of all nodes"},
       {"tick-ms", &Config::tick_ms, 1, 60'000, "time between two throws of the dice"},
+      {"depth", &Config::depth, 1, 1'000, "blocks on top of one that count as deep"},
+      {"attacker-percent", &Config::attacker_percent, 0, 99,
+       "share of all work that the last node puts into a secret chain"},
   };
   return options;
 }
@@ -43,7 +48,9 @@ class BlockNode final : public ClusterNode<BlockNode, PeerMessage, Record, bool>
   void handle(Place from, const Want& want);
   void handle(Place from, const Vote& vote);
 
+  bool finds(std::int64_t percent, std::int64_t nodes);
   void find_block();
+  void attack();
   void vote_once();
   void answer_payers();
   Checkpoint final_block() const;
@@ -58,6 +65,7 @@ class BlockNode final : public ClusterNode<BlockNode, PeerMessage, Record, bool>
   Vote last_vote_;
   BlockId answered_ = 0;  // up to this block
   std::int64_t ticks_ = 0;
+  std::vector<Block> secret_;  // of an attacker
 };
 
 }  // namespace faultrig::blocks

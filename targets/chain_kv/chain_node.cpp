@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 namespace faultrig::chain_kv {
 namespace {
 
@@ -111,6 +113,8 @@ void ChainNode::on_request(const Message& request) {
   }
   const Ask ask{fmt::format("{}-{}", life_, ++last_id_), request.body, view_.number};
   requests_.emplace(ask.id, Request{request, now()});
+  const bool is_server = std::ranges::count(view_.chain, place()) > 0;
+  if (is_read && config_.craq != 0 && is_server) return read(place(), ask);
   tell(is_read ? view_.chain.back() : view_.chain.front(), ask);
 }
 

@@ -3,11 +3,13 @@
 // has, all have, so it also answers reads, alone, once the master has said that it still is the
 // tail.
 //
+// With `craq` every server of the chain answers reads of keys whose last write it knows to be done.
+//
 // The first node is the master. Any node takes requests and hands them on. The methods lie in files
 // by role: chain_node.cpp (for clients, and the master), server.cpp.
 //
 // Source: van Renesse and Schneider, "Chain Replication for Supporting High Throughput and
-// Availability" (2004).
+// Availability" (2004); Terrace and Freedman, "Object Storage on CRAQ" (2009).
 #pragma once
 
 #include <deque>
@@ -27,12 +29,14 @@ struct Config {
   std::int64_t ping_ms = 20;
   std::int64_t dead_ms = 120;
   std::int64_t request_ms = 500;
+  std::int64_t craq = 0;
 };
 inline const std::vector<ConfigOptionOf<Config>>& config_options() {
   static const std::vector<ConfigOptionOf<Config>> options = {
       {"ping-ms", &Config::ping_ms, 1, 60'000, "time between two signs of life"},
       {"dead-ms", &Config::dead_ms, 1, 600'000, "after which a silent server leaves the chain"},
       {"request-ms", &Config::request_ms, 1, 600'000, "after which a client gets no answer"},
+      {"craq", &Config::craq, 0, 1, "1: every server of the chain answers reads of clean keys"},
   };
   return options;
 }
@@ -82,7 +86,10 @@ class ChainNode final : public ClusterNode<ChainNode, PeerMessage, Record, Writt
   void handle(Place from, const Updates& updates);
   void handle(Place from, const Got& got);
   void handle(Place from, const Checked& checked);
+  void handle(Place from, const Committed& committed);
   void take(Entry entry);
+  void note(const Entry& entry);
+  void read_if_clean(const Ask& ask);
   void recover_entry(const Entry& entry);
   void empty();
   void feed();
@@ -106,12 +113,14 @@ class ChainNode final : public ClusterNode<ChainNode, PeerMessage, Record, Writt
   std::vector<Entry> entries_;
   std::set<std::string> ids_;
   RegisterMap values_;
-  std::int64_t log_ = 0;      // grows when it is emptied
-  std::int64_t emptied_ = 0;  // for the joining that began in this view
-  std::int64_t safe_ = 0;     // so many entries are on the disk
-  std::int64_t given_ = 0;    // ... were sent to the next server
-  std::int64_t there_ = -1;   // ... are on its disk; -1: it has not said
-  bool is_fed_ = false;       // the server that joins has everything, and must go on having it
+  std::map<Value, std::int64_t> last_writes_;  // the number of the entry, by key
+  std::int64_t committed_ = 0;                 // so many entries are done, as the tail has said
+  std::int64_t log_ = 0;                       // grows when it is emptied
+  std::int64_t emptied_ = 0;                   // for the joining that began in this view
+  std::int64_t safe_ = 0;                      // so many entries are on the disk
+  std::int64_t given_ = 0;                     // ... were sent to the next server
+  std::int64_t there_ = -1;                    // ... are on its disk; -1: it has not said
+  bool is_fed_ = false;  // the server that joins has everything, and must go on having it
   std::deque<Waiter> waiters_;
   std::vector<Read> reads_;
   std::int64_t last_check_ = 0, answered_check_ = 0;

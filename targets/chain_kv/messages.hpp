@@ -5,6 +5,7 @@
 //   updates -> got       entries for the next server; how many are on its disk
 //   check -> checked     whether a tail still is one
 //   complete             the server that joins has everything
+//   committed            from the tail to all, where all serve reads: so many entries are done
 #pragma once
 
 #include <string>
@@ -97,8 +98,15 @@ struct Complete {
   std::int64_t view = 0;
   static constexpr auto fields = std::tuple(field("view", &Complete::view));
 };
+struct Committed {
+  static constexpr std::string_view type = "committed";
+  std::int64_t view = 0;
+  std::int64_t entries = 0;
+  static constexpr auto fields =
+      std::tuple(field("entries", &Committed::entries), field("view", &Committed::view));
+};
 using PeerMessage =
-    std::variant<Ping, Viewed, Ask, Answered, Updates, Got, Check, Checked, Complete>;
+    std::variant<Ping, Viewed, Ask, Answered, Updates, Got, Check, Checked, Complete, Committed>;
 
 // A server forgets what it had, to be fed anew.
 struct Emptied {

@@ -46,19 +46,26 @@ void ChainNode::handle(Place, const Viewed& viewed) {
 void ChainNode::empty() {
   entries_.clear();  // and keeps ids_: a request that comes again was not refused the first time
   values_.clear();
+  last_writes_.clear();
+  committed_ = 0;
   safe_ = 0;
   ++log_;
 }
 
-void ChainNode::recover_entry(const Entry& entry) {
+void ChainNode::note(const Entry& entry) {
   entries_.push_back(entry);
   ids_.insert(entry.id);
+  const Value* key = entry.body.find("key");
+  if (config_.craq != 0 && key != nullptr) last_writes_[*key] = size();
+}
+
+void ChainNode::recover_entry(const Entry& entry) {
+  note(entry);
   carry_out(values_, entry.body);
 }
 
 void ChainNode::take(Entry entry) {
-  entries_.push_back(entry);
-  ids_.insert(entry.id);
+  note(entry);
   Answered answer{entry.id, Value(carry_out(values_, entry.body))};
   const bool answers = is_tail() || (is_head() && bugs_.has(Bug::chain_head_acks));
   if (answers) waiters_.push_back({size(), entry.asked_by, std::move(answer)});
@@ -97,6 +104,7 @@ void ChainNode::handle(Place from, const Updates& updates) {
 void ChainNode::handle(Place from, const Got& got) {
   if (got.view != view_.number || from != behind()) return;
   there_ = std::min(std::max(there_, got.entries), size());
+  if (bugs_.has(Bug::craq_clean_at_next)) committed_ = std::max(committed_, there_);
   feed();
   answer_waiters();
 }
@@ -116,12 +124,16 @@ void ChainNode::handle(Place, const Checked& checked) {
   // Each answer counts once, or a network that repeats them would have ever more questions asked.
   // One of an earlier life of this node has a number of another range.
   const bool is_due = checked.number > answered_check_ && checked.number <= last_check_;
-  if (!is_tail() || !is_due) return;
+  if ((!is_tail() && config_.craq == 0) || !is_due) return;
   answered_check_ = checked.number;
   std::vector<Read> later;
   for (Read& read : reads_) {
     if (read.check > checked.number) {
       later.push_back(std::move(read));
+      continue;
+    }
+    if (!is_tail()) {
+      read_if_clean(read.ask);
       continue;
     }
     waiters_.push_back(
@@ -142,6 +154,27 @@ void ChainNode::answer_waiters() {
     waiters_.pop_front();
     tell(waiter.asked_by, waiter.answer);
   }
+  if (config_.craq != 0 && is_tail() && everywhere > committed_) {
+    committed_ = everywhere;
+    send_to_all(Committed{view_.number, committed_});
+  }
+}
+
+// --- reads at the other servers ---
+
+void ChainNode::handle(Place, const Committed& committed) {
+  if (committed.view != view_.number || view_.joining == place()) return;
+  committed_ = std::max(committed_, std::min(committed.entries, size()));
+}
+
+// The master has said that this server is in the chain, so no write is done without it. A later
+// one may be here and not done; then only the tail knows which value counts.
+void ChainNode::read_if_clean(const Ask& ask) {
+  const auto last = last_writes_.find(*ask.body.find("key"));
+  const bool is_dirty = last != last_writes_.end() && last->second > committed_;
+  if (is_dirty && !bugs_.has(Bug::craq_serve_dirty)) return send(view_.chain.back(), ask);
+  trace("chain.clean_read", {});
+  tell(place(), Answered{ask.id, Value(carry_out(values_, ask.body))});
 }
 
 }  // namespace faultrig::chain_kv

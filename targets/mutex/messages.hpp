@@ -2,6 +2,8 @@
 //
 //   want -> grant     a node asks all others for a lock, by the stamp of its request
 //   free -> freed     a client gives a lock back; whether it was held there
+//   standing          Lamport's algorithm: the answer to a want, and the release
+//   token             the token of a lock goes to another node
 #pragma once
 
 #include <string>
@@ -39,7 +41,25 @@ struct Freed {
   static constexpr auto fields =
       std::tuple(field("id", &Freed::id), field("was_held", &Freed::was_held));
 };
-using PeerMessage = std::variant<Want, Grant, Free, Freed>;
+struct Standing {  // what its sender wanted when its clock showed that
+  static constexpr std::string_view type = "standing";
+  Value key;
+  std::int64_t clock = 0;
+  std::int64_t stamp = 0;  // 0: nothing
+  static constexpr auto fields =
+      std::tuple(field("clock", &Standing::clock), field("key", &Standing::key),
+                 field("stamp", &Standing::stamp));
+};
+struct Token {  // also the record of who gives it and of who gets it
+  static constexpr std::string_view type = "token";
+  Value key;
+  std::int64_t hops = 0;
+  Place at = 0;
+  std::int64_t clock = 0;
+  static constexpr auto fields = std::tuple(field("at", &Token::at), field("clock", &Token::clock),
+                                            field("hops", &Token::hops), field("key", &Token::key));
+};
+using PeerMessage = std::variant<Want, Grant, Free, Freed, Standing, Token>;
 
 struct Ticked {  // the clock has come so far
   static constexpr std::string_view type = "ticked";
@@ -59,6 +79,6 @@ struct Left {
   std::int64_t id = 0;  // of the release, so that the network may repeat it
   static constexpr auto fields = std::tuple(field("id", &Left::id), field("key", &Left::key));
 };
-using Record = std::variant<Ticked, Taken, Left>;
+using Record = std::variant<Ticked, Taken, Left, Token>;
 
 }  // namespace faultrig::mutex

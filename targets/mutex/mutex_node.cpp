@@ -26,6 +26,9 @@ void MutexNode::on_start(const Start& start) {
       if (bugs_.has(Bug::ra_holder_forgotten)) return;
       locks_[taken->key].owner = taken->owner;
       locks_[taken->key].stamp = taken->stamp;
+    } else if (const auto* token = std::get_if<Token>(&record)) {
+      tokens_[token->key] = *token;
+      see(token->clock);
     } else {
       locks_.erase(std::get<Left>(record).key);
       freed_.insert(std::get<Left>(record).id);
@@ -112,7 +115,15 @@ bool MutexNode::comes_first(const Lock& lock, Place other, std::int64_t stamp) c
 }
 
 void MutexNode::handle(Place from, const Want& want) {
+  if (config_.lamport != 0) {
+    handle(from, Standing{want.key, want.stamp, want.stamp});
+    return tell_standing(want.key, from);
+  }
   Lock& lock = locks_[want.key];
+  if (config_.token != 0) {
+    lock.deferred[from] = want.stamp;
+    return serve_with_token(want.key, lock);
+  }
   const bool is_deferred = comes_first(lock, from, want.stamp);
   see(want.stamp);
   if (is_deferred) {
@@ -133,7 +144,11 @@ void MutexNode::handle(Place from, const Grant& grant) {
 void MutexNode::enter_if_granted(const Value& key, Lock& lock) {
   const Place needed =
       bugs_.has(Bug::ra_majority_is_enough) ? cluster_size() / 2 : cluster_size() - 1;
-  if (static_cast<Place>(lock.granted.size()) < needed || lock.clients.empty()) return;
+  if (config_.lamport != 0) look_at_queue(key, lock);
+  const bool may_enter = config_.token != 0 ? has_token(key) : std::ssize(lock.granted) >= needed;
+  if (!may_enter || lock.clients.empty()) return;
+  // The token has brought the clock of the last holder.
+  if (config_.token != 0) add(Ticked{lock.stamp = ++clock_});
   const Message client = lock.clients.front().message;
   lock.clients.pop_front();
   lock.owner = client.body.find("owner") == nullptr ? Value() : *client.body.find("owner");
@@ -149,6 +164,8 @@ void MutexNode::let_go(const Value& key, Lock& lock) {
   lock.owner.reset();
   lock.stamp = 0;
   lock.granted.clear();
+  if (config_.lamport != 0) return tell_standing(key, std::nullopt);
+  if (config_.token != 0) return pass_token(key, lock);
   for (const auto& [other, stamp] : std::exchange(lock.deferred, {})) {
     add(Ticked{clock_}, {Grant{key, stamp}, other, {}});
   }
@@ -174,6 +191,7 @@ void MutexNode::on_timer(TimerId) {
       refuse(lock.clients.front().message, ErrorCode::precondition_failed,
              "somebody holds the lock, or a node is away");
       lock.clients.pop_front();
+      if (config_.token != 0) miss_token(key);
     }
     if (!lock.owner && lock.stamp != 0) {
       if (lock.clients.empty()) let_go(key, lock);

@@ -3,6 +3,9 @@
 // clock, and else when it has had the lock. So a holder is alone, and locks are had in the order of
 // the stamps, which are the tokens that clients get.
 //
+// Options choose two other ways to the same end: Lamport's queue (lamport.cpp) and a token
+// (token.cpp).
+//
 // Nothing works while a node is away; that is the price. What a node has agreed to, holds, and how
 // far its clock has come is on its disk, so it may crash at any time. Lost messages are sent again.
 //
@@ -25,12 +28,15 @@ namespace faultrig::mutex {
 struct Config {
   std::int64_t resend_ms = 50;
   std::int64_t patience_ms = 300;
+  std::int64_t lamport = 0, token = 0;
 };
 inline const std::vector<ConfigOptionOf<Config>>& config_options() {
   static const std::vector<ConfigOptionOf<Config>> options = {
       {"resend-ms", &Config::resend_ms, 1, 60'000, "after which a node is asked again"},
       {"patience-ms", &Config::patience_ms, 1, 60'000,
        "after which a client is told that it is held"},
+      {"lamport", &Config::lamport, 0, 1, "1: every node keeps a queue of all requests"},
+      {"token", &Config::token, 0, 1, "1: whoever has the token of a lock may take it"},
   };
   return options;
 }
@@ -80,6 +86,18 @@ class MutexNode final : public ClusterNode<MutexNode, PeerMessage, Record, Waiti
   bool comes_first(const Lock& lock, Place other, std::int64_t stamp) const;
   void see(std::int64_t stamp) { clock_ = std::max(clock_, stamp); }
 
+  // lamport.cpp
+  void handle(Place from, const Standing& standing);
+  void tell_standing(const Value& key, std::optional<Place> to);
+  void look_at_queue(const Value& key, Lock& lock);
+
+  // token.cpp
+  void handle(Place from, const Token& token);
+  bool has_token(const Value& key) { return tokens_[key].at == place(); }
+  void serve_with_token(const Value& key, Lock& lock);
+  void pass_token(const Value& key, Lock& lock);
+  void miss_token(const Value& key);
+
   Config config_;
   BugSet bugs_;
   std::int64_t clock_ = 0;
@@ -87,6 +105,8 @@ class MutexNode final : public ClusterNode<MutexNode, PeerMessage, Record, Waiti
   std::map<std::int64_t, Release> releases_;
   std::set<std::int64_t> freed_;  // releases that took effect here
   std::int64_t last_release_ = 0;
+  std::map<Value, std::map<Place, Standing>> queues_;  // the latest word of each other node
+  std::map<Value, Token> tokens_;  // as last seen here; each begins at the first node
 };
 
 }  // namespace faultrig::mutex
