@@ -53,6 +53,7 @@ function judge(run)
         accuse("value lost", "key " .. operation.request.key .. " was stored and is not found", put, operation)
         return
       end
+      sample("hops to a value", operation.reply.hops)
       if operation.reply.hops > most_hops then
         accuse("long way", string.format("%d nodes were asked, of %d", operation.reply.hops, #run.nodes), operation)
         return

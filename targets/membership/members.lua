@@ -48,8 +48,41 @@ local function check_the_dead(run)
   end
 end
 
+local harmless = {packet = true, clock = true, disk = true} -- these faults leave all nodes up and in touch
+
+local function were_all_there(run, from, to)
+  for _, fault in ipairs(run.faults) do
+    if not harmless[fault.family] and fault.started <= to and (not fault.ended or fault.ended >= from) then return false end
+  end
+  return true
+end
+
+-- Each time that a node begins to call another dead: one that is down, or while all were there.
+local function measure(run)
+  local said, false_alarms = {}, 0
+  for _, operation in ipairs(run.operations) do
+    local members = operation.outcome == "ok" and operation.reply.members
+    local before = said[operation.node]
+    for name, state in pairs(before and members or {}) do
+      if state == "dead" and before[name] ~= "dead" then
+        local from, to = operation.started - time_to_find, operation.ended
+        local fault = struck(name, from, to)
+        local is_down = fault and fault.family == "kill" and (not fault.ended or fault.ended > to)
+        if is_down and not struck(operation.node, from, to) then
+          sample("seconds to find the dead", to - fault.started)
+        elseif were_all_there(run, from, to) then
+          false_alarms = false_alarms + 1
+        end
+      end
+    end
+    said[operation.node] = members or before
+  end
+  if next(said) then share("false deaths an hour", false_alarms, (run.ended - run.ready) / 3600) end
+end
+
 function judge(run)
   check_the_dead(run)
+  measure(run)
   for _, operation in ipairs(run.operations) do
     local members = operation.outcome == "ok" and operation.reply.members
     local to = operation.ended

@@ -4,7 +4,7 @@
 namespace faultrig::membership {
 
 host::Program program() {
-  return host::program_of("One node that stamps events with logical membership.", config_options(),
+  return host::program_of("One node that knows who is there, by SWIM.", config_options(),
                           all_bugs());
 }
 
