@@ -4,16 +4,14 @@
 
 #include <algorithm>
 
+#include "harness/node/error_body.hpp"
+
 namespace faultrig::chain_kv {
 namespace {
 
 constexpr TimerId tick = 1;
 
 NodeTime milliseconds(std::int64_t count) { return std::chrono::milliseconds(count); }
-
-Value error_body(ErrorCode code, const std::string& why) {
-  return Value::map({{"type", "error"}, {"code", static_cast<std::int64_t>(code)}, {"text", why}});
-}
 
 }  // namespace
 

@@ -16,7 +16,6 @@
 namespace faultrig::kademlia {
 
 using Id = std::int64_t;
-inline constexpr Id highest_id = 0xffff'ffff;
 
 inline Id id_of_key(const Value& key) { return static_cast<Id>(stable_hash(key) >> 32); }
 inline Id id_of_node(Place node) { return id_of_key(Value::list({"node", node})); }

@@ -61,6 +61,9 @@ class WriteAheadNode : public ClusterNode<Derived, PeerMessage, Record, bool> {
 
  private:
   friend Base;
+  friend Derived;
+  WriteAheadNode() = default;
+
   static constexpr Place everybody = -2;
   struct ToPeer {
     Place to = 0;

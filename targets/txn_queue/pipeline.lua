@@ -33,11 +33,11 @@ local function consume(client)
   elseif type == "write" then
     local fetched, dice = consumer.fetched, math.random(20)
     if dice == 1 then return join(client) end
-    if dice == 2 then return ask(consumer, "abort") end
+    if dice <= 5 then return ask(consumer, "abort") end
     return ask(consumer, "commit", {generation = fetched.generation, partition = fetched.partition, offset = fetched.offset,
                                     attempt = consumer.attempt, wrote = reply.offset})
   end
-  return ask(consumer, math.random(10) == 1 and "leave" or "fetch")
+  return ask(consumer, math.random(8) == 1 and "leave" or "fetch")
 end
 
 function request(client)
