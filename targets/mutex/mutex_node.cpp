@@ -196,7 +196,10 @@ void MutexNode::on_timer(TimerId) {
     if (!lock.owner && lock.stamp != 0) {
       if (lock.clients.empty()) let_go(key, lock);
       for (Place node = 0; node < cluster_size() && lock.stamp != 0; ++node) {
-        if (node != place() && !lock.granted.contains(node)) send(node, Want{key, lock.stamp});
+        if (node == place() || lock.granted.contains(node)) continue;
+        const Want want{key, lock.stamp};
+        // In a queue a request also says that the one before is over, so it waits for the disk.
+        config_.lamport != 0 ? add(Ticked{clock_}, {want, node, {}}) : send(node, want);
       }
     }
     const bool is_idle = !lock.owner && lock.stamp == 0 && lock.deferred.empty();
