@@ -2,16 +2,16 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
+#include "harness/node/error_body.hpp"
+
 namespace faultrig::chain_kv {
 namespace {
 
 constexpr TimerId tick = 1;
 
 NodeTime milliseconds(std::int64_t count) { return std::chrono::milliseconds(count); }
-
-Value error_body(ErrorCode code, const std::string& why) {
-  return Value::map({{"type", "error"}, {"code", static_cast<std::int64_t>(code)}, {"text", why}});
-}
 
 }  // namespace
 
@@ -111,6 +111,8 @@ void ChainNode::on_request(const Message& request) {
   }
   const Ask ask{fmt::format("{}-{}", life_, ++last_id_), request.body, view_.number};
   requests_.emplace(ask.id, Request{request, now()});
+  const bool is_server = std::ranges::count(view_.chain, place()) > 0;
+  if (is_read && config_.craq != 0 && is_server) return read(place(), ask);
   tell(is_read ? view_.chain.back() : view_.chain.front(), ask);
 }
 
