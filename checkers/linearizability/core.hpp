@@ -98,7 +98,11 @@ class CoreShrinker {
       for (std::size_t at = 0; at < numbers.size();) {
         if (is_over()) return false;
         const std::size_t length = std::min(chunk, numbers.size() - at);
-        std::vector<std::uint32_t> rest = without(numbers, std::span(numbers).subspan(at, length));
+        const auto dropped = std::span(numbers).subspan(at, length);
+        std::vector<std::uint32_t> rest;
+        if (std::ranges::any_of(dropped, [&](auto number) { return may_go(number); })) {
+          rest = without(numbers, dropped);
+        }
         if (rest.size() < numbers.size() && !rest.empty() && fails(rest)) {
           numbers = std::move(rest);
         } else {
@@ -107,6 +111,11 @@ class CoreShrinker {
       }
     }
     return numbers.size() < before && is_minimal_;
+  }
+
+  bool may_go(std::uint32_t number) const {
+    const auto& command = intervals_[number].command;
+    return model_.remembers_only_last_write() || model_.is_pure(command) || model_.element(command);
   }
 
   std::vector<std::uint32_t> without(const std::vector<std::uint32_t>& numbers,

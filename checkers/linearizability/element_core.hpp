@@ -37,11 +37,11 @@ struct ElementCore {
 };
 
 // A list or nil without what is not in `kept`.
-inline Value projected(const Value& items, const std::set<Value>& kept) {
+inline Value projected(const Value& items, const ValueTable& kept) {
   if (!items.is_list()) return items;
   Value::List left;
   for (const Value& item : items.as_list()) {
-    if (kept.contains(item)) left.push_back(item);
+    if (kept.holds(item)) left.push_back(item);
   }
   return Value(std::move(left));
 }
@@ -54,27 +54,40 @@ class ElementCoreShrinker {
 
   // Requires operations that have no order; failed ones are left out.
   ElementCore shrink() {
-    std::set<Value> all;
+    ValueTable all;
     const auto note = [&](const Value& items) {
-      if (items.is_list()) all.insert(items.as_list().begin(), items.as_list().end());
+      if (!items.is_list()) return;
+      for (const Value& item : items.as_list()) all.number_of(item);
     };
     note(models_.initial);
     for (const Operation& operation : operations_) {
       if (operation.f == "read") {
         note(operation.output);
       } else {
-        all.insert(operation.input);
+        all.number_of(operation.input);
       }
     }
-    std::vector<Value> elements(all.begin(), all.end());
-    minimize(elements, [&](const std::vector<Value>& kept) {
-      return fails(project(operations_, {kept.begin(), kept.end()}), {kept.begin(), kept.end()});
-    });
+    std::vector<Value> elements;
+    for (ModelState number = 0; number < all.size(); ++number) {
+      elements.push_back(all.value_of(number));
+    }
+    std::sort(elements.begin(), elements.end());
     ElementCore core;
+    core.initial = models_.initial;
+    minimize(elements, [&](const std::vector<Value>& some) {
+      ValueTable kept;
+      for (const Value& element : some) kept.number_of(element);
+      std::vector<Operation> left = project(operations_, kept);
+      Value initial = projected(core.initial, kept);
+      if (!fails(left, initial)) return false;
+      // All further tries are parts of this one.
+      operations_ = std::move(left);
+      core.initial = std::move(initial);
+      return true;
+    });
     core.elements = {elements.begin(), elements.end()};
     core.is_projected = elements.size() < all.size();
-    core.initial = projected(models_.initial, core.elements);
-    core.operations = project(operations_, core.elements);
+    core.operations = std::move(operations_);
     drop_looks(core);
     core.is_minimal = is_minimal_;
     return core;
@@ -104,12 +117,11 @@ class ElementCoreShrinker {
     }
   }
 
-  std::vector<Operation> project(const std::vector<Operation>& operations,
-                                 const std::set<Value>& kept) {
+  std::vector<Operation> project(const std::vector<Operation>& operations, const ValueTable& kept) {
     constexpr std::size_t elements_a_step = 4;
     std::vector<Operation> left;
     for (const Operation& operation : operations) {
-      if (operation.f != "read" && !kept.contains(operation.input)) continue;
+      if (operation.f != "read" && !kept.holds(operation.input)) continue;
       left.push_back(operation);
       if (operation.f != "read") continue;
       left.back().output = projected(operation.output, kept);
@@ -139,13 +151,12 @@ class ElementCoreShrinker {
       return rest;
     };
     std::vector<std::size_t> kept = looks;
-    minimize(kept, [&](const auto& some) { return fails(with(some), core.elements); });
+    minimize(kept, [&](const auto& some) { return fails(with(some), core.initial); });
     core.operations = with(kept);
   }
 
-  bool fails(const std::vector<Operation>& operations, const std::set<Value>& kept) {
-    const std::unique_ptr<AnyModel> model =
-        models_.make(models_.name, projected(models_.initial, kept));
+  bool fails(const std::vector<Operation>& operations, const Value& initial) {
+    const std::unique_ptr<AnyModel> model = models_.make(models_.name, initial);
     std::vector<const Operation*> pointers;
     for (const Operation& operation : operations) pointers.push_back(&operation);
     const auto intervals = intervals_of(*model, std::span<const Operation* const>(pointers));

@@ -13,7 +13,6 @@
 #include <stdexcept>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <vector>
 
 #include "checkers/history/operation.hpp"
@@ -84,13 +83,22 @@ struct AccumulatingModel {
 class ValueTable {
  public:
   ModelState number_of(const Value& value);
+  bool holds(const Value& value) const;
   const Value& value_of(ModelState state) const { return values_[state]; }
   std::size_t size() const { return values_.size(); }
   // Estimate of the memory held.
   std::size_t bytes() const { return bytes_; }
 
  private:
-  std::unordered_map<Value, ModelState> numbers_;
+  struct Place {
+    std::uint32_t hash = 0;
+    ModelState number = 0;  // and 1; 0 is free
+  };
+  // Where the value is, or where it would go.
+  std::size_t place_of(const Value& value, std::uint32_t hash) const;
+  void grow();
+
+  std::vector<Place> places_;  // a power of two of them, at most two thirds taken
   std::vector<Value> values_;
   std::size_t bytes_ = 0;
 };
