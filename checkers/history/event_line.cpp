@@ -18,13 +18,14 @@ class EventScanner : PlainScanner {
     event.value = Value();
     event.error.reset();
     event.node.clear();
-    if (!take('{')) return false;
     unsigned seen = 0;
-    do {
+    if (!take('{') || !beginning_as_we_write_it(event, seen)) return false;
+    skip_space();
+    while (seen == 0 || take(',')) {
       skip_space();
       if (!field(event, seen)) return false;
       skip_space();
-    } while (take(','));
+    }
     return take('}') && is_at_end() && (seen & needed) == needed;
   }
 
@@ -33,6 +34,35 @@ class EventScanner : PlainScanner {
   static constexpr unsigned index = 1, time = 2, type = 4, process = 8, f = 16;
   static constexpr unsigned key = 32, value = 64, error = 128, node = 256;
   static constexpr unsigned needed = index | time | type | process | f;
+
+  // The fields that stand in the order and spelling of to_json_line need not be looked up, which
+  // halves the time. It stops before the first that does not.
+  bool beginning_as_we_write_it(Event& event, unsigned& seen) {
+    std::int64_t number = 0;
+    if (!take_text("\"index\":")) return true;
+    seen = index;
+    skip_space();
+    if (!integer(event.index)) return false;
+    if (!take_text(",\"time\":")) return true;
+    seen |= time;
+    skip_space();
+    if (!integer(number)) return false;
+    event.time = Time(number);
+    const bool is_invocation = take_text(R"(,"type":"invoke","process":)");
+    if (!is_invocation && !take_text(R"(,"type":"ok","process":)")) return true;
+    event.type = is_invocation ? EventType::invoke : EventType::ok;
+    seen |= type | process;
+    skip_space();
+    if (!integer(event.process)) return false;
+    if (!take_text(",\"f\":")) return true;
+    seen |= f;
+    skip_space();
+    if (!content(event, f)) return false;
+    if (!take_text(",\"value\":")) return true;
+    seen |= value;
+    skip_space();
+    return any(event.value);
+  }
 
   static unsigned field_named(std::string_view name) {
     if (name.empty()) return 0;
@@ -84,7 +114,7 @@ class EventScanner : PlainScanner {
       case type:
         return string(text) && type_from(text, event.type);
       case f:
-        return string(text) && (event.f.assign(text), true);
+        return string(text) && (is_same_text(event.f, text) || (event.f.assign(text), true));
       case node:
         return string(text) && (event.node.assign(text), true);
       case error:

@@ -130,6 +130,11 @@ std::vector<std::int64_t> lines_left_out(std::string_view text) {
   bool is_whole = true, is_in_trace = false;
   for (std::int64_t number = 1; !text.empty(); ++number) {
     const std::string_view line = without_blanks(take_line(text, is_whole));
+    // Most lines are events.
+    if (line.starts_with("{\"index\":") && line.find('|') == line.npos) {
+      is_in_trace = false;
+      continue;
+    }
     if (line.empty()) continue;
     const bool stands = stands_for_others(line) || stands_for_others(without_prefix(line));
     if (stands && !is_in_trace) found.push_back(number);

@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 
+#include "checkers/history/short_text.hpp"
 #include "checkers/history/value.hpp"
 
 namespace faultrig {
@@ -22,11 +23,13 @@ class PlainScanner {
   bool integer(std::int64_t& out) {
     const bool negative = take('-');
     const char* const begin = at_;
+    const char* at = begin;  // in a register, which a member is not
     std::int64_t number = 0;
-    while (at_ != end_ && *at_ >= '0' && *at_ <= '9') {
-      if (at_ - begin == maximum_digits) return false;
-      number = number * 10 + (*at_++ - '0');
+    while (at != end_ && *at >= '0' && *at <= '9') {
+      if (at - begin == maximum_digits) return false;
+      number = number * 10 + (*at++ - '0');
     }
+    at_ = at;
     const auto digits = at_ - begin;
     if (digits == 0 || (*begin == '0' && (digits > 1 || negative))) return false;
     out = negative ? -number : number;
@@ -45,6 +48,23 @@ class PlainScanner {
     if (at_ == end_ || *at_ != expected) return false;
     ++at_;
     return true;
+  }
+  // A text that is known when the program is compiled, so that it is compared as a few numbers.
+  template <std::size_t size>
+  [[gnu::always_inline]] bool take_text(const char (&expected)[size]) {
+    constexpr std::size_t length = size - 1;
+    if (static_cast<std::size_t>(end_ - at_) < length) return false;
+    std::uint64_t differs = 0;
+    if constexpr (length >= 8) {
+      for (std::size_t i = 0; i + 8 < length; i += 8)
+        differs |= word_at<std::uint64_t>(at_ + i) ^ word_at<std::uint64_t>(expected + i);
+      differs |=
+          word_at<std::uint64_t>(at_ + length - 8) ^ word_at<std::uint64_t>(expected + length - 8);
+    } else {
+      differs = few_bytes(at_, length) ^ few_bytes(expected, length);
+    }
+    if (differs == 0) at_ += length;
+    return differs == 0;
   }
   void skip_space() {
     while (at_ != end_ && *at_ == ' ') ++at_;
