@@ -53,7 +53,9 @@ class LongForks {
     for (const Operation& operation : history.operations()) {
       if (steps_ > budget_.steps) {
         findings_.leave_open(
-            fmt::format("the budget ended after {} steps, before all reads were compared", steps_));
+            fmt::format("the budget ended after {} steps, before all reads were compared; what "
+                        "helps: a larger budget",
+                        steps_));
         break;
       }
       if (is_answered(operation)) look_at(operation);

@@ -225,6 +225,10 @@ class IsolationJudge {
         : steps_ == 0
             ? "the budget ended before all orders of the writes were tried"
             : "reads do not tell the order of all writes, and none was found that explains them";
+    answer_.why_unknown +=
+        "; what helps: fewer clients on one key, reading a key before writing it, appending to "
+        "lists, a known order (--assume, --transaction-order)";
+    if (open_ > 0 || steps_ == 0) answer_.why_unknown += ", or a larger budget";
   }
 
   void complain() {

@@ -319,6 +319,18 @@ bool is_in_order_of_begin(const TransactionHistory& history) {
                         [](const auto& a, const auto& b) { return a.begin < b.begin; });
 }
 
+// Of those that have an end.
+std::uint64_t most_under_way(const TransactionHistory& history) {
+  std::uint64_t most = 0, now = 0;
+  for (const TransactionMoment& moment : moments_of(history)) {
+    if (moment.transaction == none || history.lives[moment.transaction].end == Operation::never)
+      continue;
+    now = moment.is_end ? now - 1 : now + 1;
+    most = std::max(most, now);
+  }
+  return most;
+}
+
 // Carries all of them out again, without a thought.
 bool explains(const TransactionHistory& history, const TransactionEffects& effects,
               const std::vector<std::uint32_t>& order) {
@@ -351,7 +363,9 @@ std::optional<std::vector<std::uint32_t>> serial_schedule(const TransactionHisto
                                                           std::uint64_t& steps) {
   if (effects.is_contradictory || !are_writers_known(history, effects)) return std::nullopt;
   if (!is_in_order_of_begin(history)) return std::nullopt;
-  std::uint64_t share = std::min(steps / 2, 2000 * std::uint64_t{history.size()} + 10'000);
+  // Each time that something is taken back, all who are under way are looked at again.
+  const std::uint64_t each = std::max<std::uint64_t>(2000, 30 * most_under_way(history));
+  std::uint64_t share = std::min(steps / 2, each * history.size() + 10'000);
   steps -= share;
   auto order = SerialScheduler(history, effects, share).find();
   steps += share;

@@ -7,17 +7,16 @@
 #include <random>
 #include <vector>
 
+#include "checkers/history/history.hpp"
 #include "checkers/transactions/isolation_judge.hpp"
 #include "checkers/transactions/serial_schedule.hpp"
 
 namespace faultrig::testing {
 namespace {
 
-constexpr int clients_at_once = 8;
-
 // Rounds in which every client has one transaction under way, carried out in an order drawn at
 // random: a read of one of four registers and a write to one of them.
-std::vector<Operation> transactions_in_rounds(int rounds) {
+std::vector<Operation> transactions_in_rounds(int rounds, int clients_at_once = 8) {
   std::mt19937 random(7);
   std::map<int, int> registers;
   std::vector<Operation> operations;
@@ -25,7 +24,7 @@ std::vector<Operation> transactions_in_rounds(int rounds) {
   std::int64_t event = 0;
   for (int round = 0; round < rounds; ++round) {
     const std::size_t begin = operations.size();
-    std::vector<std::size_t> order(clients_at_once);
+    std::vector<std::size_t> order(static_cast<std::size_t>(clients_at_once));
     std::iota(order.begin(), order.end(), begin);
     std::shuffle(order.begin(), order.end(), random);
     for (int client = 0; client < clients_at_once; ++client) {
@@ -77,6 +76,60 @@ TEST(SerialSchedule, leaves_open_what_the_budget_does_not_allow_to_say) {
   const IsolationAnswer answer = judge_isolation(history, {.steps = 1000}, {}, asked);
   EXPECT_EQ(answer[asked], Validity::unknown);
   EXPECT_NE(answer.why_unknown.find("budget"), std::string::npos) << answer.why_unknown;
+  EXPECT_NE(answer.why_unknown.find("what helps"), std::string::npos) << answer.why_unknown;
+}
+
+// A thousand clients that mostly write a few hot keys blindly, each in its own time.
+std::vector<Operation> blind_crowd(std::uint32_t seed) {
+  constexpr std::size_t clients = 1000, count = 2 * clients;
+  std::mt19937 random(seed);
+  std::vector<Operation> operations(count);
+  std::vector<std::pair<std::int64_t, std::size_t>> effects;
+  std::vector<std::int64_t> now(clients, 0);
+  for (std::size_t i = 0; i < count; ++i) {
+    const auto later = [&] {
+      now[i % clients] += 1 + static_cast<std::int64_t>(random() % 100);
+      return now[i % clients] * std::int64_t{count} + static_cast<std::int64_t>(i);
+    };
+    operations[i].f = "txn";
+    operations[i].process = static_cast<ProcessId>(i % clients);
+    operations[i].outcome = Outcome::ok;
+    operations[i].invoked_at = later();
+    effects.emplace_back(later(), i);
+    operations[i].completed_at = later();
+  }
+  std::ranges::sort(effects);
+  std::vector<Value> held(20);
+  for (const auto& [moment, i] : effects) {
+    Value::List request, answer;
+    std::vector<bool> is_touched(held.size(), false);
+    for (std::size_t left = 1 + random() % 4; left > 0; --left) {
+      std::size_t key = 0;
+      while (key + 1 < held.size() && random() % 3 != 0) ++key;
+      if (is_touched[key]) continue;
+      is_touched[key] = true;
+      const bool reads = random() % 100 < 15;
+      if (!reads) held[key] = Value(i + 1);
+      request.push_back(Value::list({reads ? "r" : "w", key, reads ? Value() : held[key]}));
+      answer.push_back(Value::list({reads ? "r" : "w", key, held[key]}));
+    }
+    operations[i].input = Value(std::move(request));
+    operations[i].output = Value(std::move(answer));
+  }
+  const History history = history_of(operations);
+  return {history.operations().begin(), history.operations().end()};
+}
+
+TEST(SerialSchedule, orders_the_blind_writes_of_a_thousand_clients) {
+  std::uint64_t most_steps = 0;
+  for (std::uint32_t seed = 0; seed < 12; ++seed) {
+    const std::vector<Operation> operations = blind_crowd(seed);
+    const TransactionHistory history = transaction_history(operations, {});
+    std::uint64_t steps = CheckBudget().steps;
+    EXPECT_TRUE(serial_schedule(history, transaction_effects(history, nullptr), steps)) << seed;
+    most_steps = std::max(most_steps, CheckBudget().steps - steps);
+  }
+  EXPECT_GT(most_steps, 2000U * 2000) << "more than few clients would be granted";
 }
 
 }  // namespace
