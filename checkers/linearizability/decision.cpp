@@ -11,9 +11,34 @@
 #include "checkers/linearizability/register/register_search.hpp"
 #include "checkers/linearizability/register/zones.hpp"
 #include "checkers/linearizability/search.hpp"
+#include "checkers/linearizability/search_in_turns.hpp"
 #include "checkers/linearizability/stack_search.hpp"
 
 namespace faultrig {
+
+std::optional<RegisterOperation> as_register_operation(const AnyModel& model,
+                                                       const Interval& interval) {
+  RegisterOperation operation;
+  const auto observed = model.observed(interval.command);
+  const auto written = model.written(interval.command);
+  if (model.is_blind(interval.command) && written) {
+    operation.kind = RegisterOperation::Kind::write;
+  } else if (observed) {
+    operation.kind = model.is_pure(interval.command) ? RegisterOperation::Kind::read
+                                                     : RegisterOperation::Kind::cas;
+    if (!model.is_pure(interval.command) && !written) return std::nullopt;
+  } else if (const auto excluded = model.excluded(interval.command)) {
+    operation.kind = RegisterOperation::Kind::mismatch;
+    operation.expected = *excluded;
+  } else {
+    return std::nullopt;
+  }
+  if (observed) operation.expected = *observed;
+  if (operation.kind != RegisterOperation::Kind::read) operation.desired = written.value_or(0);
+  operation.invoked_at = interval.invoked_at;
+  operation.completed_at = interval.completed_at;
+  return operation;
+}
 
 std::optional<std::vector<RegisterOperation>> as_register(const AnyModel& model,
                                                           std::span<const Interval> intervals) {
@@ -21,37 +46,21 @@ std::optional<std::vector<RegisterOperation>> as_register(const AnyModel& model,
   std::vector<RegisterOperation> operations;
   operations.reserve(intervals.size());
   for (const Interval& interval : intervals) {
-    RegisterOperation operation;
-    const auto observed = model.observed(interval.command);
-    const auto written = model.written(interval.command);
-    if (model.is_blind(interval.command) && written) {
-      operation.kind = RegisterOperation::Kind::write;
-    } else if (observed) {
-      operation.kind = model.is_pure(interval.command) ? RegisterOperation::Kind::read
-                                                       : RegisterOperation::Kind::cas;
-      if (!model.is_pure(interval.command) && !written) return std::nullopt;
-    } else if (const auto excluded = model.excluded(interval.command)) {
-      operation.kind = RegisterOperation::Kind::mismatch;
-      operation.expected = *excluded;
-    } else {
-      return std::nullopt;
-    }
-    if (observed) operation.expected = *observed;
-    if (operation.kind != RegisterOperation::Kind::read) operation.desired = written.value_or(0);
-    operation.invoked_at = interval.invoked_at;
-    operation.completed_at = interval.completed_at;
-    operations.push_back(operation);
+    const auto operation = as_register_operation(model, interval);
+    if (!operation) return std::nullopt;
+    operations.push_back(*operation);
   }
   return operations;
 }
 
 std::optional<Decision> decide_register(std::span<const RegisterOperation> operations,
-                                        ModelState initial, const SearchLimits& limits) {
+                                        ModelState initial, const SearchLimits& limits,
+                                        Wanted wanted) {
   if (auto zones = order_by_zones(operations, initial)) {
     return Decision{std::move(zones->result), "zones of distinct values",
                     std::move(zones->contradiction)};
   }
-  if (auto found = search_register(operations, initial, limits)) {
+  if (auto found = search_register(operations, initial, limits, nullptr, wanted)) {
     return Decision{std::move(found->result), std::string(found->procedure), {}};
   }
   return std::nullopt;
@@ -84,7 +93,7 @@ Decision decide(AnyModel& model, std::span<const Interval> intervals, const Sear
   if (auto few = contradiction_of_few_elements(model, intervals, limits)) return *few;
   if (auto queue = decide_queue_by_dequeues(model, intervals, limits)) return *queue;
   if (model.collection() == CollectionKind::stack) return decide_stack(model, intervals, limits);
-  return {Search(model, intervals, limits).run(), std::string(Decision::general_search), {}};
+  return search_in_turns(model, intervals, limits);
 }
 
 SearchResult search_order(AnyModel& model, std::span<const Interval> intervals,

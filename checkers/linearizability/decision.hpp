@@ -9,7 +9,8 @@
 // - few of the values (few_elements.hpp): queues and stacks that are wrong.
 // - dequeues alone (queue_by_dequeues.hpp), contents that share their lower parts
 //   (stack_search.hpp): queues and stacks with repeated values.
-// - search (search.hpp): everything else.
+// - search (search.hpp): everything else; for objects with parts in turns with another
+//   (search_in_turns.hpp).
 #pragma once
 
 #include <cstdint>
@@ -38,6 +39,9 @@ struct Decision {
   static constexpr std::string_view general_search = "search";
 };
 
+// Of a model that remembers only the last write; nothing for what no register does.
+std::optional<RegisterOperation> as_register_operation(const AnyModel& model,
+                                                       const Interval& interval);
 // The intervals as operations of a register; nothing when the model's state is more than what the
 // last mutation wrote.
 std::optional<std::vector<RegisterOperation>> as_register(const AnyModel& model,
@@ -45,7 +49,8 @@ std::optional<std::vector<RegisterOperation>> as_register(const AnyModel& model,
 
 // By what suits registers. Nothing when more operations overlap than it has room for.
 std::optional<Decision> decide_register(std::span<const RegisterOperation> operations,
-                                        ModelState initial, const SearchLimits& limits);
+                                        ModelState initial, const SearchLimits& limits,
+                                        Wanted wanted = Wanted::order);
 
 Decision decide(AnyModel& model, std::span<const Interval> intervals, const SearchLimits& limits);
 

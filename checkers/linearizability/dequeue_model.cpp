@@ -6,10 +6,12 @@
 namespace faultrig {
 
 DequeueModel::DequeueModel(std::vector<KnownEnqueue> enqueues,
-                           std::vector<std::int64_t> unknown_dequeues, bool is_ever_empty)
+                           std::vector<std::int64_t> unknown_dequeues, bool is_ever_empty,
+                           SearchPatience patience)
     : enqueues_(std::move(enqueues)),
       unknown_dequeues_(std::move(unknown_dequeues)),
-      is_ever_empty_(is_ever_empty) {
+      is_ever_empty_(is_ever_empty),
+      patience_(patience) {
   std::ranges::sort(enqueues_, {}, [](const KnownEnqueue& enqueue) {
     return std::pair(enqueue.completed_at, enqueue.invoked_at);
   });
@@ -57,7 +59,7 @@ std::optional<std::uint32_t> DequeueModel::first_that_may_leave(const Content& c
   }
   for (std::uint32_t i = certain_; i < enqueues_.size(); ++i) {
     if (enqueues_[i].invoked_at >= before) break;
-    if (fits(i)) return i;
+    if (!patience_.is_over(enqueues_[i].invoked_at, before) && fits(i)) return i;
   }
   return std::nullopt;
 }
@@ -66,6 +68,10 @@ std::optional<DequeueModel::Taken> DequeueModel::take(ModelState state, const Co
                                                       std::int64_t invoked_at,
                                                       std::int64_t deadline) {
   Content next = content(state);
+  while (next.unknown_used < unknown_dequeues_.size() &&
+         patience_.is_over(unknown_dequeues_[next.unknown_used], deadline)) {
+    ++next.unknown_used;
+  }
   if (command.kind == Kind::take_unknown) {
     if (next.unknown_used == unknown_dequeues_.size()) return std::nullopt;
     invoked_at = unknown_dequeues_[next.unknown_used++];
@@ -74,9 +80,13 @@ std::optional<DequeueModel::Taken> DequeueModel::take(ModelState state, const Co
   const std::int64_t before = std::min(first_end(next.gone), deadline);
   const auto taken = first_that_may_leave(next, command.value, before);
   if (!taken) return std::nullopt;
+  std::erase_if(next.beyond, [&](std::uint32_t number) {
+    return number >= certain_ && patience_.is_over(enqueues_[number].invoked_at, before);
+  });
   next.beyond.insert(std::ranges::upper_bound(next.beyond, *taken), *taken);
   next.now = std::max(next.now, invoked_at);
-  return Taken{*taken, number_of(std::move(next))};
+  const std::uint32_t unknown_used = next.unknown_used;
+  return Taken{*taken, unknown_used, number_of(std::move(next))};
 }
 
 std::optional<ModelState> DequeueModel::step_within(ModelState state, const Command& command,

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "checkers/linearizability/patience.hpp"
 #include "checkers/models/model.hpp"
 #include "checkers/models/sequence_table.hpp"
 
@@ -31,12 +32,13 @@ class DequeueModel : public AccumulatingModel {
   // An enqueue that a dequeue takes, and the state afterwards.
   struct Taken {
     std::uint32_t enqueue;
+    std::uint32_t unknown_used;  // dequeues, with this one
     ModelState state;
   };
 
   // `unknown_dequeues`: their invocations, ascending.
   DequeueModel(std::vector<KnownEnqueue> enqueues, std::vector<std::int64_t> unknown_dequeues,
-               bool is_ever_empty);
+               bool is_ever_empty, SearchPatience patience);
 
   const std::vector<KnownEnqueue>& enqueues() const { return enqueues_; }
   // In order of completion, the unknown ones last, in order of invocation.
@@ -81,6 +83,7 @@ class DequeueModel : public AccumulatingModel {
   std::vector<std::int64_t> earliest_from_;  // invocation among certain ones from here on
   std::vector<std::int64_t> unknown_dequeues_;
   bool is_ever_empty_;
+  SearchPatience patience_;
   SequenceTable states_;
   ModelState initial_;
 };

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <functional>
-#include <map>
 #include <numeric>
 #include <optional>
 #include <utility>
@@ -40,7 +39,6 @@ class LinearizabilityChecker final : public Checker {
  private:
   void judge_all(const std::vector<Subhistory>& subhistories, const CheckBudget& budget,
                  std::vector<ObjectResult>& results) const;
-  std::string procedures_of(const std::vector<ObjectResult>& results) const;
   void accuse(const std::vector<Subhistory>& subhistories, const std::vector<ObjectResult>& results,
               std::vector<std::size_t> failed, const CheckBudget& budget, Verdict& verdict) const;
 
@@ -168,23 +166,6 @@ void LinearizabilityChecker::judge_all(const std::vector<Subhistory>& subhistori
   }
 }
 
-// "model register, 12 keys: zones of distinct values (9), frontier search, beam of 16 (3)"
-std::string LinearizabilityChecker::procedures_of(const std::vector<ObjectResult>& results) const {
-  std::map<std::string, std::size_t> deciders;
-  for (const ObjectResult& result : results) {
-    if (!result.procedure.empty()) ++deciders[result.procedure];
-  }
-  std::string text = fmt::format("model {}", model_);
-  if (results.size() != 1) text += fmt::format(", {} keys", results.size());
-  std::string separator = ": ";
-  for (const auto& [procedure, keys] : deciders) {
-    text += separator + procedure;
-    if (deciders.size() > 1) text += fmt::format(" ({})", keys);
-    separator = ", ";
-  }
-  return text;
-}
-
 // Somebody who asked the check to stop gets the little that is always granted.
 SearchLimits shrinking_limits(const CheckBudget& budget, const std::vector<ObjectResult>& results,
                               const std::stop_token& stop) {
@@ -246,7 +227,7 @@ Verdict LinearizabilityChecker::check(const History& history, const CheckBudget&
   Verdict verdict;
   verdict.checker = name();
   verdict.validity = Validity::valid;
-  verdict.procedure = procedures_of(results);
+  verdict.procedure = procedures_of(model_, results);
   add_statistics(history, results, verdict);
   std::vector<std::size_t> failed;
   std::vector<std::size_t> open;

@@ -1,5 +1,8 @@
 #include "checkers/linearizability/object_judge.hpp"
 
+#include <fmt/format.h>
+
+#include <map>
 #include <stdexcept>
 #include <tuple>
 #include <utility>
@@ -18,6 +21,22 @@ ModelMaker maker_of(const ModelRow<Model>&) {
 }
 
 }  // namespace
+
+std::string procedures_of(std::string_view model, std::span<const ObjectResult> results) {
+  std::map<std::string, std::size_t> deciders;
+  for (const ObjectResult& result : results) {
+    if (!result.procedure.empty()) ++deciders[result.procedure];
+  }
+  std::string text = fmt::format("model {}", model);
+  if (results.size() != 1) text += fmt::format(", {} keys", results.size());
+  std::string separator = ": ";
+  for (const auto& [procedure, keys] : deciders) {
+    text += separator + procedure;
+    if (deciders.size() > 1) text += fmt::format(" ({})", keys);
+    separator = ", ";
+  }
+  return text;
+}
 
 std::unique_ptr<ObjectJudge> make_object_judge(std::string_view model, Value initial) {
   const std::string name = canonical_model_name(model);

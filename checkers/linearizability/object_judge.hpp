@@ -31,6 +31,9 @@ struct ObjectResult {
   std::uint64_t steps = 0;  // over all attempts
 };
 
+// "model register, 12 keys: zones of distinct values (9), frontier search, beam of 16 (3)"
+std::string procedures_of(std::string_view model, std::span<const ObjectResult> results);
+
 struct ReadsResult {
   std::string refusal;                // why this cannot be judged; empty when it can
   const Operation* broken = nullptr;  // the first read that breaks the promise

@@ -100,13 +100,13 @@ class WholeOrder {
       const DequeueModel::Command command = queue_.commands[dequeue];
       std::uint32_t number = queue_.numbers[dequeue];
       std::int64_t invoked_at = interval.invoked_at;
-      if (command.kind == Kind::take_unknown) {
-        number = queue_.unknown_numbers[unknown_used_];
-        invoked_at = queue_.unknown_dequeues[unknown_used_++];
-      }
       if (command.kind != Kind::saw_empty) {
         const auto taken = model_.take(state, command, invoked_at, deadline());
         state = taken->state;
+        if (command.kind == Kind::take_unknown) {
+          number = queue_.unknown_numbers[taken->unknown_used - 1];
+          invoked_at = queue_.unknown_dequeues[taken->unknown_used - 1];
+        }
         enqueue(taken->enqueue);
         now_ = std::max(now_, in_);
       }
@@ -150,7 +150,6 @@ class WholeOrder {
   std::vector<std::uint32_t> by_end_;                           // certain dequeues
   std::size_t first_left_ = 0;                                  // in by_end_
   std::vector<std::pair<std::int64_t, std::uint32_t>> placed_;  // moment, number
-  std::size_t unknown_used_ = 0;
   std::int64_t now_ = 0;                                        // of dequeues
   std::int64_t in_ = std::numeric_limits<std::int64_t>::min();  // of enqueues
 };
@@ -165,11 +164,15 @@ std::optional<Decision> decide_queue_by_dequeues(const AnyModel& model,
   const bool has_guesses = queue.enqueues.empty() || queue.unknown_numbers.empty() ||
                            queue.commands.back().kind == Kind::take_unknown;
   if (!has_guesses) return std::nullopt;
-  ModelBehind<DequeueModel> dequeues(queue.enqueues, queue.unknown_dequeues, queue.is_ever_empty);
-  SearchResult result = Search(dequeues, queue.dequeues, limits).run();
-  DequeueModel again(queue.enqueues, queue.unknown_dequeues, queue.is_ever_empty);
-  result.order = WholeOrder(queue, again).of(result.order, result.end == SearchEnd::linearizable);
-  return Decision{std::move(result), "search of dequeues", {}};
+  const auto search = [&](const SearchLimits& within, SearchPatience patience) {
+    ModelBehind<DequeueModel> dequeues(queue.enqueues, queue.unknown_dequeues, queue.is_ever_empty,
+                                       patience);
+    SearchResult result = Search(dequeues, queue.dequeues, within, patience).run();
+    DequeueModel again(queue.enqueues, queue.unknown_dequeues, queue.is_ever_empty, patience);
+    result.order = WholeOrder(queue, again).of(result.order, result.end == SearchEnd::linearizable);
+    return result;
+  };
+  return Decision{search_impatiently_first(intervals, limits, search), "search of dequeues", {}};
 }
 
 }  // namespace faultrig

@@ -23,10 +23,12 @@ constexpr std::uint64_t steps_a_configuration = 4;
 
 }  // namespace
 
-Search::Search(AnyModel& model, std::span<const Interval> intervals, const SearchLimits& limits)
+Search::Search(AnyModel& model, std::span<const Interval> intervals, const SearchLimits& limits,
+               SearchPatience patience)
     : model_(model),
       intervals_(intervals),
       limits_(limits),
+      patience_(patience),
       certain_(certain_numbers(intervals)),
       groups_(noticeable_groups(model, intervals)),
       kinds_(intervals),
@@ -195,8 +197,20 @@ bool Search::is_hopeless() {
   return !needed_values_.can_be_written(state(), open_, deadline());
 }
 
+void Search::pass_over_old_unknown() {
+  if (patience_.is_endless() || is_done()) return;
+  for (std::uint32_t group = 0; group < groups_.size(); ++group) {
+    for (std::uint32_t next = open_of(group);
+         next != none && patience_.is_over(intervals_[next].invoked_at, deadline());
+         next = open_of(group)) {
+      counters_.increment(words_.data() + group_words_, group);
+    }
+  }
+}
+
 // Makes the present configuration a node, unless it is one.
 void Search::enter(std::uint32_t parent) {
+  pass_over_old_unknown();
   const std::uint32_t number =
       parent != none && is_hopeless() ? ConfigurationStore::known : seen_.insert(words_.data());
   if (number == ConfigurationStore::known) {
@@ -322,6 +336,10 @@ SearchResult Search::run() {
   set_head(model_.initial());
   place_what_changes_nothing();
   enter(none);
+  return go_on(limits_);
+}
+
+SearchResult Search::go_on(const SearchLimits& limits) {
   while (last_ == none) {
     if (waiting_.empty()) return finish(SearchEnd::impossible);
     std::pop_heap(waiting_.begin(), waiting_.end());
@@ -330,9 +348,9 @@ SearchResult Search::run() {
     expand(node);
     count_work();
     if (last_ != none) break;
-    if (bytes() > limits_.bytes) return finish(SearchEnd::memory_spent);
-    if (steps_ > limits_.steps) return finish(SearchEnd::steps_spent);
-    if (limits_.stop.stop_requested()) return finish(SearchEnd::stopped);
+    if (bytes() > limits.bytes) return finish(SearchEnd::memory_spent);
+    if (steps_ > limits.steps) return finish(SearchEnd::steps_spent);
+    if (limits.stop.stop_requested()) return finish(SearchEnd::stopped);
   }
   return finish(SearchEnd::linearizable);
 }

@@ -39,6 +39,7 @@
 #include "checkers/linearizability/interval.hpp"
 #include "checkers/linearizability/layout.hpp"
 #include "checkers/linearizability/needed_values.hpp"
+#include "checkers/linearizability/patience.hpp"
 #include "checkers/linearizability/search_result.hpp"
 #include "checkers/linearizability/surprise.hpp"
 #include "checkers/linearizability/towards_reads.hpp"
@@ -49,9 +50,13 @@ namespace faultrig {
 class Search {
  public:
   // Keeps references to the model and the intervals; results speak of the intervals' numbers.
-  Search(AnyModel& model, std::span<const Interval> intervals, const SearchLimits& limits);
+  // With `patience` (patience.hpp) finding no order proves nothing.
+  Search(AnyModel& model, std::span<const Interval> intervals, const SearchLimits& limits,
+         SearchPatience patience = {});
 
   SearchResult run();
+  // Within other limits, from where it has ended; the steps so far count.
+  SearchResult go_on(const SearchLimits& limits);
 
  private:
   static constexpr std::uint32_t none = SlotLayout::none;
@@ -101,6 +106,7 @@ class Search {
   void collect_candidates();
   void apply(const Candidate& candidate, std::int32_t choice);
   bool is_hopeless();
+  void pass_over_old_unknown();
   void enter(std::uint32_t parent);
   void expand(std::uint32_t node);
   void go_to_reads(std::uint32_t node, std::int32_t choice);
@@ -115,6 +121,7 @@ class Search {
   AnyModel& model_;
   std::span<const Interval> intervals_;
   SearchLimits limits_;
+  SearchPatience patience_;
   std::vector<std::uint32_t> certain_;  // numbers of the certain intervals
   std::vector<UnknownGroup> groups_;
   CommandKinds kinds_;

@@ -1,7 +1,6 @@
 #include "checkers/linearizability/stack_search.hpp"
 
 #include <algorithm>
-#include <iterator>
 #include <limits>
 #include <utility>
 
@@ -11,7 +10,6 @@ namespace faultrig {
 namespace {
 
 // As in search.cpp.
-constexpr std::int32_t past_completion = Surprise::bit / 8;
 constexpr std::uint64_t steps_an_entry = 4;
 
 // An operation that may not have happened is as unlikely as such are rare.
@@ -60,6 +58,16 @@ std::uint32_t StackSearch::open_of(std::uint32_t group) const {
   return intervals_[members[used]].invoked_at > deadline() ? none : members[used];
 }
 
+// Of an unknown operation that may come next. About half of them never happen, so an order that
+// leaves none of a kind is unlikely, and has none to explain what comes later.
+std::int32_t StackSearch::cost_of_next(std::uint32_t group) const {
+  const std::vector<std::uint32_t>& members = history_.unknown[group];
+  const auto used = static_cast<std::int64_t>(counters_.get(words_.data() + counter_words_, group));
+  const auto begin_of = [&](std::uint32_t number) { return intervals_[number].invoked_at; };
+  const auto begun = std::ranges::upper_bound(members, deadline(), {}, begin_of) - members.begin();
+  return unknown_cost_ + round_.for_the_last / static_cast<std::int32_t>(begun - used);
+}
+
 void StackSearch::go_to(std::uint32_t configuration) {
   std::copy_n(seen_.at(configuration), words_.size(), words_.begin());
   cursor_.move_to((words_[0] >> 32) - 1);
@@ -71,7 +79,8 @@ void StackSearch::place(std::uint32_t number) {
   ++steps_;
   score_ += surprise_.of(history_.certain[number]);
   if (number != cursor_.due()) score_ -= choice_;
-  score_ += past_completion * static_cast<std::int32_t>(cursor_.place(number, words_.data() + 1));
+  score_ +=
+      round_.for_progress * static_cast<std::int32_t>(cursor_.place(number, words_.data() + 1));
 }
 
 void StackSearch::place_emptiness() {
@@ -219,9 +228,9 @@ void StackSearch::leave(const Exit& exit, std::uint32_t number) {
     counters_.clear(counters(), counters_.fields.size() - 1);
   } else {
     placed_.push_back(open_of(0));
+    score_ -= choice_ + cost_of_next(0);
     counters_.increment(counters(), 0);
     if (!is_popping()) counters_.increment(counters(), counters_.fields.size() - 1);
-    score_ -= choice_ + unknown_cost_;
     ++steps_;
   }
   set_top(link.below);
@@ -234,8 +243,8 @@ void StackSearch::pop_unknown_push(std::uint32_t from, std::uint32_t number) {
   const std::uint32_t pushed = group == none ? none : open_of(group);
   if (pushed == none || number != cursor_.due()) return;
   const std::uint32_t element = top();
+  score_ -= choice_ + cost_of_next(group);
   counters_.increment(counters(), group);
-  score_ -= choice_ + unknown_cost_;
   placed_.push_back(pushed);
   placed_.push_back(history_.certain[number]);
   place(number);
@@ -350,8 +359,14 @@ SearchResult StackSearch::run() {
 Decision decide_stack(const AnyModel& model, std::span<const Interval> intervals,
                       const SearchLimits& limits) {
   // What is dear enough to keep the search narrow, and cheap enough to be tried, differs. Measured.
-  constexpr std::int32_t percents[] = {150, 250, 100, 60, 150, 250, 100};
-  constexpr std::uint64_t steps_an_operation[] = {150, 150, 150, 150, 600, 600, 600};
+  constexpr std::int32_t bit = Surprise::bit;
+  constexpr std::pair<StackSearchRound, std::uint64_t> hasty_rounds[] = {
+      // and steps an operation
+      {{true, 150, 40 * bit, 2}, 60},   {{true, 60, 10 * bit, -6}, 60},
+      {{true, 200, 20 * bit, 2}, 60},   {{true, 100, 20 * bit, 2}, 60},
+      {{true, 150, 10 * bit, -2}, 250}, {{true, 250, 0, 2}, 250},
+      {{true, 150, 40 * bit, 0}, 600},  {{true, 100, 10 * bit, -6}, 600}};
+  constexpr std::uint64_t steps_without_unknown = 150;
   const bool has_unknown = certain_numbers(intervals).size() < intervals.size();
   SearchResult all;
   const auto try_round = [&](const StackSearchRound& round, std::uint64_t most) {
@@ -363,13 +378,14 @@ Decision decide_stack(const AnyModel& model, std::span<const Interval> intervals
     if (result.end != SearchEnd::linearizable && !is_longer) std::swap(result.order, all.order);
     all = std::move(result);
   };
-  for (std::size_t i = 0; i < std::size(percents); ++i) {
-    const std::uint64_t enough = steps_an_operation[i] * intervals.size() + 10'000;
-    try_round({true, percents[i]}, std::min(limits.steps / 10, enough));
+  for (const auto& [round, steps] : hasty_rounds) {
+    const std::uint64_t enough =
+        (has_unknown ? steps : steps_without_unknown) * intervals.size() + 10'000;
+    try_round(round, std::min(limits.steps / 10, enough));
     if (all.end == SearchEnd::linearizable) return {std::move(all), "search of shared stacks", {}};
     if (!has_unknown || all.end == SearchEnd::stopped) break;
   }
-  try_round({false, 100}, limits.steps);
+  try_round({}, limits.steps);
   return {std::move(all), "exact search of shared stacks", {}};
 }
 

@@ -51,6 +51,9 @@ namespace faultrig {
 struct StackSearchRound {
   bool is_hasty = false;
   std::int32_t percent_for_unknown = 100;  // how dear operations of unknown outcome are
+  // Scores, as in surprise.hpp:
+  std::int32_t for_the_last = 0;  // cost of the last one of a kind that is left; of n, an nth of it
+  std::int32_t for_progress = Surprise::bit / 8;  // gain by each completion that is got past
 };
 
 class StackSearch {
@@ -114,6 +117,7 @@ class StackSearch {
   }
   // The next unknown operation of a group if it may come next, or none.
   std::uint32_t open_of(std::uint32_t group) const;
+  std::int32_t cost_of_next(std::uint32_t group) const;
   std::uint64_t* counters() { return words_.data() + counter_words_; }
   // Whether an unknown pop came last.
   bool is_popping() const {

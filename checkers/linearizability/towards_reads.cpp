@@ -1,39 +1,19 @@
 #include "checkers/linearizability/towards_reads.hpp"
 
 #include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "checkers/linearizability/sum_weights.hpp"
 
 namespace faultrig {
-namespace {
-
-std::uint64_t weight_of_part(std::uint64_t part) {
-  std::uint64_t mixed = (part + 1) * 0x9e3779b97f4a7c15ULL;
-  mixed = (mixed ^ (mixed >> 30)) * 0xbf58476d1ce4e5b9ULL;
-  mixed = (mixed ^ (mixed >> 27)) * 0x94d049bb133111ebULL;
-  return mixed ^ (mixed >> 31);
-}
-
-}  // namespace
 
 TowardsReads::TowardsReads(const AnyModel& model, std::span<const Interval> intervals) {
-  const ObjectParts parts = model.parts();
-  if (!parts.are_sums || parts.initial.size() < 2)
-    return;  // one sum is reached in any number of ways
+  std::optional<SumWeights> weights = sum_weights(model, intervals);
+  if (!weights) return;
+  weight_of_ = std::move(weights->of);
   weight_then_.resize(model.initial() + 1);
-  for (std::size_t part = 0; part < parts.initial.size(); ++part) {
-    weight_then_[model.initial()] +=
-        weight_of_part(part) * static_cast<std::uint64_t>(parts.initial[part]);
-  }
-  std::vector<PartAccess> accesses;
-  for (const Interval& interval : intervals) {
-    accesses.clear();
-    model.add_accesses(interval.command, accesses);
-    std::uint64_t weight = 0;
-    for (const PartAccess& access : accesses) {
-      weight += weight_of_part(access.part) *
-                static_cast<std::uint64_t>(access.seen.value_or(access.added));
-    }
-    weight_of_.push_back(weight);
-  }
+  weight_then_[model.initial()] = weights->initial;
 }
 
 void TowardsReads::note(ModelState before, ModelState after, std::uint32_t interval) {

@@ -3,12 +3,12 @@
 // A read tells all balances, so the difference between them and the present ones is known before
 // anything is placed, and only few of the many choices of open transfers add up to it. They are
 // found by meeting in the middle: the sums of up to two transfers are sorted, and what is missing
-// after two others is looked up. A transfer is one number here, its amounts times a random weight
-// for each account, so that numbers add up when the transfers do; should others do by accident, the
-// model refuses the read, and nothing is lost.
+// after two others is looked up. Sums are single numbers (sum_weights.hpp); should some add up by
+// accident, the model refuses the read, and nothing is lost.
 //
 // These are only suggestions to a search that tries every order in the end. They cannot show that
-// there is none: of reads that need five transfers or more they say nothing.
+// there is none: of reads that need five transfers or more they say nothing. read_to_read.hpp finds
+// those too, but it overlooks transfers of unknown outcome that began long ago.
 // Cost: for k open transfers k^2 log k once and the same for each read.
 #pragma once
 

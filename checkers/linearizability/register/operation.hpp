@@ -10,6 +10,9 @@
 
 namespace faultrig {
 
+// Of a long history the order takes time and memory that a mere verdict can save.
+enum class Wanted { order, verdict };
+
 struct RegisterOperation {
   enum class Kind : std::uint8_t {
     read,      // saw `expected`

@@ -39,18 +39,34 @@ struct Script {
   std::vector<Event> events;
   Foresight foresight;
   std::size_t most_in_flight = 0;
+  Wanted wanted = Wanted::order;
 };
 
 std::vector<Script::Event> events_of(std::span<const RegisterOperation> operations) {
   const std::vector<bool> matters = which_matter(operations);
   std::vector<Script::Event> events;
   events.reserve(2 * operations.size());
+  std::vector<Script::Event> open;  // a heap of completions
+  const auto is_later = [](const auto& a, const auto& b) { return a.at > b.at; };
+  const auto complete_before = [&](std::int64_t moment) {
+    for (; !open.empty() && open.front().at < moment; open.pop_back()) {
+      std::pop_heap(open.begin(), open.end(), is_later);
+      events.push_back(open.back());
+    }
+  };
   for (std::uint32_t i = 0; i < operations.size(); ++i) {
     if (!matters[i]) continue;
+    complete_before(operations[i].invoked_at);
     events.push_back({operations[i].invoked_at, i, false});
-    if (operations[i].is_certain()) events.push_back({operations[i].completed_at, i, true});
+    if (!operations[i].is_certain()) continue;
+    open.push_back({operations[i].completed_at, i, true});
+    std::push_heap(open.begin(), open.end(), is_later);
   }
-  std::sort(events.begin(), events.end(), [](const auto& a, const auto& b) { return a.at < b.at; });
+  complete_before(Operation::never);
+  // Operations that come in order of invocation, as those of a history do, need no more.
+  if (!std::ranges::is_sorted(events, {}, &Script::Event::at)) {
+    std::ranges::sort(events, {}, &Script::Event::at);
+  }
   return events;
 }
 
@@ -187,7 +203,7 @@ class Player {
           frontier_.bytes() > limits_.bytes ? SearchEnd::memory_spent : SearchEnd::steps_spent;
     }
     if (!attempt.came_through) result.stuck_at = until;
-    if (round_.fidelity != Fidelity::relaxed) {
+    if (round_.fidelity != Fidelity::relaxed && script_.wanted == Wanted::order) {
       result.order =
           order_around(frontier_.trail().placements(frontier_.best_trail()), script_.operations,
                        script_.initial, until, script_.foresight.growing);
@@ -203,6 +219,18 @@ class Player {
   std::size_t configurations_ = 0;
 };
 
+// A narrow beam loses its way somewhere in a long history, and the next round begins anew. Where
+// few operations overlap and all have ended, a wide one hardly ever holds more than the narrow one.
+std::span<const Round> rounds_for(const Script& script) {
+  constexpr std::size_t long_history = 200'000;
+  constexpr std::size_t few_in_flight = 12;
+  const bool is_plain = script.operations.size() >= long_history &&
+                        script.most_in_flight <= few_in_flight &&
+                        script.foresight.growing == nullptr &&
+                        std::ranges::all_of(script.operations, &RegisterOperation::is_certain);
+  return is_plain ? std::span(rounds).last(2) : std::span<const Round>(rounds);
+}
+
 // Rounds until one is a proof. What earlier rounds found out on the way is not lost: the longest
 // order, and the steps they took.
 template <std::size_t Words>
@@ -212,7 +240,7 @@ RegisterVerdict decide(const Script& script, const SearchLimits& limits) {
   std::uint64_t steps = 0;
   std::size_t bytes = 0;
   std::size_t configurations = 0;
-  for (const Round& round : rounds) {
+  for (const Round& round : rounds_for(script)) {
     Attempt attempt = Player<Words>(script, round, limits.after(steps)).play();
     steps += attempt.result.steps;
     bytes = std::max(bytes, attempt.result.bytes);
@@ -234,8 +262,9 @@ RegisterVerdict decide(const Script& script, const SearchLimits& limits) {
 
 std::optional<RegisterVerdict> search_register(std::span<const RegisterOperation> operations,
                                                ModelState initial, const SearchLimits& limits,
-                                               GrowingValues* growing) {
-  const Script script = script_of(operations, initial, growing);
+                                               GrowingValues* growing, Wanted wanted) {
+  Script script = script_of(operations, initial, growing);
+  script.wanted = wanted;
   if (script.most_in_flight <= 64) return decide<1>(script, limits);
   if (script.most_in_flight <= 128) return decide<2>(script, limits);
   if (script.most_in_flight <= 256) return decide<4>(script, limits);

@@ -30,6 +30,7 @@ struct RegisterVerdict {
 // Nothing when more operations overlap than a frontier has room for.
 std::optional<RegisterVerdict> search_register(std::span<const RegisterOperation> operations,
                                                ModelState initial, const SearchLimits& limits,
-                                               GrowingValues* growing = nullptr);
+                                               GrowingValues* growing = nullptr,
+                                               Wanted wanted = Wanted::order);
 
 }  // namespace faultrig
