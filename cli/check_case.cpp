@@ -112,8 +112,8 @@ std::string all_of_standard_input() {
 }
 
 std::vector<AnyHistory> read_all(const std::string& source, const CheckFlags& flags, Keyed keyed) {
-  const std::size_t said = flags.limit.empty() ? 0 : memory_in_check_limit(flags.limit);
-  const std::size_t bytes = said > 0 ? said : available_memory() / 10 * 9;
+  const std::size_t said = memory_in_check_limit(flags.limit);
+  const std::size_t bytes = memory_for_reading(flags.limit);
   const ReadOptions options{known_format(flags.format), keyed, flags.model, bytes};
   const CheckClock clock(flags.limit);
   const ReadingTime time(clock.token());

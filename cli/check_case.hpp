@@ -40,6 +40,17 @@ struct CheckCase {
   std::filesystem::path run_folder;  // whose verdicts count too; empty: only the history is judged
 };
 
+// A file of registers that is too large to be loaded with ease, judged without that
+// (checkers/linearizability/long_registers.hpp).
+struct LongCase {
+  std::size_t operations = 0;
+  Verdict verdict;
+};
+// Nothing where the file is no such one, or the flags ask for more than a verdict. Requires
+// flags that were not refused. Throws ReadingTooLong.
+std::optional<LongCase> judge_long_case(const std::string& name, const CheckFlags& flags,
+                                        const CheckBudget& budget);
+
 // Throws UsageError for flags that no file could satisfy.
 void refuse_check_flags(const CheckFlags& flags);
 

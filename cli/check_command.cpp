@@ -1,14 +1,13 @@
 // `faultrig check FILE...`: judges histories that exist already, one verdict line each.
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
+#include <cstdlib>
 #include <functional>
 #include <memory>
 #include <optional>
-#include <set>
 #include <vector>
 
 #include "checkers/history/decoded_text.hpp"
@@ -24,6 +23,7 @@
 #include "cli/check_case.hpp"
 #include "cli/check_limit.hpp"
 #include "cli/commands.hpp"
+#include "cli/exit_code.hpp"
 #include "cli/newer_run.hpp"
 #include "cli/run_messages.hpp"
 #include "cli/run_reports.hpp"
@@ -41,6 +41,54 @@ namespace faultrig {
 namespace {
 
 using Suites = std::vector<std::string>;  // of the JUnit report
+
+struct CheckProgress {
+  Suites suites;
+  ExitCode code = ExitCode::valid;  // of the files so far
+  bool is_at_last = false;          // history of all
+  std::string refuted;              // why the present one is invalid, if known before it is loaded
+};
+
+// Of a history that could not be read or judged to its end.
+ExitCode leave_open(const std::string& name, const std::string& why, CheckProgress& progress) {
+  const bool is_open = progress.refuted.empty();
+  const std::string text = is_open ? why : progress.refuted + "; no more is told: " + why;
+  progress.suites.push_back(junit_suite(name, text));
+  fmt::print("{}: {} ({})\n", visible_line(name), is_open ? "unknown" : "invalid",
+             visible_line(text));
+  std::fflush(stdout);
+  const ExitCode code = is_open ? ExitCode::unknown : ExitCode::anomaly;
+  progress.code = worse(progress.code, code);
+  return code;
+}
+
+ExitCode finish_check(const CheckFlags& flags, const CheckProgress& progress) {
+  if (flags.junit) write_file(*flags.junit, junit_document(progress.suites));
+  return progress.code;
+}
+
+// Whether `work`, which prints nothing, ended within the time of --check-limit. If not, the verdict
+// was given when the time was up, and after the last history the program has ended there.
+bool ends_in_time(const std::string& name, std::chrono::nanoseconds spent, const std::string& why,
+                  const CheckFlags& flags, CheckProgress& progress,
+                  const std::function<void()>& work) {
+  bool is_late = false;
+  try {
+    const Watchdog watchdog(flags.limit, spent, [&] {
+      is_late = true;
+      const int code = with_exit_codes([&] {
+        leave_open(name, why, progress);
+        return progress.is_at_last ? finish_check(flags, progress) : progress.code;
+      });
+      progress.code = worse(progress.code, static_cast<ExitCode>(code));
+      if (progress.is_at_last) std::_Exit(code);
+    });
+    work();
+  } catch (const std::exception&) {
+    if (!is_late) throw;
+  }
+  return !is_late;
+}
 
 CheckBudget budget_of(const CheckFlags& flags) {
   CheckBudget budget;
@@ -177,40 +225,22 @@ void warn_of_gaps(const CheckCase& loaded, Validity found) {
   }
 }
 
-// What an object of the model holds at first, where nobody says it.
-std::string_view first_value_of(const std::string& model) {
-  if (model == "counter") return "it starts at 0";
-  if (model == "bank") return "the first read tells its balances";
-  if (model == "mutex" || model.ends_with("-lock")) return "it starts free";
-  if (model == "semaphore") return "it starts with one permit";
-  const bool is_register = model.ends_with("register") || model == "kv-map";
-  return is_register ? "its first value is nil" : "it starts empty";
-}
-
-// Where nobody chose the model, and it does not have the operations of the history.
-void suggest_model(const CheckCase& loaded) {
-  std::set<std::string> words;
-  for (const Operation& operation : loaded.read.history.operations()) words.insert(operation.f);
-  if (words.contains("enqueue") && words.contains("drain")) {
-    fmt::print("\n  To judge {}: --checker total-queue\n", fmt::join(words, ", "));
-    return;
-  }
-  if (words.size() == 1 && words.contains("generate")) {
-    fmt::print("\n  To judge generate: --checker unique-ids\n");
-    return;
-  }
-  const std::vector<std::string> models = models_for(loaded.read.history);
-  if (models.empty() || std::find(models.begin(), models.end(), loaded.model) != models.end()) {
-    return;
-  }
-  fmt::print("\n  To judge {}: --model {}; {} unless --initial says otherwise\n",
-             fmt::join(words, ", "), fmt::join(models, " or "), first_value_of(models.front()));
-}
-
-ExitCode check_one(const CheckCase& loaded, const CheckFlags& flags, Suites& suites) {
+ExitCode check_one(const CheckCase& loaded, const CheckFlags& flags, CheckProgress& progress) {
   warn(loaded);
   const CheckBudget budget = budget_of(flags);
-  const Judgement judgement = judge_case(loaded, flags, budget);
+  Judgement judgement;
+  const auto work = [&] { judgement = judge_case(loaded, flags, budget); };
+  const std::string late =
+      "the time was up while it was judged; what helps: fewer clients on one key, values that are "
+      "written only once, answers that tell the order, or a larger --check-limit";
+  if (!loaded.run_folder.empty()) {
+    work();  // as when the run ended, by steps
+  } else if (!ends_in_time(loaded.source, loaded.reading_took, late, flags, progress, work)) {
+    return progress.code;
+  }
+  if (!progress.refuted.empty() && judgement.validity == Validity::unknown) {
+    return leave_open(loaded.source, "the budget of --check-limit was spent", progress);
+  }
   warn_of_gaps(loaded, judgement.validity);
   const ExitCode code = exit_code_of(judgement.validity);
   const std::string operations =
@@ -230,12 +260,14 @@ ExitCode check_one(const CheckCase& loaded, const CheckFlags& flags, Suites& sui
                 static_cast<int>(code),
                 loaded.source};
   report.notes = loaded.read.warnings;
-  suites.push_back(junit_suite(report));
+  progress.suites.push_back(junit_suite(report));
   if (!flags.quiet && judgement.validity != Validity::valid) {
     fmt::print("{}", story(report));
     const bool judges_a_model =
         loaded.checker.empty() && loaded.run_folder.empty() && !loaded.isolation;
-    if (judges_a_model && flags.model.empty()) suggest_model(loaded);
+    const bool may_advise = judges_a_model && flags.model.empty();
+    const std::string advice = may_advise ? advice_on_model(loaded.read.history, loaded.model) : "";
+    if (!advice.empty()) fmt::print("\n  {}\n", advice);
   }
   const auto* order = std::get_if<Linearization>(&judgement.verdicts.front().evidence);
   if (order != nullptr) write_order(*order, flags.order_file);
@@ -266,66 +298,83 @@ void refuse_files_of_one(const std::string& name, const CheckFlags& flags) {
                    "put each history into a file of its own");
 }
 
+ExitCode tell_valid(const std::string& name, const LongCase& judged, CheckProgress& progress) {
+  fmt::print("{}: valid ({}, {})\n", visible_line(name), counted(judged.operations, "operation"),
+             judged.verdict.procedure);
+  const std::vector<Verdict> verdicts = {
+      judged.verdict, {ActivityChecker::verdict_name, Validity::valid, "counting", {}, {}, {}}};
+  progress.suites.push_back(junit_suite({nullptr, {}, verdicts, Validity::valid, 0, name}));
+  return ExitCode::valid;
+}
+
+// `load_all`: of several files that are one case; empty for a file alone.
+ExitCode load_and_check(const std::string& name, const CheckFlags& flags,
+                        const std::function<CheckCase()>& load_all, CheckProgress& progress) {
+  const auto begin = std::chrono::steady_clock::now();
+  const auto spent = [&] { return std::chrono::steady_clock::now() - begin; };
+  const auto in_time = [&](const std::function<void()>& work) {
+    const std::string late = "the time was up while it was read; a larger --check-limit may do";
+    return ends_in_time(name == "-" ? standard_input : name, spent(), late, flags, progress, work);
+  };
+  std::optional<LongCase> judged;
+  if (!load_all && !in_time([&] { judged = judge_long_case(name, flags, budget_of(flags)); })) {
+    return progress.code;
+  }
+  if (judged && judged->verdict.reasons.empty()) return tell_valid(name, *judged, progress);
+  if (judged) progress.refuted = judged->verdict.reasons.front();
+  std::vector<CheckCase> cases;
+  const auto load = [&] {
+    if (load_all) return cases.push_back(load_all());
+    cases = load_cases(name, flags);
+  };
+  if (!in_time(load)) return progress.code;
+  for (CheckCase& one : cases) one.reading_took = spent();
+  if (cases.size() > 1) refuse_files_of_one(name, flags);
+  const bool is_last_file = progress.is_at_last;
+  for (const CheckCase& one : cases) {
+    progress.is_at_last = is_last_file && &one == &cases.back();
+    const ExitCode code = check_one(one, flags, progress);
+    progress.code = worse(progress.code, code);
+  }
+  return progress.code;
+}
+
 // One unreadable file must not cost the verdicts on the others.
-ExitCode check_loaded(const std::string& name, const CheckFlags& flags,
-                      const std::function<std::vector<CheckCase>()>& load, Suites& suites) {
-  const std::size_t judged = suites.size();
-  return static_cast<ExitCode>(with_exit_codes([&] {
+void check_file(const std::string& name, const CheckFlags& flags,
+                const std::function<CheckCase()>& load_all, CheckProgress& progress) {
+  const std::size_t judged = progress.suites.size();
+  progress.refuted.clear();
+  const int code = with_exit_codes([&] {
     try {
-      const auto begin = std::chrono::steady_clock::now();
-      std::vector<CheckCase> cases = load();
-      for (CheckCase& one : cases) one.reading_took = std::chrono::steady_clock::now() - begin;
-      if (cases.size() > 1) refuse_files_of_one(name, flags);
-      ExitCode code = ExitCode::valid;
-      for (const CheckCase& one : cases) code = worse(code, check_one(one, flags, suites));
-      return code;
+      return load_and_check(name, flags, load_all, progress);
     } catch (const HistoryTooLarge& error) {
-      suites.push_back(junit_suite(name, error.what()));
-      fmt::print("{}: unknown ({})\n", name, error.what());
-      return ExitCode::unknown;
+      return leave_open(name, error.what(), progress);
     } catch (const ReadingTooLong& error) {
-      suites.push_back(junit_suite(name, error.what()));
-      fmt::print("{}: unknown ({})\n", name, error.what());
-      return ExitCode::unknown;
+      return leave_open(name, error.what(), progress);
     } catch (const HistoryUnclear& error) {
-      suites.push_back(junit_suite(name, error.what()));
-      fmt::print("{}: unknown ({})\n", name, error.what());
-      return ExitCode::unknown;
+      return leave_open(name, error.what(), progress);
     } catch (const std::exception& error) {
+      Suites& suites = progress.suites;
       if (suites.size() == judged) suites.push_back(junit_suite(name, error.what()));
       write_page_of_newer(name, flags);
       throw;
     }
-  }));
+  });
+  progress.code = worse(progress.code, static_cast<ExitCode>(code));
 }
 
-ExitCode check_all(const CheckFlags& flags, Suites& suites) {
+void check_all(const CheckFlags& flags, CheckProgress& progress) {
+  std::function<CheckCase()> load_all;
   if (flags.merge && flags.files.size() > 1) {
-    return check_loaded(
-        flags.files.front(), flags,
-        [&] {
-          std::vector<CheckCase> cases;
-          cases.push_back(load_merged_case(flags.files, flags));
-          return cases;
-        },
-        suites);
+    load_all = [&] { return load_merged_case(flags.files, flags); };
+  } else if (!flags.rules.empty() && std::ranges::none_of(flags.files, is_run_folder)) {
+    load_all = [&] { return load_log_case(flags); };
   }
-  if (!flags.rules.empty() && std::ranges::none_of(flags.files, is_run_folder)) {
-    return check_loaded(
-        flags.files.front(), flags,
-        [&] {
-          std::vector<CheckCase> cases;
-          cases.push_back(load_log_case(flags));
-          return cases;
-        },
-        suites);
+  const std::size_t files = load_all ? 1 : flags.files.size();
+  for (std::size_t i = 0; i < files; ++i) {
+    progress.is_at_last = i + 1 == files;
+    check_file(flags.files[i], flags, load_all, progress);
   }
-  ExitCode code = ExitCode::valid;
-  for (const std::string& file : flags.files) {
-    code = worse(code, check_loaded(
-                           file, flags, [&] { return load_cases(file, flags); }, suites));
-  }
-  return code;
 }
 
 }  // namespace
@@ -340,10 +389,9 @@ ExitCode check_command(const CheckFlags& flags) {
   if (flags.html && !is_one) {
     throw UsageError("--html writes a page on one history", "check the files one by one");
   }
-  Suites suites;
-  const ExitCode code = check_all(flags, suites);
-  if (flags.junit) write_file(*flags.junit, junit_document(suites));
-  return code;
+  CheckProgress progress;
+  check_all(flags, progress);
+  return finish_check(flags, progress);
 }
 
 }  // namespace faultrig

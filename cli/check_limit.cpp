@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "cli/memory_limit.hpp"
 #include "harness/errors.hpp"
 
 namespace faultrig {
@@ -72,6 +73,17 @@ std::vector<Amount> amounts_from(std::string_view text) {
   }
 }
 
+std::optional<std::chrono::nanoseconds> time_in(const std::string& limit) {
+  if (limit.empty()) return std::nullopt;
+  constexpr std::uint64_t longest = 1'000'000'000;  // seconds, which nanoseconds can still tell
+  std::optional<std::chrono::nanoseconds> time;
+  for (const Amount& amount : amounts_from(limit)) {
+    if (amount.measure != Measure::seconds) continue;
+    time = std::chrono::seconds(static_cast<std::int64_t>(std::min(amount.number, longest)));
+  }
+  return time;
+}
+
 }  // namespace
 
 void apply_check_limit(const std::string& text, CheckBudget& budget) {
@@ -91,15 +103,12 @@ void apply_check_limit(const std::string& text, CheckBudget& budget) {
 }
 
 CheckClock::CheckClock(const std::string& limit, std::chrono::nanoseconds spent) {
-  if (limit.empty()) return;
-  constexpr std::uint64_t longest = 1'000'000'000;  // seconds, which nanoseconds can still tell
-  for (const Amount& amount : amounts_from(limit)) {
-    counts_steps_ = counts_steps_ || amount.measure == Measure::steps;
-    if (amount.measure != Measure::seconds) continue;
-    const auto seconds = static_cast<std::int64_t>(std::min(amount.number, longest));
-    const std::chrono::nanoseconds granted = std::chrono::seconds(seconds);
-    time_ = std::make_unique<TimeLimit>(granted - std::min(granted, spent));
-  }
+  const auto granted = time_in(limit);
+  if (!granted) return;
+  counts_steps_ = std::ranges::count(amounts_from(limit), Measure::steps, &Amount::measure) > 0;
+  // The rest is for telling what was found, before the watchdog tells less.
+  const std::chrono::nanoseconds for_work = *granted - *granted / 20;
+  time_ = std::make_unique<TimeLimit>(for_work - std::min(for_work, spent));
 }
 
 std::stop_token CheckClock::token() const {
@@ -110,6 +119,15 @@ CheckBudget CheckClock::applied_to(CheckBudget budget) const {
   const bool counts_time = time_ != nullptr && !counts_steps_;
   if (counts_time) budget.steps = std::numeric_limits<std::uint64_t>::max();
   return budget;
+}
+
+Watchdog::Watchdog(const std::string& limit, std::chrono::nanoseconds spent,
+                   std::function<void()> too_late) {
+  const auto granted = time_in(limit);
+  if (!granted) return;
+  const std::chrono::nanoseconds at_last = *granted + *granted / 50;
+  time_.emplace(at_last - std::min(at_last, spent));
+  call_.emplace(time_->token(), std::move(too_late));
 }
 
 std::string memory_limited_outside() {
@@ -126,8 +144,13 @@ std::string memory_limited_outside() {
 std::size_t memory_in_check_limit(const std::string& text) {
   CheckBudget budget;
   budget.bytes = 0;
-  apply_check_limit(text, budget);
+  if (!text.empty()) apply_check_limit(text, budget);
   return budget.bytes;
+}
+
+std::size_t memory_for_reading(const std::string& text) {
+  const std::size_t said = memory_in_check_limit(text);
+  return said > 0 ? said : available_memory() / 10 * 9;
 }
 
 }  // namespace faultrig

@@ -1,13 +1,16 @@
 // `--check-limit 60s,4GiB`: how much a check may cost, in the units people think in.
 //
-// Seconds are counted as steps of a model, ten million to the second (about what one core does), so
-// that a verdict never depends on how fast or how busy the machine is. Where somebody waits for the
-// search for an order, a clock may count instead (CheckClock).
+// For runs seconds are counted as steps of a model, ten million to the second (about what one core
+// does), so that a verdict never depends on how fast or how busy the machine is. Where somebody
+// waits for `faultrig check`, a clock counts: the search for an order asks it (CheckClock), and all
+// other work is left when the time is up (Watchdog).
 #pragma once
 
 #include <chrono>
 #include <cstddef>
+#include <functional>
 #include <memory>
+#include <optional>
 #include <stop_token>
 #include <string>
 
@@ -21,6 +24,8 @@ namespace faultrig {
 void apply_check_limit(const std::string& text, CheckBudget& budget);
 // The part in bytes; 0 where there is none. Throws UsageError.
 std::size_t memory_in_check_limit(const std::string& text);
+// That part, or else most of what the machine has to give.
+std::size_t memory_for_reading(const std::string& text);
 
 // What keeps this process from the machine's memory, in words: "the 190 MiB that `ulimit -v` leaves
 // this process"; empty where nothing does.
@@ -39,6 +44,19 @@ class CheckClock {
  private:
   std::unique_ptr<TimeLimit> time_;
   bool counts_steps_ = false;
+};
+
+// For work that does not look at the clock, or not often enough: a fiftieth of the limit after the
+// time is up it calls `too_late`, on another thread. Without a limit in seconds it does nothing.
+class Watchdog {
+ public:
+  // `too_late` must not throw. The destructor waits for it to return. Throws UsageError.
+  Watchdog(const std::string& limit, std::chrono::nanoseconds spent,
+           std::function<void()> too_late);
+
+ private:
+  std::optional<TimeLimit> time_;
+  std::optional<std::stop_callback<std::function<void()>>> call_;
 };
 
 }  // namespace faultrig

@@ -171,6 +171,16 @@ bool has_exactly(std::string_view model, const std::set<std::string>& words) {
   return std::find(all.begin(), all.end(), model) != all.end();
 }
 
+// What an object of the model holds at first, where nobody says it.
+std::string_view first_value_of(const std::string& model) {
+  if (model == "counter") return "it starts at 0";
+  if (model == "bank") return "the first read tells its balances";
+  if (model == "mutex" || model.ends_with("-lock")) return "it starts free";
+  if (model == "semaphore") return "it starts with one permit";
+  const bool is_register = model.ends_with("register") || model == "kv-map";
+  return is_register ? "its first value is nil" : "it starts empty";
+}
+
 }  // namespace
 
 bool has_rows(const History& history) {
@@ -220,6 +230,21 @@ std::vector<std::string> models_for(const History& history) {
     return {speaks_of_keys ? "kv-map" : "cas-register"};
   }
   return fitting;
+}
+
+std::string advice_on_model(const History& history, std::string_view model) {
+  const std::set<std::string> words = words_of(history);
+  if (words.contains("enqueue") && words.contains("drain")) {
+    return fmt::format("To judge {}: --checker total-queue", fmt::join(words, ", "));
+  }
+  if (words.size() == 1 && words.contains("generate")) {
+    return "To judge generate: --checker unique-ids";
+  }
+  const std::vector<std::string> models = models_for(history);
+  if (models.empty() || std::find(models.begin(), models.end(), model) != models.end()) return "";
+  return fmt::format("To judge {}: --model {}; {} unless --initial says otherwise",
+                     fmt::join(words, ", "), fmt::join(models, " or "),
+                     first_value_of(models.front()));
 }
 
 History in_words_of(std::string_view model, History history) {

@@ -30,4 +30,8 @@ History in_words_of(std::string_view model, History history);
 // may change the object in a word that the checker does not know leaves every verdict open.
 History in_words_of_checker(std::string_view checker, History history);
 
+// Where nobody chose `model`, and it does not have the operations of the history: which flag would
+// judge them. Empty where it has them, or no other has.
+std::string advice_on_model(const History& history, std::string_view model);
+
 }  // namespace faultrig

@@ -76,6 +76,48 @@ TEST_F(Check, a_history_that_does_not_fit_into_its_memory_is_unknown) {
   EXPECT_TRUE(says(long_file, "--check-limit")) << long_file.output;
 }
 
+// Each write is read once; the last read may be stale.
+std::string writes_and_reads(int writes, bool is_stale) {
+  std::string text;
+  int index = 0;
+  const auto event = [&](const char* type, const char* f, const std::string& value) {
+    text +=
+        fmt::format(R"({{"index":{0},"time":{0},"type":"{1}","process":0,"f":"{2}","value":{3}}})",
+                    index++, type, f, value) +
+        '\n';
+  };
+  for (int i = 1; i <= writes; ++i) {
+    event("invoke", "write", std::to_string(i));
+    event("ok", "write", std::to_string(i));
+    event("invoke", "read", "null");
+    event("ok", "read", std::to_string(is_stale && i == writes ? 1 : i));
+  }
+  return text;
+}
+
+TEST_F(Check, judges_registers_whose_file_is_larger_than_its_memory) {
+  scratch.write("right.jsonl", writes_and_reads(60'000, false));
+  scratch.write("stale.jsonl", writes_and_reads(60'000, true));
+  ASSERT_GT(fs::file_size(scratch.path() / "right.jsonl"), 16U << 20);
+  const Result right = call({"--check-limit", "16MiB", "--junit", "right.xml", "right.jsonl"});
+  EXPECT_EQ(right.exit_code, 0) << right.output;
+  EXPECT_TRUE(says(right, "valid (120,000 operations, model cas-register")) << right.output;
+  EXPECT_NE(read_file(scratch.path() / "right.xml").find(R"(tests="2" failures="0" errors="0")"),
+            std::string::npos);
+  const Result stale = call({"--check-limit", "16MiB", "stale.jsonl"});
+  EXPECT_EQ(stale.exit_code, 1) << stale.output;
+  EXPECT_TRUE(says(stale, "no order gets past event 239999")) << stale.output;
+}
+
+// Nobody ever writes to the pipe or closes it, so only the limit can end the check.
+TEST_F(Check, a_limit_in_seconds_ends_reading_that_would_never_end) {
+  const std::string check = "$FAULTRIG check --check-limit 1s --junit all.xml ";
+  const Result alone = shell("mkfifo silent; " + check + "- <> silent");
+  EXPECT_EQ(alone.exit_code, 2) << alone.output;
+  EXPECT_TRUE(says(alone, "unknown (the time was up while it was read")) << alone.output;
+  EXPECT_NE(read_file(scratch.path() / "all.xml").find("the time was up"), std::string::npos);
+}
+
 constexpr const char* one_write =
     R"({"index":0,"time":1000000000,"type":"invoke","process":0,"f":"write","key":1,"value":1}
 {"index":1,"time":2000000000,"type":"ok","process":0,"f":"write","key":1,"value":1}
