@@ -362,7 +362,7 @@ Decision decide_stack(const AnyModel& model, std::span<const Interval> intervals
   constexpr std::int32_t bit = Surprise::bit;
   constexpr std::pair<StackSearchRound, std::uint64_t> hasty_rounds[] = {
       // and steps an operation
-      {{true, 150, 40 * bit, 2}, 60},   {{true, 60, 10 * bit, -6}, 60},
+      {{true, 150, 40 * bit, 2}, 60},   {{true, 60, 10 * bit, -6}, 200},
       {{true, 200, 20 * bit, 2}, 60},   {{true, 100, 20 * bit, 2}, 60},
       {{true, 150, 10 * bit, -2}, 250}, {{true, 250, 0, 2}, 250},
       {{true, 150, 40 * bit, 0}, 600},  {{true, 100, 10 * bit, -6}, 600}};
