@@ -101,7 +101,7 @@ TEST_F(Check, judges_registers_whose_file_is_larger_than_its_memory) {
   ASSERT_GT(fs::file_size(scratch.path() / "right.jsonl"), 16U << 20);
   const Result right = call({"--check-limit", "16MiB", "--junit", "right.xml", "right.jsonl"});
   EXPECT_EQ(right.exit_code, 0) << right.output;
-  EXPECT_TRUE(says(right, "valid (120,000 operations, model cas-register")) << right.output;
+  EXPECT_TRUE(says(right, "valid (120000 operations, model cas-register")) << right.output;
   EXPECT_NE(read_file(scratch.path() / "right.xml").find(R"(tests="2" failures="0" errors="0")"),
             std::string::npos);
   const Result stale = call({"--check-limit", "16MiB", "stale.jsonl"});
