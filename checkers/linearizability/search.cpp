@@ -35,6 +35,7 @@ Search::Search(AnyModel& model, std::span<const Interval> intervals, const Searc
       surprise_(model, intervals),
       towards_reads_(model, intervals),
       needed_values_(model, intervals),
+      reachable_sums_(model, intervals),
       layout_(certain_spans(intervals)),
       counters_(group_sizes(groups_)),
       group_words_(1 + (layout_.slots() + 63) / 64),
@@ -187,12 +188,15 @@ void Search::apply(const Candidate& candidate, std::int32_t choice) {
 }
 
 bool Search::is_hopeless() {
-  if (!needed_values_.is_of_use() || is_done()) return false;
+  if ((!needed_values_.is_of_use() && !reachable_sums_.is_of_use()) || is_done()) return false;
   open_.clear();
   for (std::uint32_t slot = 0; slot < layout_.slots(); ++slot) {
     if (const std::uint32_t number = open_in(slot); number != none) {
       open_.push_back(certain_[number]);
     }
+  }
+  if (reachable_sums_.is_of_use()) {
+    return !reachable_sums_.can_be_reached(model_.part_in(state(), 0), open_, deadline());
   }
   return !needed_values_.can_be_written(state(), open_, deadline());
 }

@@ -23,6 +23,7 @@
 // - Where only the last write is remembered, unknown operations are dropped when nobody could
 //   notice them; equal ones are used in order of invocation (unknown_groups.hpp).
 // - Where a value was seen that nobody can write any more, there is no order (needed_values.hpp).
+// - Nor where a counter cannot get to what a read saw (reachable_sums.hpp).
 // - A list that is no beginning of the longest read, and does not continue it either, never becomes
 //   what that read saw.
 //
@@ -40,6 +41,7 @@
 #include "checkers/linearizability/layout.hpp"
 #include "checkers/linearizability/needed_values.hpp"
 #include "checkers/linearizability/patience.hpp"
+#include "checkers/linearizability/reachable_sums.hpp"
 #include "checkers/linearizability/search_result.hpp"
 #include "checkers/linearizability/surprise.hpp"
 #include "checkers/linearizability/towards_reads.hpp"
@@ -128,6 +130,7 @@ class Search {
   Surprise surprise_;
   TowardsReads towards_reads_;
   NeededValues needed_values_;
+  ReachableSums reachable_sums_;
   SlotLayout layout_;
   PackedCounters counters_;
   std::size_t group_words_;                      // where in a configuration the counters start

@@ -27,6 +27,7 @@ class CounterModel : public AccumulatingModel {
   bool is_pure(const Command& command) const { return command.is_read || command.amount == 0; }
   std::string refusal(ModelState state, const Command& command) const;
   std::string describe(ModelState state) const;
+  std::int64_t part_in(ModelState state, std::uint32_t) const { return counts_[state]; }
   // One part for the sum.
   ObjectParts parts() const;
   void add_accesses(const Command& command, std::vector<PartAccess>& accesses) const;
