@@ -4,7 +4,7 @@
 //
 //   bench_collections [--porcupine CHECKOUT] [OBJECT ...]
 //
-// With a checkout of Porcupine its own models judge the same histories, as far as it has such.
+// With a checkout of Porcupine its own models judge those of the first seed, as far as it has such.
 //
 // The histories: clients that always have an operation in flight, each taking effect at a random
 // instant of its interval, with three values. A wrong one holds an answer in its last quarter that
@@ -28,23 +28,31 @@ namespace {
 
 constexpr int most_seconds = 2;  // for Porcupine; processor time
 
-History history_of_object(const Object& object, const ToyShape& shape) {
+constexpr std::uint64_t seeds = 3;
+
+History history_of_object(const Object& object, const ToyShape& shape, std::uint64_t seed) {
   const std::unique_ptr<Toy> toy = object.make();
-  return HistoryMaker(*toy, shape, 1).make();
+  return HistoryMaker(*toy, shape, seed).make();
 }
 
-// Processor seconds; marked where the verdict is not the right one.
-std::string measured(const Object& object, const History& history, bool is_wrong) {
+// Processor seconds for the slowest seed; marked where a verdict is not the right one.
+std::string measured(const Object& object, const ToyShape& shape) {
   const auto checker = make_linearizability_checker(object.model, object.initial);
   CheckBudget budget;
   budget.steps = 20'000'000;
   budget.threads = 1;
-  const std::clock_t begin = std::clock();
-  const Verdict verdict = checker->check(history, budget);
-  const double seconds = static_cast<double>(std::clock() - begin) / CLOCKS_PER_SEC;
-  if (verdict.validity == Validity::unknown) return fmt::format("undecided in {:.1f} s", seconds);
-  const Validity right = is_wrong ? Validity::invalid : Validity::valid;
-  return verdict.validity == right ? fmt::format("{:.2f} s", seconds) : "a wrong verdict";
+  double most = 0;
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+    const History history = history_of_object(object, shape, seed);
+    const std::clock_t begin = std::clock();
+    const Verdict verdict = checker->check(history, budget);
+    const double seconds = static_cast<double>(std::clock() - begin) / CLOCKS_PER_SEC;
+    if (verdict.validity == Validity::unknown) return fmt::format("undecided in {:.1f} s", seconds);
+    const Validity right = shape.is_wrong ? Validity::invalid : Validity::valid;
+    if (verdict.validity != right) return "a wrong verdict";
+    most = std::max(most, seconds);
+  }
+  return fmt::format("{:.2f} s", most);
 }
 
 void print_table(const std::vector<std::string>& names, const PorcupineColumn& porcupine,
@@ -59,13 +67,13 @@ void print_table(const std::vector<std::string>& names, const PorcupineColumn& p
     std::string others;
     for (const bool has_unknown : {false, true}) {
       for (const bool is_wrong : {false, true}) {
-        const History history =
-            history_of_object(object, {operations, clients, has_unknown, is_wrong});
-        fmt::print(" {} |", measured(object, history, is_wrong));
+        const ToyShape shape{operations, clients, has_unknown, is_wrong};
+        fmt::print(" {} |", measured(object, shape));
         std::fflush(stdout);
         if (!porcupine.is_there()) continue;
         others += others.empty() ? "" : ", ";
-        others += porcupine.measured(object.model, history, !is_wrong, most_seconds);
+        others += porcupine.measured(object.model, history_of_object(object, shape, 1), !is_wrong,
+                                     most_seconds);
       }
     }
     const bool has_model = others.find("no model") == others.npos;
