@@ -182,7 +182,7 @@ std::vector<Operation> hard_additions(int clients, const Value& key, std::int64_
   read.process = from + clients;
   read.f = "read";
   read.key = key;
-  read.output = 101;
+  read.output = (std::int64_t{1} << clients) + 1;  // half of all sums are below it
   read.outcome = Outcome::ok;
   read.invoked_at = from + clients;
   read.completed_at = from + 3 * clients;
