@@ -34,9 +34,10 @@ struct Decision {
 
   // Steps of the general search take several times as long as those of the others.
   std::uint64_t cost() const {
-    return procedure == general_search ? 8 * result.steps : result.steps;
+    return procedure == general_search || procedure == repair ? 8 * result.steps : result.steps;
   }
   static constexpr std::string_view general_search = "search";
+  static constexpr std::string_view repair = "repair of an order";  // in turns with that
 };
 
 // Of a model that remembers only the last write; nothing for what no register does.

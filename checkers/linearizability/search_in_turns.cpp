@@ -104,7 +104,7 @@ Decision search_in_turns(AnyModel& model, std::span<const Interval> intervals,
                           "search from read to read", 32);
   } else if (!parts.are_sums && parts.initial.size() >= 2) {
     // A repair ends soon or never, and only the search can convict.
-    decision = turns.with(OrderRepair(model, intervals), "repair of an order", 1);
+    decision = turns.with(OrderRepair(model, intervals), Decision::repair, 1);
   }
   return decision ? std::move(*decision) : turns.alone();
 }
