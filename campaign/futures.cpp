@@ -3,7 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <atomic>
+#include <map>
+#include <utility>
 
 #include "checkers/parallel.hpp"
 #include "reports/words.hpp"
@@ -11,6 +12,7 @@
 namespace faultrig {
 namespace {
 
+// Futures are costly, so none is tried twice, and none whose end would change nothing.
 class TurningSearch {
  public:
   TurningSearch(const PastRun& run, const TryFuture& try_future, const FuturesOptions& options)
@@ -19,65 +21,123 @@ class TurningSearch {
   TurningPoint find() {
     point_.before = run_.begun;
     point_.too_late = run_.ended;
-    point_.at_end = share_from(run_.ended, before(run_.ended));
-    if (!point_.at_end.is_all() || is_stopped()) return finished();
-    point_.at_before = share_from(run_.begun, before(run_.begun));
-    if (point_.at_before.is_all()) {
-      point_.too_late = run_.begun;
+    if (!all_fail(run_.ended, 1) || !find_border()) {
+      point_.at_end = share({run_.ended, before(run_.ended)});
       return finished();
     }
-    halve();
-    ask_for_faults();
+    point_.at_end = share({point_.too_late, before(point_.too_late)});
+    point_.at_before = share({point_.before, before(point_.before)});
+    if (point_.too_late > run_.begun) ask_for_faults();
     return finished();
   }
 
  private:
+  using Places = std::vector<std::size_t>;   // in PastRun::faults
+  using Question = std::pair<Time, Places>;  // from when on, and with which faults
+
   // What had struck by then: nothing further does.
-  std::vector<Options> before(Time at) const {
-    std::vector<Options> steps;
+  Places before(Time at) const {
+    Places places;
     for (std::size_t i = 0; i < run_.faults.size(); ++i) {
-      if (run_.faults[i].started < at) steps.push_back(run_.steps[i]);
+      if (run_.faults[i].started < at) places.push_back(i);
     }
-    return steps;
+    return places;
   }
 
-  void halve() {
-    while (point_.too_late - point_.before > options_.precision && !is_stopped()) {
-      const Time middle = point_.before + (point_.too_late - point_.before) / 2;
-      const Share share = share_from(middle, before(middle));
-      if (share.is_all()) {
-        point_.too_late = middle;
-      } else if (share.of > 0) {
-        point_.before = middle;
-        point_.at_before = share;
-      }
+  // One future shows the way, and all of them have to agree at the border. Where they do not, the
+  // border is a matter of chance, and the rest of the search asks all. False: there is no border.
+  bool find_border() {
+    if (all_fail(run_.begun, options_.count)) {
+      point_.too_late = run_.begun;
+      return true;
     }
+    std::vector<Time> late = {run_.ended};  // as far as they were asked; the earliest is the last
+    for (int asked = 1; !late.empty() && !is_stopped(); asked = options_.count) {
+      while (late.back() - point_.before > options_.precision && !is_stopped()) {
+        const Time moment = moment_between(point_.before, late.back());
+        if (all_fail(moment, asked)) {
+          late.push_back(moment);
+        } else {
+          point_.before = moment;
+        }
+      }
+      point_.too_late = late.back();
+      if (all_fail(late.back(), options_.count)) return true;
+      point_.before = late.back();
+      late.pop_back();
+    }
+    return false;
+  }
+
+  // Mostly the start of a fault decides, so these come first, and then the moment right after one.
+  Time moment_between(Time early, Time late) const {
+    std::vector<Time> starts;
+    bool follows_start = false;
+    for (const FaultRecord& fault : run_.faults) {
+      if (fault.started > early && fault.started < late) starts.push_back(fault.started);
+      follows_start = follows_start || fault.started == early;
+    }
+    if (!starts.empty()) return starts[starts.size() / 2];
+    return early + (follows_start ? options_.precision : (late - early) / 2);
   }
 
   // The later ones struck what was lost already.
   void ask_for_faults() {
-    const std::vector<Options> all = before(point_.too_late);
-    for (std::size_t i = 0; i < run_.faults.size() && !is_stopped(); ++i) {
-      const Time start = run_.faults[i].started;
-      if (start >= point_.too_late) break;
-      std::vector<Options> others = all;
-      others.erase(others.begin() + static_cast<std::ptrdiff_t>(i));
-      const Share without = share_from(start, others);
-      if (without.is_all()) continue;
-      const Share with = share_from(start, all);
-      // Ten futures say little of small differences.
-      if (2 * (with.failed - without.failed) >= with.of) {
-        point_.faults.push_back({i, without, with});
-      }
+    const Places all = before(point_.too_late);
+    // Ten futures say little of small differences: half of them have to end otherwise.
+    const int least = (options_.count + 1) / 2;
+    for (const std::size_t place : all) {
+      const Time start = run_.faults[place].started;
+      Places others = all;
+      std::erase(others, place);
+      const auto is_needless = [&](Share so_far) { return so_far.failed > options_.count - least; };
+      const Share without = share({start, others}, options_.count, is_needless);
+      if (is_needless(without)) continue;
+      const Share with = share({start, all});
+      if (with.failed - without.failed >= least) point_.faults.push_back({place, without, with});
     }
   }
 
-  Share share_from(Time at, const std::vector<Options>& faults) {
-    const Share share = share_of(try_future_, at, faults, options_);
-    point_.futures += share.of;
-    if (options_.progress) options_.progress(point_.futures);
-    return share;
+  bool all_fail(Time at, int count) {
+    const auto has_way_out = [](Share so_far) { return so_far.failed < so_far.of; };
+    return share({at, before(at)}, count, has_way_out).is_all();
   }
+
+  Share share(const Question& question) {
+    return share(question, options_.count, [](Share) { return false; });
+  }
+
+  // Of the futures with the seeds 1 to `count`, or the first of them that are enough. How many are
+  // tried at a time changes nothing in it.
+  Share share(const Question& question, int count, const std::function<bool(Share)>& is_enough) {
+    std::vector<bool>& known = failures_[question];
+    Share so_far;
+    while (so_far.of < count && !is_enough(so_far)) {
+      if (so_far.of == std::ssize(known) && !try_more(question, count, known)) break;
+      so_far.failed += known[static_cast<std::size_t>(so_far.of++)] ? 1 : 0;
+    }
+    return so_far;
+  }
+
+  // One for each thread. False when they were broken off.
+  bool try_more(const Question& question, int count, std::vector<bool>& known) {
+    if (is_stopped()) return false;
+    std::vector<Options> faults;
+    for (const std::size_t place : question.second) faults.push_back(run_.steps[place]);
+    std::vector<std::optional<bool>> ends(std::min<std::size_t>(
+        std::max(1u, options_.threads), static_cast<std::size_t>(count) - known.size()));
+    parallel_for(ends.size(), options_.threads, [&](std::size_t i) {
+      ends[i] = try_future_({question.first, known.size() + i + 1, faults});
+    });
+    for (const std::optional<bool>& end : ends) {
+      if (!end) return false;
+      known.push_back(*end);
+      ++point_.futures;
+    }
+    if (options_.progress) options_.progress(point_.futures);
+    return true;
+  }
+
   bool is_stopped() const { return options_.should_stop && options_.should_stop(); }
   TurningPoint finished() {
     point_.was_stopped = is_stopped();
@@ -87,6 +147,7 @@ class TurningSearch {
   const PastRun& run_;
   const TryFuture& try_future_;
   const FuturesOptions& options_;
+  std::map<Question, std::vector<bool>> failures_;  // by seed, from 1
   TurningPoint point_;
 };
 
@@ -100,19 +161,6 @@ std::string name_of(const FaultRecord& fault) {
 
 std::string to_string(const Share& share) {
   return fmt::format("{} of {}", share.failed, share.of);
-}
-
-Share share_of(const TryFuture& try_future, Time at, const std::vector<Options>& faults,
-               const FuturesOptions& options) {
-  std::atomic<int> failed{0}, tried{0};
-  parallel_for(static_cast<std::size_t>(options.count), options.threads, [&](std::size_t i) {
-    if (options.should_stop && options.should_stop()) return;
-    const std::optional<bool> fails = try_future({at, i + 1, faults});
-    if (!fails) return;
-    ++tried;
-    if (*fails) ++failed;
-  });
-  return {failed, tried};
 }
 
 TurningPoint turning_point(const PastRun& run, const TryFuture& try_future,

@@ -7,8 +7,8 @@
 // the futures from its start fail with it and do not fail without it. Source: the idea of branching
 // from moments is that of Antithesis' multiverse debugging.
 //
-// Cost: some ten futures for each of about ten moments, and twenty for each fault before the
-// border.
+// Cost: where one fault decides at once, some thirty-five futures, and six for each needless fault
+// before it. A border that is a matter of chance takes up to ten for each of about ten moments.
 #pragma once
 
 #include <cstdint>
@@ -48,10 +48,6 @@ struct FuturesOptions {
   std::function<void(int)> progress;  // told how many futures there were so far; may be empty
 };
 
-// Those with the seeds 1, 2 ... of one moment and one script.
-Share share_of(const TryFuture& try_future, Time at, const std::vector<Options>& faults,
-               const FuturesOptions& options);
-
 // A run as far as this looks at it.
 struct PastRun {
   Time begun{};                     // clients were served from then on
@@ -67,7 +63,7 @@ struct DecidingFault {
 struct TurningPoint {
   Time too_late{};  // from then on all futures fail
   Time before{};    // the last moment known to leave a way out; the same where there was none
-  Share at_end, at_before;
+  Share at_end, at_before;            // from too_late, or the end where it never was; from `before`
   std::vector<DecidingFault> faults;  // of those before, in their order
   int futures = 0;                    // tried
   bool was_stopped = false;           // before all was known
