@@ -10,6 +10,7 @@
 
 #include "campaign/exit_code.hpp"
 #include "campaign/suite/assess.hpp"
+#include "campaign/suite/repeating.hpp"
 #include "harness/errors.hpp"
 #include "reports/suite_changes.hpp"
 
@@ -22,7 +23,7 @@ constexpr int most_refusals = 2;
 constexpr int most_examples = 5;  // run folders kept of cells that show the same
 
 unsigned cores_for(const PlannedCell& cell, unsigned all) {
-  return cell.backend == "sim" ? 1 : std::min(2u, all);
+  return backend_repeats(cell.backend) ? 1 : std::min(2u, all);
 }
 
 }  // namespace

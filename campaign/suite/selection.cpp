@@ -7,6 +7,8 @@
 #include <map>
 #include <tuple>
 
+#include "campaign/suite/repeating.hpp"
+
 namespace faultrig {
 namespace {
 
@@ -56,7 +58,7 @@ std::vector<Cell> repeated(const std::vector<Cell>& cells, int times) {
   std::vector<Cell> all;
   for (int i = 1; i <= times; ++i) {
     for (Cell cell : cells) {
-      if (i > 1 && cell.seed && cell.backend == "sim") {
+      if (i > 1 && cell.seed && backend_repeats(cell.backend)) {
         cell.seed = fresh_seed(*cell.seed, fmt::format("{}/run={}", cell.id, i));
       }
       cell.id += fmt::format("{}{}", repetition, i);
