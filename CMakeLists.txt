@@ -159,6 +159,7 @@ target_link_options(faultrig_guest PRIVATE -s)
 add_library(faultrig_gate MODULE live/machine/gate.cpp)
 set_target_properties(faultrig_gate PROPERTIES PREFIX "" OUTPUT_NAME gate
                       LIBRARY_OUTPUT_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
+target_include_directories(faultrig_gate PRIVATE ${PROJECT_SOURCE_DIR})
 target_compile_options(faultrig_gate PRIVATE -fno-sanitize=all -fno-exceptions)
 target_link_options(faultrig_gate PRIVATE -fno-sanitize=all -Wl,--as-needed)
 install(TARGETS faultrig_gate DESTINATION ${programs_folder})

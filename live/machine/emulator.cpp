@@ -16,6 +16,8 @@
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
 #include "live/machine/guest_wire.hpp"
+#include "live/machine/host_files.hpp"
+#include "live/machine/memory_changes.hpp"
 
 namespace faultrig::live {
 namespace {
@@ -27,8 +29,14 @@ constexpr int monitor_number = 10;  // the descriptor that QEMU starts with
 constexpr const char* state_name = "state";
 
 constexpr const char* kernel_words =
-    "console=ttyS0 quiet panic=-1 nokaslr mitigations=off tsc=reliable clocksource=tsc "
-    "random.trust_cpu=off random.trust_bootloader=off";
+    "console=ttyS0 quiet panic=-1 tsc=reliable clocksource=tsc no_timer_check "
+    "random.trust_cpu=off random.trust_bootloader=off "
+    // The emulator translates code for one address, and would do it anew for every process.
+    "nokaslr norandmaps "
+    // What guards or measures a kernel costs instructions, and nothing comes in from outside.
+    "mitigations=off init_on_alloc=0 hardened_usercopy=off randomize_kstack_offset=off audit=0 "
+    "lsm=landlock nowatchdog cgroup_disable=memory psi=0 cryptomgr.notests "
+    "transparent_hugepage=never";
 
 // What a child of a process with threads may touch is made before it is.
 std::vector<char*> pointers_to(const std::vector<std::string>& texts) {
@@ -68,6 +76,11 @@ Value capability(const char* name) {
 
 }  // namespace
 
+std::string emulator_version() {
+  static const std::string said = said_by({emulator_program, "--version"});
+  return said.substr(0, said.find('\n'));
+}
+
 std::vector<std::string> emulator_command(EmulatorStart start, int memory_mb) {
   const bool is_new = start == EmulatorStart::power_on;
   const bool is_kept = start != EmulatorStart::from_state;
@@ -80,7 +93,7 @@ std::vector<std::string> emulator_command(EmulatorStart start, int memory_mb) {
       emulator_program, "-nodefaults", "-no-user-config", "-no-reboot", "-display", "none",
       // The thread of the processor is known by its name.
       "-name", "guest=faultrig,debug-threads=on", "-accel", "tcg,thread=single,tb-size=256",
-      "-icount", "shift=1,sleep=off", "-smp", "1", "-cpu", "qemu64,-rdrand,-rdseed", "-m",
+      "-icount", "shift=0,sleep=off", "-smp", "1", "-cpu", "qemu64,-rdrand,-rdseed", "-m",
       std::to_string(memory_mb), "-object",
       fmt::format("memory-backend-file,id=ram,size={}M,mem-path={},share={}", memory_mb,
                   files::memory, is_kept ? "on" : "off"),
@@ -117,6 +130,9 @@ Emulator::Emulator(EmulatorStart start, int memory_mb, const fs::path& folder, c
   if (process_ == 0) become(words, environment, folder.c_str(), theirs.get());
   try {
     monitor_ = std::make_unique<Qmp>(std::move(ours));
+    if (fs::is_symlink(folder / (std::string(changes_name) + "1"))) {
+      throw EnvironmentError("cannot restore", "the memory of the machine", 0);
+    }
     // The file of the memory is the memory; only the rest is in the state.
     const Value::List wanted = {capability("x-ignore-shared"), capability("events")};
     monitor_->ask("migrate-set-capabilities", Value(Value::Map{{"capabilities", Value(wanted)}}));

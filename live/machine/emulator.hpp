@@ -32,11 +32,16 @@ inline constexpr const char *kernel = "kernel", *image = "image", *request = "re
                             *log = "qemu.log";
 }
 
+// Links to changes of `memory` (memory_changes.hpp) are applied to it at the start, and removed.
 enum class EmulatorStart {
   power_on,           // `memory` is made, and holds what the machine's memory does
   from_state,         // goes on from `memory`, which is left as it is, and `state`
   from_state_to_keep  // the same, but `memory` holds what becomes of it
 };
+
+// The first line of what the program says of its version; it is asked once. Throws
+// EnvironmentError where there is none.
+std::string emulator_version();
 
 std::vector<std::string> emulator_command(EmulatorStart start, int memory_mb);
 

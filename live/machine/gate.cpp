@@ -14,6 +14,8 @@
 // has stopped the rest. So the processor's thread stops the guest's clock before anybody has the
 // lock.
 //
+// It also brings the memory of a kept machine up to date when QEMU maps it (memory_changes.hpp).
+//
 // Source: accel/tcg/tcg-accel-ops-rr.c, softmmu/icount.c and softmmu/cpus.c of QEMU 7.2. Needs its
 // -name debug-threads=on, by which the thread is known, and the functions that it exports for its
 // modules.
@@ -25,7 +27,10 @@
 #include <unistd.h>
 
 #include <atomic>
+#include <cstdio>
 #include <cstring>
+
+#include "live/machine/memory_changes.hpp"
 
 namespace {
 
@@ -100,11 +105,41 @@ int lock_again(pthread_mutex_t* mutex) {
   return real_lock(mutex);
 }
 
+bool is_memory_of_machine(int file) {
+  struct stat mapped {};
+  struct stat memory {};
+  return file >= 0 && fstat(file, &mapped) == 0 && stat("memory", &memory) == 0 &&
+         mapped.st_dev == memory.st_dev && mapped.st_ino == memory.st_ino;
+}
+
+// A link that stays tells whoever started QEMU that the memory is not what it should be.
+void bring_up_to_date(std::span<char> memory) {
+  for (int number = 1;; ++number) {
+    char name[32];
+    std::snprintf(name, sizeof name, "%s%d", faultrig::live::changes_name, number);
+    struct stat link {};
+    if (lstat(name, &link) != 0) return;
+    if (!faultrig::live::apply_changes_in(name, memory)) {
+      std::fprintf(stderr, "%s of a kept machine is damaged; remove it from the cache\n", name);
+      _exit(1);
+    }
+    unlink(name);
+  }
+}
+
 [[gnu::constructor]] void begin() { find_real_calls(); }
 
 }  // namespace
 
 extern "C" {
+
+void* mmap64(void* place, size_t size, int rights, int flags, int file, off64_t offset) noexcept {
+  void* const mapped = mmap(place, size, rights, flags, file, offset);
+  if (mapped != MAP_FAILED && (rights & PROT_WRITE) != 0 && is_memory_of_machine(file)) {
+    bring_up_to_date({static_cast<char*>(mapped), size});
+  }
+  return mapped;
+}
 
 int pthread_mutex_lock(pthread_mutex_t* mutex) noexcept {
   find_real_calls();

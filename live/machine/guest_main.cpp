@@ -7,7 +7,7 @@
 #include <sched.h>
 #include <sys/ioctl.h>
 #include <sys/mount.h>
-#include <sys/random.h>
+#include <sys/prctl.h>
 #include <sys/reboot.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -16,7 +16,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <chrono>
 #include <csignal>
@@ -32,6 +31,7 @@
 #include "harness/store.hpp"
 #include "live/machine/archive.hpp"
 #include "live/machine/guest_ports.hpp"
+#include "live/machine/guest_preemption.hpp"
 #include "live/machine/guest_wire.hpp"
 #include "live/switch/descriptor.hpp"
 
@@ -122,24 +122,15 @@ pid_t start(const Value& request) {
   ::_exit(127);
 }
 
-// Takes the only processor away from all programs at moments that the seed decides: mostly for an
-// instant, now and then for longer than a request takes. So their threads meet in other orders.
-[[noreturn]] void hold_programs_up() {
-  constexpr std::uint32_t longest_pause = 10'000'000, instant = 50'000,
-                          long_time = 2'000'000;  // ns
-  const sched_param before_all{1};
-  must(::sched_setscheduler(0, SCHED_FIFO, &before_all) == 0, "cannot hold up", "programs");
-  while (true) {
-    std::array<std::uint32_t, 3> chance{};  // from the kernel, which is given each new seed
-    must(::getrandom(chance.data(), sizeof chance, 0) > 0, "cannot draw", "chance");
-    const timespec pause{0, static_cast<long>(chance[0] % longest_pause)};
-    ::nanosleep(&pause, nullptr);
-    const std::uint32_t longest = chance[1] % 16 == 0 ? long_time : instant;
-    const auto end =
-        std::chrono::steady_clock::now() + std::chrono::nanoseconds(chance[2] % longest);
-    while (std::chrono::steady_clock::now() < end) {
-    }
-  }
+// The emulator forgets all addresses whenever the processor goes to another process, and that is
+// most of a run's cost. So a process that wakes another keeps the processor, and timers that are
+// nearly due go off together. All that is started from here inherits both.
+void change_processes_seldom() {
+  constexpr unsigned long slack_ns = 1'000'000;
+  const sched_param none{0};
+  must(
+      ::sched_setscheduler(0, SCHED_BATCH, &none) == 0 && ::prctl(PR_SET_TIMERSLACK, slack_ns) == 0,
+      "cannot set up", "the scheduler");
 }
 
 // Its exit code. It is asked to end after `limit`, and made to a minute later.
@@ -190,7 +181,8 @@ void live_through_run() {
     fs::create_directories(fs::path(path).parent_path());
     write_file(path, text.as_string());
   }
-  if (request.string_or("preempt", "no") == "yes" && ::fork() == 0) hold_programs_up();
+  if (request.string_or("preempt", "no") == "yes") begin_preemption();
+  change_processes_seldom();
   const int code = await(start(request), std::chrono::seconds(request.integer_or("limit_s", 3600)));
   hand_out(request.string_or("results", ""), code);
 }

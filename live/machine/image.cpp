@@ -59,17 +59,17 @@ class ImageFiles {
     if (S_ISLNK(status.st_mode)) return add_link(path, fs::read_symlink(source));
     if (!S_ISREG(status.st_mode)) return;
     add_parents(path);
-    const std::uint32_t readable = S_IRUSR | S_IRGRP | S_IROTH;
-    items_[path] = {{path.substr(1), (status.st_mode & ~07022u) | readable,
-                     keeps_time ? static_cast<std::uint32_t>(status.st_mtime) : 0},
-                    "",
-                    source};
+    // The same whatever umask its maker had.
+    const std::uint32_t mode = S_IFREG | ((status.st_mode & S_IXUSR) != 0 ? 0755 : 0644);
+    items_[path] = {
+        {path.substr(1), mode, keeps_time ? static_cast<std::uint32_t>(status.st_mtime) : 0},
+        "",
+        source};
   }
   void add_tree(const std::string& path, const fs::path& source, bool keeps_time) {
     add_folder(path);
-    for (const auto& entry : fs::recursive_directory_iterator(source)) {
-      add_as(path + "/" + entry.path().lexically_relative(source).string(), entry.path(),
-             keeps_time);
+    for (const fs::path& file : files_below(source)) {
+      add_as(path + "/" + file.lexically_relative(source).string(), file, keeps_time);
     }
   }
   // At its own place, with what it is a link to.
@@ -92,9 +92,12 @@ class ImageFiles {
     }
   }
 
-  MachineImage write(const fs::path& cache) const;
+  // The image of these files, written unless none of them has changed since the last time.
+  MachineImage remembered(const fs::path& cache) const;
 
  private:
+  MachineImage write(const fs::path& cache) const;
+
   struct Item {
     ArchiveEntry entry;
     std::string text;
@@ -142,8 +145,40 @@ MachineImage ImageFiles::write(const fs::path& cache) const {
   }
   image.digest = sum.digest();
   image.file = image_file(cache, image.digest);
-  fs::rename(beside, image.file);
+  // One that is there stays: whoever boots it holds a lock on that file.
+  if (fs::file_size(image.file, error) == image.bytes) {
+    fs::remove(beside);
+  } else {
+    fs::rename(beside, image.file);
+  }
+  return image;
+}
+
+MachineImage ImageFiles::remembered(const fs::path& cache) const {
+  Sha256 listing;
+  for (const auto& [path, item] : items_) {
+    struct stat status {};  // of a text: none
+    if (!item.source.empty()) ::stat(item.source.c_str(), &status);
+    listing.add(fmt::format("{:?} {} {} {:?} {} {} {} {}.{}\n", path, item.entry.mode,
+                            status.st_mtime, item.text, status.st_dev, status.st_ino,
+                            status.st_size, status.st_ctim.tv_sec, status.st_ctim.tv_nsec));
+  }
+  const fs::path note = cache / (listing.digest().substr(0, 16) + ".packed");
+  std::error_code none;
+  MachineImage image;
+  image.digest = fs::read_symlink(note, none);  // a link is there as a whole or not at all
+  image.file = image_file(cache, image.digest);
+  if (!none) image.bytes = fs::file_size(image.file, none);
+  if (none) {
+    image = write(cache);
+    fs::remove(note, none);
+    fs::create_symlink(image.digest, note, none);
+  }
   keep_last_used(image.file, image.file.extension(), most_images);
+  for (const auto& entry : fs::directory_iterator(cache)) {
+    if (entry.path().extension() != note.extension()) continue;
+    if (!fs::exists(image_file(cache, fs::read_symlink(entry, none)))) fs::remove(entry, none);
+  }
   return image;
 }
 
@@ -237,6 +272,25 @@ void add_machine(const ImageParts& parts, ImageFiles& files) {
 
 }  // namespace
 
+std::vector<fs::path> files_below(const fs::path& folder) {
+  std::vector<fs::path> files;
+  for (fs::recursive_directory_iterator entry(folder,
+                                              fs::directory_options::skip_permission_denied);
+       entry != fs::recursive_directory_iterator(); ++entry) {
+    const fs::path& path = entry->path();
+    std::error_code none;
+    const bool is_left_out = path.filename() == ".git" || path.filename() == "runs" ||
+                             path.filename() == "__pycache__" ||
+                             fs::exists(path / "latest/plan.toml", none);
+    if (is_left_out && entry->is_directory(none)) {
+      entry.disable_recursion_pending();
+    } else {
+      files.push_back(path);
+    }
+  }
+  return files;
+}
+
 fs::path image_file(const fs::path& cache, const std::string& digest) {
   return cache / (digest.substr(0, 16) + ".image");
 }
@@ -257,7 +311,7 @@ MachineImage make_image(const ImageParts& parts, const fs::path& cache) {
   for (const fs::path& folder : parts.folders) files.add_tree(folder, folder, true);
   for (const fs::path& file : host.files()) files.add_from_host(file);
   add_machine(parts, files);
-  return files.write(cache);
+  return files.remembered(cache);
 }
 
 }  // namespace faultrig::live

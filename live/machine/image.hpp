@@ -5,7 +5,7 @@
 // Programs of Debian keep their place and their times; faultrig and the packages of targets lie
 // where guest_wire.hpp says, whatever their place outside, so that no run shows it.
 //
-// Cost: a second for 100 MB, which `remembered` saves while nothing has changed.
+// Cost: a second for 100 MB, which is saved while nothing has changed.
 #pragma once
 
 #include <cstdint>
@@ -32,6 +32,10 @@ struct MachineImage {
   std::string digest;  // SHA-256
   std::uint64_t bytes = 0;
 };
+
+// What goes along of a folder: all but the runs in it, .git and __pycache__. These change while the
+// programs stay, and every other image has to boot.
+std::vector<std::filesystem::path> files_below(const std::filesystem::path& folder);
 
 // Where an image of that digest lies when it is there.
 std::filesystem::path image_file(const std::filesystem::path& cache, const std::string& digest);

@@ -1,10 +1,14 @@
 #include "live/machine/machine.hpp"
 
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <sys/file.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <mutex>
+#include <thread>
 #include <utility>
 
 #include "checkers/history/json.hpp"
@@ -13,7 +17,7 @@
 #include "live/machine/archive.hpp"
 #include "live/machine/emulator.hpp"
 #include "live/machine/guest_wire.hpp"
-#include "live/machine/host_files.hpp"
+#include "live/machine/memory_changes.hpp"
 #include "live/machine/sha256.hpp"
 #include "live/machine/work_folder.hpp"
 
@@ -26,7 +30,8 @@ namespace files = emulator_files;
 constexpr std::chrono::minutes boot_patience{10};  // a busy machine takes half a minute
 constexpr std::chrono::milliseconds between_looks{50};
 const std::string booted_ending = ".booted", kept_ending = ".kept";
-constexpr std::size_t most_kept = 5;  // of either; each takes 300 MB
+constexpr std::size_t most_booted = 5;  // each takes 300 MB
+constexpr std::size_t most_kept = 24;   // within each of them
 
 Value map_of(const std::map<std::string, std::string>& texts) {
   Value::Map fields;
@@ -43,6 +48,60 @@ Value seed_value(std::uint64_t seed) { return Value(sha256(std::to_string(seed))
 void lay_out(const MachineParts& parts, const fs::path& folder) {
   fs::create_symlink(parts.kernel.image, folder / files::kernel);
   fs::create_symlink(fs::absolute(parts.image.file), folder / files::image);
+}
+
+// Of a kept machine, in their order.
+std::vector<fs::path> changes_of(const fs::path& kept) {
+  std::vector<fs::path> all;
+  while (true) {
+    fs::path file = kept / fmt::format("{}{}", changes_name, all.size() + 1);
+    if (!fs::exists(file)) return all;
+    all.push_back(std::move(file));
+  }
+}
+
+// A machine that was kept later lies within the booted one, and has only what has changed since.
+fs::path first_memory_of(const fs::path& kept) {
+  return (kept.extension() == booted_ending ? kept : kept.parent_path()) / files::memory;
+}
+
+// All but the first memory.
+void link_to_kept(const fs::path& kept, const fs::path& folder) {
+  fs::create_symlink(fs::absolute(kept / files::state), folder / files::state);
+  for (const fs::path& file : changes_of(kept)) {
+    fs::create_symlink(fs::absolute(file), folder / file.filename());
+  }
+}
+
+// Earlier changes are shared with `before`, and outlive it.
+void reduce_to_changes(const fs::path& before, const fs::path& folder) {
+  const std::vector<fs::path> earlier = changes_of(before);
+  write_changes(first_memory_of(before), earlier, folder / files::memory,
+                folder / fmt::format("{}{}", changes_name, earlier.size() + 1));
+  fs::remove(folder / files::memory);
+  for (const fs::path& file : earlier) fs::create_hard_link(file, folder / file.filename());
+}
+
+// Threads and processes that want the same machine wait for the one that makes it.
+Descriptor turn_to_make(const fs::path& beside, const std::function<std::string()>& should_stop) {
+  Descriptor lock(::open(beside.c_str(), O_RDONLY | O_CLOEXEC));
+  if (!lock.is_open()) throw EnvironmentError("cannot open", beside.string(), errno);
+  while (::flock(lock.get(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
+    const std::string why = should_stop ? should_stop() : "";
+    if (!why.empty()) throw EnvironmentError("cannot keep a machine:", why, 0);
+    std::this_thread::sleep_for(between_looks);
+  }
+  return lock;
+}
+
+// Asked for with every run, and the same while this process lives.
+std::string digest_of_kernel(const fs::path& file) {
+  static std::mutex mutex;
+  static std::map<fs::path, std::string> known;
+  const std::lock_guard lock(mutex);
+  std::string& digest = known[file];
+  if (digest.empty()) digest = sha256_of_file(file);
+  return digest;
 }
 
 // What has been printed since the last look goes on to whoever wants it.
@@ -87,17 +146,36 @@ void await_stop(Emulator& emulator, const fs::path& folder, const MachineCourse&
   }
 }
 
+// From the kept machine `before`, by the last of `course`; it boots where that is empty.
+void make_machine(const MachineParts& parts, const MachineCourse& course, const fs::path& before,
+                  const fs::path& place, const std::function<std::string()>& should_stop) {
+  WorkFolder work(place.parent_path());
+  lay_out(parts, work.path());
+  if (!course.empty()) {
+    copy_with_holes(first_memory_of(before), work.path() / files::memory);
+    link_to_kept(before, work.path());
+  }
+  write_file(work.path() / files::request, course.empty() ? "{}" : course.back());
+  {
+    Emulator emulator(course.empty() ? EmulatorStart::power_on : EmulatorStart::from_state_to_keep,
+                      parts.memory_mb, work.path(), parts.gate);
+    await_stop(emulator, work.path(), course, should_stop);
+    emulator.save();
+  }
+  if (!course.empty()) reduce_to_changes(before, work.path());
+  work.keep_as(place);
+}
+
 }  // namespace
 
 std::map<std::string, std::string> ingredients(const MachineParts& parts) {
-  const std::string version = said_by({emulator_program, "--version"});
-  return {{"emulator", version.substr(0, version.find('\n'))},
+  return {{"emulator", emulator_version()},
           {"emulator_command",
            fmt::format(
                "{}", fmt::join(emulator_command(EmulatorStart::from_state, parts.memory_mb), " "))},
           {"image", parts.image.digest},
           {"kernel", parts.kernel.package},
-          {"kernel_digest", sha256_of_file(parts.kernel.image)}};
+          {"kernel_digest", digest_of_kernel(parts.kernel.image)}};
 }
 
 std::string text_of(const MachineRequest& request) {
@@ -120,38 +198,39 @@ std::string text_of(const MachineFuture& future) {
                                   {"seed", seed_value(future.seed)}}));
 }
 
+MachineCourse course_until(MachineCourse course, MachineMoment moment) {
+  // Its digits are changed in place, so that nothing else of a text is, whoever wrote it.
+  constexpr std::string_view before = "\"moment\":\"";
+  const std::string digits = moment_value(moment).as_string();
+  for (std::size_t i = 0; i < course.size(); ++i) {
+    std::string& text = course[i];
+    const std::size_t at = text.find(before);
+    if (at == std::string::npos) continue;
+    if (text.compare(at + before.size(), digits.size(), digits) < 0) continue;
+    text.replace(at + before.size(), digits.size(), digits);
+    course.resize(i + 1);
+  }
+  return course;
+}
+
 fs::path kept_machine(const MachineParts& parts, const MachineCourse& course,
                       const std::function<std::string()>& should_stop) {
-  static std::recursive_mutex making;  // all want the same one, and each takes its time
-  const std::lock_guard lock(making);
+  const bool boots = course.empty();
   std::string key;
   for (const auto& [name, text] : ingredients(parts)) {
     key += fmt::format("{}={}\n", name, text);
   }
   for (const std::string& text : course) key += sha256(text) + "\n";
-  const std::string& ending = course.empty() ? booted_ending : kept_ending;
-  const fs::path place = parts.cache / (sha256(key).substr(0, 16) + ending);
-  if (fs::exists(place / files::state)) {
-    keep_last_used(place, ending, most_kept);
-    return place;
+  const fs::path home = boots ? parts.cache : kept_machine(parts, {}, should_stop);
+  const std::string& ending = boots ? booted_ending : kept_ending;
+  fs::path place = home / (sha256(key).substr(0, 16) + ending);
+  if (!fs::exists(place / files::state)) {
+    const fs::path before =
+        boots ? "" : kept_machine(parts, {course.begin(), course.end() - 1}, should_stop);
+    const Descriptor turn = turn_to_make(boots ? parts.image.file : before, should_stop);
+    if (!fs::exists(place / files::state)) make_machine(parts, course, before, place, should_stop);
   }
-  WorkFolder work(parts.cache);
-  lay_out(parts, work.path());
-  EmulatorStart start = EmulatorStart::power_on;
-  if (!course.empty()) {
-    const fs::path before = kept_machine(parts, {course.begin(), course.end() - 1}, should_stop);
-    copy_with_holes(before / files::memory, work.path() / files::memory);
-    fs::create_symlink(fs::absolute(before / files::state), work.path() / files::state);
-    start = EmulatorStart::from_state_to_keep;
-  }
-  write_file(work.path() / files::request, course.empty() ? "{}" : course.back());
-  {
-    Emulator emulator(start, parts.memory_mb, work.path(), parts.gate);
-    await_stop(emulator, work.path(), course, should_stop);
-    emulator.save();
-  }
-  work.keep_as(place);
-  keep_last_used(place, ending, most_kept);
+  keep_last_used(place, ending, boots ? most_booted : most_kept);
   return place;
 }
 
@@ -168,8 +247,8 @@ MachineEnd run_machine(const MachineParts& parts, const MachineCourse& course,
   }
   const WorkFolder work(folder);
   lay_out(parts, work.path());
-  fs::create_symlink(fs::absolute(before / files::memory), work.path() / files::memory);
-  fs::create_symlink(fs::absolute(before / files::state), work.path() / files::state);
+  fs::create_symlink(fs::absolute(first_memory_of(before)), work.path() / files::memory);
+  link_to_kept(before, work.path());
   write_file(work.path() / files::request, course.back());
   {
     Emulator emulator(EmulatorStart::from_state, parts.memory_mb, work.path(), parts.gate);

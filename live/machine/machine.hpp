@@ -56,6 +56,8 @@ struct MachineFuture {
 using MachineCourse = std::vector<std::string>;
 std::string text_of(const MachineRequest& request);
 std::string text_of(const MachineFuture& future);
+// What the run of that course does up to `moment`: the past of whatever begins there.
+MachineCourse course_until(MachineCourse course, MachineMoment moment);
 
 struct MachineWatch {
   std::function<void(std::string_view)> output, errors;  // what the command prints, as it comes
@@ -72,8 +74,8 @@ struct MachineEnd {
 std::map<std::string, std::string> ingredients(const MachineParts& parts);
 
 // The folder of the machine at the moment to which the course leads; of an empty one: once it has
-// booted. Made unless it is there, by one thread for all. Throws EnvironmentError when it does not
-// come so far, or `should_stop` says why not to wait.
+// booted. Made unless it is there, by one thread of one process for all. Throws EnvironmentError
+// when it does not come so far, or `should_stop` says why not to wait.
 std::filesystem::path kept_machine(const MachineParts& parts, const MachineCourse& course,
                                    const std::function<std::string()>& should_stop = {});
 

@@ -12,7 +12,6 @@
 #include "harness/errors.hpp"
 #include "live/machine/emulator.hpp"
 #include "live/machine/guest_wire.hpp"
-#include "live/machine/host_files.hpp"
 #include "live/node_commands.hpp"
 #include "live/switched_cluster.hpp"
 
@@ -44,7 +43,7 @@ std::string emulator_missing() {
     return fmt::format("there is no program {} in PATH", emulator_program);
   }
   constexpr std::string_view before = "version ";
-  const std::string said = said_by({emulator_program, "--version"});
+  const std::string said = emulator_version();
   const std::size_t at = said.find(before);
   const int version = at == std::string::npos ? 0 : std::atoi(said.c_str() + at + before.size());
   if (version >= oldest_version) return "";

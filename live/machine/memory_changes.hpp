@@ -1,0 +1,74 @@
+// What a machine's memory has become since it was kept last, as a file: the pieces that differ.
+//
+// A file is a row of pieces. Each has a `ChangedPiece` and then its bytes, unless they are all
+// zero. The files never leave the computer that wrote them. Reading is in this header and throws
+// nothing, since gate.cpp does it inside QEMU.
+//
+// Cost: writing compares all of the memory, a tenth of a second for 1 GB; reading touches what has
+// changed.
+#pragma once
+
+#include <fcntl.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cstddef>
+#include <cstdint>
+#include <cstring>
+#include <filesystem>
+#include <span>
+#include <vector>
+
+namespace faultrig::live {
+
+// Beside the file of a memory, numbered from 1 in the order in which they came.
+inline constexpr const char* changes_name = "changes.";
+
+struct ChangedPiece {
+  std::uint64_t at = 0;  // bytes from the beginning of the memory
+  std::uint32_t size = 0;
+  std::uint32_t is_zero = 0;
+};
+
+// False when `changes` is damaged or of a larger memory; nothing outside of `memory` is touched.
+inline bool apply_changes(std::span<const char> changes, std::span<char> memory) {
+  while (!changes.empty()) {
+    ChangedPiece piece;
+    if (changes.size() < sizeof piece) return false;
+    std::memcpy(&piece, changes.data(), sizeof piece);
+    changes = changes.subspan(sizeof piece);
+    if (piece.at > memory.size() || piece.size > memory.size() - piece.at) return false;
+    if (piece.is_zero != 0) {
+      std::memset(memory.data() + piece.at, 0, piece.size);
+      continue;
+    }
+    if (piece.size > changes.size()) return false;
+    std::memcpy(memory.data() + piece.at, changes.data(), piece.size);
+    changes = changes.subspan(piece.size);
+  }
+  return true;
+}
+
+// The same of a file; false as well when it cannot be read.
+inline bool apply_changes_in(const char* file, std::span<char> memory) {
+  const int input = ::open(file, O_RDONLY | O_CLOEXEC);
+  if (input < 0) return false;
+  struct stat status {};
+  const bool has_size = ::fstat(input, &status) == 0;
+  const auto size = static_cast<std::size_t>(status.st_size);
+  void* const bytes = ::mmap(nullptr, size, PROT_READ, MAP_PRIVATE | MAP_POPULATE, input, 0);
+  ::close(input);
+  if (bytes == MAP_FAILED) return has_size && size == 0;
+  const bool is_whole = apply_changes({static_cast<const char*>(bytes), size}, memory);
+  ::munmap(bytes, size);
+  return is_whole;
+}
+
+// Writes to `changes` how the memory in `now` differs from that in `first` after all of `earlier`.
+// Both are of one size, in whole pages. Throws EnvironmentError.
+void write_changes(const std::filesystem::path& first,
+                   const std::vector<std::filesystem::path>& earlier,
+                   const std::filesystem::path& now, const std::filesystem::path& changes);
+
+}  // namespace faultrig::live
