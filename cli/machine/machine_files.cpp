@@ -4,11 +4,13 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cctype>
 #include <filesystem>
 #include <map>
 #include <sstream>
 #include <string_view>
 
+#include "checkers/history/shown_text.hpp"
 #include "cli/bundled.hpp"
 #include "cli/packages.hpp"
 #include "harness/errors.hpp"
@@ -95,10 +97,9 @@ bool is_of_system(const fs::path& path) {
 void take_folder_of(const fs::path& file, live::ImageParts& parts) {
   const fs::path folder = file.parent_path();
   std::uintmax_t bytes = 0;
-  for (const auto& entry :
-       fs::recursive_directory_iterator(folder, fs::directory_options::skip_permission_denied)) {
+  for (const fs::path& below : live::files_below(folder)) {
     std::error_code error;
-    if (entry.is_regular_file(error)) bytes += entry.file_size(error);
+    if (fs::is_regular_file(below, error)) bytes += fs::file_size(below, error);
     if (bytes <= largest_folder) continue;
     throw EnvironmentError("cannot take along", folder.string() + ", which has more than 1 GB", 0,
                            fmt::format("give {} a folder of its own", file.filename().string()));
@@ -118,16 +119,62 @@ void take_file(const fs::path& file, live::ImageParts& parts) {
   if (!is_program && !is_of_system(file)) take_folder_of(file, parts);
 }
 
+// Of the machine, by their beginnings; and what bash takes for a connection.
+bool is_device_of_machine(std::string_view path) {
+  constexpr std::string_view all[] = {"null", "zero", "full", "random",  "urandom", "std",
+                                      "fd",   "tty",  "pt",   "shm",     "fuse",    "net/tun",
+                                      "log",  "tcp/", "udp/", "console", "kmsg"};
+  path.remove_prefix(std::string_view("/dev/").size());
+  return std::ranges::any_of(all, [&](std::string_view name) { return path.starts_with(name); });
+}
+
+// `taskset -c 2,3` and `taskset 0x4` fail where the first processor is the only one.
+bool asks_for_other_processor(const std::vector<std::string>& words, std::size_t at) {
+  if (fs::path(words[at]).filename() != "taskset" || at + 2 >= words.size()) return false;
+  const bool is_list = words[at + 1] == "-c" || words[at + 1] == "--cpu-list";
+  const std::string& processors = words[at + (is_list ? 2 : 1)];
+  if (processors.empty() || std::isdigit(static_cast<unsigned char>(processors[0])) == 0) {
+    return false;
+  }
+  if (!is_list) return std::string_view("02468aceACE").find(processors.back()) != std::string::npos;
+  const std::string list = "," + processors;
+  return list.find(",0") == std::string::npos;
+}
+
+// As far as its commands tell.
+void refuse_what_machine_lacks(const std::vector<std::string>& command) {
+  const std::string remedy = "leave that out of the manifest, or use --backend local";
+  std::vector<std::string> words;
+  for (const std::string& word : command) {
+    std::istringstream parts(word);
+    for (std::string part; parts >> part;) words.push_back(std::move(part));
+  }
+  for (std::size_t at = 0; at < words.size(); ++at) {
+    if (asks_for_other_processor(words, at)) {
+      throw UsageError("a command asks taskset for a second processor, and a machine has one",
+                       remedy);
+    }
+    for (const std::string& name : names_in(words[at])) {
+      if (!name.starts_with("/dev/") || is_device_of_machine(name)) continue;
+      throw UsageError(fmt::format("a command names the device `{}`, which a machine does not have",
+                                   visible_line(name)),
+                       remedy);
+    }
+  }
+}
+
 }  // namespace
 
 live::ImageParts machine_files(const Experiment& experiment) {
+  const std::vector<std::vector<std::string>> commands = all_commands(experiment);
+  for (const std::vector<std::string>& command : commands) refuse_what_machine_lacks(command);
   live::ImageParts parts;
   parts.kernel = machine_kernel();
   parts.programs = programs_folder();
   parts.targets = targets_folder();
   const fs::path packages = experiment.manifest.packages_folder;
   if (fs::exists(packages)) parts.packages = packages;
-  for (const std::vector<std::string>& command : all_commands(experiment)) {
+  for (const std::vector<std::string>& command : commands) {
     for (const std::string& word : command) {
       const bool is_script = word.find(' ') != std::string::npos;
       for (const std::string& name : is_script ? names_in(word) : std::vector<std::string>{word}) {

@@ -10,18 +10,30 @@
 #include "cli/machine/machine_replay.hpp"
 #include "cli/machine/machine_run.hpp"
 #include "cli/machine/machine_trials.hpp"
+#include "harness/errors.hpp"
 #include "live/machine/machine_backend.hpp"
-#include "nemesis/taken_over.hpp"
 
 namespace faultrig {
 namespace {
+
+// In another machine the futures would be those of another run.
+live::MachineParts machine_with_its_past(const StoredRun& stored) {
+  live::MachineParts parts = machine_of(stored);
+  std::string others = other_ingredients(stored, parts);
+  if (others.empty()) return parts;
+  others.pop_back();
+  throw EnvironmentError(fmt::format("`{}` does not repeat here, so it has no other futures:",
+                                     visible_line(stored.folder.string())),
+                         others, 0, way_to_same_machine);
+}
 
 class MachineFutures final : public RunFutures {
  public:
   MachineFutures(const StoredRun& stored, std::string runs_folder)
       : stored_(stored),
         runs_folder_(std::move(runs_folder)),
-        trials_(machine_of(stored), runs_folder_),
+        trials_(machine_with_its_past(stored), runs_folder_),
+        course_(course_in_machine(stored, trials_.parts())),
         failure_(failure_in(verdict_in(stored.folder))) {}
 
   const std::string& failure() const override { return failure_; }
@@ -47,10 +59,6 @@ class MachineFutures final : public RunFutures {
  private:
   std::optional<MachineTrial> try_out(const Future& future,
                                       const std::function<bool()>& should_stop) {
-    // Early enough to keep a fault from striking at that very moment.
-    const Time moment = std::max(Time{}, future.at - 2 * between_questions);
-    const live::MachineCourse past =
-        past_until(moment, trials_.parts(), stored_.plan, stored_.repeat_with);
     RunPlan plan = with_faults(stored_.plan, future.faults);
     if (future.faults.empty()) {  // its past needs no plan that has any
       plan.faults.clear();
@@ -60,12 +68,13 @@ class MachineFutures final : public RunFutures {
         plan.backend_options.try_emplace("machine", plan.file, "machine").first->second;
     machine.set("branch_ms", std::chrono::ceil<std::chrono::milliseconds>(future.at).count());
     machine.set("branch_seed", future.seed);
-    return trials_.run(plan, "", should_stop, past);
+    return trials_.run(plan, command_to_replay(plan), should_stop, past_before(future.at, course_));
   }
 
   const StoredRun& stored_;
   std::string runs_folder_;
   MachineTrials trials_;
+  live::MachineCourse course_;
   std::string failure_;
 };
 
@@ -73,10 +82,6 @@ class MachineFutures final : public RunFutures {
 
 std::unique_ptr<RunFutures> machine_futures(const StoredRun& stored,
                                             const std::string& runs_folder) {
-  if (!past_in_machine(stored.folder).empty()) {
-    throw UsageError(fmt::format("`{}` is a branch itself", visible_line(stored.folder.string())),
-                     "name the run that it comes from");
-  }
   return std::make_unique<MachineFutures>(stored, runs_folder);
 }
 

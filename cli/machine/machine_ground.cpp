@@ -9,6 +9,7 @@
 #include "cli/bundled.hpp"
 #include "cli/machine/machine_files.hpp"
 #include "cli/packages.hpp"
+#include "harness/errors.hpp"
 #include "harness/store.hpp"
 #include "live/machine/guest_wire.hpp"
 #include "live/machine/machine_backend.hpp"
@@ -90,6 +91,7 @@ RunPlan common_plan(RunPlan plan) {
 
 live::MachineCourse course_of(const MachineTask& task,
                               live::MachineMoment end = live::MachineMoment::max()) {
+  if (!task.course.empty()) return task.course;
   live::MachineCourse course = task.past;
   const live::MachineOptions options = live::machine_options(task.plan);
   if (course.empty()) {
@@ -104,7 +106,7 @@ live::MachineCourse course_of(const MachineTask& task,
   return course;
 }
 
-void note_machine(const MachineTask& task) {
+void note_machine(const MachineTask& task, const live::MachineCourse& course) {
   const live::MachineParts& parts = task.parts;
   const fs::path& folder = task.folder;
   Value::Map fields;
@@ -114,6 +116,7 @@ void note_machine(const MachineTask& task) {
   }
   fields.emplace_back("memory_mb", Value(parts.memory_mb));
   for (const auto& [name, text] : live::ingredients(parts)) fields.emplace_back(name, Value(text));
+  fields.emplace_back("course", Value(Value::List(course.begin(), course.end())));
   if (!task.past.empty()) {
     fields.emplace_back("past", Value(Value::List(task.past.begin(), task.past.end())));
   }
@@ -132,6 +135,13 @@ live::MachineParts machine_for(const Experiment& experiment, int machines) {
   parts.kernel = files.kernel;
   parts.image = live::make_image(files, parts.cache);
   parts.memory_mb = options.memory_mb > 0 ? options.memory_mb : memory_for(parts.image);
+  const auto least_mb = static_cast<int>(2 * (parts.image.bytes >> 20) + 128);
+  if (parts.memory_mb < least_mb) {
+    throw UsageError(
+        fmt::format("a machine of {} MB cannot boot with {} MB of programs", parts.memory_mb,
+                    parts.image.bytes >> 20),
+        fmt::format("leave machine.memory_mb out, and it gets {}", memory_for(parts.image)));
+  }
   live::expect_room_for_machine(parts.memory_mb, machines, parts.cache);
   return parts;
 }
@@ -152,11 +162,12 @@ MachineOutcome carry_out(const MachineTask& task,
         "the machine did not end within {} s; --set machine.budget_s=N gives it more",
         budget.count());
   };
-  outcome.end = live::run_machine(task.parts, course_of(task), task.folder, watch);
+  const live::MachineCourse course = course_of(task);
+  outcome.end = live::run_machine(task.parts, course, task.folder, watch);
   const fs::path junit = task.folder / junit_name;
   if (fs::exists(junit)) outcome.junit = read_file(junit);
   fs::remove(junit);
-  note_machine(task);
+  note_machine(task, course);
   return outcome;
 }
 

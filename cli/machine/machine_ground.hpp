@@ -26,6 +26,8 @@ struct MachineTask {
   // Of another run, up to the moment from which this one is to go another way; empty: it has no
   // past but its own.
   live::MachineCourse past = {};
+  // Of a run that is repeated: all that its machine was asked, word for word. Empty: by the above.
+  live::MachineCourse course = {};
 };
 
 // What the run does up to `moment`: the past of whatever begins there.
@@ -39,7 +41,8 @@ struct MachineOutcome {
 };
 
 // `errors` is told what the run says on its standard error, `should_stop` asked all the time. The
-// folder also gets machine.json: what the run depends on, and the digest of its history.
+// folder also gets machine.json: what the run depends on, its course, and the digest of its
+// history.
 MachineOutcome carry_out(const MachineTask& task,
                          const std::function<void(std::string_view)>& errors,
                          const std::function<std::string()>& should_stop);

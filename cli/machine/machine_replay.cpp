@@ -40,6 +40,17 @@ Value ingredients_of(const fs::path& run) {
   }
 }
 
+live::MachineCourse stages_in(const fs::path& run, std::string_view name) {
+  const Value was = ingredients_of(run);
+  const Value* const stages = was.is_map() ? was.find(name) : nullptr;
+  live::MachineCourse course;
+  if (stages == nullptr || !stages->is_list()) return course;
+  for (const Value& stage : stages->as_list()) {
+    if (stage.is_string()) course.push_back(stage.as_string());
+  }
+  return course;
+}
+
 // Empty when both are the same.
 std::string first_difference_of_lines(std::string_view stored, std::string_view now,
                                       const std::string& name) {
@@ -81,24 +92,11 @@ std::string difference_of_folders(const fs::path& stored, const fs::path& now) {
                      fmt::join(others, ", "));
 }
 
-// What the two runs did not have in common.
-std::string causes(const fs::path& stored, const fs::path& now) {
-  const Value was = ingredients_of(stored), is = ingredients_of(now);
-  if (!was.is_map()) return "the stored run does not say what it depended on\n";
-  std::string text;
-  for (const auto& [name, value] : was.as_map()) {
-    const Value* const other = is.find(name);
-    if (name == "history" || (other != nullptr && *other == value)) continue;
-    text += fmt::format("its {} was {}, and is {}\n", name, visible_line(value.to_string()),
-                        other == nullptr ? "missing" : visible_line(other->to_string()));
-  }
-  return text;
-}
-
 MachineOutcome repeat_into(const fs::path& folder, const live::MachineParts& parts,
                            const StoredRun& stored, const Interruption& interruption) {
   MachineOutcome outcome = carry_out(
-      {parts, stored.plan, stored.repeat_with, folder, false, past_in_machine(stored.folder)},
+      {parts, stored.plan, stored.repeat_with, folder, false, past_in_machine(stored.folder),
+       stages_in(stored.folder, "course")},
       [](std::string_view) {}, [&] { return interruption.reason(); });
   if (!outcome.end.why.empty()) {
     throw EnvironmentError("cannot repeat the run:", outcome.end.why, 0);
@@ -150,15 +148,29 @@ live::MachineParts machine_of(const StoredRun& stored) {
   return parts;
 }
 
-live::MachineCourse past_in_machine(const fs::path& run) {
-  const Value was = ingredients_of(run);
-  const Value* const past = was.is_map() ? was.find("past") : nullptr;
-  live::MachineCourse course;
-  if (past == nullptr || !past->is_list()) return course;
-  for (const Value& stage : past->as_list()) {
-    if (stage.is_string()) course.push_back(stage.as_string());
+live::MachineCourse past_in_machine(const fs::path& run) { return stages_in(run, "past"); }
+
+live::MachineCourse course_in_machine(const StoredRun& stored, const live::MachineParts& parts) {
+  live::MachineCourse course = stages_in(stored.folder, "course");
+  if (!course.empty()) return course;
+  if (!past_in_machine(stored.folder).empty()) {
+    throw UsageError(fmt::format("`{}` does not say all that its machine was asked",
+                                 visible_line(stored.folder.string())),
+                     "name the run that it comes from");
   }
-  return course;
+  return past_until(live::MachineMoment::max(), parts, stored.plan, stored.repeat_with);
+}
+
+std::string other_ingredients(const StoredRun& stored, const live::MachineParts& parts) {
+  const Value was = ingredients_of(stored.folder);
+  if (!was.is_map()) return "the stored run does not say what it depended on\n";
+  std::string text;
+  for (const auto& [name, now] : live::ingredients(parts)) {
+    const std::string then = was.string_or(name, "unknown");
+    if (then == now) continue;
+    text += fmt::format("its {} was {}, and is {}\n", name, visible_line(then), visible_line(now));
+  }
+  return text;
 }
 
 bool was_in_machine(const StoredRun& run) {
@@ -168,10 +180,15 @@ bool was_in_machine(const StoredRun& run) {
 
 ExitCode replay_in_machine(const StoredRun& stored, const ReplayFlags& flags) {
   const live::MachineParts parts = machine_of(stored);
+  const std::string name = visible_line(stored.folder.string());
+  const std::string others = flags.compare ? "" : other_ingredients(stored, parts);
+  if (!others.empty()) {
+    fmt::print(stderr, "{} may take another course here:\n{}{}\n", name, others,
+               way_to_same_machine);
+  }
   const live::WorkFolder again(parts.cache), once_more(parts.cache);
   const Interruption interruption;
   const MachineOutcome outcome = repeat_into(again.path(), parts, stored, interruption);
-  const std::string name = visible_line(stored.folder.string());
   fs::path before = stored.folder;
   if (flags.compare) {
     repeat_into(once_more.path(), parts, stored, interruption);
@@ -180,8 +197,7 @@ ExitCode replay_in_machine(const StoredRun& stored, const ReplayFlags& flags) {
   const std::string difference = difference_of_folders(before, again.path());
   if (!difference.empty()) {
     fmt::print("{}: {}: {}\n{}", name,
-               flags.compare ? "two runs of one seed differ" : "another run", difference,
-               causes(before, again.path()));
+               flags.compare ? "two runs of one seed differ" : "another run", difference, others);
     return flags.compare ? ExitCode::anomaly : ExitCode::unknown;
   }
   fmt::print("{}: {}\n", name,

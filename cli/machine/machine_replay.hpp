@@ -3,6 +3,7 @@
 #pragma once
 
 #include <filesystem>
+#include <string>
 
 #include "cli/commands.hpp"
 #include "cli/stored_run.hpp"
@@ -18,6 +19,14 @@ bool was_in_machine(const StoredRun& run);
 live::MachineParts machine_of(const StoredRun& stored);
 // Of a run that goes on from a moment of another one; else empty.
 live::MachineCourse past_in_machine(const std::filesystem::path& run);
+// All that its machine was asked. Throws UsageError where that is not known.
+live::MachineCourse course_in_machine(const StoredRun& stored, const live::MachineParts& parts);
+
+// What the run depended on and `parts` have otherwise, a line for each; empty when it will repeat.
+std::string other_ingredients(const StoredRun& stored, const live::MachineParts& parts);
+inline constexpr const char* way_to_same_machine =
+    "`faultrig bundle RUN`, where the run was made, brings its image and kernel; "
+    "snapshot.debian.org has every version of QEMU";
 
 // Kernel and image are those that the run names, where they are still here or can be fetched or
 // made again. Where they cannot, the run goes on with today's, and a difference is told with its

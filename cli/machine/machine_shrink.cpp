@@ -6,44 +6,45 @@
 #include <chrono>
 #include <cstdio>
 #include <mutex>
+#include <numeric>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "campaign/minimize.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "checkers/parallel.hpp"
+#include "cli/branch/run_futures.hpp"
 #include "cli/interruption.hpp"
+#include "cli/machine/machine_replay.hpp"
 #include "cli/machine/machine_run.hpp"
 #include "cli/machine/machine_trials.hpp"
 #include "cli/run_folder.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/plan_fields.hpp"
 #include "live/machine/machine_backend.hpp"
-#include "nemesis/script.hpp"
 
 namespace faultrig {
 namespace {
 
 using Clock = std::chrono::steady_clock;
-using FaultSteps = std::vector<Options>;
+using FaultPlaces = std::vector<std::size_t>;  // among the faults of the run, in their order
 
 constexpr std::size_t seeds_a_candidate = 4;
 constexpr const char* usual_budget = "30m";
 
-// The faults of the run as a script; the plan promises to fail.
-RunPlan written_down(const StoredRun& stored) {
+// It promises to fail; its faults are still to be given.
+RunPlan shrunk_plan(RunPlan plan) {
   const std::string suffix = "-shrunk";
-  RunPlan plan = stored.plan;
   if (!plan.name.ends_with(suffix)) plan.name = plan.name.substr(0, 64 - suffix.size()) + suffix;
   plan.label = "shrunk";
   plan.expected_verdict = "invalid";
   plan.expected_checker.clear();
   plan.expected_attempts = 1;
-  if (!plan.fault_script.empty()) return plan;
-  const RunRecord record = record_of_run(stored.folder);
-  const Time end = record.main_ended.value_or(Time(plan.duration));
-  for (const FaultRecord& fault : record.faults) {
-    if (!fault.order.is_nil()) plan.fault_script.push_back(script_step(fault, end));
+  plan.fault_script.clear();
+  const auto machine = plan.backend_options.find("machine");
+  if (machine != plan.backend_options.end() && machine->second.has("branch_seed")) {
+    machine->second.set("branch_seed", 0);  // else all seeds would have its chance
   }
   return plan;
 }
@@ -53,82 +54,110 @@ class MachineShrinker {
   MachineShrinker(const StoredRun& stored, const ShrinkFlags& flags, std::string failure)
       : flags_(flags),
         failure_(std::move(failure)),
-        plan_(written_down(stored)),
-        trials_(parts_for(stored), flags.runs_folder),
-        end_(Clock::now() + parse_duration(flags.budget.value_or(usual_budget), "--budget")) {}
+        plan_(shrunk_plan(stored.plan)),
+        run_(past_of(stored)),
+        trials_(machine_of(stored), flags.runs_folder),
+        course_(course_in_machine(stored, trials_.parts())),
+        kept_(run_.faults.size()),
+        end_(Clock::now() + parse_duration(flags.budget.value_or(usual_budget), "--budget")) {
+    std::iota(kept_.begin(), kept_.end(), std::size_t{0});
+  }
 
   ExitCode run(const StoredRun& stored) {
-    const std::size_t before = plan_.fault_script.size();
-    const std::string name = visible_line(stored.folder.string());
-    if (!fails(plan_.fault_script)) {
-      fmt::print("{}: {} before the faults, written down as a script, had led to {} again\n", name,
+    // In another machine the past would be another one, so it is made anew.
+    const bool repeats = other_ingredients(stored, trials_.parts()).empty();
+    if (repeats || fails_from(Time{}, kept_)) {
+      minimized<std::size_t>(
+          kept_, [this](const FaultPlaces& places) { return fails(places); },
+          [this] { return is_stopped(); });
+      if (!best_) fails_from(run_.ended, kept_);  // all are needed
+    }
+    if (!best_) {
+      fmt::print("{}: {} before the faults, written down as a script, had led to {} again\n",
+                 visible_line(stored.folder.string()),
                  is_stopped() ? why_stopped() : fmt::format("{} runs ended", runs_), failure_);
       return interruption_.reason().empty() ? ExitCode::unknown : ExitCode::interrupted;
     }
-    minimized<Options>(
-        plan_.fault_script, [this](const FaultSteps& script) { return fails(script); },
-        [this] { return is_stopped(); });
     const std::filesystem::path folder = MachineTrials::keep(*best_, flags_.runs_folder);
-    fmt::print("{} shrunk in {} runs: {} -> {} faults{}\n", failure_, runs_, before,
-               best_->plan.fault_script.size(),
-               is_stopped() ? fmt::format(" ({}: fewer may do)", why_stopped()) : "");
+    fmt::print("{} shrunk in {} runs: {} -> {} faults{}\n", failure_, runs_, run_.faults.size(),
+               kept_.size(), is_stopped() ? fmt::format(" ({}: fewer may do)", why_stopped()) : "");
     fmt::print("  repeat: {} replay {}\n\n", flags_.program, visible_line(folder.string()));
     say_words(best_->outcome, best_->plan, folder, flags_.quiet);
     return static_cast<ExitCode>(best_->outcome.end.exit_code);
   }
 
  private:
-  static live::MachineParts parts_for(const StoredRun& stored) {
-    RunFlags flags;
-    flags.plan = (stored.folder / "plan.toml").string();
-    return machine_for(resolve_experiment(flags, *stored.plan.seed), 1);
-  }
-
   bool is_stopped() const { return Clock::now() > end_ || !interruption_.reason().empty(); }
   std::string why_stopped() const {
     return interruption_.reason().empty() ? "the budget ended" : interruption_.reason();
   }
 
-  // With its own seed or one next to it; the lowest that does is the best so far.
-  bool fails(const FaultSteps& script) {
+  // `places` are some of kept_.
+  bool fails(const FaultPlaces& places) {
+    if (!tried_.insert(places).second) return false;
+    const std::size_t first_left_out = *std::ranges::mismatch(kept_, places).in1;
+    return fails_from(run_.faults[first_left_out].started, places);
+  }
+
+  // With one of a few seeds from that moment on. Then that run is the best so far.
+  bool fails_from(Time moment, const FaultPlaces& places) {
     RunPlan plan = plan_;
-    plan.fault_script = script;
-    if (script.empty()) plan.faults.clear();  // else they would be drawn again
+    for (const std::size_t place : places) plan.fault_script.push_back(run_.steps[place]);
+    if (places.empty()) plan.faults.clear();  // else they would be drawn again
+    const live::MachineCourse past = kept_past(moment);
     std::optional<MachineTrial> failed;
     std::mutex mutex;
-    parallel_for(seeds_a_candidate, live::machines_at_once(trials_.parts().memory_mb),
-                 [&](std::size_t i) {
-                   {
-                     const std::lock_guard lock(mutex);
-                     if (failed || is_stopped()) return;
-                     ++runs_;
-                   }
-                   RunPlan one = plan;
-                   *one.seed += i;
-                   std::optional<MachineTrial> trial = try_out(one);
-                   const std::lock_guard lock(mutex);
-                   if (trial && shows_failure(*trial) && !failed) std::swap(failed, trial);
-                   if (trial) MachineTrials::drop(*trial);
-                 });
-    say_progress(script.size(), failed.has_value());
+    const auto is_over = [&] {
+      const std::lock_guard lock(mutex);
+      return failed || is_stopped();
+    };
+    parallel_for(
+        seeds_a_candidate, live::machines_at_once(trials_.parts().memory_mb), [&](std::size_t i) {
+          if (is_over()) return;
+          RunPlan one = plan;
+          *one.seed += i;
+          std::optional<MachineTrial> trial = trials_.run(
+              one, past.empty() ? flags_.program + " run --plan plan.toml" : command_to_replay(one),
+              is_over, past);
+          if (!trial) return;
+          const std::lock_guard lock(mutex);
+          ++runs_;
+          if (shows_failure(*trial) && !failed) std::swap(failed, trial);
+          if (trial) MachineTrials::drop(*trial);
+        });
+    say_progress(places.size(), failed.has_value());
     if (!failed) return false;
     if (best_) MachineTrials::drop(*best_);
     best_ = std::move(failed);
-    plan_.seed = best_->plan.seed;
+    kept_ = places;
+    course_ = course_in_machine(read_stored_run(best_->folder), trials_.parts());
     return true;
   }
 
-  std::optional<MachineTrial> try_out(const RunPlan& plan) {
-    return trials_.run(plan, flags_.program + " run --plan plan.toml",
-                       [this] { return is_stopped(); });
+  // None where the run cannot be kept then: no client was answered, or they follow a script.
+  live::MachineCourse kept_past(Time moment) {
+    if (!plan_.workload_script.empty()) return {};
+    live::MachineCourse past = past_before(moment, course_);
+    try {
+      live::kept_machine(trials_.parts(), past,
+                         [this] { return is_stopped() ? why_stopped() : ""; });
+    } catch (const EnvironmentError&) {
+      past.clear();
+    }
+    return past;
   }
 
+  // And by no fault that its plan does not tell: one that its past had ordered already.
   bool shows_failure(const MachineTrial& trial) const {
-    return std::ranges::find(trial.verdict.failed, failure_) != trial.verdict.failed.end();
+    if (std::ranges::count(trial.verdict.failed, failure_) == 0) return false;
+    const auto struck =
+        std::ranges::count_if(record_of_run(trial.folder).faults,
+                              [](const FaultRecord& fault) { return !fault.order.is_nil(); });
+    return struck <= std::ssize(trial.plan.fault_script);
   }
 
   void say_progress(std::size_t faults, bool has_failed) const {
-    if (flags_.quiet) return;
+    if (flags_.quiet || is_stopped()) return;
     fmt::print(stderr, "{} runs; {} {}\n", runs_,
                faults == 1 ? "1 fault" : fmt::format("{} faults", faults),
                has_failed ? "will do" : "will not do");
@@ -137,10 +166,15 @@ class MachineShrinker {
   const ShrinkFlags& flags_;
   std::string failure_;
   RunPlan plan_;
+  PastRun run_;
   MachineTrials trials_;
+  // Of the best run so far, which is the stored one until there is a `best_`:
+  live::MachineCourse course_;
+  FaultPlaces kept_;
+  std::optional<MachineTrial> best_;
+  std::set<FaultPlaces> tried_;
   Clock::time_point end_;
   Interruption interruption_;
-  std::optional<MachineTrial> best_;
   int runs_ = 0;
 };
 

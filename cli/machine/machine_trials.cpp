@@ -8,6 +8,7 @@
 #include "checkers/history/value.hpp"
 #include "harness/store.hpp"
 #include "harness/stored_value.hpp"
+#include "nemesis/taken_over.hpp"
 
 namespace faultrig {
 namespace {
@@ -69,6 +70,14 @@ SeedOutcome seed_outcome(const FolderVerdict& verdict, std::uint64_t seed) {
                                                 : "anomaly";
   }
   return outcome;
+}
+
+live::MachineCourse past_before(Time at, const live::MachineCourse& course) {
+  return live::course_until(course, std::max(Time{}, at - 2 * between_questions));
+}
+
+std::string command_to_replay(const RunPlan& plan) {
+  return "faultrig replay " + folder_in_machine(plan);
 }
 
 std::optional<MachineTrial> MachineTrials::run(const RunPlan& plan, const std::string& repeat_with,

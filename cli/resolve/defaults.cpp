@@ -28,6 +28,13 @@ void fit_to_machines(RunPlan& plan, std::optional<int> machines, bool count_is_g
              fmt::format("name more hosts, or --nodes {}", *machines));
 }
 
+// An emulated processor pays for every request and every node, so it is given fewer.
+void fit_to_emulator(RunPlan& plan) {
+  if (!plan.places.contains("run.nodes")) plan.nodes = 3;
+  if (!plan.places.contains("run.rate")) plan.rate = 100;
+  if (!plan.places.contains("run.duration_ms")) plan.duration = std::chrono::seconds(10);
+}
+
 bool can_do_all_of(const std::string& family, const std::string& backend) {
   const auto& catalog = fault_catalog();
   return std::all_of(catalog.begin(), catalog.end(), [&](const FaultDescription& fault) {
@@ -113,6 +120,7 @@ void fill_in(Experiment& experiment, const RunFlags& flags, std::uint64_t fresh_
   if (!plan.seed) plan.seed = fresh_seed;
   refuse_unknown_backend(plan.backend, place_of(plan, "run.backend"));  // it has defaults, too
   check_backend_options(plan);
+  if (plan.backend == "machine" && flags.plan.empty()) fit_to_emulator(plan);
   const bool has_usual_faults =
       flags.plan.empty() && !flags.faults && !plan.places.contains("nemesis.faults");
   if (has_usual_faults) plan.faults = default_faults(plan);
