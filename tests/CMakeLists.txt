@@ -108,6 +108,13 @@ add_dependencies(vm_tests faultrig faultrig_agent raft_kv)
 faultrig_tests(machine machine DEPENDS faultrig_test_support faultrig_live
                PROPERTIES RESOURCE_GROUPS runs:2 LABELS machine TIMEOUT 900 COST 2000)
 add_dependencies(machine_tests faultrig raft_kv)
+add_executable(racy_ids machine/racy_ids.cpp)
+add_test(NAME machine.planted_race COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/machine/planted_race
+         $<TARGET_FILE:faultrig_program> $<TARGET_FILE:racy_ids> ${PROJECT_BINARY_DIR}/planted_race)
+add_test(NAME machine.pairs COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/machine/pairs
+         $<TARGET_FILE:faultrig_program> ${PROJECT_BINARY_DIR}/pairs 1 raft_kv etcd redis postgres go)
+set_tests_properties(machine.planted_race machine.pairs PROPERTIES
+                     SKIP_RETURN_CODE 77 LABELS "systems;machine" TIMEOUT 3600)
 # One scenario suite over every backend.
 faultrig_tests(parity parity DEPENDS faultrig_test_support faultrig_live PROPERTIES RESOURCE_GROUPS runs:1
                IN_CONTAINERS *docker*:bridge*)
