@@ -67,8 +67,12 @@ class MachineShrinker {
     // In another machine the past would be another one, so it is made anew.
     const bool repeats = other_ingredients(stored, trials_.parts()).empty();
     if (repeats || fails_from(Time{}, kept_)) {
+      // Late faults go first: that keeps most of the past, and with it the very anomaly.
       minimized<std::size_t>(
-          kept_, [this](const FaultPlaces& places) { return fails(places); },
+          {kept_.rbegin(), kept_.rend()},
+          [this](const FaultPlaces& places) {
+            return fails({places.rbegin(), places.rend()});
+          },
           [this] { return is_stopped(); });
       if (!best_) fails_from(run_.ended, kept_);  // all are needed
     }
@@ -94,6 +98,8 @@ class MachineShrinker {
 
   // `places` are some of kept_.
   bool fails(const FaultPlaces& places) {
+    // Hardly any run fails without faults, and to learn so takes all seeds: that is asked last.
+    if (places.empty() && kept_.size() > 1) return false;
     if (!tried_.insert(places).second) return false;
     const std::size_t first_left_out = *std::ranges::mismatch(kept_, places).in1;
     return fails_from(run_.faults[first_left_out].started, places);

@@ -76,6 +76,33 @@ TEST(Futures, what_needs_no_fault_and_what_does_not_come_back_are_told) {
       sentences(unsure, run.past, "linearizable").front().starts_with("What decided it is not"));
 }
 
+TEST(Futures, one_fault_that_decides_at_once_takes_few_futures) {
+  InventedRun run(1);
+  run.needed = {run.past.steps.front().integer("at_ms", 0, 0, 99'999)};
+  FuturesOptions options;
+  options.threads = 1;
+  const TurningPoint point = turning_point(run.past, run.try_future(), options);
+  EXPECT_EQ(to_string(point.at_end), "10 of 10");
+  EXPECT_EQ(to_string(point.at_before), "0 of 10");
+  EXPECT_LE(point.futures, 36);
+}
+
+// One more future in ten fails with every second, so the first of them misleads.
+TEST(Futures, a_border_that_is_a_matter_of_chance_is_where_all_futures_fail) {
+  const InventedRun run(1);
+  const auto by_and_by = [](const Future& future) -> std::optional<bool> {
+    return future.at > seconds(future.seed);
+  };
+  for (const unsigned threads : {1u, 3u}) {
+    FuturesOptions options;
+    options.threads = threads;
+    const TurningPoint point = turning_point(run.past, by_and_by, options);
+    EXPECT_GT(point.too_late, seconds(10));
+    EXPECT_LE(point.too_late, milliseconds(10'010));
+    EXPECT_EQ(to_string(point.at_before), "9 of 10");
+  }
+}
+
 std::vector<Operation> operations_before(const JudgedRun& run, Time moment) {
   std::vector<Operation> before;
   for (const Operation& operation : run.history.operations()) {

@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <iterator>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/store.hpp"
@@ -101,6 +102,46 @@ TEST_F(MachineRun, the_first_seed_that_fails_is_kept) {
   const Result same = faultrig({"replay", "runs/latest"}, scratch.path());
   EXPECT_EQ(same.exit_code, 1) << same.output;
   EXPECT_TRUE(is_said("every file byte for byte", same)) << same.output;
+}
+
+TEST_F(MachineRun, what_a_machine_lacks_is_said_before_it_starts) {
+  const std::vector<std::pair<std::string, std::string>> wrong = {
+      {R"(["taskset", "-c", "1-3", "sleep", "9"])", "a second processor"},
+      {R"(["sh", "-c", "taskset 0x2 sleep 9"])", "a second processor"},
+      {R"(["sleep", "--disk=/dev/nvme0n1"])", "the device `/dev/nvme0n1`"}};
+  for (const auto& [command, words] : wrong) {
+    scratch.write("target.toml",
+                  "name = 'x'\nworkloads = ['register']\n[node]\ncommand = " + command + "\n");
+    const Result result =
+        faultrig({"run", "./target.toml", "--backend", "machine"}, scratch.path());
+    EXPECT_EQ(result.exit_code, 254) << result.output;
+    EXPECT_TRUE(is_said(words, result)) << result.output;
+  }
+  const auto with_path = [&] {
+    return end_to_end::run({"env", "PATH=" + scratch.path().string(), program("faultrig"), "run",
+                            "raft_kv", "--backend", "machine"},
+                           scratch.path());
+  };
+  const Result none = with_path();
+  EXPECT_EQ(none.exit_code, 3) << none.output;
+  EXPECT_TRUE(is_said("apt-get install --no-install-recommends qemu-system-x86", none));
+  fs::permissions(
+      scratch.write("qemu-system-x86_64", "#!/bin/sh\necho QEMU emulator version 6.2.0\n"),
+      fs::perms::owner_all);
+  const Result old = with_path();
+  EXPECT_EQ(old.exit_code, 3) << old.output;
+  EXPECT_TRUE(is_said("is of version 6, and 7 or later is needed", old)) << old.output;
+  EXPECT_FALSE(fs::exists(scratch.path() / "runs"));
+}
+
+TEST_F(MachineRun, one_that_does_not_end_is_stopped_and_leaves_a_folder) {
+  const Result result = run_raft({"--duration", "10m", "--set", "machine.budget_s=1"});
+  if (is_said("could not fetch", result)) {
+    GTEST_SKIP() << "NOT TESTED, it needs Debian's kernel:\n" << result.output;
+  }
+  EXPECT_EQ(result.exit_code, 3) << result.output;
+  EXPECT_NE(read_file(scratch.path() / "runs/latest/report.html").find("did not end within 1 s"),
+            std::string::npos);
 }
 
 }  // namespace
