@@ -104,12 +104,10 @@ RunRecord carry_out(const Experiment& experiment, Workload& workload, RunFolder&
     observers.push_back(&services.emplace(*cluster, *experiment.plan.seed));
   }
   Ground ground{*cluster, *driver, &folder};
-  if (turn != nullptr) {
-    observers.push_back(turn);
-    turn->lend_to(ground, experiment);
-  }
-  RunRecord record = conduct(experiment.plan, experiment.manifest, {experiment.faults, workload},
-                             ground, observers);
+  if (turn != nullptr) observers.push_back(turn);
+  const RunPlan& plan = turn != nullptr ? turn->lend_to(ground, experiment) : experiment.plan;
+  RunRecord record =
+      conduct(plan, experiment.manifest, {experiment.faults, workload}, ground, observers);
   if (names_program(experiment.plan.target) && experiment.plan.faults.empty() && record.ready) {
     record.hints.emplace_back(
         "nothing was broken on purpose: --faults partition cuts links; kill, pause, clock and "

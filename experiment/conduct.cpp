@@ -36,7 +36,7 @@ std::set<NodeName> liars_among(const RunPlan& plan, const TargetManifest& manife
 
 RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Script& script,
                   const Ground& ground, const std::vector<RunObserver*>& observers) {
-  const RunPlan plan = ground.folder != nullptr ? keep_scripts(asked, *ground.folder) : asked;
+  RunPlan plan = ground.folder != nullptr ? keep_scripts(asked, *ground.folder) : asked;
   Roles roles(manifest.leader_event);
   // Of the plan as it was asked: the folder's copies of its scripts are for later.
   RuleWatch rules(manifest, asked, read_rules(manifest, asked), asked.backend != "sim");
@@ -75,6 +75,12 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
   std::optional<StopOnAnomaly> stopping;
   if (plan.stop_on_anomaly) stopping.emplace(workload).follow(parts, callbacks);
 
+  if (ground.faults_ahead) {
+    // Whoever lets a script take over clears these, and the run waits for no drawn fault any more.
+    parts.on_event.join([&](const Event&) {
+      if (asked.faults.empty()) plan.faults.clear();
+    });
+  }
   RunRecord record = run_experiment(plan, parts, callbacks);
   if (log_clock) log_clock->look(ground.driver.now());
   for (RunObserver* observer : observers) observer->note_in(record);

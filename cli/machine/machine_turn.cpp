@@ -26,15 +26,17 @@ std::int64_t moment_in(const Value& request) {
 MachineTurn::MachineTurn(const RunFlags& flags)
     : flags_(flags), moment_(moment_in(parse_json(live::read_request()))) {}
 
-void MachineTurn::lend_to(Ground& ground, const Experiment& begun) {
+const RunPlan& MachineTurn::lend_to(Ground& ground, const Experiment& begun) {
+  followed_ = begun.plan;
   ground.chance = &chance_;
   // A script of operations comes to its end, and the run with it; no other schedule may wait.
-  if (!begun.plan.workload_script.empty()) return;
+  if (!begun.plan.workload_script.empty()) return followed_;
   unused_.emplace(begun.manifest.leader_event);
   ground.faults_ahead = [this, cluster = &ground.cluster](GeneratorPtr schedule) {
     return taken_over(std::move(schedule),
                       [this, cluster](Time now) { return look(now, *cluster); });
   };
+  return followed_;
 }
 
 void MachineTurn::follow(RunParts& parts, RunCallbacks&) {
@@ -55,6 +57,7 @@ std::optional<GeneratorPtr> MachineTurn::look(Time now, Cluster& cluster) {
   became_ = resolve_experiment(flags_, 0);
   became_->repeat_with = request.string_or("repeat_with", "");
   const RunPlan& plan = became_->plan;
+  followed_.faults = plan.fault_script.empty() ? plan.faults : std::vector<std::string>();
   return make_nemesis(became_->faults, *plan.seed, cluster, *unused_, {}, &chance_).schedule;
 }
 

@@ -23,8 +23,10 @@ class MachineTurn final : public RunObserver {
   // `flags` are those by which the run was started; borrowed.
   explicit MachineTurn(const RunFlags& flags);
 
-  // What the run is to use instead of chance and a schedule of its own.
-  void lend_to(Ground& ground, const Experiment& begun);
+  // What the run is to use instead of chance and a schedule of its own. Returns the plan that it is
+  // to go by, which lives as long as this: the run waits for no drawn fault after a script took
+  // over.
+  const RunPlan& lend_to(Ground& ground, const Experiment& begun);
   void follow(RunParts& parts, RunCallbacks& callbacks) override;
   void note_in(RunRecord& record) override;
 
@@ -35,6 +37,7 @@ class MachineTurn final : public RunObserver {
   std::optional<GeneratorPtr> look(Time now, Cluster& cluster);
 
   const RunFlags& flags_;
+  RunPlan followed_;
   std::int64_t moment_;  // nanoseconds
   std::int64_t first_answer_ = INT64_MAX;
   ChanceTurn chance_;
