@@ -122,9 +122,15 @@ PastRun past_of(const StoredRun& stored) {
                                  visible_line(stored.folder.string())),
                      "name a run that came to its end");
   }
-  // A machine is kept where clients or faults are about to act, which they are not in the end.
-  const Duration last_act = was_in_machine(stored) ? milliseconds(200) : milliseconds(0);
-  PastRun past{*record.ready, std::max(*record.ready, *record.main_ended - last_act), {}, {}};
+  Time last = *record.main_ended;
+  if (was_in_machine(stored)) {
+    // A machine is kept where clients or faults are about to act. They are not in the end, and not
+    // while the last answers are awaited.
+    const RunPlan& plan = stored.plan;
+    const Time last_request = std::max<Time>(*record.ready + plan.duration, last - plan.timeout);
+    last = std::min(last, last_request) - milliseconds(200);
+  }
+  PastRun past{*record.ready, std::max(*record.ready, last), {}, {}};
   for (const FaultRecord& fault : record.faults) {
     if (fault.order.is_nil()) continue;
     past.faults.push_back(fault);
