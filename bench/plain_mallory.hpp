@@ -103,7 +103,7 @@ class PlainMallory {
     TimedOrders orders_;
   };
 
-  // Of the window that has just ended; states_.size() for a new one.
+  // The state of the window that has just ended. states_.size() for a new one.
   std::size_t state_of(const std::vector<std::uint32_t>& summary) const {
     const auto is_alike = [&](const State& state) {
       std::vector<std::uint32_t> common;

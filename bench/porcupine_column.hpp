@@ -1,7 +1,8 @@
 // Porcupine's verdicts on the histories of a benchmark, by the models that it publishes. Nothing of
 // it is here: somebody names the folder of a checkout, and Go has to be there.
 //
-// Of the objects in toy_objects.hpp it has a model for a key that is got, put and appended to.
+// Porcupine has a model for one of the objects in toy_objects.hpp: a key that is got, put and
+// appended to.
 #pragma once
 
 #include <fmt/format.h>

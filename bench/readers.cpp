@@ -65,7 +65,7 @@ void print_rates() {
   fmt::print("  lines left to the JSON reader      {:6.0f} MB/s  (x{:.1f})\n", slow, fast / slow);
 }
 
-// Of `count` operations, each a line by this pattern: its number, type and process.
+// A text of `count` operations. The pattern makes each line from its number, type and process.
 std::string foreign_text(fmt::string_view pattern, int count) {
   std::string text;
   for (int i = 0; i < count; ++i) {

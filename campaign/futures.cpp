@@ -107,8 +107,8 @@ class TurningSearch {
     return share(question, options_.count, [](Share) { return false; });
   }
 
-  // Of the futures with the seeds 1 to `count`, or the first of them that are enough. How many are
-  // tried at a time changes nothing in it.
+  // The share of the futures with the seeds 1 to `count`, or of the first ones that are enough. How
+  // many are tried at a time changes nothing in it.
   Share share(const Question& question, int count, const std::function<bool(Share)>& is_enough) {
     std::vector<bool>& known = failures_[question];
     Share so_far;

@@ -68,8 +68,8 @@ struct TurningPoint {
   int futures = 0;                    // tried
   bool was_stopped = false;           // before all was known
 };
-// Of a run that failed. Where not even its end fails again in all futures, `at_end` says so and
-// nothing else is known.
+// The moment and the faults that decided a failed run. Where not even its end fails again in all
+// futures, `at_end` says so and nothing else is known.
 TurningPoint turning_point(const PastRun& run, const TryFuture& try_future,
                            const FuturesOptions& options);
 

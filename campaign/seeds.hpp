@@ -30,7 +30,7 @@ struct SeedOutcome {
   Figures figures;  // that a workload in a file has measured
 };
 
-// Of a simulated run.
+// The outcome of a simulated run.
 SeedOutcome outcome_of(const JudgedRun& run, std::uint64_t seed);
 
 struct SeedsProgress {

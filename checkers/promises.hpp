@@ -23,7 +23,7 @@ bool is_promise(std::string_view word);
 // These and the levels of isolation (transactions/isolation.hpp), which transactions are held
 // against.
 std::vector<std::string> consistency_names();
-// Whoever keeps `stronger` keeps `weaker`; false for a name that there is not.
+// Whether keeping `stronger` keeps `weaker`. False for an unknown name.
 bool promise_implies(std::string_view stronger, std::string_view weaker);
 
 // Whether the promise says something about this model: those about causality and about single reads

@@ -46,11 +46,12 @@ struct ScriptField {
 class UserScript {
  public:
   virtual ~UserScript() = default;
-  // Of a global function; its first result. Throws ScriptError for whatever goes wrong in it.
+  // Calls a global function and returns its first result. Throws ScriptError for whatever goes
+  // wrong in it.
   virtual Value call(const char* function, std::span<const Value> arguments) = 0;
   // Keeps the function that a global function returns; gives its number.
   virtual int keep(const char* function, std::span<const Value> arguments) = 0;
-  // Of a kept function, which gets one table: the quick way for what is called all the time.
+  // Calls a kept function with one table: the quick way for frequent calls.
   virtual Value call_kept(int kept, std::span<const ScriptField> table) = 0;
   virtual bool has_function(const char* name) const = 0;
 };

@@ -61,7 +61,7 @@ const Challenge& challenge_called(const std::string& name, const SourcePlace& pl
                     fmt::format("there are {}", fmt::join(known, ", ")));
 }
 
-// Of `availability`; nothing for a text that is none.
+// The share that `availability` names. Nothing for any other text.
 std::optional<double> share_in(const std::string& text) {
   if (text == "total") return 1;
   double share = 0;

@@ -49,7 +49,7 @@ struct CheckProgress {
   std::string refuted;              // why the present one is invalid, if known before it is loaded
 };
 
-// Of a history that could not be read or judged to its end.
+// Reports a history that could not be read or judged to its end.
 ExitCode leave_open(const std::string& name, const std::string& why, CheckProgress& progress) {
   const bool is_open = progress.refuted.empty();
   const std::string text = is_open ? why : progress.refuted + "; no more is told: " + why;
@@ -280,7 +280,8 @@ ExitCode check_one(const CheckCase& loaded, const CheckFlags& flags, CheckProgre
   return code;
 }
 
-// Of what a newer faultrig wrote the page says so. The refusal itself is told by the caller.
+// Writes a page that says that a newer faultrig wrote the input. The refusal itself is told by the
+// caller.
 void write_page_of_newer(const std::string& name, const CheckFlags& flags) {
   if (!flags.html) return;
   try {

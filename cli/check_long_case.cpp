@@ -45,7 +45,7 @@ std::optional<LongCase> judge_long_case(const std::string& name, const CheckFlag
     auto verdict = judge_long_registers(*history, clock.applied_to(budget), clock.token());
     if (verdict) return LongCase{history->operations, std::move(*verdict)};
   } catch (const std::bad_alloc&) {
-    // Whoever loads it says that it is too large.
+    // The loader says that it is too large.
   }
   return std::nullopt;
 }

@@ -21,7 +21,7 @@ struct ComposeTarget {
 // `plan` may say more than the file: target.ask and what stands under [client]. Throws UsageError,
 // also when nobody can tell who is asked.
 ComposeTarget read_compose_target(const std::string& path, const RunPlan& plan);
-// Of a stored run, or for a list: what the file says alone, clients or none.
+// The manifest by the file alone, with or without clients: for a stored run or a list.
 TargetManifest manifest_of_compose(const std::string& path);
 
 // Puts the target's nodes into the plan: on docker, by the names of their services.

@@ -3,7 +3,7 @@
 // is refused with its place in the plan (cli/resolve/refusals), before a folder is made or a
 // process started.
 //
-// Whoever takes part in the run is handed values: nobody reads a word of the plan again.
+// The parts of the run are handed values: none reads a word of the plan again.
 #pragma once
 
 #include <cstdint>

@@ -90,7 +90,7 @@ class Follower {
 // In the other process. Says its address, then answers until the run hangs up, and a moment longer
 // where a browser waits for the end.
 [[noreturn]] void follow(const fs::path& runs, int lifeline, int told) {
-  // Whoever reads what the run prints must see its end.
+  // A reader of the run's output must see its end.
   const int nowhere = ::open("/dev/null", O_RDWR | O_CLOEXEC);
   for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) ::dup2(nowhere, stream);
   ::setsid();  // Ctrl-C is for the run

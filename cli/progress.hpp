@@ -27,7 +27,7 @@ class ProgressDisplay final : public RunObserver {
   bool live_line_ = false;
 };
 
-// Of the terminal just now; a line that wraps could not be rewritten.
+// The terminal's present width. A line that wraps could not be rewritten.
 std::size_t progress_columns();
 
 // "main  12.3 s of 30.0 s  ok 6120  failed 31  unknown 4  [partition-leader]"

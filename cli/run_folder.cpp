@@ -83,7 +83,7 @@ Verdict stored_verdict(const Value& value) {
   return verdict;
 }
 
-// Of these the run knew more than its history shows.
+// These checkers knew more during the run than its history shows.
 bool looks_beyond_history(const std::string& checker) {
   return checker == checks::activity || checker == checks::convergence ||
          checker == checks::workload;

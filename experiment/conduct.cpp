@@ -38,7 +38,7 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
                   const Ground& ground, const std::vector<RunObserver*>& observers) {
   RunPlan plan = ground.folder != nullptr ? keep_scripts(asked, *ground.folder) : asked;
   Roles roles(manifest.leader_event);
-  // Of the plan as it was asked: the folder's copies of its scripts are for later.
+  // Rules come from the plan as it was asked. The folder's copies of its scripts are for later.
   RuleWatch rules(manifest, asked, read_rules(manifest, asked), asked.backend != "sim");
   std::optional<LineFile> fault_lines;
   if (ground.folder != nullptr) fault_lines.emplace(ground.folder->file("faults.jsonl"));
@@ -76,7 +76,7 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
   if (plan.stop_on_anomaly) stopping.emplace(workload).follow(parts, callbacks);
 
   if (ground.faults_ahead) {
-    // Whoever lets a script take over clears these, and the run waits for no drawn fault any more.
+    // A script that takes over clears these, and the run then waits for no drawn fault.
     parts.on_event.join([&](const Event&) {
       if (asked.faults.empty()) plan.faults.clear();
     });

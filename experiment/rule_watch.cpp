@@ -179,8 +179,8 @@ void RuleWatch::note_gaps(const RunRecord& record) {
   }
 }
 
-// Whoever does not run owes no answer, and where the machine refused something, lines may be
-// missing.
+// A node that does not run owes no answer. Lines may be missing where the machine refused
+// something.
 void RuleWatch::note_ends(const RunRecord& record) {
   for (const NodeRecord& node : record.nodes) {
     if (!node.deaths.empty()) judge_.note_end(node.name);
@@ -201,7 +201,7 @@ void RuleWatch::note_in(RunRecord& record) {
   for (const BrokenRule& broken : judge_.broken()) {
     std::string property =
         broken.has_own_name ? broken.rule : fmt::format("rule `{}`", broken.rule);
-    // Whoever sees into the nodes of a simulation may have told it already.
+    // The observer of a simulation may have reported it already.
     if (std::ranges::count(record.broken_invariants, property, &BrokenInvariant::property) > 0) {
       continue;
     }

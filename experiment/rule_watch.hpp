@@ -42,7 +42,7 @@ class RuleWatch final : public RunObserver {
   void take(NodeEvent event);
   // Something that this node said was lost.
   void note_gap(const std::string& node) { judge_.note_gap(node); }
-  // Of a fault that has begun, ended or gone on: nodes that are replaced start empty.
+  // Notes a fault that has begun, ended or gone on. Nodes that are replaced start empty.
   void note_fault(const FaultRecord& fault);
 
  private:

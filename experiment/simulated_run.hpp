@@ -45,8 +45,8 @@ struct ReadySimulation {
   WorkloadMaker workload;
 };
 
-// Of a plan whose faults and workload are understood already. Throws UsageError, with its place,
-// for what the plan asks and a simulation cannot do.
+// Readies a plan whose faults and workload are understood already. Throws UsageError, with its
+// place, for what the plan asks and a simulation cannot do.
 ReadySimulation ready_simulation(const RunPlan& plan, const TargetManifest& manifest,
                                  FaultChoice faults, WorkloadMaker workload);
 ReadySimulation read_simulation(const RunPlan& plan, const TargetManifest& manifest);

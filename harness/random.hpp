@@ -50,7 +50,7 @@ class Random {
   std::int64_t between(std::int64_t low, std::int64_t high);
   std::chrono::nanoseconds between(std::chrono::nanoseconds low, std::chrono::nanoseconds high);
   bool chance(Ratio ratio);
-  // Of anything with size() and []; not empty.
+  // Picks from anything with size() and []. It must not be empty.
   template <typename List>
   decltype(auto) pick(const List& items) {
     return items[below(items.size())];

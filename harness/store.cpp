@@ -172,7 +172,7 @@ std::string read_file(const fs::path& path) {
   const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
   if (file.get() < 0) refuse("cannot open", path, errno);
   std::string content;
-  // Of most files the size is known, and a string that grows is copied again and again.
+  // Most files have a known size, and a string that grows is copied again and again.
   struct stat facts {};
   if (::fstat(file.get(), &facts) == 0 && S_ISREG(facts.st_mode)) {
     content.reserve(static_cast<std::size_t>(facts.st_size));

@@ -16,7 +16,7 @@ struct ListeningSocket {
   friend bool operator==(const ListeningSocket&, const ListeningSocket&) = default;
 };
 
-// Of the calling thread's namespace.
+// The sockets in the calling thread's namespace.
 std::vector<ListeningSocket> listening_sockets();
 // From the text of /proc/net/tcp or tcp6; lines that are no sockets are left out.
 std::vector<ListeningSocket> read_listening(std::string_view table);

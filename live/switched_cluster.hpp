@@ -76,7 +76,7 @@ class SwitchedCluster : public LiveCluster {
   // Once all are attached: the switch gets its thread.
   void start_switch(const RunPlan& plan, const RunFolder& folder);
 
-  // Of all machines.
+  // The addresses of all machines.
   const std::map<std::string, Ipv4>& addresses() const { return addresses_; }
   const NetworkNamespace& space_of(const std::string& name) const { return machine(name).space; }
   // Filled by the backend, only where the plan has faults of them.

@@ -29,7 +29,8 @@ FaultOrder StruckMembers::aim(const FaultDescription& fault, const FaultOrder& o
   }
   const std::vector<std::string> words = aim_.words_of(order);
   ResolvedTargets struck = aim_.resolve(words);
-  // Whoever is outside cannot leave: a node that is chosen by its role is another one then.
+  // A node that is outside cannot leave, so another one replaces a node that was chosen by its
+  // role.
   const auto is_out = [&](const NodeName& node) { return !is_member(node); };
   if (words != struck.nodes && std::ranges::all_of(struck.nodes, is_out)) {
     struck.nodes = cluster_.nodes();
@@ -96,7 +97,7 @@ std::optional<StruckMembers::Change> StruckMembers::next_change() const {
     if (told_.contains(node) || is_member(node) || !is_to_be_member(node)) continue;
     return Change{node, MemberChange::add};
   }
-  // Of two members neither can go without the other's word, and that may be lost.
+  // Neither of two members can go without the other's word, and that may be lost.
   const std::size_t members = cluster_.nodes().size() - presence_.outside.size();
   if (is_told(MemberChange::remove) || members <= 2) return std::nullopt;
   for (const NodeName& node : cluster_.nodes()) {
@@ -152,7 +153,7 @@ void StruckMembers::carry_out(const Change& change) {
     return;
   }
   presence_.outside.erase(node);
-  // Whoever holds it down starts it.
+  // A fault that holds the node down starts it when it ends.
   if (!presence_.is_held_down(node)) cluster_.start(node);
 }
 

@@ -63,7 +63,8 @@ struct PacketEffect {
   std::string_view bite;  // "dropped", for evidence
 };
 
-// Of lost packets not what queues dropped: a full receiving device is counted there as well.
+// Lost packets do not include what queues dropped: a full receiving device is counted there as
+// well.
 constexpr PacketEffect effects[] = {
     {"packet-delay",
      [](const Amounts& amounts, LinkRule& rule) { rule.delay = length_of(amounts, "delay_ms"); },

@@ -19,15 +19,15 @@ struct FaultScene {
   std::function<std::string(Capability)> cannot;
 };
 
-// Of a cluster that is not there yet. Where clients have one machine or many is the cluster's
-// affair, so every name that they may have is known.
+// The scene of a cluster that is not there yet. Where clients have one machine or many is the
+// cluster's affair, so every name that they may have is known.
 FaultScene scene_before(std::string backend, int nodes,
                         std::function<std::string(Capability)> cannot, int first_node = 1);
 
 // Where nodes can join and leave only as far as the manifest says how.
 FaultScene with_members(FaultScene scene, const Membership& membership);
 
-// Of a cluster that is there; it must outlive the scene.
+// The scene of an existing cluster, which must outlive it.
 inline FaultScene scene_of(const Cluster& cluster) {
   return {cluster.backend(), cluster.nodes(), cluster.client_machines(),
           [&cluster](Capability capability) { return cluster.cannot(capability); }};

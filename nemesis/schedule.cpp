@@ -124,7 +124,7 @@ class OrderStream {
 
 using Streams = std::vector<OrderStream>;
 
-// Of equals the first.
+// The first one wins among equals.
 std::optional<std::size_t> soonest(const Streams& streams) {
   std::optional<std::size_t> best;
   for (std::size_t i = 0; i < streams.size(); ++i) {

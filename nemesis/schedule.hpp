@@ -61,9 +61,8 @@ struct TimedOrder {
 };
 using TimedOrders = std::vector<TimedOrder>;  // ascending
 
-// Of several occurrences at one instant, what ends comes before what goes on and before what
-// starts, and of two of a sort the one that started first; so a script of what a random schedule
-// did does it in the same order.
+// Occurrences at one instant have an order: what ends, what goes on, what starts, and within each
+// the one that started first. So a script of what a random schedule did does it in the same order.
 
 // Endless. Requires at least one stream.
 GeneratorPtr random_schedule(const std::vector<FaultStreamOptions>& streams, const Random& random);

@@ -273,7 +273,8 @@ class CollectionRecogniser {
     return false;
   }
 
-  // Of a list: b stands before a, but a was acknowledged before b was sent; or two reads differ.
+  // A list is out of order when b stands before a though a was acknowledged before b was sent, or
+  // when two reads differ.
   bool wrong_order() {
     if (evidence_.model != "list") return false;
     for (const Operation* witness : core_) {

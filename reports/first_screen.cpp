@@ -139,7 +139,7 @@ void tell_run(const Report& report, ScreenText& text) {
   const RunRecord& record = *report.record;
   if (record.dropped) text.entry("", dropped_words(*record.dropped));
   text.entry("faults", fault_counts(record));
-  // Whoever spreads news is judged by both: how many messages it takes, and how long.
+  // A system that spreads news is judged by how many messages it takes, and how long.
   const std::vector<std::string> figures = message_words(report);
   for (std::size_t i = 0; i < figures.size() && figures.size() > 1; ++i) {
     text.entry(i == 0 ? "messages" : "", figures[i]);

@@ -76,7 +76,7 @@ std::string figure_of(const MessageLog& log, const BrokenInvariant& broken,
       broken.property + " is broken");
 }
 
-// Of transactions each answer may be right; what cannot be is their order.
+// Each answer to a transaction may be right. It is their order that is impossible.
 std::string_view words_for_answer(const Chapter& chapter) {
   return chapter.circles.empty() ? "an answer that cannot be" : "no order allows all answers";
 }

@@ -13,7 +13,7 @@ namespace faultrig {
 std::string story_card(const Report& report, const Chapter& chapter, bool is_first);
 // The command that repeats the run; empty where there is none.
 std::string repeat_part(const Report& report);
-// Of a valid run: what it does not show, and the command that would.
+// What a valid run does not show, and the command that would.
 std::string open_questions_part(const Report& report);
 
 }  // namespace faultrig

@@ -17,7 +17,8 @@ struct SuiteProblem {
 // By what a cell that is no good news is grouped: the fingerprint of an anomaly, else the reason
 // without its figures, which differ from seed to seed.
 std::string problem_name(const CellResult& cell);
-// Of all cells that are no good news, the worst first; those that were not run are left out.
+// The problems of all cells that are no good news, the worst first. Cells that were not run are
+// left out.
 std::vector<SuiteProblem> problems_of(const SuiteResults& results);
 
 struct CellChange {

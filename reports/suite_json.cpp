@@ -91,7 +91,7 @@ Value head_of(const SuiteResults& results) {
                      {"counts", Value(std::move(counts))}});
 }
 
-// Of a map with a list of cells, which are not read.
+// Reads a map that has a list of cells, and leaves the cells out.
 SuiteResults results_from_head(const Value& value, const std::string& file) {
   refuse_newer(value, suite_format, file);
   const Value* cells = value.find("cells");

@@ -57,7 +57,7 @@ struct CellResult {
   friend bool operator==(const CellResult&, const CellResult&) = default;
 };
 
-// Of the standings that may stop a build, those that do not.
+// The standings that could stop a build and are forgiven.
 struct Gate {
   bool unknown_passes = false;
   bool environment_passes = false;

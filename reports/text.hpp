@@ -15,7 +15,7 @@ std::string terminal_summary(const Report& report, bool colour);
 
 // VALID in green, UNKNOWN in yellow, INVALID in red; plain without colour.
 std::string painted(Validity validity, bool colour);
-// Of the run and of nodes that ended by themselves, the first few.
+// The first few warnings about the run and about nodes that ended by themselves.
 std::vector<std::string> warnings_of(const RunRecord& record);
 
 struct OutcomeCounts {

@@ -16,11 +16,11 @@
 
 namespace faultrig {
 
-// Of each node that was asked the answers to its reads.
+// The answers to the reads of each node that was asked.
 using LastAnswers = std::vector<std::vector<Value>>;
 
 struct FinalPhase {
-  // Of the client worker at `place` of `workers`; asked when the phase begins.
+  // The steps of the client worker at `place` of `workers`. Asked when the phase begins.
   std::function<std::vector<OperationSpec>(std::size_t place, std::size_t workers)> steps;
   // Whether this completion, which is ok, ends its step; by default it does.
   std::function<bool(const Event&)> is_done = [](const Event&) { return true; };

@@ -33,7 +33,7 @@ class SessionLoad {
     return operation;
   }
 
-  // Whoever goes on for a session that has ended knows nothing of what it was about.
+  // A client that goes on for a session that has ended knows nothing of what it was about.
   void see(const GeneratorEvent& happened) {
     const auto place = static_cast<std::size_t>(happened.worker);
     const bool has_ended = happened.event.type == EventType::info &&

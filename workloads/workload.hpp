@@ -48,7 +48,7 @@ using WorkloadMaker = std::function<Workload()>;
 struct WorkloadDescription {
   std::string name;
   std::string summary;
-  // Of a run on machines that names none: families that bring to light what the workload is after.
+  // Default families of faults for live runs: those that bring out what the workload looks for.
   std::vector<std::string> faults;
   std::string needs;  // what a target must promise for the verdict to mean anything, in a sentence
   // The same in words that manifests use: those of checkers/promises.hpp and of unpromised() below.

@@ -277,7 +277,8 @@ void build(const LabProgram& program, Confinement limits, const fs::path& folder
   }
 }
 
-// Of those whose file is there. The kit of one with threads tells it from a stepped one.
+// Chooses among the programs whose file is there. The kit of one with threads tells it from a
+// stepped one.
 const LabProgram* program_in(const Lab& lab, const std::function<bool(const fs::path&)>& is_there,
                              const GradingTools& tools) {
   const LabProgram* first = nullptr;

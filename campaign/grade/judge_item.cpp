@@ -27,7 +27,7 @@ constexpr const char* not_repeatable = "not repeatable";
 constexpr std::uint64_t enough_to_log = 10;
 // Fewer seeds than one in so many are no judgement.
 constexpr std::uint64_t fewest_judged = 10;
-// Of runs that do not repeat: so many more are made of a seed that failed, and so many must fail.
+// For runs that do not repeat: so many more are made of a seed that failed, and so many must fail.
 constexpr int live_repeats = 5, live_failures = 2;
 
 // A process that is gone does not say who ended it: want of memory does that as well. One that

@@ -19,7 +19,7 @@ namespace faultrig {
 // FNV-1a, 64 bits (Fowler, Noll, Vo); `start` is the digest of what came before.
 std::uint64_t digest_of(std::string_view text, std::uint64_t start = 0xcbf29ce484222325);
 
-// Of all names and contents; results of before are left out.
+// A digest of all file names and contents. Earlier results are left out.
 std::uint64_t digest_of_work(const std::filesystem::path& work);
 
 // Fills in `basis` of every item.

@@ -222,7 +222,7 @@ std::vector<UngradedWork> work_without_language(const Lab& lab) {
     const std::string& needed = (program.build.empty() ? program.command : program.build).front();
     const bool is_of_work = needed.find('/') != std::string::npos;
     const bool is_known = std::ranges::count(languages, needed, &Language::program) > 0;
-    // Of another language only the lab can say what it takes.
+    // Only the lab can say which packages another language needs.
     if (!is_of_work && !is_known && lab.packages.empty()) all.push_back({program.file, needed});
   }
   return all;

@@ -24,7 +24,7 @@ struct RunRefused : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-// Of the lab's seeds the first and the last ones, `machine_seeds` in all: the last are hidden ones.
+// The lab's first and last seeds, `machine_seeds` in all. The last ones are hidden.
 std::vector<std::uint64_t> seeds_for_threads(const Lab& lab);
 
 // The plan of a simulation as a live run can follow it: its latency becomes the mean of that in

@@ -24,7 +24,7 @@ void SeedWorth::note(std::size_t cell, const std::vector<std::uint32_t>& behavio
     const std::uint64_t bit = std::uint64_t{1} << (hash % 64);
     if ((shared_->seen[hash / 64 % shared_->seen.size()].fetch_or(bit) & bit) == 0) is_new = true;
   }
-  // Of two copies that come at once one may not count.
+  // When two copies come at once, one may not count.
   std::atomic<std::uint8_t>& dull = shared_->dull[combination];
   dull = static_cast<std::uint8_t>(dull << 1 | (is_new ? 0 : 1));
 }

@@ -25,8 +25,8 @@ class SeedWorth {
   explicit SeedWorth(const std::vector<PlannedCell>& cells);
 
   void note(std::size_t cell, const std::vector<std::uint32_t>& behaviour) const;
-  // Of the last eight runs of its combination 0: half or more showed something new, or the cell is
-  // to come first anyway; 1: some did; 2: none did.
+  // The rank by the last eight runs of its combination. 0: half or more showed something new, or
+  // the cell is to come first anyway; 1: some did; 2: none did.
   std::size_t rank_of(std::size_t cell) const;
 
  private:

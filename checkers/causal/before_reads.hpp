@@ -27,7 +27,7 @@ class BeforeReads {
     std::uint32_t read;
     std::uint32_t write = CausalHistory::none;
   };
-  // Of a read at this index: `from` and `to` are both before it.
+  // An edge that the read at this index adds. `from` and `to` are both before the read.
   struct Edge {
     ConflictEdge edge;
     std::uint32_t index;
@@ -80,7 +80,7 @@ class BeforeReads {
   void compare(std::uint32_t index, std::uint32_t slot, std::uint32_t write);
   std::uint32_t last_before(std::uint32_t slot, std::uint32_t bound);
 
-  // Of a slot, while this session is computed.
+  // The state of a slot while this session is computed.
   struct SlotState {
     std::uint32_t session = CausalHistory::none;  // the session this was set for
     std::uint32_t place = 0;                      // in writes: one past the last within the bound
@@ -98,8 +98,8 @@ class BeforeReads {
   // By index of the read; of the session itself a clock knows only what follows the read.
   Clocks base_;    // without any edge
   Clocks before_;  // with the edges of all later reads
-  // Of few sessions, a table is faster than to search: of an operation, the first index of a read
-  // that it is surely before.
+  // With few sessions a table is faster than a search. It gives each operation the index of the
+  // first read that surely follows it.
   bool fills_;
   std::vector<std::uint32_t> first_read_;
   std::vector<SlotState> slot_state_;

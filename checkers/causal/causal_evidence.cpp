@@ -125,7 +125,7 @@ std::string sentence_of(const NotCausal& evidence, CausalLevel promise) {
                                 named(last.from), past);
   }
   return broken +
-         "these would have to come one before the other, in a circle: " + cycle_words(evidence);
+         "these would have to come one before the other, in a cycle: " + cycle_words(evidence);
 }
 
 }  // namespace faultrig

@@ -38,7 +38,8 @@ struct CausalHistory {
   std::vector<std::uint32_t> session_begin;  // one more than there are sessions
   std::vector<std::uint32_t> session_of;     // of an operation
   std::vector<std::uint32_t> key_of;         // of an operation
-  // Of a read: the write it returned, `initial`, or none for a baseless one. Of a write: itself.
+  // The source of each read: the write it returned, `initial`, or none for a baseless read. Of a
+  // write: itself.
   std::vector<std::uint32_t> source_of;
   // A slot is a pair of key and session that wrote it; the slots of a key are neighbours, in order
   // of session.

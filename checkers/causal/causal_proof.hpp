@@ -32,7 +32,7 @@ struct CausalLink {
   std::uint32_t to;
   LinkReason reason;
   std::uint32_t read = CausalHistory::none;  // of a conflict order
-  // Of a conflict order: the links that lead from `from` to `read`; of an initial value, none.
+  // For a conflict order, the links that lead from `from` to `read`. An initial value has none.
   std::vector<std::uint32_t> premise = {};
 };
 

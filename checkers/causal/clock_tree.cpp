@@ -22,7 +22,7 @@ ClockTree::Clock ClockTree::join(Clock a, Clock b, unsigned shift) {
     is_a = is_a && both[i] == x;
     is_b = is_b && both[i] == y;
   }
-  // Of equals the older one, so that all come to share it.
+  // The older one wins among equals, so that all come to share it.
   if (is_a && is_b) return std::min(a, b);
   if (is_a) return a;
   if (is_b) return b;

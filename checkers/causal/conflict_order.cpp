@@ -7,7 +7,7 @@ namespace faultrig {
 namespace {
 
 using causal_numbers::none;
-// Of the stale reads so many are kept: the shortest story among the first few is told.
+// So many stale reads are kept. The shortest story among them is told.
 constexpr std::size_t most_stale = 8;
 
 class Sweep {

@@ -56,7 +56,7 @@ Value list_of(Value::List items) {
   return Value(std::move(items));
 }
 
-// Of `#object[class address what]` only the last part means something to people.
+// Only the last part of `#object[class address what]` means something to people.
 Value tagged(std::string_view tag, Value form) {
   const bool is_object = tag == "object" && form.is_list() && form.as_list().size() == 3;
   return is_object ? form.as_list()[2] : form;

@@ -92,7 +92,7 @@ class EventScanner : PlainScanner {
     std::string_view name;
     if (!string(name)) return false;
     const unsigned which = field_named(name);
-    // Of a field that is there twice the JSON reader knows which counts.
+    // A field that is there twice is left to the JSON reader, which knows the one that counts.
     if (which == 0 || (seen & which) != 0) return false;
     seen |= which;
     skip_space();

@@ -82,7 +82,7 @@ class Excerpt {
   }
 
  private:
-  // Of keyed values, [key value]: other reads ask for [key nil].
+  // Whether values are keyed, as [key value]. Other reads then ask for [key nil].
   bool is_keyed() const {
     return std::any_of(events_.begin(), events_.end(), [](const FoundMap& one) {
       const Value& value = part(one.map, "value");

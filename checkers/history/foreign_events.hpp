@@ -103,7 +103,7 @@ class ForeignEvents {
 
   bool is_log_ = true;  // no event came from a map
   bool has_key_parts_ = false;
-  // Of events that name no process, in order; as long as all of them have one.
+  // The ids of events that name no process, in order, as long as every such event has one.
   std::vector<Value> ids_;
   bool is_doubtful_ = false;  // something was told that may mean two things
   TimeScale scale_;

@@ -20,7 +20,7 @@ void finish_maps(MapEvents& maps, const ReadOptions& options, AnyHistory& result
 // Whether JSON lines are as faultrig writes them, down to the spaces.
 bool is_spelled_as_ours(std::string_view text);
 
-// Of a text that ends inside its last event.
+// The warning for a text that ends inside its last event.
 std::string cut_off_warning(const std::string& source, std::int64_t line);
 
 }  // namespace faultrig

@@ -24,7 +24,7 @@ struct SeenLine {
   bool is_sure = true;  // such a line shows the format
 };
 
-// Of Markdown, where a fence shares its line with an operation, or each line is code.
+// Removes Markdown's backticks: a fence may share its line with an operation, or each line is code.
 std::string_view in_no_backticks(std::string_view text) {
   text.remove_prefix(std::min(text.find_first_not_of('`'), text.size()));
   const std::string_view trimmed_end = without_blanks(text);

@@ -81,7 +81,7 @@ Cells cells_of(std::string_view line, char separator) {
   return cells;
 }
 
-// Of Markdown, below the names: |---|:--:|
+// Whether it is Markdown's line below the column names: |---|:--:|
 bool is_rule(std::string_view line) {
   return line.find("--") != line.npos && line.find_first_not_of("|-: \t\r+") == line.npos;
 }

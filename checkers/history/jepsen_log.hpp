@@ -4,7 +4,7 @@
 //   INFO [2021-04-13 23:32:29,000] jepsen worker 0 - jepsen.util 3  :invoke  ...     the console
 //   2021-04-13 23:32:29,000{GMT}  INFO  [jepsen worker 0] jepsen.util: 3  :invoke ... jepsen.log
 //
-// Of a log only such lines count; it gives times to the millisecond, history.txt gives none.
+// Only such lines of a log count. A log gives times to the millisecond, and history.txt gives none.
 // Between the fields are tabs, or the spaces that became of them. Cost: linear.
 #pragma once
 

@@ -154,7 +154,7 @@ bool is_steering(std::string_view character) {
          (character >= "\xE2\x81\xA6" && character <= "\xE2\x81\xA9");
 }
 
-// Of a character of two or three bytes.
+// The code point of a character of two or three bytes.
 unsigned code_of(std::string_view character) {
   const auto byte = [&](std::size_t at) {
     return static_cast<unsigned char>(character[at]) & 0x3Fu;

@@ -31,7 +31,7 @@ class OpenFields {
   std::string differing() const;
   // Those whose names nobody knows. They live as long as this.
   std::vector<Unheard> unheard() const;
-  // Of these the ones that may name an object.
+  // The fields among these that may name an object.
   std::vector<Unheard> possible_keys() const;
 
  private:

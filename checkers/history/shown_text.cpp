@@ -56,8 +56,8 @@ void put_escaped(std::string& out, char32_t point) {
   put(0xDC00 + ((point - 0x10000) & 0x3FF));
 }
 
-// Whoever runs a build obeys lines like these in what it prints: GitHub's runner "::name ...::..."
-// behind blanks, and one or the other "##[name]", "##vso[..." and "##teamcity[..." anywhere.
+// CI runners obey commands in a build's output: GitHub's obeys "::name ...::..." behind blanks, and
+// others "##[name]", "##vso[..." and "##teamcity[..." anywhere.
 bool begins_order(std::string_view text, bool is_first_word) {
   return (is_first_word && text.starts_with("::")) || text.starts_with("##[") ||
          text.starts_with("##vso[") || text.starts_with("##teamcity[");

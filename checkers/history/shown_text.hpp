@@ -8,7 +8,7 @@
 // Unicode 15, Default_Ignorable_Code_Point, and UAX #9 for bidirectional controls;
 // ActionCommand.cs of GitHub's runner. Cost: linear.
 //
-// Whoever breaks text into lines does so first, since any word may then begin one.
+// Break text into lines first, since any word may then begin a line.
 #pragma once
 
 #include <cstddef>

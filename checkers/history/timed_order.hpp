@@ -1,8 +1,8 @@
 // Operations of which both times are known, as events in order.
 //
-// Of two events at the same instant nobody knows which came first, so calls come before returns:
-// the operations overlap. A client that has several operations under way has as many lanes, each of
-// which does one thing at a time. Cost: n log n.
+// Two events at the same instant have no known order, so calls come before returns: the operations
+// overlap. A client that has several operations under way has as many lanes, each of which does one
+// thing at a time. Cost: n log n.
 #pragma once
 
 #include <cstddef>

@@ -105,7 +105,7 @@ class TimelineReader {
     }
   }
 
-  // Of rows with names; numbers that nobody draws.
+  // Gives a row with a name a process number that no drawing uses.
   ProcessId process_named(std::string_view name) {
     constexpr ProcessId first = 1'000'000;
     const auto known = std::find(names_.begin(), names_.end(), name);

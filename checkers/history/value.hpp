@@ -107,7 +107,7 @@ class Value {
   std::int64_t as_integer() const {
     return tag_ == Tag::integer ? held_.integer : integer_of_real();
   }
-  // Of kind real: the nearest double, infinite beyond their range.
+  // For kind real: the nearest double, infinite beyond the range of doubles.
   double as_real() const;
   // The name of a keyword.
   const std::string& as_string() const {
@@ -164,7 +164,7 @@ class Value {
   Value(const Counted* shared, Tag tag) : held_{.shared = shared}, tag_(tag) {}
 
   bool is_shared() const { return tag_ >= Tag::text; }
-  // Of that type, which the tag says.
+  // The shared value. T is the type that the tag names.
   template <typename T>
   const T& shared() const {
     return static_cast<const Shared<T>*>(held_.shared)->value;

@@ -33,7 +33,7 @@ struct Problem {
   Wide off = 0;
 };
 
-// Of several problems of a read the gravest kind, and of that the first account.
+// A read may have several problems. The gravest kind counts, and within it the first account.
 class BankJudge {
  public:
   explicit BankJudge(const BankRules& rules) : rules_(rules) {}

@@ -13,7 +13,7 @@
 namespace faultrig {
 namespace {
 
-// Of one disagreement; a run has as many clients as its plan likes.
+// The values shown for one disagreement. A run may have any number of clients.
 constexpr std::size_t shown_values = 4;
 constexpr std::size_t shown_readers = 6;
 

@@ -47,7 +47,7 @@ void compare_with_past(std::vector<const Operation*> operations, bool may_be_equ
   }
 }
 
-// Whoever is refused must change nothing. What the guarded thing held at first is not known, so
+// A refused request must change nothing. What the guarded thing held at first is not known, so
 // reads are judged once a write has been accepted. Nil: the history does not say what was written.
 void judge_reads(const ObjectOperations& object, PropertyFindings& findings) {
   std::map<Value, const Operation*> refused;  // by value; nullptr: another write may explain it

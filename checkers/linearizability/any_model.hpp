@@ -27,7 +27,7 @@ class AnyModel {
  public:
   struct Command {
     std::array<std::uint64_t, 2> words;
-    // Of two commands of one model: whether they are the same.
+    // Whether two commands of one model are the same.
     friend bool operator==(const Command&, const Command&) = default;
   };
 
@@ -35,11 +35,11 @@ class AnyModel {
   virtual Command compile(const Operation& operation) = 0;
   virtual ModelState initial() const = 0;
   virtual std::optional<ModelState> step(ModelState state, const Command& command) = 0;
-  // Of an object that knows of time: the operation began at `invoked_at`, and some operation that
-  // is not placed ends at `deadline`. Others just take the step.
+  // A step of an object that knows of time. The operation began at `invoked_at`, and some unplaced
+  // operation ends at `deadline`. Others just take the step.
   virtual std::optional<ModelState> step_within(ModelState state, const Command& command,
                                                 std::int64_t invoked_at, std::int64_t deadline) = 0;
-  // Of such an object: whether equal operations differ by when they began.
+  // Whether such an object tells equal operations apart by when they began.
   virtual bool cares_when() const = 0;
   virtual bool is_pure(const Command& command) const = 0;
   virtual bool is_blind(const Command& command) const = 0;
@@ -53,7 +53,7 @@ class AnyModel {
 
   // The state in which a look that saw "anything but" is impossible; nothing for all others.
   virtual std::optional<ModelState> excluded(const Command& command) const = 0;
-  // Of a register that is appended to: the number of what a command appends, and the value that
+  // For a register that is appended to: the number of what a command appends, and the value that
   // such a number or a state stands for.
   virtual std::optional<ModelState> appended(const Command& command) const = 0;
   virtual const Value& value_of(ModelState state) const = 0;
@@ -62,16 +62,16 @@ class AnyModel {
 
   // Asked when all commands are compiled.
   virtual ObjectParts parts() const = 0;
-  // Of those: appends what a command does to each part.
+  // For those objects: appends what a command does to each part.
   virtual void add_accesses(const Command& command, std::vector<PartAccess>& accesses) const = 0;
   // What a part that is written holds.
   virtual std::int64_t part_in(ModelState state, std::uint32_t part) const = 0;
 
   virtual CollectionKind collection() const = 0;
-  // Of collections: whether there is nothing in it at first, and a command without its interval.
+  // For collections: whether it starts empty, and a command without its interval.
   virtual bool starts_empty() const = 0;
-  // Of collections: numbers of the values that a state holds. Valid until the model is asked to
-  // step or compile.
+  // For collections: the numbers of the values that a state holds. Valid until the model is asked
+  // to step or compile.
   virtual std::span<const std::uint32_t> contents(ModelState state) const = 0;
   virtual CollectionOperation as_collection(const Command& command) const = 0;
 };

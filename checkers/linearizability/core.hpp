@@ -155,7 +155,7 @@ class CoreShrinker {
     }
   }
 
-  // Whoever asks had more to try, so the core is not known to be minimal then.
+  // The caller asks only when it has more to try, so the core is then not known to be minimal.
   bool is_over() {
     const bool is_over = steps_ >= limits_.steps || limits_.stop.stop_requested();
     is_minimal_ = is_minimal_ && !is_over;

@@ -40,7 +40,7 @@ struct Decision {
   static constexpr std::string_view repair = "repair of an order";  // in turns with that
 };
 
-// Of a model that remembers only the last write; nothing for what no register does.
+// For a model that remembers only the last write. Nothing for what no register does.
 std::optional<RegisterOperation> as_register_operation(const AnyModel& model,
                                                        const Interval& interval);
 // The intervals as operations of a register; nothing when the model's state is more than what the

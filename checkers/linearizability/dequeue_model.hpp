@@ -71,7 +71,7 @@ class DequeueModel : public AccumulatingModel {
   };
   Content content(ModelState state) const;
   ModelState number_of(Content content);
-  // Of the enqueues that are left.
+  // The first end among the enqueues that are left.
   std::int64_t first_end(std::uint32_t gone) const {
     return gone < certain_ ? enqueues_[gone].completed_at : Operation::never;
   }

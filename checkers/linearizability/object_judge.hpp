@@ -45,12 +45,12 @@ class ObjectJudge {
   // Adds to what earlier attempts with smaller limits have spent. Safe to call from many threads.
   virtual void judge(const Subhistory& subhistory, const SearchLimits& limits,
                      ObjectResult& result) const = 0;
-  // Of an object that is not linearizable: the minimal core and how far one gets.
+  // Explains an object that is not linearizable: the minimal core, and how far an order gets.
   virtual NotLinearizable explain(const Subhistory& subhistory, const ObjectResult& result,
                                   const SearchLimits& limits) const = 0;
-  // Of one that is linearizable: its operations in an order that has been verified. Nothing when
-  // what decided knows no order and the limits allow no search for one. Throws std::logic_error
-  // when the verifier refuses it.
+  // The operations of a linearizable object, in an order that has been verified. Nothing when what
+  // decided knows no order and the limits allow no search for one. Throws std::logic_error when the
+  // verifier refuses it.
   virtual std::optional<std::vector<Operation>> linearization(const Subhistory& subhistory,
                                                               const ObjectResult& result,
                                                               const SearchLimits& limits) const = 0;

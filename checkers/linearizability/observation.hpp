@@ -52,8 +52,8 @@ class ObservationGraph {
     std::uint32_t number;
     std::int64_t invoked_at;
   };
-  // Of the certain mutations in order of completion: the latest invoked so far, and the latest
-  // invoked among those that wrote something else than that one.
+  // Among the certain mutations in order of completion: the latest invoked so far, and the latest
+  // invoked that wrote another value than that one.
   struct Latest {
     std::int64_t completed_at;
     std::uint32_t first;
@@ -75,7 +75,8 @@ class ObservationGraph {
 
   std::span<const Sighting> sightings_;
   ModelState initial_;
-  // Of one state, in order of invocation. Unknown writers apart: nothing surely overwrites them.
+  // The writers of one state, in order of invocation. Unknown writers apart: nothing surely
+  // overwrites them.
   struct Writers {
     std::vector<std::uint32_t> certain;
     std::vector<std::int64_t> latest_completion;  // of the certain ones up to this
@@ -84,7 +85,7 @@ class ObservationGraph {
   std::vector<std::uint32_t> all_writers_of(ModelState state) const;
 
   std::vector<Writers> writers_of_;  // by state
-  // Of each writer, who needs it kept; made when first asked for, since it can be large.
+  // The operations that need each writer kept. It can be large, so it is made on first use.
   std::vector<std::vector<std::uint32_t>> dependents_;
   std::vector<Latest> latest_;
   std::vector<Latest> latest_blind_;  // the same of mutations that saw nothing: a shorter story

@@ -29,7 +29,7 @@ struct Width {
 // A beam leaves unknown mutations out where it can, so that no beam is wide enough for some.
 constexpr std::array<Width, 3> widths = {
     {{Fidelity::beam, 16}, {Fidelity::beam, 256}, {Fidelity::exact, 0}}};
-// Of one doubt; a hundredth of what a run's checkers may spend by default.
+// The limits for one doubt: a hundredth of what a run's checkers may spend by default.
 const SearchLimits doubt_limits{2'000'000, std::size_t{64} << 20};
 const SearchLimits frontier_limits{100'000'000, std::size_t{64} << 20};
 

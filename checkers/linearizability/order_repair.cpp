@@ -66,7 +66,7 @@ OrderRepair::Moment OrderRepair::begin_of(std::uint32_t interval) const {
   return intervals_[interval].invoked_at * moments_an_event;
 }
 
-// Of a certain one.
+// The interval must be a certain one.
 OrderRepair::Moment OrderRepair::end_of(std::uint32_t interval) const {
   return intervals_[interval].completed_at * moments_an_event;
 }
@@ -244,8 +244,8 @@ std::uint32_t OrderRepair::some_unknown_write(const Access& reader) {
   return unknown[begun - 1 - below(std::min(begun, std::size_t{2} << below(8)))];
 }
 
-// Of the value that was seen: an interval that stands nearby or is unknown; none where a few draws
-// find none.
+// A writer of the value that was seen: an interval that stands nearby or is unknown. None where a
+// few draws find none.
 std::uint32_t OrderRepair::some_writer(std::uint32_t read) {
   const Access& reader = accesses_[read];
   const Part& part = parts_[reader.part];

@@ -29,7 +29,7 @@ namespace faultrig {
 
 class OrderRepair {
  public:
-  // Of an object whose parts are written. Keeps references to both.
+  // The object must be one whose parts are written. Keeps references to both.
   OrderRepair(AnyModel& model, std::span<const Interval> intervals);
 
   // Goes on until it has taken so many steps in all. Nothing where it is of no use.

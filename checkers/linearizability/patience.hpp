@@ -24,7 +24,8 @@ struct SearchPatience {
   std::int64_t events = Operation::never;
 
   bool is_endless() const { return events == Operation::never; }
-  // Of one that began at `invoked_at`, where the search has come to `now`.
+  // Whether it is over for an operation that began at `invoked_at`, now that the search is at
+  // `now`.
   bool is_over(std::int64_t invoked_at, std::int64_t now) const {
     return !is_endless() && invoked_at + events < now;
   }

@@ -16,10 +16,10 @@
 //   each dequeue take effect as soon as it and all before it, enqueue included, have begun; by (2)
 //   that is before it ends.
 //
-// Of equal enqueues that may be taken the first to end is: where an order takes the other, and this
-// one later, they may change places. Both began before all that is left ended, and what ends first
-// holds up most. One of unknown outcome never ends, and holds up nothing. A dequeue of unknown
-// outcome may take any value that may leave, which is one candidate for each value.
+// The first to end is taken among equal enqueues: where an order takes another, and this one later,
+// the two may change places. Both began before all that is left ended, and what ends first holds up
+// most. One of unknown outcome never ends, and holds up nothing. A dequeue of unknown outcome may
+// take any value that may leave, which is one candidate for each value.
 //
 // (Henzinger, Sezgin and Vafeiadis 2013, "Aspect-oriented linearizability proofs", for the patterns
 // that forbid an order; Lee and Mathur, "Fixed parameter tractable linearizability monitoring",

@@ -37,7 +37,7 @@ std::size_t ReachableSums::begun_by(std::int64_t moment) const {
 
 bool ReachableSums::can_be_reached(std::int64_t sum, std::span<const std::uint32_t> open,
                                    std::int64_t deadline) const {
-  // Of the certain ones that have begun only the open ones are left.
+  // Among the certain operations that have begun, only the open ones are left.
   const Range& begun = certain_until_[begun_by(deadline)];
   Range from{sum - begun.down, sum - begun.up};
   for (const std::uint32_t interval : open) {

@@ -37,7 +37,7 @@ namespace faultrig {
 
 class ReadToRead {
  public:
-  // Of an object with weights. Keeps references to the model and the intervals.
+  // The object must have weights. Keeps references to the model and the intervals.
   ReadToRead(AnyModel& model, std::span<const Interval> intervals, SumWeights weights);
 
   // Goes on until it has taken so many steps in all. Nothing when it has come to its end without a
@@ -105,7 +105,7 @@ class ReadToRead {
   bool has_left_out_ = false;
   std::uint64_t steps_ = 0;
 
-  // Of the node that is expanded:
+  // The node that is being expanded:
   std::int64_t deadline_ = 0;             // when the first unplaced read ends
   std::int64_t horizon_ = 0;              // when the first ends of those that are not looked at
   std::vector<std::uint32_t> reads_;      // intervals

@@ -21,7 +21,7 @@ struct StackHistory {
 
   std::vector<std::uint32_t> certain;  // numbers of the certain intervals
   std::vector<Action> actions;         // of each
-  // Of each pop: when the last of its equals that end before it began.
+  // For each pop: the beginning of the last equal pop that ends before it.
   std::vector<std::int64_t> earlier_pops;
   std::uint32_t values = 0;                             // one more than the largest
   std::vector<std::vector<std::int64_t>> pushes_begun;  // of the certain ones by value, ascending
@@ -30,7 +30,7 @@ struct StackHistory {
   std::vector<std::vector<std::uint32_t>> unknown = {{}};
   std::vector<std::uint32_t> unknown_pushes;  // by value: where in `unknown`, or none
 
-  // Of a model that is a stack.
+  // The model must be a stack.
   StackHistory(const AnyModel& model, std::span<const Interval> intervals);
   // Whether a certain push of the value begins in between.
   bool is_pushed(std::uint32_t value, std::int64_t after, std::int64_t before) const;

@@ -58,8 +58,8 @@ std::uint32_t StackSearch::open_of(std::uint32_t group) const {
   return intervals_[members[used]].invoked_at > deadline() ? none : members[used];
 }
 
-// Of an unknown operation that may come next. About half of them never happen, so an order that
-// leaves none of a kind is unlikely, and has none to explain what comes later.
+// The cost of an unknown operation that may come next. About half of them never happen, so an order
+// that leaves none of a kind is unlikely, and has none to explain what comes later.
 std::int32_t StackSearch::cost_of_next(std::uint32_t group) const {
   const std::vector<std::uint32_t>& members = history_.unknown[group];
   const auto used = static_cast<std::int64_t>(counters_.get(words_.data() + counter_words_, group));
@@ -133,7 +133,7 @@ void StackSearch::enter(Way way) {
   std::push_heap(waiting_.begin(), waiting_.end());
 }
 
-// Of each kind and value the first to end.
+// Finds the first operation to end for each kind and value.
 void StackSearch::find_open() {
   for (const std::uint32_t number : open_) first_like(number) = none;
   open_.clear();

@@ -8,11 +8,11 @@
 // tractable linearizability monitoring", arXiv 2509.05586, for stacks as a question about a
 // language.)
 //
-// Of all orders only some need be tried: those that use the fewest operations of unknown outcome,
-// of these those with the least sum of the positions of sightings of emptiness and of pops that
-// take what a certain push or nobody pushed, and of these those in which what may wait does, and
-// equal operations stand by their ends. Each rule holds for such an order, since one that breaks it
-// can be changed into a better one.
+// Only some orders need be tried. They use the fewest operations of unknown outcome. Among those,
+// they have the least sum of the positions of sightings of emptiness and of pops that take what a
+// certain push or nobody pushed. Among those, what may wait does, and equal operations stand by
+// their ends. Each rule holds for such an order, since one that breaks it can be changed into a
+// better one.
 // - Who saw emptiness comes as soon as the stack is empty.
 // - Of equal operations that may come next the first to end does.
 // - A pop p that may take the top x does so at once, if every pop of that value that ends earlier
@@ -58,7 +58,7 @@ struct StackSearchRound {
 
 class StackSearch {
  public:
-  // Of a model that is a stack. Keeps references to both; results speak of the intervals' numbers.
+  // The model must be a stack. Keeps references to both; results speak of the intervals' numbers.
   StackSearch(const AnyModel& model, std::span<const Interval> intervals,
               const SearchLimits& limits, const StackSearchRound& round);
 

@@ -26,7 +26,7 @@ class SumsByMoment {
     std::int64_t above;
     std::int64_t below;
   };
-  // Of everything before the moment.
+  // The step that sums up everything before the moment.
   Step before(std::int64_t moment) const {
     const auto at = std::ranges::lower_bound(steps_, moment, {}, &Step::moment);
     return at == steps_.begin() ? Step{} : *(at - 1);

@@ -24,7 +24,7 @@ namespace faultrig {
 class TowardsReads {
  public:
   static constexpr std::uint32_t none = ~std::uint32_t{0};
-  // Of what is open; unused places are `none`.
+  // A choice of open operations. Unused places are `none`.
   using Way = std::array<std::uint32_t, 4>;
 
   TowardsReads(const AnyModel& model, std::span<const Interval> intervals);

@@ -7,7 +7,7 @@
 namespace faultrig {
 namespace {
 
-// Of try_lock, try-lock and tryLock.
+// One spelling for try_lock, try-lock and tryLock.
 std::string plain(std::string_view name) {
   std::string letters;
   for (const char c : name) {

@@ -197,7 +197,7 @@ void RuleJudge::compare(Followed& followed, const NodeEvent& event) {
   const bool holds = rule.form == Rule::Form::one     ? *value == before.value
                      : rule.form == Rule::Form::grows ? *value > before.value
                                                       : *value >= before.value;
-  // Of several nodes' events nobody knows which came first.
+  // Events of different nodes have no known order.
   const bool is_in_order = hearing_.is_ordered || event.node == before.node;
   if (!holds && (rule.form == Rule::Form::one || is_in_order || *value == before.value)) {
     report(followed, event.node, event.at,

@@ -47,8 +47,8 @@ class OrderAssumer {
     }
   }
 
-  // Of each key those meetings count that ended before this one began, and that no other one
-  // follows which did so as well.
+  // On each key, a meeting counts if it ended before this one began and no other such meeting
+  // follows it.
   void follow_time() {
     struct Ended {
       std::uint32_t transaction;
@@ -144,7 +144,7 @@ class OrderAssumer {
     }
   }
 
-  // Of a key whose versions go round nothing is taken for granted.
+  // Nothing is assumed about a key whose versions form a cycle.
   void drop_contradictory_keys() {
     std::unordered_map<std::uint32_t, std::uint32_t> missing;  // of a version: pairs before it
     for (const VersionPair& pair : pairs_) {

@@ -52,7 +52,7 @@ class CausalScan {
   struct Writer {
     std::uint32_t transaction, place;
   };
-  // Of one session and one key.
+  // The writes of one session to one key.
   struct Writes {
     std::uint32_t session;
     std::uint32_t begin, end;  // in `writers_`

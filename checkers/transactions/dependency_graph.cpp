@@ -139,7 +139,7 @@ class GraphBuilder {
       add_all_missed(reader, read, missed, place);
     } else if (place < chain.size()) {
       add(reader, writer_of(chain[place]), missed);
-      // Of a register the others follow that one, and not each other.
+      // A register's other versions follow that one, and not each other.
       const bool is_register = history_.kind == TransactionHistory::Kind::registers;
       if (is_register && !orders_.open_of(read.key).empty()) {
         at_end_.push_back({read.key, reader, missed});

@@ -55,7 +55,7 @@ std::optional<IsolationLevel> isolation_from(std::string_view name);
 // All that isolation_from takes, the levels' own first.
 std::vector<std::string> isolation_names();
 
-// Whoever keeps `stronger` keeps `weaker`.
+// Whether keeping `stronger` keeps `weaker`.
 bool implies(IsolationLevel stronger, IsolationLevel weaker);
 
 // What a circle of transactions looks like that a level forbids.

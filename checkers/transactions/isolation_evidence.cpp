@@ -89,7 +89,7 @@ class EvidenceWriter {
   }
 
   // `versions`: those that the order of two writes is about, if that is known; else they are found.
-  // Of anything that was missed, they are what was read and what was missed.
+  // For an edge by a missed write, they are the version that was read and the one that was missed.
   Step explained(std::uint32_t from, std::uint32_t to, Dependency kind,
                  VersionPair& versions) const {
     switch (kind) {
@@ -232,7 +232,7 @@ class EvidenceWriter {
     return inferred(from, to, Reason::missed_it, versions);
   }
 
-  // Of a register: what `writer` wrote after it had read the same version.
+  // The version of a register that `writer` wrote after it had read the same version.
   std::uint32_t update_of(const Access& read, std::uint32_t writer) const {
     bool has_read = false;
     for (const Access& access : history_.accesses_of(writer)) {

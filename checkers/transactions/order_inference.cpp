@@ -89,7 +89,7 @@ class PairInference {
       std::sort(found_.begin(), found_.end());
       std::swap(found_, result.pairs);
       // What is known stays known, so that it is all when nothing was added.
-      // Of very many pairs the last few are left to the search, which is cheaper than to go on.
+      // With very many pairs the last few are left to the search, which is cheaper than going on.
       const std::size_t least_gain = before > many_pairs ? before / 10 : 1;
       const bool is_settled = result.open.empty() || result.open.size() + least_gain > before;
       before = result.open.size();
@@ -183,7 +183,7 @@ class PairInference {
         if (after.has(a, b)) continue;
         spend(1);
         const bool stays = must_precede(versions[a], versions[b], events, reach);
-        // Of what was only seen nothing else tells a contradiction.
+        // Nothing else reveals a contradiction in what was only seen.
         const bool turns = (!stays || limits_.is_one_round) &&
                            must_precede(versions[b], versions[a], events, reach);
         if (stays) after.add(a, b);

@@ -1,8 +1,8 @@
 // Who shows that one version of a key came before another, so that a circle can name its witnesses.
 //
-// Of a list that is whoever read the one with the other behind it, or without it, since lists grow
-// at their ends. Of a register it is somebody who read the later version after he had seen whoever
-// wrote the earlier one, or something that came of that: had that been the later one, he would have
+// A list's witness read the one version with the other behind it, or without it, since lists grow
+// at their ends. A register's witness read the later version after it had seen the writer of the
+// earlier one, or something that came of that: had that been the later one, it would have
 // missed it. Cost: linear for each pair, beside a graph that is made for the first one.
 #pragma once
 

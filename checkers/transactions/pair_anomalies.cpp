@@ -72,7 +72,7 @@ class PairScan {
     const bool are_lists = history_.kind == TransactionHistory::Kind::lists;
     std::unordered_map<std::uint32_t, KeyReads> reads_of;  // of a key
     for (const OutsideRead& read : reads) {
-      // Of a register it is only known that the initial version comes first.
+      // All that is known of a register's order is that the initial version comes first.
       const bool shows_all = !are_lists && read.access.version != before_first;
       const auto [of_key, is_first] = reads_of.try_emplace(read.access.key);
       of_key->second.add(read.order, shows_all ? none : read.access.length);
@@ -141,7 +141,7 @@ class SessionScan {
     for (const Access& access : history_.accesses_of(transaction)) {
       if (!access.is_write || history_.versions[access.version].is_ambiguous) continue;
       const auto [own, is_first] = written.try_emplace(access.key, access.version);
-      // Of lists the one that comes last, or that no read shows at all.
+      // For lists, take the version that comes last, or that no read shows at all.
       if (!is_first && place_of(own->second) <= place_of(access.version)) {
         own->second = access.version;
       }
@@ -153,7 +153,7 @@ class SessionScan {
     return history_.versions[version].position;
   }
 
-  // Of a register it is only known that the initial version comes first.
+  // All that is known of a register's order is that the initial version comes first.
   bool misses(const Access& read, std::uint32_t version) const {
     return history_.kind == TransactionHistory::Kind::lists ? read.length <= place_of(version)
                                                             : read.version == before_first;

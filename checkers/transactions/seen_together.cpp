@@ -95,7 +95,7 @@ class ViewScan {
     }
   }
 
-  // Of what the client wrote before, the last of each key is enough: its order counts anyhow.
+  // The client's last earlier write to each key is enough: its order counts anyhow.
   void look_at_session(std::uint32_t transaction) {
     auto& written = written_by_[history_.lives[transaction].process];
     for (const OuterRead& read : reads_) {

@@ -21,13 +21,13 @@ struct ViewRule {
   // What a client did before counts as seen.
   bool has_sessions;
 };
-// Of a level that is_view(); of others, that of read atomic.
+// The rule of a level that is_view(). Other levels get that of read atomic.
 constexpr ViewRule view_of(IsolationLevel level) {
   return {is_monotonic_view(level), level == IsolationLevel::strong_session_read_atomic};
 }
 
-// Of registers. Nothing when somebody saw a transaction and a key that it wrote as nobody had
-// written it: then no order helps.
+// The pairs of versions of registers that such views order. Nothing when somebody saw a transaction
+// and a key that it wrote as nobody had written it: then no order helps.
 std::optional<std::vector<VersionPair>> pairs_seen_together(const TransactionHistory& history,
                                                             const ViewRule& rule);
 

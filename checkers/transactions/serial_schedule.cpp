@@ -97,7 +97,8 @@ class SerialScheduler {
     return before_[one] != none && !is_over(before_[one]);
   }
 
-  // Whoever began before the first end that is to come may be next, once its session is there.
+  // A transaction may be next if it began before the first end to come and its session has reached
+  // it.
   void admit() {
     while (is_over(ends_[next_end_])) ++next_end_;
     horizon_ = end_of(ends_[next_end_]);
@@ -319,7 +320,7 @@ bool is_in_order_of_begin(const TransactionHistory& history) {
                         [](const auto& a, const auto& b) { return a.begin < b.begin; });
 }
 
-// Of those that have an end.
+// Only transactions that have an end count.
 std::uint64_t most_under_way(const TransactionHistory& history) {
   std::uint64_t most = 0, now = 0;
   for (const TransactionMoment& moment : moments_of(history)) {

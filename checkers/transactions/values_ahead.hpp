@@ -11,7 +11,7 @@ namespace faultrig {
 
 class ValuesAhead {
  public:
-  // Of transactions: lists of lists.
+  // The operations are transactions: lists of lists.
   explicit ValuesAhead(std::span<const Operation> operations) : operations_(operations) {}
 
   // Before each operation is read, in their order: one level of its tree after the other, so that

@@ -56,7 +56,7 @@ class VersionOrders {
   std::vector<std::uint32_t> open_begin_;
   std::vector<std::uint32_t> open_;
   std::vector<std::uint32_t> position_;
-  // Of a list: how many versions of the chain its first 0, 1, 2 ... elements are.
+  // For a list: how many versions of the chain its first 0, 1, 2 ... elements are.
   std::vector<std::uint32_t> shown_;
 };
 

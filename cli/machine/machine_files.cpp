@@ -119,7 +119,7 @@ void take_file(const fs::path& file, live::ImageParts& parts) {
   if (!is_program && !is_of_system(file)) take_folder_of(file, parts);
 }
 
-// Of the machine, by their beginnings; and what bash takes for a connection.
+// Whether the path begins like a device of the machine, or like what bash takes for a connection.
 bool is_device_of_machine(std::string_view path) {
   constexpr std::string_view all[] = {"null", "zero", "full", "random",  "urandom", "std",
                                       "fd",   "tty",  "pt",   "shm",     "fuse",    "net/tun",

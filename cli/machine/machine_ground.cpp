@@ -36,7 +36,7 @@ std::chrono::seconds planned_length(const RunPlan& plan) {
                                                           plan.progress + plan.convergence);
 }
 
-// Of this machine's time: forty times what the run is meant to take, and ten minutes to get there.
+// The budget in this computer's time: forty times the planned length, and ten minutes to get there.
 std::chrono::seconds budget_for(const RunPlan& plan) {
   const std::chrono::seconds given = live::machine_options(plan).budget;
   return given.count() > 0 ? given : std::chrono::minutes(10) + 40 * planned_length(plan);

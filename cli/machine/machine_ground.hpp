@@ -23,10 +23,10 @@ struct MachineTask {
   std::string repeat_with;
   std::filesystem::path folder;  // exists; becomes the run folder
   bool tells_ladder = false;
-  // Of another run, up to the moment from which this one is to go another way; empty: it has no
-  // past but its own.
+  // The course of another run up to the moment at which this one leaves it. Empty: this run has
+  // only its own past.
   live::MachineCourse past = {};
-  // Of a run that is repeated: all that its machine was asked, word for word. Empty: by the above.
+  // For a run that is repeated: all that its machine was asked, word for word. Empty: by the above.
   live::MachineCourse course = {};
 };
 

@@ -17,7 +17,7 @@ bool was_in_machine(const StoredRun& run);
 // The machine of a stored run: kernel and image are those that it names, where they are still here
 // or can be fetched.
 live::MachineParts machine_of(const StoredRun& stored);
-// Of a run that goes on from a moment of another one; else empty.
+// The past of a run that goes on from a moment of another one. Empty for other runs.
 live::MachineCourse past_in_machine(const std::filesystem::path& run);
 // All that its machine was asked. Throws UsageError where that is not known.
 live::MachineCourse course_in_machine(const StoredRun& stored, const live::MachineParts& parts);

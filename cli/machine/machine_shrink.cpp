@@ -174,7 +174,7 @@ class MachineShrinker {
   RunPlan plan_;
   PastRun run_;
   MachineTrials trials_;
-  // Of the best run so far, which is the stored one until there is a `best_`:
+  // The best run so far, which is the stored one until there is a `best_`:
   live::MachineCourse course_;
   FaultPlaces kept_;
   std::optional<MachineTrial> best_;

@@ -32,7 +32,7 @@ SeedOutcome seed_outcome(const FolderVerdict& verdict, std::uint64_t seed);
 
 // The past of a run that goes on from that one, early enough to keep a fault from striking `at`.
 live::MachineCourse past_before(Time at, const live::MachineCourse& course);
-// Of a run with such a past, which its plan does not tell.
+// The command for a run with such a past, which its plan does not tell.
 std::string command_to_replay(const RunPlan& plan);
 
 struct MachineTrial {

@@ -5,7 +5,7 @@ namespace faultrig {
 void Roles::observe(const TraceEvent& event) {
   if (leader_event_.empty() || event.event != leader_event_) return;
   const std::int64_t term = event.fields.integer_or("term", 0);
-  // Of two nodes that lead in one term (a bug we hunt) the later one counts.
+  // The later node counts when two lead in one term, which is a bug that we hunt.
   if (term < term_) return;
   term_ = term;
   leader_ = event.node;

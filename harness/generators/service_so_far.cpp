@@ -9,7 +9,7 @@ using std::chrono::milliseconds;
 
 constexpr Duration shortest_outage = milliseconds(200);
 constexpr int silences_of_an_outage = 10;  // as long as so many usual ones
-// Whoever has been silent for so long may need a fault's end, which starts nodes again.
+// A system that has been silent for so long may need a fault's end, which starts nodes again.
 constexpr Duration longest_patience = milliseconds(20'000);
 
 }  // namespace

@@ -8,7 +8,7 @@ namespace {
 
 using Neighbours = std::vector<std::size_t>;
 
-// Of the node at `place` among `count`.
+// The neighbours of the node at `place` among `count`.
 Neighbours in_grid(std::size_t place, std::size_t count) {
   std::size_t width = 1;
   while (width * width < count) ++width;

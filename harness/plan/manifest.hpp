@@ -112,7 +112,8 @@ struct TargetManifest {
   std::vector<std::string> command;  // program and arguments, with placeholders
   std::map<std::string, std::string> environment;
   std::vector<NodeCommand> processes;  // instead of `command`, which then is that of the first
-  // Of systemd, as "etcd.service": the node runs already, and `command` only follows its journal.
+  // Units of systemd, as "etcd.service". The node runs already, and `command` only follows its
+  // journal.
   std::vector<std::string> units;
   std::vector<NodeFile> files;
   int user = 0;  // the id as which programs run; 0: as they are

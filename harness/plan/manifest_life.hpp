@@ -7,10 +7,10 @@
 
 namespace faultrig {
 
-// Of [node]: its files and processes. Throw UsageError, with its place.
+// Reads the files and processes of [node]. Throw UsageError, with its place.
 void read_processes(const TomlTable& node, TargetManifest& manifest);
 void read_files(const TomlTable& node, TargetManifest& manifest);
-// Of the whole manifest: nodes, packages, [setup], [ready], [roles], [logs], [client].
+// Reads nodes, packages, [setup], [ready], [roles], [logs] and [client].
 void read_life(const TomlTable& root, TargetManifest& manifest);
 // `node.units`, after the node's commands; and, after all else, what does not go with them.
 void read_units(const Options& node, TargetManifest& manifest);

@@ -56,7 +56,7 @@ class Options {
 
   // Throws UsageError naming the first option that is not in `known`, its place and the nearest.
   void expect_only(const std::vector<std::string>& known) const;
-  // Of `name`; of the table when it is absent.
+  // The place of `name`, or of the table when `name` is absent.
   SourcePlace place(std::string_view name = "") const;
   // A UsageError at that place.
   UsageError error(std::string_view name, std::string message, std::string hint = "") const;

@@ -34,8 +34,8 @@ inline bool names_manifest(std::string_view target) { return target.ends_with(".
 
 struct RunPlan : PlanValues {
   std::string file;  // where it was read; empty when made from flags
-  // Of its tables and of their values that are no Options: "run", "run.nodes". A flag that says
-  // more leaves an empty one.
+  // The places of its tables, and of their values that are no Options: "run", "run.nodes". A flag
+  // that says more leaves an empty one.
   std::map<std::string, SourcePlace, std::less<>> places;
   std::string name;  // of the run folder; letters, digits, - and _
   // A bundled name, the path of a target.toml, or a program (cli/program_target.hpp).
@@ -77,7 +77,7 @@ SourcePlace place_of(const RunPlan& plan, std::string_view path);
 // Every word by which the plan names a fault, those of its script included.
 std::vector<std::string> fault_words(const RunPlan& plan);
 
-// Of the node at `place`, from 0: "n1", or "n0" where the plan counts from there.
+// The name of the node at `place`, from 0: "n1", or "n0" where the plan counts from there.
 std::string node_name(const RunPlan& plan, int place);
 
 // What a run folder may be named: letters, digits, - and _.

@@ -32,7 +32,7 @@ struct PlanValues {
   std::chrono::milliseconds latency{0};  // of messages between servers, beside the network's own
   std::chrono::milliseconds settle{20'000};  // for connectivity and the first success after healing
   bool capture = false;                      // write capture.pcapng
-  // Of a long run: what is older than this is judged and dropped while it goes on; 0: all is kept.
+  // A long run judges and drops what is older than this while it goes on. 0: all is kept.
   std::chrono::milliseconds keep_last{0};
   // What the history is held against, a word of checkers/promises.hpp; "none"; empty: what the
   // workload is usually held against.
@@ -42,7 +42,7 @@ struct PlanValues {
   std::string limits;            // on latency, errors and rate (experiment/service_limits.hpp)
   std::string availability;      // "total", or the share of requests that must succeed
   bool stop_on_anomaly = false;  // end the main phase at the first certain violation
-  // Of a plan that promises an anomaly: runs (seed, seed+1, ...) within which it must be found.
+  // The runs (seed, seed+1, ...) within which a promised anomaly must be found.
   int expected_attempts = 1;
 };
 

@@ -124,7 +124,7 @@ bool await_ready(const RunPlan& plan, const RunParts& parts, const std::function
     const std::optional<AwaitedNode> awaited =
         measured.whole() && parts.not_ready ? parts.not_ready() : std::nullopt;
     if (measured.whole() && !awaited) return true;
-    // Whoever was being set up still has all of the time to get ready.
+    // A node that was being set up still has all of the time to get ready.
     const bool was_setting_up = sets_up;
     sets_up = is_setting_up(parts.cluster, parts.folder);
     if (sets_up || was_setting_up) deadline = now() + plan.ready;

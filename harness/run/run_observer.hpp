@@ -1,5 +1,5 @@
-// Whoever follows a run while it goes on: a display, a checker that judges on the way, somebody who
-// may want it to stop. Asked once before the run begins and once after it has ended.
+// An observer follows a run while it goes on: a display, a checker that judges on the way, somebody
+// who may want it to stop. Asked once before the run begins and once after it has ended.
 #pragma once
 
 #include "harness/run/run.hpp"

@@ -17,7 +17,7 @@
 
 namespace faultrig {
 
-// Of one kind of operation.
+// The figures of one kind of operation.
 struct KindService {
   bool updates = false;                 // it may change something
   std::uint64_t ok = 0;                 // answered, and done

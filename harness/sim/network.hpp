@@ -64,7 +64,7 @@ class Network {
     Time last_release{};  // the latest arrival so far
     std::uint64_t entered = 0, forwarded = 0, bytes = 0;
   };
-  // Of a link that has, or had, a rule.
+  // The state of a link that has, or had, a rule.
   struct LinkTrouble {
     LinkRule rule;
     LinkCounters counters;  // but for the three above

@@ -11,7 +11,7 @@ bool is_file_name(std::string_view name) {
 
 }  // namespace
 
-// Of nearly all effects there are; no text is made for them.
+// True for nearly all effects. No text is made for them.
 bool NodeContract::is_usual(const Effect& effect) {
   // These cannot say anything wrong.
   if (std::holds_alternative<PeerSendEffect>(effect)) return true;

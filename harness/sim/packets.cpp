@@ -302,7 +302,7 @@ void Simulation::at_client(const PacketHead& packet, Value body) {
       }
       return;
     case PacketKind::closed: {
-      // Of the connection it has now, not of one that it has given up.
+      // Only the present connection counts, not one that the client has given up.
       if (!client.is_connected || client.life > packet.life) return;
       if (packet.request != 0 && packet.request != client.request) return;
       client.is_connected = false;

@@ -41,7 +41,7 @@ struct SeededSettings {
 
 // `options`: those of the target, defaults filled in. Throws as read_world.
 SeededSettings read_settings(const RunPlan& plan, const std::map<std::string, Value>& options);
-// Of the plan's own seed, which must be fixed.
+// The settings for the plan's own seed, which must be fixed.
 SimulationSettings settings_of(const RunPlan& plan, const std::map<std::string, Value>& options);
 
 }  // namespace faultrig::sim

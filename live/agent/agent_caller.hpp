@@ -53,7 +53,7 @@ class AgentStream {
   virtual void enforce_deadline() {}
 };
 
-// Of a host that may be reset.
+// What it takes to reset a host.
 struct ResetPlan {
   std::chrono::seconds boot_patience{};  // until it answers again
   std::string folder;                    // which has to outlast it

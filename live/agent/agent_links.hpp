@@ -71,7 +71,7 @@ class AgentLinks {
   void add(const std::string& node, LinkAgent& agent) { agents_.emplace_back(node, &agent); }
   void add(const std::string& node, AgentCaller& agent);
 
-  // Of cuts, rejects, jams, packet faults, links of clients.
+  // Answers for cuts, rejects, jams, packet faults and links of clients.
   std::string cannot(Capability capability) const;
 
   // As those of Cluster.

@@ -10,7 +10,7 @@
 namespace faultrig::live {
 namespace {
 
-// Of the arithmetic, see WallClock::at.
+// The bounds of the arithmetic; see WallClock::at.
 constexpr std::int64_t farthest = std::int64_t{36'000} * 24 * 3'600 * 1'000'000'000;
 constexpr std::int64_t fastest_ppm = 1'000'000;
 

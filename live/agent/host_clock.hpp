@@ -42,7 +42,7 @@ class HostClock {
   HostClock(ClockState& state, ClockCalls& calls) : state_(state), calls_(calls) {}
   // Throws EnvironmentError.
   void set(const ClockSetting& setting);
-  // Of the wall clock from the true time.
+  // How far the wall clock is from the true time.
   std::chrono::nanoseconds offset();
   // Does nothing when nothing was changed. Never throws.
   void restore();

@@ -19,7 +19,7 @@ LinkRule link_shape_of(const std::vector<std::string>& texts);
 
 std::vector<std::string> to_texts(const LinkCounters& counters);
 LinkCounters link_counters_of(const std::vector<std::string>& texts);
-// Of a link that is shaped at one end and cut at the other.
+// The counters of a link that is shaped at one end and cut at the other.
 LinkCounters joined(const LinkCounters& leaving, const LinkCounters& arriving);
 
 }  // namespace faultrig::live

@@ -67,7 +67,7 @@ class PacketFilter {
   LinkCounters counters(FilterSide side, const std::string& name);
   void clear();
 
-  // Of a table that somebody else may have dropped already; nothing when there is none.
+  // Drops a table. Does nothing when somebody else has dropped it already.
   static void drop_table(const std::string& table);
   // Why nf_tables cannot be had here; empty when it can. Makes a table of that name and drops it.
   static std::string obstacle(const std::string& table);

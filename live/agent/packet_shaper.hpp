@@ -38,7 +38,7 @@ class PacketShaper {
   // Takes off everything; what is on its way is dropped.
   void clear() { remove(table_); }
 
-  // Of a table whose shaper may be gone.
+  // Removes the shaping of a table whose shaper may be gone.
   static void remove(const std::string& table);
   // Why packets to these peers cannot be had late and so on; empty when they can.
   static std::string obstacle(const std::string& table, const std::vector<NamedAddress>& peers,

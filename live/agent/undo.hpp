@@ -1,7 +1,7 @@
 // What an agent changes on its host beside processes, and how it is undone by whoever is left.
 //
-// Whoever undoes needs no memory of what was done: the table's name, the folder's and the shared
-// clock page say all of it, and doing it twice does no harm.
+// Undoing needs no memory of what was done. The names of table and folder and the shared clock page
+// say all of it, and undoing twice does no harm.
 #pragma once
 
 #include <filesystem>

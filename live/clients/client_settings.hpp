@@ -15,7 +15,7 @@ struct ClientSettings {
   Options options;         // [client], and over it what the plan says
   std::uint16_t port = 0;  // on which the nodes serve clients
   std::string workload;    // some requests mean something else in another one
-  // Of `bank`, whose accounts the client sets up.
+  // The accounts of `bank`, which the client sets up.
   int accounts = 8;
   std::int64_t total = 100;
   std::vector<std::string> nodes = {};  // of the run
@@ -26,7 +26,7 @@ struct ClientSettings {
   bool runs_already = false;
 };
 
-// Of a node, with the port for clients.
+// The address of a node, with the port for clients.
 inline NodeAddress client_address(const ClientPlace& place, const ClientSettings& settings,
                                   const std::string& node) {
   return {place.network.address_of(node).ip, settings.port};

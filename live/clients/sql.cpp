@@ -276,8 +276,8 @@ class SqlConversation final : public Conversation {
     }
   }
 
-  // Of several clients that do so at once one succeeds; the others are refused, and look again with
-  // their next request.
+  // When several clients make them at once, one succeeds. The others are refused, and look again
+  // with their next request.
   asio::awaitable<void> make_tables() {
     std::vector<std::string> statements = {
         "CREATE TABLE IF NOT EXISTS {}_register (k VARCHAR(200) PRIMARY KEY, v TEXT)",

@@ -8,7 +8,7 @@
 
 namespace faultrig::live {
 
-// Of a vDSO that lies at `base` in some process and is the same as `vdso`.
+// The functions of a vDSO that equals `vdso` and lies at `base` in some process.
 inline RealFunctions real_functions(const ElfImage& vdso, std::uint64_t base) {
   const auto address = [&](const char* name) {
     const std::uint64_t offset = vdso.find(name);

@@ -59,7 +59,7 @@ class VariableReader {
             "write $$ for a dollar"};
   }
 
-  // Of the brace at `at`; those within it belong to defaults.
+  // The end of the brace at `at`. Braces within it belong to defaults.
   static std::size_t end_of_braces(std::string_view text, std::size_t at) {
     int depth = 0;
     for (std::size_t i = at; i < text.size(); ++i) {

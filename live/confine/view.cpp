@@ -139,7 +139,8 @@ std::string make_view(const ConfineOptions& options) {
   }
   if (std::string why = fill_root(options); !why.empty()) return why;
   ::close(3);
-  // Of its own processes; where parts of /proc are covered, the kernel refuses, and it has none.
+  // It gets a /proc of its own processes. Where parts of /proc are covered the kernel refuses, and
+  // it has none.
   const std::string proc = new_root + "/proc";
   (void)::mount("proc", proc.c_str(), "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr);
   // The old root goes over the new one, and away (pivot_root(2), "pivot_root(".", ".")").

@@ -91,8 +91,8 @@ int run(const std::string& folder, std::uint64_t seed, const std::string& space)
     fmt::print("{}\n", answer(line, state, mounted, random, beneath));
     std::fflush(stdout);
   }
-  // Whoever still has a file open is told that the disk is gone, as soon as we are. Waiting for the
-  // last answer instead would be waiting for ourselves.
+  // A process that still has a file open is told that the disk is gone, as soon as we are. Waiting
+  // for the last answer instead would be waiting for ourselves.
   mounted.give_back();
   ::_exit(0);
 }

@@ -34,7 +34,7 @@ std::set<std::string> arrivals_at(const std::vector<const WayToProbe*>& ways, st
   return {found.begin(), found.end()};
 }
 
-// Of all of them, asked at once.
+// Asks all ways at once.
 std::vector<std::set<std::string>> arrivals_of(const std::vector<const WayToProbe*>& ways) {
   for (const WayToProbe* one : ways) {
     one->helper.begin(ArrivalsRequest{one->port, ipv4_of(one->way.comes_from)}.to_message());

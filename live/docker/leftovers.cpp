@@ -128,7 +128,7 @@ void remove_all(const EngineClient& engine, const std::string& run) {
   ::setsid();
   for (const int number : {SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGPIPE}) std::signal(number, SIG_IGN);
   close_all_but({lifeline});
-  // Whoever reads the control process's output must not wait for us.
+  // A reader of the control process's output must not wait for us.
   const int nothing = ::open("/dev/null", O_RDWR);
   for (const int number : {0, 1, 2}) ::dup2(nothing, number);
   (void)!::chdir("/");

@@ -136,7 +136,7 @@ void bind_folders(ContainerPlan& node, const ClusterParts& parts, const NodePlac
     const fs::path agent = fs::absolute(parts.programs / agent_program);
     node.binds.push_back({agent.string(), agent_inside, true});
   }
-  // Whoever may then remove the files.
+  // The node runs as the user of the run, who may then remove its files.
   if (!image.program.empty()) node.user = fmt::format("{}:{}", ::geteuid(), ::getegid());
 }
 

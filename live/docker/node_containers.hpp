@@ -102,9 +102,9 @@ struct NoSwitch : EnvironmentError {
 class ContainerProcess {
  public:
   ContainerProcess() = default;
-  // Of a container that was just started; already ended when it is gone. With `mark`, an entry of
-  // its environment, throws NoSwitch when the process of that number has not got it: then
-  // the engine numbers processes otherwise than we do.
+  // The process of a container that was just started. It has ended already when the container is
+  // gone. With `mark`, an entry of its environment, throws NoSwitch when the process of that number
+  // has not got it: then the engine numbers processes otherwise than we do.
   static ContainerProcess of(const Container& container, const NodeName& node,
                              const std::string& mark = "");
 

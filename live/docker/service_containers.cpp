@@ -167,7 +167,8 @@ class ServicePlanner {
     return images_.emplace(service.name, std::move(image)).first->second;
   }
 
-  // Of the run's own, below the data of the node: it ends with them, and disks fail with them.
+  // A path of the run's own, below the data of the node. It ends with those data, and disk faults
+  // strike it too.
   fs::path own_path(const NodePlace& place, const std::string& name, const std::string& inside) {
     std::string flat = name + inside;
     std::ranges::replace(flat, '/', '_');

@@ -8,7 +8,7 @@
 
 namespace faultrig::live {
 
-// Whoever starts from a machine that was kept here goes on with the next instruction.
+// A machine that starts from one that was kept here goes on with the next instruction.
 void stop_for_snapshot();
 
 // As it is now: another one after each stop.

@@ -20,7 +20,7 @@
 
 namespace faultrig::live {
 
-// Of a moment, which is as long for any: a run must not notice that it is to stop.
+// Every moment has so many digits: a run must not notice that it is to stop.
 inline constexpr int moment_digits = 19;
 
 inline constexpr const char* request_name = "opt/faultrig/request";

@@ -20,7 +20,7 @@ namespace faultrig::live {
 // EnvironmentError when there is none; its exit code is not looked at.
 std::string said_by(const std::vector<std::string>& command);
 
-// Of a package: what nobody reads where it only runs.
+// Whether it is a file of a package that nobody reads where the package only runs.
 bool is_documentation(std::string_view path);
 
 class HostFiles {

@@ -32,7 +32,7 @@ constexpr std::size_t most_images = 10;
 const std::vector<std::string> everyday_packages = {"bash", "coreutils", "dash",     "findutils",
                                                     "gawk", "grep",      "hostname", "mawk",
                                                     "sed",  "libc-bin",  "netbase",  "tar"};
-// Of faultrig, beside the names of the bundled nodes.
+// The programs of faultrig, beside the names of the bundled nodes.
 const std::vector<std::string> own_programs = {"faultrig", "faultrig_nodes", "faultrig_agent",
                                                "faultrig_disk", "faultrig_stdio"};
 

@@ -50,7 +50,7 @@ void lay_out(const MachineParts& parts, const fs::path& folder) {
   fs::create_symlink(fs::absolute(parts.image.file), folder / files::image);
 }
 
-// Of a kept machine, in their order.
+// The changes of a kept machine, in their order.
 std::vector<fs::path> changes_of(const fs::path& kept) {
   std::vector<fs::path> all;
   while (true) {

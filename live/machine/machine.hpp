@@ -28,7 +28,7 @@ struct MachineParts {
   std::filesystem::path cache;
 };
 
-// Of the run's own time, after its first answer: when the machine stops to be kept.
+// When the machine stops to be kept: the run's own time after its first answer.
 using MachineMoment = std::chrono::nanoseconds;
 
 // What is to run there; see guest_wire.hpp.

@@ -17,13 +17,13 @@ namespace faultrig::live {
 // What a plan says in its table [machine].
 struct MachineOptions {
   int memory_mb = 0;  // 0: by the size of the image
-  // Of this machine's time, after which a run is given up; 0: by the length of the run.
+  // This computer's time after which a run is given up. 0: it follows from the length of the run.
   std::chrono::seconds budget{};
   // From a cluster that has answered already, which is the same for all seeds.
   bool starts_healthy = false;
   // Programs are held up at moments that the seed decides, so that rare orders of threads come up.
   bool preempts = false;
-  // Of a run that is another one up to branch_ms: whose chance it has from there on.
+  // The seed from branch_ms on, for a run that equals another one up to there.
   std::uint64_t branch_seed = 0;
 };
 

@@ -115,7 +115,7 @@ Child start(const std::string& name, const std::vector<std::string>& command,
     if (::pipe2(ends, O_CLOEXEC) != 0) throw EnvironmentError("cannot make", "a pipe", errno);
     child.output = Descriptor(ends[0]);
     theirs = Descriptor(ends[1]);
-    // Whoever a program leaves behind may keep the other end open: nobody waits for that.
+    // A process that a program leaves behind may keep the other end open. Nobody waits for that.
     ::fcntl(ends[0], F_SETFL, O_NONBLOCK);
   }
   child.pid = ::fork();

@@ -21,7 +21,7 @@ namespace fs = std::filesystem;
 constexpr std::chrono::seconds to_let_go{5};  // of processes that were killed
 constexpr std::chrono::milliseconds before_next_look{5};
 constexpr const char* our_groups = "faultrig-";
-// Of the second generation of control groups, and of the first.
+// The files of control groups of version 2, and of version 1.
 constexpr const char* memory_limits[] = {"memory.max", "memory.limit_in_bytes"};
 
 Descriptor open_folder(const fs::path& folder) {

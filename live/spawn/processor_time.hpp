@@ -7,7 +7,8 @@
 namespace faultrig::live {
 
 struct ProcessorTime {
-  // Of all descendants, those that have ended and were waited for included; in steps of 10 ms.
+  // The time of all descendants, in steps of 10 ms. Those that have ended and were waited for are
+  // included.
   std::chrono::milliseconds worked{};
   // For a processor, and for the work of this process, which they wait for as well; all threads
   // together. None where the kernel does not count it.

@@ -76,7 +76,7 @@ class SshMachine final : public LinkAgent {
 
   std::map<std::pair<FilterSide, std::string>, LinkRequest> cuts_;
   std::map<std::string, ShapeRequest> shapes_;  // by peer
-  // Of those that somebody asked for, what was counted before the last reset.
+  // What the counters that somebody asked for showed before the last reset.
   std::map<std::pair<FilterSide, std::string>, LinkCounters> counted_;
   std::optional<MemberChange> told_;                 // that is yet to be told, since the host boots
   std::chrono::steady_clock::time_point next_look_;  // at what came of it

@@ -11,8 +11,8 @@ namespace faultrig::live {
 
 class ProgramActivity {
  public:
-  // Of the process `program` and all below it; `since_last`: for how long nobody has looked. Reads
-  // a file for every process of the machine, so whoever looks has waited for a while already.
+  // Looks at the process `program` and all below it. `since_last` is the time since the last look.
+  // Reads a file for every process of the machine, so whoever looks has waited for a while already.
   void look(pid_t program, std::chrono::milliseconds since_last);
 
   // Since the first look, in steps of 10 ms; all its processes together.

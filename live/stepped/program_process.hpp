@@ -61,7 +61,8 @@ class ProgramProcess {
   // for so long, or sleep (program_activity.hpp). Where neither can be seen, it has some minutes by
   // the clock. Throws ProgramFailure.
   void ask(std::string_view text, PatienceLimits patience);
-  // Of the answer, without the newline; valid until the next call. Throws ProgramFailure.
+  // The next line of the answer, without the newline. It is valid until the next call. Throws
+  // ProgramFailure.
   std::string_view read_line();
   // Whether it has said something that nobody has read yet.
   bool has_more() const { return read_ < received_.size(); }

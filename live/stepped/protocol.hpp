@@ -27,7 +27,7 @@
 
 namespace faultrig::live {
 
-// Of `init`, which is sent in the name of the runner.
+// The number of `init`, which is sent in the name of the runner.
 inline constexpr std::int64_t init_number = 1;
 
 // With its newline. `settings` is what only `init` says. The kit for Go finds the fields by their

@@ -15,7 +15,7 @@ using Clock = std::chrono::steady_clock;
 
 constexpr std::chrono::milliseconds between_choices{500};
 
-// Of the process, as they were before any of its threads was bound.
+// The cores of the process before any of its threads was bound.
 const cpu_set_t& all_cores() {
   static const cpu_set_t all = [] {
     cpu_set_t cores;
@@ -33,7 +33,7 @@ void bind(pid_t thread, int core) {
   ::sched_setaffinity(thread, sizeof one, &one);
 }
 
-// Of the calling thread since it began, in ns; zeros where the kernel does not count.
+// The times of the calling thread since it began, in ns. Zeros where the kernel does not count.
 struct TimeOnCore {
   std::int64_t worked = 0;
   std::int64_t waited = 0;  // while others had the core
@@ -55,7 +55,7 @@ int any_core(Clock::time_point now) {
   return ::sched_getcpu();
 }
 
-// Of a thread.
+// The core that a thread is bound to.
 struct Place {
   int users = 0;
   int core = 0;

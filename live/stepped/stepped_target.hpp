@@ -8,9 +8,10 @@
 
 namespace faultrig::live {
 
-// Of a manifest with `node.stdio`; one for all that have the same program, until the process ends.
-// Its `check` starts the program once and lets it take its first step: it throws UsageError when
-// the program cannot be stepped, EnvironmentError when it cannot be started or gets no further.
+// The target of a manifest with `node.stdio`. All manifests with the same program share one until
+// the process ends. Its `check` starts the program once and lets it take its first step: it throws
+// UsageError when the program cannot be stepped, EnvironmentError when it cannot be started or gets
+// no further.
 const SimulatedTarget* stepped_target(const TargetManifest& manifest);
 
 }  // namespace faultrig::live

@@ -15,7 +15,7 @@
 
 namespace faultrig::live {
 
-// Of one life of a node. Belongs to the thread that made it, in which the whole cluster is.
+// Watches one life of a node. Belongs to the thread that made it, in which the whole cluster is.
 class StormWatch {
  public:
   // Among these nodes.

@@ -50,7 +50,8 @@ struct Deed {
   Kind kind = Kind::voted_yes;
   TxId tx;
   std::vector<Place> participants = {};  // of voted_yes and decided_commit
-  // Of voted_yes, as in the prepare; of decided_commit, where a client waits: name_of.
+  // For voted_yes, the request of the prepare. For decided_commit, name_of the request where a
+  // client waits.
   std::string request = "";
 };
 // The trace line of each, and what it says of the transaction, by which rules judge it
@@ -90,7 +91,7 @@ class BankNode final : public Node {
   const NodeName& name() const { return nodes_[self_]; }
   const Ledger& ledger() const { return ledger_; }
   const LockTable& locks() const { return locks_; }
-  // Of the last step, in order.
+  // The deeds of the last step, in order.
   const std::vector<Deed>& deeds() const { return deeds_; }
   bool has_just_started() const { return has_just_started_; }
   // How long it has been in doubt about a transaction that it has prepared, in this life.
@@ -109,7 +110,7 @@ class BankNode final : public Node {
     Age age = {};
     bool may_be_done = false;  // under another number: then a failure is not certain
   };
-  // Of a read the latter two: it collects values, then confirmations.
+  // A read has the last two stages: it collects values, then confirmations.
   enum class Stage : std::uint8_t { voting, deciding, committed, locking, confirming };
   // One transaction of this coordinator.
   struct Attempt {

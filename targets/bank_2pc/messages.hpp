@@ -134,7 +134,7 @@ struct Decide {
   static constexpr auto fields =
       std::tuple(field("tx", &Decide::tx), field("commit", &Decide::commit));
 };
-// Of a commit. An abort is not acknowledged: who has forgotten it presumes it.
+// Acknowledges a commit. An abort is not acknowledged: who has forgotten it presumes it.
 struct Acknowledge {
   static constexpr std::string_view type = "acknowledge";
   TxId tx;

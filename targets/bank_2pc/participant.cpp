@@ -58,7 +58,7 @@ void BankNode::handle(Place from, const Prepare& message) {
   lock(locks_of(message), message);
 }
 
-// Of a prepare, or of a read.
+// Takes the locks of a prepare or of a read.
 void BankNode::lock(LockRequest request, std::optional<Prepare> prepare) {
   const TxId tx = request.tx;
   const LockResult result = locks_.acquire(std::move(request));
@@ -128,7 +128,7 @@ void BankNode::handle(Place, const Decide& message) {
   if (message.commit) when_durable({outcomes_[tx], tx.node, Acknowledge{tx}});
 }
 
-// Of a transaction in doubt.
+// Commits or aborts a transaction in doubt.
 void BankNode::carry_out(const TxId& tx, bool commit) {
   const Prepare prepare = ledger_.prepared().at(tx);
   const std::uint64_t record = write(Outcome{tx, commit, prepare.request, prepare.writes});

@@ -22,7 +22,8 @@ class ChainView {
  public:
   static constexpr std::int64_t epoch = 3;
 
-  // Of a cluster in which so many votes count. `heeds_votes` false: the best chain is the longest.
+  // `quorum` is the number of votes that count in the cluster. `heeds_votes` false: the best chain
+  // is the longest.
   explicit ChainView(std::size_t quorum, bool heeds_votes = true)
       : quorum_(quorum), heeds_votes_(heeds_votes) {}
 

@@ -40,7 +40,7 @@ class WriteLog {
   // Counts as if all of `clock` were there.
   void claim(const VectorClock& clock) { clock_.raise(clock); }
 
-  // Of the first `end` writes those that a peer with this clock lacks, at most a batch. Cost:
+  // The writes among the first `end` that a peer with this clock lacks, at most a batch. Cost:
   // O(nodes log writes), and the part of the log from the first of them on.
   MissingWrites missing(const VectorClock& known, std::size_t end, const BatchLimits& limits) const;
 

@@ -89,8 +89,8 @@ void ChordNode::copy_on(bool sends) {
   }
 }
 
-// Whoever has come in between becomes the owner of some values, and the next nodes have to have
-// those of this one.
+// A node that has come in between becomes the owner of some values, and the next nodes need the
+// values of this one.
 void ChordNode::hand_over() {
   if (bugs_.has(Bug::chord_no_key_transfer) || predecessor_ == nobody) return;
   Copies own, others;

@@ -45,8 +45,8 @@ class Sequence {
   void apply(const Edit& edit);
 
   std::vector<std::string> text() const;
-  // Of the word with that number among those that are not erased, from 1; of the last one where
-  // there are fewer, and `beginning` for 0.
+  // The name of the word with that number among those that are not erased, from 1. The last word's
+  // where there are fewer, and `beginning` for 0.
   WordName name_at(std::int64_t index) const;
 
  private:

@@ -53,7 +53,7 @@ class DynamoNode final : public Node {
   NodeIndex index() const { return self_; }
   const std::vector<NodeName>& nodes() const { return nodes_; }
   const Kept& kept() const { return kept_; }
-  // Of the ring as this node knows it.
+  // The owners by the ring as this node knows it.
   std::vector<NodeIndex> owners_of(const Value& key) const;
   // Everybody is one while nobody is a member: what a node has stays there until somebody joins.
   bool is_owner(NodeIndex node, const Value& key) const;

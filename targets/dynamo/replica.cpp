@@ -39,7 +39,7 @@ PersistId DynamoNode::take_in(const Value& key, const Versions& versions, NodeIn
   kept_.clock = std::max(kept_.clock, versions.latest_stamp());
   const Versions news = without_remains(key, versions, from);
   if (is_owner(self_, key)) return merge_into({std::nullopt, key}, news);
-  // Whoever sent it knows another ring. What is accepted is kept until its owners have it.
+  // The sender knows another ring. What is accepted is kept until its owners have it.
   hand_over(key, news);
   return all_safe_with();
 }
@@ -117,7 +117,7 @@ void DynamoNode::write_out() {
   effects_->persist({++written_, kind, file_name, std::move(bytes), true});
 }
 
-// Of all that is kept, or of what has changed.
+// The records of all that is kept, or of what has changed.
 std::string DynamoNode::records(bool all) const {
   std::map<Slot, Versions> whole;
   for (auto at = kept_.copies.begin(); all && at != kept_.copies.end(); ++at) {

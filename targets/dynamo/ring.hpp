@@ -16,7 +16,7 @@
 
 namespace faultrig::dynamo {
 
-// Of each node how often it has left or joined: who is out has an odd number. Joining and leaving
+// How often each node has left or joined. A node that is out has an odd number. Joining and leaving
 // are told to any node and spread from node to node; of two reports the later stands (Dynamo,
 // section 4.8). All nodes take part in that and may coordinate; only members own keys.
 using Members = std::vector<std::int64_t>;

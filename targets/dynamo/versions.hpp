@@ -93,7 +93,7 @@ using SharedVersion = std::shared_ptr<const Version>;
 
 bool supersedes(const Version& one, const Version& other, Conflict conflict);
 
-// Of sets that did not see each other, in order. What is no list has no elements.
+// The union of sets that did not see each other, in order. What is no list has no elements.
 Value union_of(const std::vector<Value>& sets);
 
 // Cost: quadratic in the siblings, which are few.

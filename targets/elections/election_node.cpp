@@ -42,7 +42,7 @@ void ElectionNode::on_timer(TimerId) {
   } else if (phase_ == Phase::asks && config_.ring == 0) {
     if (has_waited(config_.answer_ms)) follow(place());
   } else if (has_waited(3 * config_.dead_ms)) {
-    // Whoever was to lead may be dead by now, and a list may be lost with its holder.
+    // The node that was to lead may be dead by now, and a list may be lost with its holder.
     if (!bugs_.has(Bug::bully_no_victory_timeout)) call_election();
   }
 }

@@ -35,7 +35,8 @@ struct Program {
 // `main`: runs a node of `target` until SIGTERM (0); 2 for wrong flags, said on standard error.
 int run_program(const SimulatedTarget& target, const Program& program, int argc, char** argv);
 
-// Of a target with these tables. A Config that has a `workload` is told what clients do.
+// The program of a target with these tables. A Config that has a `workload` is told what clients
+// do.
 template <typename Config, typename Bug>
 Program program_of(std::string summary, const std::vector<ConfigOptionOf<Config>>& options,
                    const std::vector<BugInfoOf<Bug>>& bugs) {

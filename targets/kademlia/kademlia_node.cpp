@@ -65,7 +65,7 @@ void KademliaNode::postpone(Held& held) {
   held.due = now() + chance_.between(period, period * 3 / 2);
 }
 
-// Whoever stores it here has stored it on the other holders as well, so this one need not soon.
+// The sender has stored it on the other holders as well, so this node need not do so soon.
 void KademliaNode::handle(Place from, const Store& store) {
   meet(from);
   if (!values_.contains(store.key)) keep(store, !bugs_.has(Bug::kad_values_volatile));

@@ -30,7 +30,7 @@ struct Accounts {
   std::int64_t accounts = 8;
   std::int64_t total = 100;
 
-  // Of the accounts of that node: account i lies on node i modulo their number.
+  // The first balances on that node. Account i lies on node i modulo the number of nodes.
   AccountBalances first_balances(Place place, Place nodes) const {
     AccountBalances balances;
     for (std::int64_t account = place; account < accounts; account += nodes) {

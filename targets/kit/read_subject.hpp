@@ -14,7 +14,7 @@ enum class ReadSubject { key, set, counter };
 
 // What clients of that workload mean by a read without a key: `key` when they always name one.
 ReadSubject keyless_subject(std::string_view workload);
-// Of a read: its key, or what its `of` says. Nothing when it has neither.
+// The subject of a read: its key, or what its `of` says. Nothing when it has neither.
 std::optional<ReadSubject> subject_of(const Value& read);
 // A read that says neither is given the `of`; any other body stays as it is.
 Value with_subject(const Value& body, ReadSubject keyless);

@@ -140,7 +140,7 @@ class Sessions {
   using StoredReply = std::tuple<std::int64_t, std::uint64_t, std::uint64_t, Value>;
   using StoredClient =
       std::tuple<std::string, std::int64_t, std::uint64_t, std::vector<StoredReply>>;
-  // Of one client: by rising ids, each a body.
+  // Whether these can be one client's replies: their ids rise, and each has a body.
   static bool are_replies(const std::vector<StoredReply>& replies) {
     const auto id = [](const StoredReply& reply) { return std::get<0>(reply); };
     const auto is_body = [](const StoredReply& reply) { return std::get<3>(reply).is_map(); };

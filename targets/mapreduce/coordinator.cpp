@@ -38,7 +38,7 @@ void MapReduceNode::hand_out(std::int64_t number, Job& job, std::int64_t task) {
   tell(next_worker_, std::move(reduce));
 }
 
-// Of which job this is a result; 0: of none that is open.
+// The job that this is a result of. 0: none that is open.
 std::int64_t MapReduceNode::job_of(const TaskId& id) const {
   if (bugs_.has(Bug::mr_zombie_counts) && !jobs_.contains(id.job) && !jobs_.empty()) {
     return jobs_.begin()->first;

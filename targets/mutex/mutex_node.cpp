@@ -58,7 +58,7 @@ void MutexNode::on_request(const Message& request) {
     if (lock.stamp == 0) return ask_for(*key, lock);
     return enter_if_granted(*key, lock);
   }
-  // Whoever gives it back may ask another node than the one where it is held.
+  // A client may give the lock back at another node than the one where it is held.
   const std::int64_t id = ++last_release_;
   Release& release = releases_[id];
   release.client = {request, now()};

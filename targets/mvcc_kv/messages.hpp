@@ -53,7 +53,8 @@ using Ask = MessageOf<Kind::ask>;
 using Feed = MessageOf<Kind::feed>;
 using PeerMessage = std::variant<Begin, Begun, Refused, Commit, Committed, Ask, Feed>;
 
-// Of a client's transaction: ["r", key, null], ["w", key, value] or ["append", key, element].
+// One access of a client's transaction: ["r", key, null], ["w", key, value] or ["append", key,
+// element].
 struct Access {
   std::string word;
   Value key;

@@ -36,7 +36,7 @@ class Invariants final : public ClusterObserver {
   std::int64_t answered_ = 0;  // the highest place that a client was told
   std::int64_t changed_ = 0;   // ... of a change
   std::map<std::pair<std::string, std::int64_t>, std::int64_t> asked_;  // ... before this request
-  // Of the newest view that has a primary who knows of it.
+  // The newest view that has a primary who knows of it.
   std::int64_t view_ = 0;
   std::vector<std::string> order_;  // requests
   std::set<std::string> placed_;

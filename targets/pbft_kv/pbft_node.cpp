@@ -165,7 +165,7 @@ void PbftNode::look_at(Slot slot) {
     flight.is_prepared = true;
     const Certified prepared{false, view_, slot, request, prepares.seals};
     prepared_[slot] = prepared;
-    // Whoever votes to commit it must still know it in the next view.
+    // A node that votes to commit it must still know it in the next view.
     add(prepared, vote(true, slot, request));
   }
   const Tally& commits = flight.tallies[{true, digest}];

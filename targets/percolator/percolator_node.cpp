@@ -157,7 +157,7 @@ void PercolatorNode::ask_for_fates() {
   }
 }
 
-// Whoever asks has waited long enough: a transaction that still has its lock is undone.
+// The asker has waited long enough: a transaction that still has its lock is undone.
 void PercolatorNode::handle(Place from, const AskFate& ask) {
   if (!store_.has(ask.primary)) return;
   const std::optional<Stamp> stamp = store_.fate(ask.primary, ask.start);

@@ -35,8 +35,8 @@ class Store {
   bool may_commit(const Commit& commit) const;
   void commit(const Commit& commit);
   void undo(const Undo& undo);
-  // Of a transaction, by one of its accounts: its stamp, 0 when it was undone; nothing while it has
-  // its lock.
+  // The fate of a transaction, by one of its accounts: its stamp, 0 when it was undone, nothing
+  // while it has its lock.
   std::optional<Stamp> fate(Account account, Stamp start) const;
   void forget_locks();  // a planted bug
   const std::optional<Lock>& lock_of(Account account) const { return rows_.at(account).lock; }

@@ -104,7 +104,7 @@ void RaftNode::answer(const Request& request, Value reply) {
   }
 }
 
-// Of what no log here has taken.
+// Refuses a request that no log here has taken.
 void RaftNode::refuse(const Request& request, const std::string& why) {
   const bool is_certain = request.follower == no_node || is_read(request.body);
   const ErrorCode code = is_certain ? ErrorCode::temporarily_unavailable : ErrorCode::timeout;

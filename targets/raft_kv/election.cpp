@@ -65,8 +65,8 @@ void RaftNode::follow(NodeNumber leader) {
   give_up_forwarded();
 }
 
-// Of a message that only leaders send, from this term or a later one. False with two leaders of one
-// term: only with a bug.
+// Takes note of a message that only leaders send, from this term or a later one. False with two
+// leaders of one term: only with a bug.
 bool RaftNode::hears_leader(NodeNumber from, Term term) {
   if (term == hard_.term && role_ == Role::leader) return false;
   if (term > hard_.term || role_ != Role::follower) become_follower(term, from);
@@ -90,8 +90,9 @@ void RaftNode::start_pre_vote() {
   advance_candidacy();  // a cluster of one is its own majority
 }
 
-// Whoever asks from a later term than ours has seen a majority give up the leader that we may still
-// hear: what it sent long ago can be on its way for seconds. Leases count on us all the same.
+// A node that asks from a later term than ours has seen a majority give up the leader that we may
+// still hear: what that leader sent long ago can be on its way for seconds. Leases count on us all
+// the same.
 void RaftNode::handle(NodeNumber from, const PreVote& message) {
   const bool is_of_the_past = message.term > hard_.term + 1 && !uses_lease();
   const bool granted = message.term > hard_.term && (is_of_the_past || !heard_leader_recently()) &&

@@ -38,7 +38,7 @@ struct Command {
                  field("operation", &Command::operation));
 };
 
-// Of a register.
+// The digest of a register.
 inline std::uint64_t digest_of(const Value& key, const Value& value) {
   return combine(stable_hash(key), stable_hash(value));
 }
@@ -82,7 +82,7 @@ struct LogCommand {
   }
 };
 using SharedCommand = std::shared_ptr<const LogCommand>;
-// Of nil.
+// The command that is nil.
 inline const SharedCommand& no_command() {
   static const SharedCommand nothing = std::make_shared<const LogCommand>(Value());
   return nothing;

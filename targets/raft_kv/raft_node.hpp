@@ -89,7 +89,7 @@ class RaftNode final : public Node {
     Index index = 0;
     std::vector<NodeNumber> members;  // ascending
   };
-  // Of a client of ours, or of one whose request a follower handed on.
+  // A request of a client of ours, or one that a follower handed on.
   struct Request {
     std::string client;
     Value body;                     // an operation with its `msg_id`

@@ -98,7 +98,7 @@ void ShardNode::on_message(const Message& message) {
     return part->part() == master_part ? step_master(inner) : step_data(inner);
   }
   if (std::find(nodes_.begin(), nodes_.end(), message.src) == nodes_.end()) {
-    // Of a client, who may ask for a move; its steps are the nodes' alone.
+    // The sender is a client. It may ask for a move, but the steps of a move are the nodes' alone.
     const std::string type = message.type();
     if (type == "move") return on_client_move(message);
     if (type == "add_member" || type == "remove_member") {
@@ -131,8 +131,8 @@ void ShardNode::on_client_move(const Message& message) {
                                          config_.shards - 1, config_.groups - 1)));
 }
 
-// Of an administrator who takes a node away, or brings it back: its group leaves first, and joins
-// again. Asked for until it is done, so each answer before that is an error without effect.
+// An administrator takes a node away, or brings it back: its group leaves first, and joins again.
+// Asked for until it is done, so each answer before that is an error without effect.
 void ShardNode::on_member_request(const Message& message, bool joins) {
   const auto refuse = [&](ErrorCode code, const std::string& why) {
     effects_->send(error_reply(message, code, why));

@@ -74,7 +74,7 @@ class ShardNode final : public Node {
   Writes writes_;
   PersistId last_write_ = 0;
 
-  // Of the step in progress.
+  // Valid during a step only.
   Clocks clocks_{NodeTime{}};
   Effects* effects_ = nullptr;
 };

@@ -18,7 +18,8 @@ struct Interval {
 
 class TrueTime {
  public:
-  // Of the own clock: when the question went out, and when the answer came.
+  // `asked` and `answered` are by the node's own clock: when the question went out, and when the
+  // answer came.
   void learn(Stamp asked, Stamp answered, Stamp time) {
     if (!known_ || now(answered).latest - now(answered).earliest > 2 * (answered - asked)) {
       known_ = {asked, answered, time};

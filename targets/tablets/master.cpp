@@ -116,7 +116,7 @@ void TabletNode::handle(Place from, const Load& load) {
   send(from, content);
 }
 
-// Whoever was the owner may not know yet that it is none any more.
+// The former owner may not know yet that it owns the tablet no more.
 void TabletNode::handle(Place from, const Append& append) {
   if (place() != master || is_writing_) return;
   const auto known = writes_.find(append.number);

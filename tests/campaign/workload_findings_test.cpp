@@ -133,7 +133,7 @@ TEST(Promises, every_workload_says_what_it_needs_and_what_is_done_to_it) {
   for (const WorkloadDescription& workload : workload_catalog()) {
     EXPECT_FALSE(workload.faults.empty()) << workload.name;
     EXPECT_FALSE(workload.needs.empty()) << workload.name;
-    // Whoever answers at all can answer with what was asked.
+    // A system that answers at all can answer with what was asked.
     EXPECT_EQ(workload.promises.empty(), workload.name == "echo") << workload.name;
   }
   EXPECT_TRUE(manifest_promise_implies("strict-serializable", "snapshot-isolation"));

@@ -112,7 +112,7 @@ TEST_F(CommandClient, says_who_served_it) {
   EXPECT_EQ(asking.server(), "");
 }
 
-// Whoever spreads keys over all nodes has to know them.
+// A client that spreads keys over all nodes has to know them.
 TEST_F(CommandClient, is_told_of_all_nodes) {
   ClientSettings settings;
   settings.port = 7000;

@@ -101,7 +101,7 @@ TEST(JudgeItem, may_ask_for_requests_that_succeed) {
   EXPECT_EQ(judged(item, 1).finding, "too few succeed");
 }
 
-// Of one seed whose runs fail, or do not, in this order.
+// The grade for one seed whose runs fail, or do not, in this order.
 ItemGrade judged_outside(const std::vector<bool>& fails, bool repeats) {
   const LabItem right = item_with(Guarantee::safe, "");
   JudgedRun good = simulate(ready(right), 1), bad = simulate(ready(right), 1);

@@ -20,7 +20,7 @@ using end_to_end::faultrig;
 using end_to_end::Result;
 using end_to_end::ScratchFolder;
 
-// Whoever is graded first would else have points, and the others none.
+// Else the first student would have points, and the others none.
 TEST(Submission, whose_language_is_missing_stops_the_grader_before_anybody_is_graded) {
   const ScratchFolder folder;
   for (const char* name : {"lab", "work"}) fs::create_directory(folder.path() / name);

@@ -14,7 +14,7 @@ struct SourceFile {
 
 // Every .cpp and .hpp below the floors, tests and bench, in order of path.
 std::vector<SourceFile> source_files();
-// Of any other file; empty where there is none.
+// The text of any other file. Empty where there is none.
 std::string file_text(const std::string& path);
 // Paths named in `#include "..."` and `#include <...>`, with the line they stand on (from 1).
 struct Include {

@@ -27,7 +27,7 @@ struct MachineRun : testing::Test {
       GTEST_SKIP() << "NOT TESTED, it needs QEMU: apt-get install qemu-system-x86";
     }
   }
-  // Of three nodes, which is enough and quick.
+  // Three nodes are enough, and quick.
   Result run_raft(const std::vector<std::string>& more) const {
     std::vector<std::string> words = {"run", "raft_kv", "--backend", "machine", "--nodes", "3"};
     words.insert(words.end(), more.begin(), more.end());

@@ -25,9 +25,9 @@ class FakeCluster : public Cluster {
   // `count` packets try every link once, under the rules in force.
   void traffic(std::uint64_t count = 1);
   void crash(const std::string& node);
-  // Of each node: its processes, those that stay stopped when it is resumed, and those that end.
+  // Each node's processes, those that stay stopped when it is resumed, and those that end.
   int processes = 1, sleepers = 0, ends_on_waking = 0;
-  // Of every power failure of a running node.
+  // What every power failure of a running node takes.
   PowerLoss power_loss{1, 3, 120, true};
   // How far every drifting clock has come, by node; added to what it was set to.
   std::map<std::string, std::chrono::nanoseconds> drifted;

@@ -17,7 +17,7 @@ namespace fs = std::filesystem;
 
 const std::string bridge = "docker_bridge";
 
-// Of all scenarios in containers, since each run leaves none of its own.
+// All scenarios in containers share one engine, since no run leaves a container behind.
 const docker::PrivateEngine& shared_engine() {
   static const docker::PrivateEngine engine;
   return engine;

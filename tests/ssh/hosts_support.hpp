@@ -34,7 +34,7 @@ class SshHosts {
   int control() const { return count_; }
   const std::filesystem::path& folder() const { return scratch_.path(); }
   std::filesystem::path key() const { return folder() / "key"; }
-  // Whoever has a certificate by this key is let in.
+  // A user with a certificate by this key is let in.
   std::filesystem::path authority() const { return folder() / "authority"; }
   std::filesystem::path known_hosts() const { return folder() / "known_hosts"; }
   std::string address(int host) const { return to_string(machines_.address(host)); }

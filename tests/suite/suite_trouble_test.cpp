@@ -156,7 +156,7 @@ TEST(SuiteTrouble, a_failing_cell_leaves_the_folder_of_the_run_that_repeats_it) 
   }
 }
 
-// Of cells that fail alike only five keep their folders; the others are known as well.
+// Only five of the cells that fail alike keep their folders. The others are known as well.
 TEST(SuiteTrouble, a_failing_cell_without_a_folder_is_told_as_with_one) {
   const ScratchFolder folder;
   folder.write("suite.toml", stale_reads + "seeds = \"1..30\"\n[run]\nduration_ms = 5000\n");

@@ -136,7 +136,7 @@ class Storm {
       cut_links(rule);
     }
   }
-  // Of one node, to all others and back.
+  // Cuts the links from one node to all others, and back.
   void cut_links(const LinkRule& rule) {
     const auto one = static_cast<sim::Endpoint>(random_.below(simulation_.size()));
     for (sim::Endpoint a = 0; a < simulation_.size(); ++a) {

@@ -2,7 +2,7 @@
 // every operation, in the order in which operations come, so a simulation repeats them by its seed.
 //
 // The operation in the history is called by the type of its request; its value is the rest of it.
-// Of the answer the usual type, "read_ok", is left out.
+// The answer's usual type, "read_ok", is left out.
 #pragma once
 
 #include <memory>

@@ -27,7 +27,7 @@ class ScriptedJudge final : public Checker {
 
   // What the function is told beside the history; without it there were no faults.
   void learn(const RunRecord& record);
-  // Of the last history that was judged.
+  // The figures of the last history that was judged.
   const Figures& figures() const { return figures_; }
   const std::vector<FigureLimit>& limits() const { return limits_; }
 

@@ -81,7 +81,7 @@ std::strong_ordering compare_with_decimal(const ExactNumber& ratio, const ExactN
   return std::strong_ordering::greater;
 }
 
-// Of the sizes, whatever the signs; one of them at least is a ratio.
+// Compares the magnitudes and ignores the signs. At least one number is a ratio.
 std::strong_ordering compare_ratios(const ExactNumber& a, const ExactNumber& b) {
   if (!b.is_ratio()) return compare_with_decimal(a, b);
   if (!a.is_ratio()) return 0 <=> compare_with_decimal(b, a);

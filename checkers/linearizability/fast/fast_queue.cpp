@@ -24,7 +24,7 @@ std::uint32_t trimmed_remove_begin(const ValueLife& life) {
 }
 
 std::optional<FastVerdict> find_overtaken(const ValueLives& lives) {
-  // Of the values whose enqueue begins at this event or later, the one dequeued first.
+  // The first value to be dequeued among those whose enqueue begins at this event or later.
   std::vector<std::uint32_t> first_out(std::size_t{lives.events} + 1, none);
   for (std::uint32_t i = 0; i < lives.lives.size(); ++i) first_out[lives.lives[i].insert_begin] = i;
   for (std::size_t event = lives.events; event-- > 0;) {

@@ -24,7 +24,7 @@ struct StackPeeling {
   std::vector<std::uint32_t> stuck;  // numbers of lives; empty exactly when linearizable
 };
 
-// Of the lives that are certainly present sometime; the others are no concern of the stack's.
+// Peels the lives that are certainly present at some time. The others do not concern the stack.
 StackPeeling peel_stack(std::span<const ValueLife> lives, std::uint32_t events);
 
 }  // namespace faultrig

@@ -139,7 +139,7 @@ class Frontier {
   Trail trail_;
   std::vector<Place> current_;
   Antichain<Words> next_;
-  // Of one expansion: what was met on the way, and what is still to be extended.
+  // The places that one expansion has met, and those that it has yet to extend.
   Antichain<Words> visited_;
   std::vector<Place> worklist_;
   Goal goal_ = Goal::has_a_place;

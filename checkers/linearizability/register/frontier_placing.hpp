@@ -80,7 +80,7 @@ void Frontier<Words>::place_appends(const Place& from) {
   }
 }
 
-// Of mutations with equal effect that somebody sees.
+// Places one of several mutations that have the same effect and are seen.
 template <std::size_t Words>
 void Frontier<Words>::place_one_of(const Place& from, const Slots& equal) {
   const std::uint32_t first = in_flight_.first_to_complete(equal);

@@ -57,7 +57,7 @@ std::uint32_t GrowingValues::suffix_of(const Value& appended) {
   return next;
 }
 
-// Of the texts that begin like the state those that go on so.
+// Narrows the texts that begin with the state to those that go on with `more`.
 ModelState GrowingValues::longer(ModelState state, std::string_view more) {
   const Beginning& now = states_[state];
   const auto rest = [&](const std::string& text) {

@@ -10,7 +10,7 @@
 
 namespace faultrig {
 
-// Of a long history the order takes time and memory that a mere verdict can save.
+// The order of a long history takes time and memory that a mere verdict can save.
 enum class Wanted { order, verdict };
 
 struct RegisterOperation {

@@ -25,7 +25,7 @@ class UnknownUses {
   std::uint32_t total(std::uint32_t uses) const { return totals_[uses]; }
   // The number for one more use of `group`.
   std::uint32_t after_use_of(std::uint32_t group, std::uint32_t uses);
-  // Of no group more were used.
+  // Whether `a` has used no more of any group than `b`.
   bool is_at_most(std::uint32_t a, std::uint32_t b) const;
   std::size_t bytes() const { return bytes_; }
 

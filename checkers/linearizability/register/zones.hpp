@@ -13,9 +13,9 @@
 // predecessor too.) And within a chain the order of the clusters is given, and each operation must
 // fit to it.
 //
-// Of a history without an order the first moment at which it had none is looked for as well: a
-// history cut at a moment (what had not completed is unknown then) has an order if a longer one
-// has, so halving finds it, in O(n log^2 n). What completes there is the first stale read, not one
+// A history without an order is also searched for the first moment at which it had none. A history
+// cut at a moment (what had not completed is unknown then) has an order if a longer one has, so
+// halving finds the moment in O(n log^2 n). What completes there is the first stale read, not one
 // of the many that may follow it.
 #pragma once
 

@@ -92,7 +92,7 @@ asio::awaitable<void> Relay::pass(std::shared_ptr<Link> link, bool from_client) 
       co_await asio::async_write(to, told, asio::use_awaitable);
     }
   } catch (const boost::system::system_error& error) {
-    // Whoever has said all may still listen.
+    // A side that has said all may still listen.
     boost::system::error_code failed;
     if (error.code() == asio::error::eof) failed = to.shutdown(tcp::socket::shutdown_send, failed);
     if (error.code() == asio::error::eof && !failed && from_client) co_return;

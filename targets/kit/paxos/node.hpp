@@ -117,7 +117,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
   void on_timer(TimerId timer) {
     if (timer == election) return campaign();
     if (!leads_) return;
-    // Of its own messages a member hears nothing.
+    // A member does not hear its own messages.
     progress_[this->place()] = safe_;
     Slot everywhere = progress_.size() < nodes() ? 0 : safe_;
     for (const auto& [place, safe] : progress_) everywhere = std::min(everywhere, safe);
@@ -173,7 +173,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     this->add(Promised{ballot_}, {Waiting::For::proposer, this->place(), ballot_, executed_ + 1});
   }
   void handle(Place from, const Prepare& message) {
-    // Whoever has made another promise meanwhile has nothing to say to this one.
+    // A member that has made another promise meanwhile has nothing to say to this ballot.
     const bool is_above =
         message.ballot > promised_ || (faults_.shares_ballots && message.ballot == promised_);
     if (!is_above) return this->send(from, Reject{promised_});

@@ -68,7 +68,7 @@ TEST(ClockTree, does_what_rows_do) {
   }
 }
 
-// Whoever knows all that the other knows is taken over as it is.
+// A clock that knows all that the other knows is taken over as it is.
 TEST(ClockTree, makes_no_copy_of_what_is_there) {
   ClockTree tree(2000);
   ClockTree::Clock clock = ClockTree::nothing;

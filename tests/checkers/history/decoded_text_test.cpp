@@ -25,7 +25,7 @@ std::string gzipped(std::string_view text) {
   return packed;
 }
 
-// Of texts without characters beyond U+00FF.
+// The text must have no characters beyond U+00FF.
 std::string in_units(std::string_view text, std::size_t bytes, bool is_big_endian) {
   std::string wide;
   for (const char c : text) {

@@ -204,7 +204,7 @@ TEST(ForeignJsonLines, are_told_from_ours) {
   const AnyHistory read = read_any_history(foreign, "h");
   EXPECT_EQ(told(read), Texts{"write 1"});
   EXPECT_EQ(read.nemesis.size(), 1U);
-  // Of ours a line that is missing stays an error.
+  // A missing line stays an error in our own format.
   const std::string ours =
       "{\"index\":0,\"time\":1,\"type\":\"invoke\",\"process\":0,\"f\":\"read\"}\n"
       "{\"index\":2,\"time\":3,\"type\":\"ok\",\"process\":0,\"f\":\"read\"}\n";

@@ -10,7 +10,7 @@
 namespace faultrig {
 namespace {
 
-// Of more names than it keeps at hand.
+// There are more names than it keeps at hand.
 RC_GTEST_PROP(KnownNames, finds_what_the_map_would, ()) {
   const auto names = *rc::gen::container<std::vector<std::string>>(
       rc::gen::container<std::string>(rc::gen::element('a', 'b', 'c')));

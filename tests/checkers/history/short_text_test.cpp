@@ -9,7 +9,7 @@
 namespace faultrig {
 namespace {
 
-// Of few letters, so that many begin alike, and with zeros, which numbers end in.
+// The texts have few letters, so that many begin alike, and zeros, which numbers end in.
 rc::Gen<std::string> any_text() {
   return rc::gen::container<std::string>(rc::gen::element('\0', 'a', 'b', '\xff'));
 }

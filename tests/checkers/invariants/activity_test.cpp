@@ -40,7 +40,7 @@ TEST(Activity, what_every_kind_did_must_show_something) {
   EXPECT_EQ(std::get<Inactivity>(verdict.evidence).gaps.size(), 1u);
 }
 
-// Of other tools' histories only that is asked.
+// Histories of other tools only have to show something.
 TEST(Activity, kinds_that_never_succeeded_are_left_to_who_made_the_history) {
   const auto judge_shown = [](const char* drawing) {
     return make_shown_checker()->check(parse_timeline(drawing).history, {}).validity;

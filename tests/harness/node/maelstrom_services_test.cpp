@@ -112,7 +112,7 @@ TEST(MaelstromServices, seq_kv_swaps_in_the_newest_state) {
   MaelstromServices services(Random(3));
   ServiceClient one(services, "seq-kv"), two(services, "seq-kv", "n2");
   one.write("x", 0);
-  // Of two who count up, each step happens once.
+  // Two clients count up, and each step happens once.
   std::int64_t steps = 0;
   for (int i = 0; i < 2'000; ++i) {
     ServiceClient& client = i % 2 == 0 ? one : two;

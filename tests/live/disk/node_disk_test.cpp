@@ -132,7 +132,7 @@ bool is_mounted(const std::filesystem::path& folder) {
   return ::statfs(folder.c_str(), &about) != 0 || about.f_type == FUSE_SUPER_MAGIC;
 }
 
-// Whoever holds the disks of a run may be killed at any time, and cannot tidy up then.
+// The process that holds the disks of a run may be killed at any time, and cannot tidy up then.
 TEST_F(NodeDiskTest, gives_the_folder_back_when_its_run_is_killed) {
   in_sandbox([&] {
     int ends[2];

@@ -205,7 +205,7 @@ TEST(BankNode, ForeignVotesAndDecisionsChangeNothing) {
       Vote{{0, 77}, Answer::yes}, Acknowledge{mine}, Decide{{1, 5}, true},
       Ask{{0, mine.number + 1000}}, ReadConfirm{{1, 5}, 9}, ReadConfirmed{mine, true},
       ReadValues{mine, Answer::yes, 3, {{1, 50}}},
-      // Of another coordinator's transaction, and of an account that lies elsewhere.
+      // Prepares of another coordinator's transaction, and of an account that lies elsewhere.
       Prepare{mine, {1, mine.node, mine.number}, 0, {0, 1}, "c9#1", {{0, 3}}},
       Prepare{{1, 9}, {1, 1, 9}, 0, {0, 1}, "c9#2", {{1, 3}}}};
   for (const PeerMessage& message : strange) {

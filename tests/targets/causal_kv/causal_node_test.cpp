@@ -120,7 +120,7 @@ TEST(CausalNode, OneRoundOfExchangesBringsEverybodyEverything) {
   EXPECT_EQ(*ask(cluster, "n1", {{"type", "read"}, {"key", "x"}}).find("value"), Value("n5"));
 }
 
-// Whoever leaves out numbers must not set two nodes talking without end.
+// A peer that leaves out numbers must not set two nodes talking without end.
 TEST(CausalNode, AnAnswerThatBringsNothingIsNotAskedForAgain) {
   CausalNode node;
   Effects effects;

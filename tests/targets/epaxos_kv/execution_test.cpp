@@ -14,7 +14,7 @@ namespace {
 constexpr std::int64_t leaders = 3, instances = 4;  // of each leader
 using Graph = std::map<Cell, Frontier>;
 
-// Of any two instances one depends on the other, as quorums see to.
+// One of any two instances depends on the other, as quorums ensure.
 Graph any_graph(Random& random) {
   Graph graph;
   for (std::int64_t number = 1; number <= instances; ++number) {

@@ -52,7 +52,7 @@ TEST(RaftMembership, who_has_left_is_not_counted) {
     ASSERT_TRUE(change(cluster, "remove_member", node));
     cluster.crash(node);
   }
-  // Of five, three would be needed: two are a majority of those that are left.
+  // Five members would need three. Two are a majority of those that are left.
   const NodeName down = leader_of(cluster) == "n1" ? "n2" : "n1";
   cluster.crash(down);
   EXPECT_TRUE(can_write(cluster, 1));

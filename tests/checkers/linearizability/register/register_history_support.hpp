@@ -15,7 +15,7 @@ struct RegisterShape {
   int values = 3;  // 0: each write writes a value of its own
   int unknown_percent = 0;
   bool with_mismatches = false;
-  // Of the looks, how many return something drawn at random.
+  // The share of looks that return something drawn at random.
   int wrong_percent = 0;
 };
 

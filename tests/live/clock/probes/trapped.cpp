@@ -86,7 +86,7 @@ void interrupted() {
   }
 }
 
-// Whoever waits is woken by who has something for it.
+// A waiter is woken by the one that has something for it.
 void woken() {
   sem_t semaphore;
   sem_init(&semaphore, 0, 0);
