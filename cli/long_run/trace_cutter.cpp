@@ -3,9 +3,9 @@
 #include <fcntl.h>
 
 #include <algorithm>
-#include <fstream>
 
 #include "checkers/history/json.hpp"
+#include "cli/log_lines.hpp"
 #include "harness/descriptor.hpp"
 #include "harness/run/node_logs.hpp"
 #include "harness/store.hpp"
@@ -63,22 +63,22 @@ void TraceCutter::close(Time until) const {
     if (trace.cut == 0 || std::filesystem::file_size(file_of(node), missing) < trace.cut) continue;
     gone[node] = static_cast<std::int64_t>(keep_end_of(file_of(node), trace.cut));
   }
-  std::ifstream times(run_ / log_times_file);
   std::map<std::pair<std::string, std::string>, Time> due;  // the next old time of each log
   std::string kept;
-  for (std::string line; std::getline(times, line) && !times.eof();) {
+  each_line({"", false, run_ / log_times_file, {{}}}, 0, [&](std::string_view line, Time) {
+    if (!line.ends_with('}')) return;  // cut off by a full disk
     const Value length = parse_json(line);
     const std::string node = length.string_or("node", ""), file = length.string_or("file", "");
     const Time at(length.integer_or("time", 0));
     const std::int64_t bytes =
         length.integer_or("bytes", 0) - (file == node_log_names.back() ? gone[node] : 0);
     Time& next = due[{node, file}];
-    if (bytes <= 0 || (at < until && at < next)) continue;
+    if (bytes <= 0 || (at < until && at < next)) return;
     next = at + between_old_times;
     kept += to_json(
         Value::map({{"time", at.count()}, {"node", node}, {"file", file}, {"bytes", bytes}}));
     kept += '\n';
-  }
+  });
   write_file(run_ / log_times_file, kept);
 }
 

@@ -174,8 +174,7 @@ void tell_extended(fuse_req_t request, fuse_ino_t id, const char* name, std::siz
 
 // --- what files hold ---
 
-// A file that is opened for writing is opened for reading as well, since what is overwritten is
-// kept. The kernel sees to O_APPEND.
+// Writing needs reading as well, since what is overwritten is kept. The kernel sees to O_APPEND.
 int flags_for(const fuse_file_info* info) {
   const int kept = info->flags & ~(O_ACCMODE | O_APPEND | O_CREAT | O_DIRECT | O_DSYNC | O_EXCL |
                                    O_NOFOLLOW | O_SYNC | O_TRUNC);

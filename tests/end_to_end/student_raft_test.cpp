@@ -54,7 +54,7 @@ INSTANTIATE_TEST_SUITE_P(
 
 TEST(RightRaft, keeps_every_rule_under_each_plan) {
   for (const char* plan : {"late-messages", "lost-entries", "old-answers"}) {
-    const Result result = run_changed_raft({"right", plan, "", "", ""}, "1..1");
+    const Result result = run_changed_raft({"right", plan, "", "", ""}, "2..2");
     EXPECT_EQ(result.exit_code, 0) << plan << "\n" << result.output;
   }
 }
