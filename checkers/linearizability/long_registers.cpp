@@ -199,7 +199,7 @@ std::optional<LongRegisters> read_long_registers(const ReadPiece& read, std::str
     }
     if (text.size() == piece.size()) return std::nullopt;
     kept = text.size();
-    std::char_traits<char>::move(piece.data(), text.data(), kept);
+    std::char_traits<char>::move(piece.data(), text.data(), text.size());
   }
   if (kept > 0 && !reader.add({piece.data(), kept})) return std::nullopt;
   return reader.finish();

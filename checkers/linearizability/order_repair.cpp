@@ -269,10 +269,15 @@ void OrderRepair::repair(std::uint32_t read) {
   const Part& part = parts_[accesses_[read].part];
   const auto is_mended = [&] { return accesses_[read].place_in_wrong == none; };
   // Who wrote what it finds.
-  std::size_t index = index_of(read);
-  while (index-- > 0 && accesses_[part.entries[index].access].written == none) ++looked_at_;
-  const std::uint32_t culprit =
-      index < part.entries.size() ? accesses_[part.entries[index].access].interval : none;
+  std::uint32_t culprit = none;
+  for (std::size_t index = index_of(read); index > 0 && culprit == none; --index) {
+    const auto& access = accesses_[part.entries[index - 1].access];
+    if (access.written != none) {
+      culprit = access.interval;
+    } else {
+      ++looked_at_;
+    }
+  }
   for (const std::uint32_t interval : {reader, culprit, some_writer(read)}) {
     if (interval != none) improve(interval, reader);
     if (is_mended()) return;

@@ -61,7 +61,8 @@ TEST(NodeFolders, reserved_room_is_given_back_and_files_read_as_before) {
       faultrig({"run", "./target.toml", "--nodes", "1", "--faults", "none", "--duration", "200ms"},
                scratch.path());
   const fs::path big = scratch.path() / "runs/latest/nodes/n1/data/big";
-  std::string wanted(20'000'000, '\0');
+  std::string wanted;
+  wanted.resize(20'000'000);
   wanted.replace(0, 6, "first\n").replace(9'000'006, 5, "last\n");
   EXPECT_TRUE(read_file(big) == wanted) << result.output;
   struct stat about {};
