@@ -1,6 +1,7 @@
 #include "cli/machine/machine_shrink.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <chrono>
@@ -12,6 +13,7 @@
 #include <utility>
 
 #include "campaign/minimize.hpp"
+#include "campaign/plainer_fault.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "checkers/parallel.hpp"
 #include "cli/branch/run_futures.hpp"
@@ -74,6 +76,7 @@ class MachineShrinker {
             return fails({places.rbegin(), places.rend()});
           },
           [this] { return is_stopped(); });
+      try_cuts();
       if (!best_) fails_from(run_.ended, kept_);  // all are needed
     }
     if (!best_) {
@@ -85,6 +88,11 @@ class MachineShrinker {
     const std::filesystem::path folder = MachineTrials::keep(*best_, flags_.runs_folder);
     fmt::print("{} shrunk in {} runs: {} -> {} faults{}\n", failure_, runs_, run_.faults.size(),
                kept_.size(), is_stopped() ? fmt::format(" ({}: fewer may do)", why_stopped()) : "");
+    for (const std::size_t place : cut_instead_) {
+      const FaultRecord& fault = run_.faults[place];
+      fmt::print("  a partition that cuts off {} does the work of {}\n",
+                 visible_line(fmt::format("{}", fmt::join(fault.targets, " "))), fault.kind);
+    }
     fmt::print("  repeat: {} replay {}\n\n", flags_.program, visible_line(folder.string()));
     say_words(best_->outcome, best_->plan, folder, flags_.quiet);
     return static_cast<ExitCode>(best_->outcome.end.exit_code);
@@ -102,7 +110,27 @@ class MachineShrinker {
     if (places.empty() && kept_.size() > 1) return false;
     if (!tried_.insert(places).second) return false;
     const std::size_t first_left_out = *std::ranges::mismatch(kept_, places).in1;
-    return fails_from(run_.faults[first_left_out].started, places);
+    const bool has_failed = fails_from(run_.faults[first_left_out].started, places);
+    say_progress(places.size() == 1 ? "1 fault" : fmt::format("{} faults", places.size()),
+                 has_failed);
+    return has_failed;
+  }
+
+  void try_cuts() {
+    for (const std::size_t place : FaultPlaces(kept_.rbegin(), kept_.rend())) {
+      const FaultRecord& fault = run_.faults[place];
+      std::optional<Options> other =
+          cut_in_place_of(fault, run_.steps[place], static_cast<std::size_t>(plan_.nodes));
+      if (!other || is_stopped()) continue;
+      std::swap(run_.steps[place], *other);
+      const bool has_failed = fails_from(fault.started, kept_);
+      say_progress("a partition in place of " + fault.kind, has_failed);
+      if (has_failed) {
+        cut_instead_.insert(place);
+      } else {
+        std::swap(run_.steps[place], *other);
+      }
+    }
   }
 
   // With one of a few seeds from that moment on. Then that run is the best so far.
@@ -131,7 +159,6 @@ class MachineShrinker {
           if (shows_failure(*trial) && !failed) std::swap(failed, trial);
           if (trial) MachineTrials::drop(*trial);
         });
-    say_progress(places.size(), failed.has_value());
     if (!failed) return false;
     if (best_) MachineTrials::drop(*best_);
     best_ = std::move(failed);
@@ -155,11 +182,9 @@ class MachineShrinker {
     return struck <= std::ssize(trial.plan.fault_script);
   }
 
-  void say_progress(std::size_t faults, bool has_failed) const {
+  void say_progress(const std::string& tried, bool has_failed) const {
     if (flags_.quiet || is_stopped()) return;
-    fmt::print(stderr, "{} runs; {} {}\n", runs_,
-               faults == 1 ? "1 fault" : fmt::format("{} faults", faults),
-               has_failed ? "will do" : "will not do");
+    fmt::print(stderr, "{} runs; {} {}\n", runs_, tried, has_failed ? "will do" : "will not do");
   }
 
   const ShrinkFlags& flags_;
@@ -171,6 +196,7 @@ class MachineShrinker {
   live::MachineCourse course_;
   FaultPlaces kept_;
   std::optional<MachineTrial> best_;
+  std::set<std::size_t> cut_instead_;  // places whose step is now a partition
   std::set<FaultPlaces> tried_;
   Clock::time_point end_;
   Interruption interruption_;
