@@ -47,6 +47,9 @@ void add_latency(Experiment& experiment) {
   if (latency == 0) return;
   if (plan.backend == "sim") {
     Options& sim = plan.backend_options.try_emplace("sim", plan.file, "sim").first->second;
+    // A plan that describes the network, as a stored one does, says so of clients as well.
+    const bool is_described = sim.has("latency_min_us") || sim.has("latency_max_us");
+    if (!is_described && !sim.has("near_clients")) sim.set("near_clients", true);
     for (const char* end : {"latency_min_us", "latency_max_us"}) {
       if (!sim.has(end)) sim.set(end, latency * 1000);
     }

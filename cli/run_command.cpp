@@ -17,7 +17,6 @@
 #include "checkers/history/shown_text.hpp"
 #include "cli/attempts.hpp"
 #include "cli/bundled.hpp"
-#include "cli/challenges.hpp"
 #include "cli/commands.hpp"
 #include "cli/experiment.hpp"
 #include "cli/interruption.hpp"
@@ -162,7 +161,6 @@ AttemptedRun run_once(const Experiment& begun, const RunFlags& flags, const Laun
   const std::string text = std::filesystem::exists(history_file) ? read_file(history_file) : "";
   JsonLinesHistory read = read_history_jsonl(text, history_file.string());
   JudgedRun run = judge_run(std::move(record), std::move(read.history), workload);
-  judge_goals(run);
   RunCosts& costs = *run.record.costs;
   costs.judging = Clock::now() - start;
   const auto operations = run.history.operations();

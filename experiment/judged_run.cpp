@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "experiment/availability.hpp"
+#include "experiment/challenges.hpp"
 #include "experiment/evidence.hpp"
 #include "experiment/service_limits.hpp"
 #include "workloads/lua/scripted_judge.hpp"
@@ -19,6 +21,26 @@ void doubt_fickle_nodes(const RunRecord& record, Judgement& judgement) {
   }
 }
 
+// What the plan asks beside the promise of its workload.
+void judge_goals(JudgedRun& run) {
+  const RunPlan& plan = run.record.plan;
+  const auto add = [&](Verdict verdict) {
+    run.judgement.validity = worst(run.judgement.validity, verdict.validity);
+    run.judgement.verdicts.push_back(std::move(verdict));
+  };
+  if (!plan.limits.empty()) {
+    add(judge_service_limits(read_service_limits(plan.limits), run.history.operations(),
+                             run.record));
+  }
+  if (!run.record.main_ended || run.history.operations().empty()) return;
+  if (!plan.availability.empty()) {
+    add(judge_availability(run, availability_in(plan.availability).value_or(0)));
+  }
+  if (plan.challenge.empty()) return;
+  const Challenge& challenge = challenge_called(plan.challenge, place_of(plan, "check.challenge"));
+  if (challenge.messages > 0) add(judge_challenge(run, challenge));
+}
+
 }  // namespace
 
 JudgedRun judge_run(RunRecord record, History history, const Workload& workload) {
@@ -26,11 +48,7 @@ JudgedRun judge_run(RunRecord record, History history, const Workload& workload)
   run.judgement = judge(run.history, workload.checkers, budget_of(run.record.plan), &run.record);
   run.service = judge_evidence(run.history, *workload.codec, run.record, run.judgement);
   doubt_fickle_nodes(run.record, run.judgement);
-  if (const std::string& limits = run.record.plan.limits; !limits.empty()) {
-    run.judgement.verdicts.push_back(
-        judge_service_limits(read_service_limits(limits), run.history.operations(), run.record));
-    run.judgement.validity = worst(run.judgement.validity, run.judgement.verdicts.back().validity);
-  }
+  judge_goals(run);
   if (const ScriptedJudge* const scripted = scripted_judge_of(workload.checkers)) {
     run.figures = scripted->figures();
     run.limits = scripted->limits();

@@ -39,14 +39,16 @@ std::uint64_t Network::draw(Endpoint from, Endpoint to, std::uint64_t packet) co
 }
 
 // On a link without any rule that nothing else takes.
-Time Network::arrival(std::uint64_t draw, Time now) const {
-  const auto width = static_cast<std::uint64_t>((timing_.longest - timing_.shortest).count()) + 1;
-  return now + timing_.shortest + Duration(static_cast<std::int64_t>(draw % width));
+Time Network::arrival(Endpoint from, Endpoint to, std::uint64_t draw, Time now) const {
+  const bool is_near = timing_.near_clients && std::max(from, to) >= endpoints_ / 2;
+  const NetworkTiming timing = is_near ? NetworkTiming{} : timing_;
+  const auto width = static_cast<std::uint64_t>((timing.longest - timing.shortest).count()) + 1;
+  return now + timing.shortest + Duration(static_cast<std::int64_t>(draw % width));
 }
 
-Time Network::release(LinkState& at, LinkTrouble& trouble, const PacketFate& fate,
-                      std::uint64_t draw, Time now) const {
-  Time due = arrival(draw, now);
+// `due`: its arrival without the rule.
+Time Network::release(LinkState& at, LinkTrouble& trouble, const PacketFate& fate, Time due,
+                      Time now) const {
   if (fate.reordered) return due;  // past the queue
   due += fate.delay;
   if (trouble.rule.rate_bits_per_second != 0) {
@@ -67,7 +69,7 @@ Network::Transit Network::send(Endpoint from, Endpoint to, PacketSlot slot, Time
   const std::uint64_t chance = draw(from, to, number);
   if (at.is_clear) {
     transit.copies = 1;
-    const Time due = arrival(chance, now);
+    const Time due = arrival(from, to, chance, now);
     at.last_release = std::max(due, at.last_release);
     transit.at[0] = timing_.reorders ? due : at.last_release;
     return transit;
@@ -108,7 +110,7 @@ Network::Transit Network::send(Endpoint from, Endpoint to, PacketSlot slot, Time
     return transit;
   }
   const Time before = at.last_release;
-  transit.at[0] = release(at, trouble, fate, chance, now);
+  transit.at[0] = release(at, trouble, fate, arrival(from, to, chance, now), now);
   if (fate.delay.count() > 0 || transit.at[0] > now + timing_.longest) ++trouble.counters.delayed;
   if (fate.reordered && transit.at[0] < before) ++trouble.counters.reordered;
   if (fate.corrupted) {

@@ -21,6 +21,7 @@ struct NetworkTiming {
   Duration shortest = std::chrono::microseconds(200);
   Duration longest = std::chrono::microseconds(2'000);
   bool reorders = false;
+  bool near_clients = false;  // their links take the default times above, whatever the others take
 };
 
 // A packet waiting somewhere else: whoever sends keeps its content under a number.
@@ -29,6 +30,7 @@ using Endpoint = std::uint32_t;
 
 class Network {
  public:
+  // The first half of the endpoints are nodes, and the second the machines of clients.
   Network(std::size_t endpoints, std::uint64_t seed, NetworkTiming timing);
 
   // The fate of packets that are sent from now on is that of another seed.
@@ -72,8 +74,8 @@ class Network {
     std::vector<PacketSlot> jam;
   };
   std::size_t place(Endpoint from, Endpoint to) const { return from * endpoints_ + to; }
-  Time arrival(std::uint64_t draw, Time now) const;
-  Time release(LinkState& at, LinkTrouble& trouble, const PacketFate& fate, std::uint64_t draw,
+  Time arrival(Endpoint from, Endpoint to, std::uint64_t draw, Time now) const;
+  Time release(LinkState& at, LinkTrouble& trouble, const PacketFate& fate, Time due,
                Time now) const;
   std::uint64_t draw(Endpoint from, Endpoint to, std::uint64_t packet) const;
 

@@ -98,13 +98,14 @@ std::string to_text(const Branch& branch) {
 
 WorldOptions read_world(const RunPlan& plan) {
   const Options sim = backend_options(plan, "sim");
-  sim.expect_only({"latency_min_us", "latency_max_us", "reorder", "sync_min_us", "sync_max_us",
-                   "branch_ms", "branch_seed", "branches", "order", "order_from_ms",
+  sim.expect_only({"latency_min_us", "latency_max_us", "near_clients", "reorder", "sync_min_us",
+                   "sync_max_us", "branch_ms", "branch_seed", "branches", "order", "order_from_ms",
                    "order_operations"});
   read_order(plan);
   WorldOptions world;
   world.shortest_latency = microseconds(sim, "latency_min_us");
   world.longest_latency = microseconds(sim, "latency_max_us");
+  world.near_clients = sim.boolean("near_clients", false);
   if (sim.has("reorder")) world.reorders = sim.boolean("reorder", false);
   world.shortest_sync = microseconds(sim, "sync_min_us");
   world.longest_sync = microseconds(sim, "sync_max_us");
@@ -122,6 +123,7 @@ SimulationSettings SeededSettings::with(std::uint64_t seed) const {
   if (world.is_drawn) draw_world(settings, Random(seed).fork("world"));
   NetworkTiming& network = settings.network;
   set_ends(world.shortest_latency, world.longest_latency, network.shortest, network.longest);
+  network.near_clients = world.near_clients;
   network.reorders = world.reorders.value_or(network.reorders);
   set_ends(world.shortest_sync, world.longest_sync, settings.disk.shortest_sync,
            settings.disk.longest_sync);

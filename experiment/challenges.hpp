@@ -1,0 +1,36 @@
+// The challenges of Gossip Glomers by their names: what each one runs, and what it must reach.
+//
+// Source: the pages of the challenges.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "experiment/judged_run.hpp"
+#include "harness/errors.hpp"
+
+namespace faultrig {
+
+struct Challenge {
+  std::string_view name;
+  std::string_view workload;
+  int nodes = 1;
+  int clients = 1;
+  int seconds = 20;
+  int rate = 10;
+  std::string_view faults = "none";
+  std::string_view availability = {};
+  std::string_view promise = {};
+  int latency_ms = 0;
+  // Targets, each "below"; 0: none.
+  double messages = 0;              // between servers, an operation
+  int median_ms = 0, worst_ms = 0;  // until all see what was broadcast
+};
+
+// Throws UsageError, at that place, for an unknown one.
+const Challenge& challenge_called(const std::string& name, const SourcePlace& place);
+
+// Messages and latencies against the targets. `run` has the verdicts of its workload already.
+Verdict judge_challenge(const JudgedRun& run, const Challenge& challenge);
+
+}  // namespace faultrig
