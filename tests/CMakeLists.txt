@@ -238,7 +238,12 @@ add_test(NAME systems.known_truth COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/systems/kn
          $<TARGET_FILE:faultrig_program> ${PROJECT_BINARY_DIR}/known_truth)
 add_test(NAME systems.goroutines_graded COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/grading/goroutines_graded
          $<TARGET_FILE:faultrig_program> ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR}/goroutines_graded)
-set_tests_properties(systems.known_truth systems.own_manifests systems.goroutines_graded PROPERTIES
+# Among its commands are a Raft over gRPC, and TLC where TLA2TOOLS names it.
+add_test(NAME systems.course_topics COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/systems/course_topics
+         $<TARGET_FILE:faultrig_program> ${PROJECT_BINARY_DIR}/course_topics)
+add_test(NAME docs.simulated_course_topics COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/systems/course_topics
+         $<TARGET_FILE:faultrig_program> ${PROJECT_BINARY_DIR}/simulated_course_topics " --seed ")
+set_tests_properties(systems.known_truth systems.own_manifests systems.goroutines_graded systems.course_topics PROPERTIES
                      SKIP_RETURN_CODE 77 LABELS systems TIMEOUT 3600 RUN_SERIAL TRUE)
 add_test(NAME packages.come_with_dependencies COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/systems/dependencies
          ${PROJECT_SOURCE_DIR}/targets/unpack_packages)
