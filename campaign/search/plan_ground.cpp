@@ -4,6 +4,7 @@
 
 #include "campaign/difference.hpp"
 #include "experiment/rule_watch.hpp"
+#include "harness/faults/fault_catalog.hpp"
 #include "nemesis/swarm.hpp"
 #include "reports/words.hpp"
 
@@ -28,6 +29,20 @@ FaultOrder draw_fault(const FaultChoice& faults, const std::vector<NodeName>& no
   return order;
 }
 
+// What the plan has of one family.
+FaultChoice only(FaultFamily family, FaultChoice faults) {
+  const auto is_other = [&](const FaultOrder& order) {
+    return find_fault(order.kind)->family != family;
+  };
+  if (faults.swarm) {
+    std::erase_if(faults.swarm->kinds, [&](const SwarmKind& kind) { return is_other(kind.order); });
+  }
+  for (FaultStreamOptions& stream : faults.streams) std::erase_if(stream.choices, is_other);
+  std::erase_if(faults.streams, [](const auto& stream) { return stream.choices.empty(); });
+  std::erase_if(faults.script, [&](const ScriptedFault& step) { return is_other(step.order); });
+  return faults;
+}
+
 }  // namespace
 
 SearchGround ground_of_plan(const RunPlan& plan, const TargetManifest& manifest,
@@ -36,6 +51,12 @@ SearchGround ground_of_plan(const RunPlan& plan, const TargetManifest& manifest,
   ground.leader_event = manifest.leader_event;
   ground.expected_events = events_of(read_rules(manifest, plan));
   for (int i = 0; i < plan.nodes; ++i) ground.means.nodes.push_back(node_name(plan, i));
+  for (const std::string& family : fault_families()) {
+    auto draw = [own = only(*fault_family_from(family), faults), nodes = ground.means.nodes,
+                 can](Random& random) { return draw_fault(own, nodes, can, random); };
+    Random any(0);
+    if (!draw(any).kind.empty()) ground.means.draw_by_family.emplace_back(std::move(draw));
+  }
   ground.means.draw_fault = [&faults, nodes = ground.means.nodes, can = std::move(can)](
                                 Random& random) { return draw_fault(faults, nodes, can, random); };
   return ground;

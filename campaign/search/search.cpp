@@ -13,6 +13,10 @@ namespace {
 
 constexpr std::size_t most_never = 6;
 
+std::chrono::milliseconds shortest_of(const VariantMeans& means) {
+  return means.shortest_storm.count() > 0 ? means.shortest_storm : means.shortest_run;
+}
+
 class BehaviourSearch {
  public:
   BehaviourSearch(const RunPlan& plan, const SearchGround& ground, const SearchOptions& options)
@@ -21,7 +25,7 @@ class BehaviourSearch {
         options_(options),
         random_(Random(options.first_seed).fork("search")),
         next_seed_(options.first_seed),
-        shares_(static_cast<double>(ground.means.shortest_run.count()) /
+        shares_(static_cast<double>(shortest_of(ground.means).count()) /
                 static_cast<double>(plan.duration.count())),
         sightings_(ground.leader_event, ground.expected_events) {}
 

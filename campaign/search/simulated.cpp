@@ -76,8 +76,9 @@ SearchGround simulated_ground(const ReadySimulation& ready, Judge judge) {
   const auto can = [](Capability capability) { return sim::sim_cannot(capability).empty(); };
   SearchGround ground = ground_of_plan(ready.plan, ready.manifest, ready.faults, can);
   ground.means.shortest_run = std::chrono::seconds(1);
+  ground.means.shortest_storm = std::chrono::milliseconds(400);
   const bool is_timed = may_judge_by_time(ready);
-  ground.means.takes_crowds = !is_timed && ready.plan.workload_script.empty();
+  ground.means.takes_loads = !is_timed && ready.plan.workload_script.empty();
   ground.means.branch = [](const RunBranches& branches, RunPlan& plan) {
     Value::List texts;
     for (const auto& [at, number] : branches) texts.emplace_back(to_text(sim::Branch{at, number}));

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <numeric>
 
 #include "harness/faults/fault_catalog.hpp"
 #include "nemesis/script.hpp"
@@ -16,8 +17,14 @@ constexpr std::uint64_t most_seeds_of_variants = 1'000'000'000;
 constexpr int most_clients_of_crowds = 40;  // with many more, a history may stay undecided
 constexpr int most_rate_of_crowds = 10'000;
 
-int crowded(int asked, int crowd, int most) {
-  return std::max(asked, std::min(asked * crowd, most));
+int crowded(int asked, double load, int most) {
+  return std::max(asked, std::min(static_cast<int>(asked * load), most));
+}
+
+// 0 stays: as many as possible.
+int rate_with(int asked, double load) {
+  if (load >= 1 || asked == 0) return crowded(asked, load, most_rate_of_crowds);
+  return std::max(1, static_cast<int>(asked * load));
 }
 
 // In [low, high], every power of two as likely as the next. Requires 0 < low <= high.
@@ -73,6 +80,28 @@ FaultOrder fault_for_clash(const VariantMeans& means, Random& random) {
   return order;
 }
 
+// Faults spread over a run, after a fifth of it in which something can be stored. Every family
+// comes once before one comes again: most bugs need one family, and which is not known.
+std::vector<Options> storm_of(int strikes, milliseconds run, const VariantMeans& means,
+                              Random& random) {
+  std::vector<Options> steps;
+  std::vector<std::size_t> turns;
+  const milliseconds gap = run * 7 / 10 / strikes;
+  for (int i = 0; i < strikes && !means.draw_by_family.empty(); ++i) {
+    if (turns.empty()) {
+      turns.resize(means.draw_by_family.size());
+      std::iota(turns.begin(), turns.end(), std::size_t{0});
+      random.shuffle(turns);
+    }
+    FaultOrder order = means.draw_by_family[turns.back()](random);
+    turns.pop_back();
+    const milliseconds at = run / 5 + gap * i + milliseconds(random.between(0, gap.count()));
+    const milliseconds length = some_length(run.count() / 40 + 1, run.count() / 2 + 1, random);
+    steps.push_back(new_step(std::move(order), at, length));
+  }
+  return steps;
+}
+
 // What the faults of a run did, as steps that do it again.
 std::vector<Options> steps_of(const VariantRun& run) {
   std::vector<Options> steps;
@@ -95,8 +124,8 @@ RunPlan plan_of(const RunPlan& asked, const RunVariant& variant, const VariantMe
   if (variant.first && !plan.nemesis_options.has("first_ms")) {
     plan.nemesis_options.set("first_ms", variant.first->count());
   }
-  plan.clients = crowded(plan.clients, variant.crowd, most_clients_of_crowds);
-  plan.rate = crowded(plan.rate, variant.crowd, most_rate_of_crowds);
+  plan.clients = crowded(plan.clients, variant.load, most_clients_of_crowds);
+  plan.rate = rate_with(plan.rate, variant.load);
   if (!variant.faults.empty()) plan.fault_script = variant.faults;
   if (!variant.branches.empty()) means.branch(variant.branches, plan);
   if (variant.latency) means.slow_down(*variant.latency, plan);
@@ -104,6 +133,7 @@ RunPlan plan_of(const RunPlan& asked, const RunVariant& variant, const VariantMe
   if (!variant.is_seed_alone()) {
     plan.limits.clear();
     plan.availability.clear();
+    plan.challenge.clear();
   }
   return plan;
 }
@@ -112,12 +142,16 @@ RunVariant fresh_variant(const RunPlan& asked, const SearchWay& way, std::uint64
                          const VariantMeans& means, Random random) {
   RunVariant variant;
   variant.seed = seed;
+  const bool is_storm = way.strikes > 0 && means.shortest_storm.count() > 0;
+  if (means.takes_loads) variant.load = way.load;
   if (way.length < 1) {
-    variant.duration =
-        std::max(std::chrono::floor<milliseconds>(asked.duration * way.length), means.shortest_run);
-    variant.first = std::min(*variant.duration, asked.duration) * 3 / 10;
+    const double length = means.takes_loads ? way.length : way.thinned_length();
+    variant.duration = std::max(std::chrono::floor<milliseconds>(asked.duration * length),
+                                is_storm ? means.shortest_storm : means.shortest_run);
+    const milliseconds whole = std::min(*variant.duration, asked.duration);
+    variant.first = whole * 3 / 10;
+    if (is_storm) variant.faults = storm_of(way.strikes, whole, means, random);
   }
-  if (means.takes_crowds) variant.crowd = way.crowd;
   if (way.high.count() > 0) {
     variant.latency = some_length(way.low.count(), way.high.count(), random);
   }

@@ -1,8 +1,9 @@
 // One run as a search asks for it, and the next ones that are a little different.
 //
 // A variant is a seed with some things settled that it would draw: a slower network, a shorter run,
-// more load, the faults of an earlier run as steps of a script, other futures from certain moments
-// on. All of it has a place in a plan, from which the run can be repeated, shrunk and explained.
+// another load, the faults of an earlier run as steps of a script, other futures from certain
+// moments on. All of it has a place in a plan, from which the run can be repeated, shrunk and
+// explained.
 #pragma once
 
 #include <chrono>
@@ -29,12 +30,12 @@ struct RunVariant {
   std::optional<std::chrono::milliseconds> first;     // about when faults begin
   std::vector<Options> faults;                        // none: drawn from the seed
   RunBranches branches;
-  int crowd = 1;  // times as many clients and requests
+  double load = 1;  // as in SearchWay
   // Runs of a search count from 1. One with branches equals its parent up to the last of them.
   std::uint64_t number = 0, parent = 0;
 
   bool is_seed_alone() const {
-    return !duration && !latency && !first && faults.empty() && branches.empty() && crowd == 1;
+    return !duration && !latency && !first && faults.empty() && branches.empty() && load == 1;
   }
 };
 
@@ -42,11 +43,13 @@ struct RunVariant {
 struct VariantMeans {
   std::vector<NodeName> nodes;
   std::chrono::milliseconds shortest_run{5'000};  // that is worth starting
-  bool takes_crowds = false;          // more load costs little, and breaks nothing that is promised
+  std::chrono::milliseconds shortest_storm{0};    // 0: nodes are too slow to start for storms
+  bool takes_loads = false;  // another load costs little, and breaks nothing that is promised
   bool branches_keep_length = false;  // a run that goes on from another one ends when that did
   // A fault that the plan might have drawn, with all that chance decides but its time; without a
   // kind where the plan has none.
   std::function<FaultOrder(Random&)> draw_fault;
+  std::vector<std::function<FaultOrder(Random&)>> draw_by_family;  // one for each that it has
   // These write into a plan; empty where a run cannot go on otherwise from a moment, or where the
   // network is as it is.
   std::function<void(const RunBranches&, RunPlan&)> branch;

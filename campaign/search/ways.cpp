@@ -21,7 +21,7 @@ double WorkShares::weight_of(std::size_t way) const {
 }
 
 double WorkShares::length_of(std::size_t way) const {
-  return std::min(1.0, std::max(search_ways[way].length, shortest_));
+  return std::min(1.0, std::max(search_ways[way].thinned_length(), shortest_));
 }
 
 // Before a way has had a run, that of the others for as long a one.
@@ -35,7 +35,7 @@ double WorkShares::usual_work(std::size_t way) const {
   return length_of(way) * (length > 0 ? work / length : 1);
 }
 
-std::size_t WorkShares::next(bool can_go_back) {
+std::size_t WorkShares::next_by_share(bool can_go_back) const {
   // Seeds as they are keep their share, and the others divide the rest.
   std::array<double, search_ways.size()> weights{};
   for (std::size_t way = 1; way < weights.size(); ++way) weights[way] = weight_of(way);
@@ -49,8 +49,17 @@ std::size_t WorkShares::next(bool can_go_back) {
     if (search_ways[way].start != SearchWay::Start::seed && !can_go_back) continue;
     if (done_at(way) < done_at(best)) best = way;
   }
-  accounts_[best].under_way += 1;
   return best;
+}
+
+std::size_t WorkShares::next(bool can_go_back) {
+  constexpr double longest_opening = 0.6;  // and every run has a cost besides its length
+  const bool opens = opened_ < opening_ways.size() &&
+                     opening_length_ + length_of(opening_ways[opened_]) <= longest_opening;
+  const std::size_t way = opens ? opening_ways[opened_++] : next_by_share(can_go_back);
+  if (opens) opening_length_ += length_of(way);
+  accounts_[way].under_way += 1;
+  return way;
 }
 
 void WorkShares::note(std::size_t way, double work, double worth) {

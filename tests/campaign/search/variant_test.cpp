@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <set>
+
 #include "campaign/search/simulated.hpp"
 #include "harness/errors.hpp"
 #include "tests/campaign/plans_support.hpp"
@@ -90,7 +92,7 @@ TEST(RunVariant, a_crowd_has_more_clients_and_requests_within_bounds) {
   plan.rate = 100;
   const ReadySimulation ready = read_simulation(plan, raft_kv_manifest());
   SearchWay way;
-  way.crowd = 4;
+  way.load = 4;
   const VariantMeans means = simulated_ground(ready, outcome_of).means;
   const RunVariant variant = fresh_variant(plan, way, 1, means, Random(1));
   EXPECT_FALSE(variant.is_seed_alone());
@@ -101,8 +103,38 @@ TEST(RunVariant, a_crowd_has_more_clients_and_requests_within_bounds) {
   EXPECT_TRUE(fresh_variant(plan, way, 1, {}, Random(1)).is_seed_alone());  // as in a machine
 }
 
-TEST(WorkShares, short_runs_come_first) {
-  EXPECT_LT(search_ways[WorkShares().next(false)].length, 1);
+std::multiset<std::string> families_in_storm(const std::string& nemesis, int strikes) {
+  const RunPlan plan = simulated_plan("", nemesis);
+  const ReadySimulation ready = read_simulation(plan, raft_kv_manifest());
+  const VariantMeans means = simulated_ground(ready, outcome_of).means;
+  const SearchWay way{SearchWay::Start::seed, 0.5, {}, {}, 0, 0.25, strikes};
+  const RunPlan storm = plan_of(plan, fresh_variant(plan, way, 1, means, Random(1)), means);
+  EXPECT_EQ(storm.rate, plan.rate / 4);
+  EXPECT_EQ(storm.clients, plan.clients);
+  std::multiset<std::string> families;
+  for (const FaultRecord& fault : hear(storm).run.record.faults) families.insert(fault.family);
+  return families;
+}
+
+TEST(RunVariant, a_storm_has_each_family_of_the_plan_in_turn_and_no_other) {
+  using Families = std::multiset<std::string>;
+  EXPECT_EQ(families_in_storm("[nemesis]\nfaults = [\"swarm\"]\n", 7),
+            (Families{"clock", "disk", "kill", "packet", "partition", "pause", "power"}));
+  EXPECT_EQ(families_in_storm("[nemesis]\nfaults = [\"partition\", \"pause-one\"]\n", 4),
+            (Families{"partition", "partition", "pause", "pause"}));
+  EXPECT_EQ(families_in_storm("", 4), Families{});
+}
+
+TEST(WorkShares, the_opening_costs_less_than_a_whole_run) {
+  for (const double shortest : {0.04, 0.25, 0.5, 1.0}) {
+    WorkShares shares(shortest);
+    double length = 0;
+    for (std::size_t way = 0; (way = shares.next(false)) != 0;) {
+      length += std::max(shortest, search_ways[way].thinned_length());
+    }
+    EXPECT_LT(length, 1) << shortest;
+    EXPECT_EQ(length > 0, shortest < 1) << shortest;
+  }
 }
 
 TEST(RunVariant, a_slower_network_is_asked_for_nothing_in_time) {
@@ -132,7 +164,7 @@ TEST(RunVariant, what_is_promised_in_time_keeps_its_network_and_its_load) {
     const ReadySimulation ready = read_simulation(plan, raft_kv_manifest());
     const VariantMeans means = simulated_ground(ready, outcome_of).means;
     EXPECT_FALSE(means.slow_down);
-    EXPECT_FALSE(means.takes_crowds);
+    EXPECT_FALSE(means.takes_loads);
   }
 }
 
