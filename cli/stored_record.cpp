@@ -145,7 +145,9 @@ RunRecord run_record_from(const Value& stored) {
     record.broken_invariants.push_back(broken_invariant(broken));
   }
   for (const Value& node : items(stored, "nodes")) record.nodes.push_back(node_record(node));
-  record.hints = texts(stored, "hints");
+  record.decided_by = texts(stored, "told_later");
+  record.hints = texts(stored, "hints");  // has those sentences as well
+  for (const std::string& sentence : record.decided_by) std::erase(record.hints, sentence);
   record.warnings = texts(stored, "warnings");
   return record;
 }

@@ -153,6 +153,7 @@ void tell_run(const Report& report, ScreenText& text) {
   }
   const std::string hidden = hidden_words(warnings, most_warnings);
   if (!hidden.empty()) text.entry("", hidden);
+  for (const std::string& sentence : record.decided_by) text.entry("decided", sentence);
   const bool is_valid = report.validity == Validity::valid;
   for (const std::string& hint : is_valid ? remarks_on_valid(report) : record.hints) {
     text.entry("hint", hint);

@@ -81,16 +81,25 @@ std::string doubts_part(const std::vector<std::string>& doubts) {
                              "<ul class='doubts'>" + text + "</ul>\n");
 }
 
+std::string paragraphs(const std::vector<std::string>& sentences) {
+  std::string text;
+  for (const std::string& sentence : sentences) {
+    text += "<p>" + markup_with_code(shown(sentence, longest_hint)) + "</p>\n";
+  }
+  return text;
+}
+
+std::string decided_part(const Report& report) {
+  if (report.record == nullptr || report.record->decided_by.empty()) return "";
+  return part("alike", "What decided it", paragraphs(report.record->decided_by));
+}
+
 // What the failure looks like, and what was planted; else what it often comes from.
 std::string hints_part(const Report& report, const Chapter& chapter) {
   std::vector<std::string> hints;
   if (report.record != nullptr) hints = report.record->hints;
   if (hints.empty() && !chapter.pitfall.empty()) hints = {chapter.pitfall};
-  std::string text;
-  for (const std::string& hint : hints) {
-    text += "<p>" + markup_with_code(shown(hint, longest_hint)) + "</p>\n";
-  }
-  return text.empty() ? text : part("alike", "What it resembles", text);
+  return hints.empty() ? "" : part("alike", "What it resembles", paragraphs(hints));
 }
 
 std::string title_of(const Chapter& chapter, bool is_first) {
@@ -157,7 +166,7 @@ std::string open_questions_part(const Report& report) {
 std::string story_card(const Report& report, const Chapter& chapter, bool is_first) {
   std::string words = words_of(chapter);
   std::string beside = is_first ? repeat_part(report) : "";
-  if (is_first) words += hints_part(report, chapter);
+  if (is_first) words += decided_part(report) + hints_part(report, chapter);
   std::vector<std::string> drawings = drawings_of(report, chapter);
   drawings.push_back(messages_figure(report, chapter, is_first));
   // A low drawing stands at the top. A high one would push the command off the first screen.

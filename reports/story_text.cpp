@@ -79,6 +79,7 @@ std::string chapter_words(const Chapter& chapter) {
 
 std::string epilogue(const RunRecord& record) {
   std::string text;
+  for (const std::string& sentence : record.decided_by) text += wrapped(sentence, "");
   for (const std::string& hint : record.hints) text += wrapped(hint, "");
   if (!record.plan.bugs.empty()) {
     text +=

@@ -65,7 +65,7 @@ class MachineFutures final : public RunFutures {
       plan.fault_script.clear();
     }
     note_branch(future.at, future.seed, plan);
-    return trials_.run(plan, command_to_replay(plan), should_stop, past_before(future.at, course_));
+    return trials_.run(plan, command_to_replay(), should_stop, past_before(future.at, course_));
   }
 
   const StoredRun& stored_;

@@ -54,5 +54,7 @@ void keep_healthy_cluster(const live::MachineParts& parts, const RunPlan& plan,
 
 // How the run calls its folder in its files: it has another number with every run.
 std::string folder_in_machine(const RunPlan& plan);
+// What commands in its files say in place of that folder, which does not exist outside.
+inline constexpr const char* own_folder_word = "THIS_FOLDER";
 
 }  // namespace faultrig

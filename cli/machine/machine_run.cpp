@@ -98,7 +98,8 @@ void say_words(const MachineOutcome& outcome, const RunPlan& plan, const fs::pat
   if (is_quiet && !words.empty()) {
     fmt::print("{}  ({})\n", verdict_line(folder), folder.string());
   } else {
-    fmt::print("{}", with_true_folder(words, folder_in_machine(plan), folder.string()));
+    const std::string named = with_true_folder(words, own_folder_word, folder_in_machine(plan));
+    fmt::print("{}", with_true_folder(named, folder_in_machine(plan), folder.string()));
   }
   std::fflush(stdout);
 }

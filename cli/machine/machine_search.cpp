@@ -68,10 +68,9 @@ class SearchInMachines {
   }
 
   std::string command_for(const RunPlan& plan, const RunVariant& variant, bool has_past) const {
-    if (has_past) return command_to_replay(plan);
+    if (has_past) return command_to_replay();
     if (variant.is_seed_alone()) return command_to_repeat(flags_, plan);
-    return fmt::format("{} run --plan {}/plan.toml", shell_word(flags_.program),
-                       folder_in_machine(plan));
+    return fmt::format("{} run --plan {}/plan.toml", shell_word(flags_.program), own_folder_word);
   }
 
   std::optional<SearchedRun> try_plan(const RunPlan& plan, const RunVariant& variant,

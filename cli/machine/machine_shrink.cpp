@@ -151,7 +151,7 @@ class MachineShrinker {
           RunPlan one = plan;
           *one.seed += i;
           std::optional<MachineTrial> trial = trials_.run(
-              one, past.empty() ? flags_.program + " run --plan plan.toml" : command_to_replay(one),
+              one, past.empty() ? flags_.program + " run --plan plan.toml" : command_to_replay(),
               is_over, past);
           if (!trial) return;
           const std::lock_guard lock(mutex);

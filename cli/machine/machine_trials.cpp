@@ -85,9 +85,7 @@ void note_branch(Time at, std::uint64_t seed, RunPlan& plan) {
   machine.set("branch_seed", seed);
 }
 
-std::string command_to_replay(const RunPlan& plan) {
-  return "faultrig replay " + folder_in_machine(plan);
-}
+std::string command_to_replay() { return std::string("faultrig replay ") + own_folder_word; }
 
 std::optional<MachineTrial> MachineTrials::run(const RunPlan& plan, const std::string& repeat_with,
                                                const std::function<bool()>& should_stop,

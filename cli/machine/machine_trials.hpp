@@ -36,7 +36,7 @@ live::MachineCourse past_before(Time at, const live::MachineCourse& course);
 // Notes in a plan that its run leaves another one `at`, with that chance.
 void note_branch(Time at, std::uint64_t seed, RunPlan& plan);
 // The command for a run with such a past, which its plan does not tell.
-std::string command_to_replay(const RunPlan& plan);
+std::string command_to_replay();
 
 struct MachineTrial {
   RunPlan plan;

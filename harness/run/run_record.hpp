@@ -146,6 +146,8 @@ struct RunRecord {
   std::vector<NodeRecord> nodes;
   Connectivity connectivity;       // the last measurement after healing
   std::vector<std::string> hints;  // what a failure looks like, in sentences
+  // The moment and the faults that decided it, as `faultrig branch` has stored them afterwards.
+  std::vector<std::string> decided_by;
   std::vector<std::string> warnings;
   std::string interrupted;  // why the run was made to stop early; empty otherwise
   StopCause stopped_by = StopCause::other;

@@ -98,7 +98,9 @@ export class ContextPane extends Pane {
     this.context.fillStyle = this.palette.ink;
     this.context.fillRect(from, y + nodeHeight / 2 - 1, Math.max(2, to - from), 3);
     const left = Math.max(from, gutter()) + 6;
-    const name = `leader${reign.term ? `, term ${reign.term}` : ""}`;
+    // A leader's command that prints no term gets the milliseconds since 1970 as one.
+    const hasTerm = reign.term > 0 && reign.term < 1e12;
+    const name = `leader${hasTerm ? `, term ${reign.term}` : ""}`;
     const width = this.context.measureText(name).width;
     if (left + width + 6 > Math.min(to, this.width)) return;
     this.context.fillStyle = this.palette.card;

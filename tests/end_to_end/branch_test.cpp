@@ -33,6 +33,7 @@ TEST_F(Branches, the_moment_that_decided_a_run_stands_in_its_story_and_on_its_pa
   EXPECT_TRUE(tells(result.output, words)) << result.output;
   EXPECT_TRUE(tells(file("runs/latest/story.txt"), words));
   EXPECT_TRUE(tells(file("runs/latest/report.html"), words));
+  EXPECT_TRUE(tells(file("runs/latest/report.html"), "What decided it"));
   // Asked again, it does not stand there twice.
   EXPECT_EQ(call({"branch", "runs/latest"}).exit_code, 1);
   const std::string story = file("runs/latest/story.txt");
