@@ -145,7 +145,10 @@ void fill_in(Experiment& experiment, const RunFlags& flags, std::uint64_t fresh_
   if (has_usual_faults) leave_out_idle(plan);
   promise_consistency(plan, manifest);
   const bool is_given = plan.convergence.count() > 0;
-  if (plan.backend == "sim") promise_progress(plan, manifest);
+  // What a search has found says `progress_ms = 0`, and repeats only so. A live plan says it too.
+  const bool settles_progress =
+      plan.places.contains("run.progress_ms") && !flags.fields.contains("--backend");
+  if (plan.backend == "sim" && !settles_progress) promise_progress(plan, manifest);
   promise_convergence(plan, manifest);
   if (!is_given && plan.convergence.count() > 0) {
     plan.convergence += delay_of(manifest.convergence, plan);

@@ -25,7 +25,9 @@ TEST_F(Searched, a_find_is_told_and_replayed) {
   EXPECT_TRUE(has_words(found, "the first that failed")) << found.output;
   EXPECT_TRUE(has_words(found, "again")) << found.output;
   EXPECT_EQ(call({"replay", "runs/latest"}).exit_code, 1);
+  const std::string history = read_file(scratch.path() / "runs/latest/history.jsonl");
   EXPECT_EQ(call({"run", "--plan", "runs/latest/plan.toml", "--quiet"}).exit_code, 1);
+  EXPECT_TRUE(read_file(scratch.path() / "runs/latest/history.jsonl") == history);
 }
 
 TEST_F(Searched, a_clean_system_leaves_words_on_what_was_seen) {
