@@ -5,7 +5,7 @@
 # The batches of a room have equally many files, in an order that has nothing to do with their length: names
 # that begin alike often belong to long files. Small rooms below a folder without files of its own have little in
 # common, so they stay whole, and few of them make a batch. A batch names files from the root, so that ccache serves
-# it in every clone.
+# it in every clone. The unity builds of Debian 12's CMake name them by absolute paths.
 option(FAULTRIG_BATCHES "Compile several files of a folder at once" ON)
 set(FAULTRIG_BATCH_SIZE 22 CACHE STRING "How many files a batch has, more or less")
 set(smallest_room 8)  # files; a room with fewer has no batch of its own, unless it is one of tests

@@ -24,6 +24,7 @@ std::vector<WorkFile> files_below(const fs::path& folder) {
 TEST(ShippedLabs, have_a_sheet_100_points_and_solutions_whose_changes_fit) {
   const end_to_end::ScratchFolder folder;
   for (const auto& entry : fs::directory_iterator(fs::path(FAULTRIG_SOURCE_DIR) / "labs")) {
+    if (!entry.is_directory()) continue;
     SCOPED_TRACE(entry.path().string());
     // The program reads its plans and scripts before it packs them.
     const auto packed = end_to_end::faultrig(
