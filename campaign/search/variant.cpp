@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <numeric>
 
 #include "harness/faults/fault_catalog.hpp"
@@ -80,12 +81,23 @@ FaultOrder fault_for_clash(const VariantMeans& means, Random& random) {
   return order;
 }
 
+milliseconds start_of(const Options& step) {
+  return milliseconds(step.integer("at_ms", 0, INT64_MIN, INT64_MAX));
+}
+
+void end_by(milliseconds latest, Options& step) {
+  const std::int64_t length = step.integer("for_ms", 0, 0, INT64_MAX);
+  step.set("for_ms", std::min(length, (latest - start_of(step)).count()));
+}
+
 // Faults spread over a run, after a fifth of it in which something can be stored. Every family
-// comes once before one comes again: most bugs need one family, and which is not known.
+// comes once before one comes again: most bugs need one family, and which is not known. As in a
+// plan, two faults of one family never overlap.
 std::vector<Options> storm_of(int strikes, milliseconds run, const VariantMeans& means,
                               Random& random) {
   std::vector<Options> steps;
   std::vector<std::size_t> turns;
+  std::map<std::size_t, std::size_t> last_step;  // by family
   const milliseconds gap = run * 7 / 10 / strikes;
   for (int i = 0; i < strikes && !means.draw_by_family.empty(); ++i) {
     if (turns.empty()) {
@@ -93,10 +105,15 @@ std::vector<Options> storm_of(int strikes, milliseconds run, const VariantMeans&
       std::iota(turns.begin(), turns.end(), std::size_t{0});
       random.shuffle(turns);
     }
-    FaultOrder order = means.draw_by_family[turns.back()](random);
+    const std::size_t family = turns.back();
     turns.pop_back();
+    FaultOrder order = means.draw_by_family[family](random);
     const milliseconds at = run / 5 + gap * i + milliseconds(random.between(0, gap.count()));
     const milliseconds length = some_length(run.count() / 40 + 1, run.count() / 2 + 1, random);
+    if (const auto last = last_step.find(family); last != last_step.end()) {
+      end_by(at, steps[last->second]);
+    }
+    last_step[family] = steps.size();
     steps.push_back(new_step(std::move(order), at, length));
   }
   return steps;
@@ -109,10 +126,6 @@ std::vector<Options> steps_of(const VariantRun& run) {
     if (!fault.order.is_nil()) steps.push_back(script_step(fault, run.ended));
   }
   return steps;
-}
-
-milliseconds start_of(const Options& step) {
-  return milliseconds(step.integer("at_ms", 0, INT64_MIN, INT64_MAX));
 }
 
 }  // namespace

@@ -1,6 +1,6 @@
 // The ways in which a search makes a run, and how it shares its work out among them.
 //
-// A search opens with storms: short runs full of faults, each longer than the last. Together they
+// A search opens with storms: short runs full of faults, the shortest first. Together they
 // cost less than one whole run, and they find most bugs. From then on more than half of the work
 // goes to seeds as they are, so that whatever these find takes less than twice as long. The rest is
 // for ways that ask more of a system in less time: storms, crowds of clients, slow networks,

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <map>
 #include <set>
 
 #include "campaign/search/simulated.hpp"
@@ -112,7 +113,13 @@ std::multiset<std::string> families_in_storm(const std::string& nemesis, int str
   EXPECT_EQ(storm.rate, plan.rate / 4);
   EXPECT_EQ(storm.clients, plan.clients);
   std::multiset<std::string> families;
-  for (const FaultRecord& fault : hear(storm).run.record.faults) families.insert(fault.family);
+  std::map<std::string, Time> over;
+  const Heard heard = hear(storm);
+  for (const FaultRecord& fault : heard.run.record.faults) {
+    families.insert(fault.family);
+    EXPECT_LE(over[fault.family], fault.started) << "two of a family overlap";
+    over[fault.family] = fault.ended.value_or(Time::max());
+  }
   return families;
 }
 
@@ -122,6 +129,7 @@ TEST(RunVariant, a_storm_has_each_family_of_the_plan_in_turn_and_no_other) {
             (Families{"clock", "disk", "kill", "packet", "partition", "pause", "power"}));
   EXPECT_EQ(families_in_storm("[nemesis]\nfaults = [\"partition\", \"pause-one\"]\n", 4),
             (Families{"partition", "partition", "pause", "pause"}));
+  EXPECT_EQ(families_in_storm("[nemesis]\nfaults = [\"kill-one\"]\n", 10).count("kill"), 10u);
   EXPECT_EQ(families_in_storm("", 4), Families{});
 }
 
