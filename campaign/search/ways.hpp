@@ -39,8 +39,8 @@ struct SearchWay {
 
 inline constexpr std::array<SearchWay, 12> search_ways = {{
     {SearchWay::Start::seed, 1, {}, {}, 0.55},
-    {SearchWay::Start::seed, 0.04, {}, {}, 0.02, 1, 4},
-    {SearchWay::Start::seed, 0.1, {}, {}, 0.04, 1, 6},
+    {SearchWay::Start::seed, 0.04, {}, {}, 0.01, 1, 4},
+    {SearchWay::Start::seed, 0.1, {}, {}, 0.03, 1, 6},
     {SearchWay::Start::seed, 0.2, {}, {}, 0.04, 0.25, 5},
     {SearchWay::Start::seed, 0.4, {}, {}, 0.06, 0.25, 10},
     {SearchWay::Start::seed, 0.1, {}, {}, 0.04, 4},

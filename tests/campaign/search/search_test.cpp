@@ -32,7 +32,7 @@ TEST(BehaviourSearch, a_clean_target_stays_clean) {
   EXPECT_EQ(result.runs, 80u);
   EXPECT_EQ(result.invalid, 0u) << result.anomalies.begin()->first << "\n"
                                 << to_toml(result.first_anomaly->plan);
-  EXPECT_GT(result.valid, 30u);  // a storm often leaves three nodes too little to judge
+  EXPECT_GT(result.valid, 40u);
   EXPECT_GT(result.fresh, 8u);
   EXPECT_LT(result.fresh, 60u);
   EXPECT_GT(result.behaviours.back(), result.behaviours.front());
