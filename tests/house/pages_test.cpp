@@ -19,7 +19,7 @@ namespace fs = std::filesystem;
 std::vector<fs::path> pages() {
   const fs::path root = FAULTRIG_SOURCE_DIR;
   std::vector<fs::path> found = {root / "README.md", root / "CONTRIBUTING.md"};
-  for (const char* folder : {"docs", "live", "targets"}) {
+  for (const char* folder : {"bench", "docs", "live", "targets"}) {
     for (const auto& entry : fs::recursive_directory_iterator(root / folder)) {
       if (entry.path().extension() == ".md") found.push_back(entry.path());
     }
@@ -96,16 +96,14 @@ TEST(Pages, contributors_are_sent_to_files_that_exist) {
   }
 }
 
-// The files that each patch of the page changes.
-std::vector<std::vector<std::string>> patches_of(const fs::path& page) {
+std::vector<std::string> files_changed_by(const fs::path& patch) {
   const std::string changes = "+++ b/";
-  std::ifstream stream(page);
-  std::vector<std::vector<std::string>> patches;
+  std::ifstream stream(patch);
+  std::vector<std::string> files;
   for (std::string line; std::getline(stream, line);) {
-    if (line == "```diff") patches.emplace_back();
-    if (line.starts_with(changes)) patches.back().push_back(line.substr(changes.size()));
+    if (line.starts_with(changes)) files.push_back(line.substr(changes.size()));
   }
-  return patches;
+  return files;
 }
 
 // NAME stands for any name, and a folder for all that is in it.
@@ -121,15 +119,14 @@ TEST(Pages, each_patch_keeps_to_the_files_of_one_row) {
   const fs::path docs = fs::path(FAULTRIG_SOURCE_DIR) / "docs";
   std::vector<std::string> rows = prose_of(docs / "extending.md");
   std::erase_if(rows, [](const std::string& line) { return !line.starts_with("| ["); });
-  for (const char* page : {"extending.md", "new-reference-system.md"}) {
-    const auto patches = patches_of(docs / page);
-    EXPECT_FALSE(patches.empty()) << page;
-    for (const std::vector<std::string>& files : patches) {
-      const auto names_all = [&](const std::string& row) {
-        return std::ranges::all_of(files, [&](const auto& file) { return row_names(row, file); });
-      };
-      EXPECT_TRUE(std::ranges::any_of(rows, names_all)) << testing::PrintToString(files);
-    }
+  ASSERT_FALSE(fs::is_empty(docs / "patches"));
+  for (const auto& patch : fs::directory_iterator(docs / "patches")) {
+    const std::vector<std::string> files = files_changed_by(patch.path());
+    EXPECT_FALSE(files.empty()) << patch.path();
+    const auto names_all = [&](const std::string& row) {
+      return std::ranges::all_of(files, [&](const auto& file) { return row_names(row, file); });
+    };
+    EXPECT_TRUE(std::ranges::any_of(rows, names_all)) << testing::PrintToString(files);
   }
 }
 
