@@ -95,7 +95,7 @@ struct BrokenProperties {
 
 // The run tested nothing, or not what it was meant to.
 struct Inactivity {
-  std::vector<std::string> gaps;  // "no read succeeded", "partition-halves #3 never bit"
+  std::vector<std::string> gaps;  // "no read succeeded", "partition-halves #3 had no effect"
 };
 
 // The sessions cannot have seen their reads and writes in any order that keeps a promise about
@@ -146,10 +146,10 @@ struct NotIsolated {
     Value later = {};    // the version of `to`, where it wrote one
     // No read tells the order of the two versions; no other one fits the rest.
     bool is_inferred = false;
-    // Who shows that order, where `from` and `to` do not: the last one read the key as `shown`. In
-    // an inferred order each came after the one before, the first one after `from`, or it wrote
-    // what `from` had read; nothing is `shown` where they lead to the writer of `later`. In
-    // `operations`.
+    // The witnesses of that order, where `from` and `to` do not: the last one read the key as
+    // `shown`. In an inferred order each came after the one before, the first one after `from`, or
+    // it wrote what `from` had read; nothing is `shown` where they lead to the writer of `later`.
+    // In `operations`.
     std::vector<std::size_t> shown_by = {};
     Value shown = {};
   };
@@ -165,7 +165,7 @@ struct NotIsolated {
     Value value = {};
     std::size_t reader = 0;                  // in `operations`
     std::optional<std::size_t> writer = {};  // of `value`, or who saw something else
-    // Who read the key with `value` in it, where neither of them did.
+    // The transaction that read the key with `value` in it, where neither of them did.
     std::optional<std::size_t> witness = {};
   };
 

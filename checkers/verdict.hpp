@@ -1,7 +1,7 @@
 // What a checker says of a history: valid < unknown < invalid, why, and the evidence.
 //
 // Unknown is a verdict of its own: a spent budget, a broken checker, an empty run or a fault that
-// never bit. It never looks like valid, and it always carries its reasons.
+// never took effect. It never looks like valid, and it always carries its reasons.
 #pragma once
 
 #include <chrono>

@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::array signals = {SIGINT, SIGTERM, SIGHUP};
 
-// `timeout` signals a process and then its group. Who does not want to wait sends a signal later.
+// `timeout` signals a process and then its group. An impatient user sends a signal later.
 constexpr std::int64_t one_request = 500'000'000;  // ns
 
 std::atomic<int> received{0};

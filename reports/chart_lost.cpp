@@ -111,7 +111,7 @@ std::string lost_chart(std::span<const Operation> operations, const RunRecord* r
   }
   if (lost_by.empty()) return "";
   for (const auto& [who, marks] : told) rows[who];
-  // Who lost nothing gives way where there are too many.
+  // A node that lost nothing gives way where there are too many.
   if (rows.size() > most_shown) {
     std::erase_if(rows, [&](const auto& row) {
       return !lost_by.contains(row.first) && !told.contains(row.first);

@@ -17,7 +17,7 @@ std::string when_and_where(const Operation& operation, Time time, const std::str
                               : fmt::format(" ({})", place);
 }
 
-// Who asks for something and gets nothing was told something.
+// An empty answer to a question is still an answer.
 bool is_empty_answer(const Operation& operation) {
   const std::string& f = operation.f;
   return (f == "dequeue" || f == "pop" || f == "generate") && operation.outcome == Outcome::ok &&

@@ -212,7 +212,7 @@ class RegisterAnomaly {
     return false;
   }
 
-  // Who was told `value` before `newer` was asked for; else nullptr.
+  // The read that returned `value` before `newer` was asked for; else nullptr.
   const Operation* seen_before(const Value& value, const Operation& newer) const {
     const auto found = std::find_if(all_.begin(), all_.end(), [&](const Operation* witness) {
       return seen(*witness) == value && precedes(*witness, newer);

@@ -5,7 +5,7 @@
 //
 // Each acquire of a lock gives a larger token than all before it, so that what the lock guards can
 // refuse a holder that was thought dead. Judged by linearizability against the model fenced-lock.
-// Who does not know whether it got a lock releases it.
+// A client that does not know whether it got a lock releases it.
 #pragma once
 
 #include "harness/client.hpp"

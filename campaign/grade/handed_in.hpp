@@ -37,7 +37,7 @@ std::string missing_for(const Lab& lab, const std::filesystem::path& work,
                         const GradingTools& tools);
 
 // `work`: a folder, or the one file. `folder` must exist. `group`: the folder of the control group
-// in which it runs; may be empty. Of the student's only the build is run;
+// in which it runs; may be empty. It runs only the student's build;
 // after it all children of this process are ended. Throws EnvironmentError when files cannot be
 // written.
 HandedIn take_in(const Lab& lab, const std::filesystem::path& work,

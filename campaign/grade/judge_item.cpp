@@ -254,8 +254,8 @@ class OneItem {
     return true;
   }
 
-  // Who never logs a leader has shown no election, and where it is always the same node nobody has
-  // taken over.
+  // A program that never logs a leader has shown no election, and where it is always the same node
+  // nobody has taken over.
   bool judge_logs() {
     for (const auto& [event, nodes] : logged_) {
       if (nodes.size() > 1 || (nodes.size() == 1 && grade_.seeds < enough_to_log)) continue;

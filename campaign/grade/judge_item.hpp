@@ -2,8 +2,8 @@
 //
 // A failure counts when the same seed fails again. A program that goes another way the second time
 // looks at something beside its inputs, and loses the item for that: else chance would hide every
-// defect. Who serves too few requests in all runs together breaks no promise and keeps none, and
-// loses it, too. Runs that say neither yes nor no cost nothing.
+// defect. A program that serves too few requests in all runs together breaks no promise and keeps
+// none, and loses it, too. Runs that say neither yes nor no cost nothing.
 //
 // Nobody is blamed for another way of a run that is no simulation. Where such runs do not repeat, a
 // failure counts when two of five more runs of its seed show it, too.

@@ -185,7 +185,7 @@ LabItem read_item(const TomlTable& table, const TomlTable& root, const std::stri
   return item;
 }
 
-// Who loses an item loses those that need it.
+// A lost item takes those along that need it.
 void add_needed(std::vector<LabItem>& items) {
   for (LabItem& item : items) {
     for (const std::string& need : item.needs) {

@@ -168,7 +168,7 @@ std::string setup_script(const Lab& lab) {
 }
 
 constexpr const char* gradescope_script = R"sh(#!/bin/sh
-# Gradescope runs this for every submission. Of all that lies here students' work sees its own copy.
+# Gradescope runs this for every submission. A student's work sees only its own copy of this folder.
 chmod -R go= /autograder/source /autograder/submission /autograder/results 2>/dev/null
 mkdir -p /autograder/results
 cd "$(mktemp -d)" || exit 1

@@ -87,7 +87,8 @@ bool SessionRun::run(std::span<const std::uint32_t> sessions, Blocker blocker, V
     std::uint32_t want = none;
     while (at < end && (want = blocker(at)) == none) {
       visit(at);
-      // Who waits for this goes on after this session, so that memory is read in long runs.
+      // A session that waits for this goes on after this session, so that memory is read in long
+      // runs.
       if (at++ == wake_at_[session]) wake(session);
     }
     if (at == end) {

@@ -77,7 +77,8 @@ std::optional<Look> look_at_transaction(const Operation& operation) {
 Look look_at(const Operation& operation) {
   if (const auto transaction = look_at_transaction(operation)) return *transaction;
   const OperationRole role = role_of(operation.f);
-  // Who may do both was told something by being let: a cas met its value, a lock was free.
+  // An operation that may do both tells something by succeeding: a cas met its value, a lock was
+  // free.
   return {role, role.changes ? Trace::some : trace_in(operation.output)};
 }
 

@@ -19,7 +19,7 @@ std::vector<const Operation*> failed_authors(AnyModel& model, const Subhistory& 
   std::vector<const Operation*> authors;
   for (const Interval& observer : core) {
     const auto seen = model.observed(observer.command);
-    // Who began when the answer was there already is no author of it.
+    // An operation that began after the answer cannot have written it.
     const bool has_author = std::any_of(core.begin(), core.end(), [&](const Interval& other) {
       return !model.is_pure(other.command) && model.written(other.command) == seen &&
              other.invoked_at < observer.completed_at;

@@ -1,4 +1,4 @@
-// Who may have written what somebody saw: what a part of a history must keep so that a
+// The possible writers of what somebody saw: what a part of a history must keep so that a
 // contradiction in the part is one in the whole.
 //
 // Leaving out a write makes every read of its value look like a value from nowhere. So a part must
@@ -8,10 +8,9 @@
 // one of the part (the last mutation before an observer is kept, and none slips in between).
 // Where surely nobody is left to have written v, the last who did is kept all the same (it is the
 // start of the story of a stale read), or else the first who did so too late.
-// Who saw "anything but" a value may have seen any mutation that was not surely overwritten, so it
-// keeps them all.
-// Cost: O(n log n) where most of what is seen was written shortly before; dropping needs the pairs
-// of observer and possible writer.
+// An operation that saw "anything but" a value may have seen any mutation that was not surely
+// overwritten, so it keeps them all. Cost: O(n log n) where most of what is seen was written
+// shortly before; dropping needs the pairs of observer and possible writer.
 #pragma once
 
 #include <cstdint>
@@ -62,7 +61,7 @@ class ObservationGraph {
   std::vector<Latest> latest_of(std::vector<std::uint32_t> mutations) const;
   std::optional<Overwriter> overwriter_of(std::uint32_t observer,
                                           const std::vector<Latest>& latest) const;
-  // Who may have written what the observer saw, at most `limit` of them: certain ones first,
+  // The possible writers of what the observer saw, at most `limit` of them: certain ones first,
   // then unknown ones, each the latest invoked first.
   std::vector<std::uint32_t> possible_authors(std::uint32_t observer, std::size_t limit) const;
   // Where there is no possible one: who wrote it too early or too late, or nobody.

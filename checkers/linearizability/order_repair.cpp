@@ -268,7 +268,7 @@ void OrderRepair::repair(std::uint32_t read) {
   const std::uint32_t reader = accesses_[read].interval;
   const Part& part = parts_[accesses_[read].part];
   const auto is_mended = [&] { return accesses_[read].place_in_wrong == none; };
-  // Who wrote what it finds.
+  // The writer of what it finds.
   std::uint32_t culprit = none;
   for (std::size_t index = index_of(read); index > 0 && culprit == none; --index) {
     const auto& access = accesses_[part.entries[index - 1].access];

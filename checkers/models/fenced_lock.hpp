@@ -3,7 +3,7 @@
 // is the input where there is one, else the process; only the owner can release.
 //
 // An acquire with unknown outcome may have been given a token: at least the next integer, which is
-// what constrains the others least. Who was told no did nothing (lock_call.hpp).
+// what constrains the others least. A refused call did nothing (lock_call.hpp).
 #pragma once
 
 #include <map>

@@ -1,5 +1,5 @@
 // A lock that its owner may take again, and frees with as many releases: acquire, release. The
-// owner is the input where there is one, else the process. Who was told no did nothing
+// owner is the input where there is one, else the process. A refused call did nothing
 // (lock_call.hpp).
 #pragma once
 

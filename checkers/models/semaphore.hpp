@@ -1,5 +1,5 @@
 // A semaphore: acquire n takes n permits, release n gives them back (nil is 1). There are never
-// more free permits than at the start: a release of what nobody holds is refused. Who was told no
+// more free permits than at the start: a release of what nobody holds is refused. A refused call
 // took none (lock_call.hpp).
 #pragma once
 

@@ -70,7 +70,7 @@ class RuleJudge {
   std::vector<std::string> not_judged(Lack lack = Lack::anything) const;
 
  private:
-  // Who said something first, or last, of the same keys.
+  // The first or last event with the same keys.
   struct Said {
     Value value;
     std::string node;
@@ -139,7 +139,8 @@ class RuleJudge {
   static bool lacks_others(const Followed& followed);
   bool lacks_events(const Followed& followed) const;
   std::string why_not_judged(const Followed& followed) const;
-  // Who has said one of the others, and whose lines are missing; with `room` for the answer.
+  // The nodes that logged one of the others, or whose lines are missing; with `room` for the
+  // answer.
   const std::set<std::string>& heard_of(const ByKeys<std::set<std::string>>::const_iterator& said,
                                         const Followed& followed,
                                         std::set<std::string>& room) const;

@@ -150,7 +150,7 @@ class CausalScan {
     }
     for (const KeyVersion& read : effects_.reads_of(one)) {
       const std::uint32_t by = writer_of(read.version);
-      // Who was seen already brought along all that it had seen.
+      // A transaction that was seen already brought along all that it had seen.
       if (by == none || seen[session_of_[by]] >= place_[by]) continue;
       const std::uint32_t* const known = seen_by(by);
       for (std::size_t i = 0; i < sessions_; ++i) seen[i] = std::max(seen[i], known[i]);

@@ -1,4 +1,5 @@
-// Who shows that one version of a key came before another, so that a cycle can name its witnesses.
+// Finds the reads that show that one version of a key came before another, so that a cycle can name
+// its witnesses.
 //
 // A list's witness read the one version with the other behind it, or without it, since lists grow
 // at their ends. A register's witness read the later version after it had seen the writer of the

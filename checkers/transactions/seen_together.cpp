@@ -83,7 +83,7 @@ class ViewScan {
   void look_at(const OuterRead& seen) {
     if (seen.writer == TransactionHistory::initial) return;
     const auto writes = effects_.writes_of(seen.writer);
-    // Who reads one key twice, and differently, breaks read atomic anyhow.
+    // A transaction that reads two values of one key breaks read atomic anyhow.
     const bool wrote_no_other = find_write(writes, seen.key) != nullptr && writes.size() == 1;
     if (wrote_no_other && !rule_.only_afterwards) return;
     for (const OuterRead& read : reads_) {

@@ -159,7 +159,7 @@ class SerialScheduler {
         readers, [&](std::uint32_t reader) { return reader != one && !is_over(reader); });
   }
 
-  // Who still has to write the key before that, for reasons of time.
+  // The transactions that must write the key before that, for reasons of time.
   std::uint32_t earlier_writer(const KeyVersion& write) {
     std::uint32_t& first = first_open_[write.key];
     const std::uint32_t end = keys_.begin[write.key + 1];

@@ -33,7 +33,7 @@ struct TransactionEffects {
   }
 };
 
-// Who read a version, of all transactions that took effect; in order of invocation.
+// The transactions that took effect and read a version, in order of invocation.
 class VersionReaders {
  public:
   VersionReaders(const TransactionHistory& history, const TransactionEffects& effects);

@@ -84,7 +84,7 @@ void VersionedStore::write(const Value& key, Value value) {
 
 Message MaelstromServices::answer(const Message& request) {
   const Value body = request.wire_body();
-  // Who left out its number gets a null back, as there: some tell answers by the field.
+  // A request without a number gets a null back, as there: some tell answers by the field.
   const auto reply = [&](Value::Map fields) {
     if (body.find("msg_id") == nullptr) fields.emplace_back("in_reply_to", Value());
     return reply_to({request.src, request.dest, body}, std::move(fields));

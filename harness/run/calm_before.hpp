@@ -18,8 +18,9 @@ namespace faultrig {
 class CalmBefore {
  public:
   void see(const Event& event, const ClientCodec& codec);
-  // Whether most requests were refused or too late even then. Who is not served later either has
-  // shown nothing of the system: the network is too slow for it, or for the clients' time limit.
+  // Whether most requests were refused or too late even then. A client that is not served later
+  // either has shown nothing of the system: the network is too slow for it, or for the clients'
+  // time limit.
   bool served_few() const { return unserved_ > 0 && unserved_ >= served_; }
   static std::string why_unjudged(std::chrono::milliseconds timeout);
   // The first question that changes nothing, asked again and again; nullptr where there was none.

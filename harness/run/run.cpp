@@ -193,8 +193,8 @@ class RunInProgress {
     if (are_few) interpreter_->ask_in_turn(core);
     record_.progress = ProgressRecord{core, now(), plan_.progress, std::nullopt};
     watch_.begin_phase("progress", now() + plan_.progress);
-    // Who asked before the core had a leader may wait for an answer all that time, or longer. Who
-    // asks now must get one.
+    // A client that asked before the core had a leader may wait for an answer all that time, or
+    // longer. Who asks now must get one.
     if (!serves_within(plan_.progress) && watch_.stopped().empty() &&
         !serves_within(std::min(plan_.progress, plan_.timeout)) && calm_.served_few()) {
       record_.progress.reset();

@@ -1,7 +1,7 @@
 // Whether a host's kernel is the host's alone, so that it may be spoilt where the host is declared
 // disposable: its clock set, the kernel reset.
 //
-// Who runs on one kernel has one boot id; we compare it with that of the control process and of the
+// Programs on one kernel share a boot id; we compare it with that of the control process and of the
 // run's other hosts. A container may be shown another boot id, so a host counts only when its agent
 // is in the kernel's first PID namespace and sees the files that its first process sees. Source:
 // proc(5), namespaces(7), linux/proc_ns.h; reset: sysrq(4) `b` and reboot(2), neither of which

@@ -12,8 +12,8 @@ namespace faultrig::live {
 
 struct ExecFilter {
   Descriptor listener;
-  // Who asks is interrupted by nothing but its death once its question has been received (since
-  // Linux 5.19).
+  // The asking thread is interrupted by nothing but its death once its question has been received
+  // (since Linux 5.19).
   bool waits_for_answer = false;
 };
 

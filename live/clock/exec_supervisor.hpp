@@ -6,8 +6,8 @@
 // happen, and holds the thread before the new program's first instruction. There it maps the file,
 // fills in where the program's real vDSO is, changes the vector, closes the descriptor and
 // detaches: the program is traced only during its exec, so debuggers and leak checkers work later
-// on. An exec that fails is cleaned up after. Who is traced by somebody else runs on with the true
-// clock, and is counted on the clock's page.
+// on. An exec that fails is cleaned up after. A program that another one traces runs on with the
+// true clock, and is counted on the clock's page.
 //
 // Where waits are trapped (trap_filter.hpp) the image is at one address in every program, and is
 // made its handler of SIGSYS. A program without it would be ended by the first call that is

@@ -122,7 +122,7 @@ void expect_services(const Services& services, const std::vector<std::string>& n
   }
 }
 
-// Who waits for itself would never start. `done` has those of whom that is known.
+// A service that waits for itself would never start. `done` has those of whom that is known.
 void refuse_cycle(const Services& services, const ServicePlan& plan,
                   std::vector<std::string>& above, std::set<std::string>& done) {
   if (done.contains(plan.name)) return;

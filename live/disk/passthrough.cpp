@@ -304,7 +304,7 @@ void read_folder(fuse_req_t request, fuse_ino_t, std::size_t size, off_t offset,
 fuse_lowlevel_ops operations() {
   fuse_lowlevel_ops all{};
   all.init = [](void*, fuse_conn_info* connection) {
-    // Who may run a program as its owner is for the kernel to take away.
+    // The kernel clears the setuid and setgid bits.
     connection->want &= ~static_cast<unsigned>(FUSE_CAP_HANDLE_KILLPRIV);
   };
   all.lookup = tell_entry;

@@ -48,7 +48,7 @@ class ProgramProcess {
   enum class Home { simulation, live_node };
 
   // `command`: the program, by path or to be found in PATH, and its arguments. Its parent is the
-  // calling thread, with which it ends. Who asks one in a simulation has WakeUps. Throws
+  // calling thread, with which it ends. In a simulation the caller has WakeUps. Throws
   // EnvironmentError when it cannot be started.
   explicit ProgramProcess(const std::vector<std::string>& command, Home home = Home::simulation);
   ~ProgramProcess();

@@ -1,7 +1,7 @@
 // The locks of one participant: shared or exclusive on accounts, a transaction's all at once.
 //
 // Wait-die keeps it free of deadlocks, also across participants: a transaction waits only for
-// younger ones, and dies where an older one is in its way; so nobody waits in a circle. A newcomer
+// younger ones, and dies where an older one is in its way; so nobody waits in a cycle. A newcomer
 // also dies for an older one that waits, or a stream of readers would starve a writer. Source:
 // Rosenkrantz, Stearns and Lewis 1978. Cost: linear in the transactions that hold or wait, times
 // the accounts they name; a handful of each.
@@ -55,7 +55,7 @@ class LockTable {
     TxId tx;
     bool granted = false;  // else it died
   };
-  // Who waited and does so no longer, the oldest first. To be asked after every lock that was
+  // The transactions that no longer wait, the oldest first. To be asked after every lock that was
   // granted, for it may stand in the way of a younger one that waits for another, and after every
   // release.
   std::vector<Turn> turns() {

@@ -39,7 +39,8 @@ void ThreePhaseNode::handle(Place from, const Ask& ask) {
   if (doubt_for(from, ask.tx) != nullptr) post(from, Voted{ask.tx});
 }
 
-// Nothing when the outcome is known, which the other is told. Who has not voted yes never will.
+// Nothing when the outcome is known, which the other is told. A node that has not voted yes never
+// will.
 const ThreePhaseNode::Doubt* ThreePhaseNode::doubt_for(Place from, TxId tx) {
   if (const auto doubt = doubts_.find(tx); doubt != doubts_.end()) return &doubt->second;
   handle(place(), Decided{tx, 0, outcomes_.contains(tx) && outcomes_.at(tx)});

@@ -57,7 +57,7 @@ void Invariants::on_request(const Message& request) {
   open_changes_[{request.src, request.body.integer_or("msg_id", -1)}] = *std::move(change);
 }
 
-// Who is told that a write is done can read it at that node.
+// A client that is told that a write is done can read it at that node.
 void Invariants::on_reply(const Message& reply) {
   if (stepped_ == nullptr || stepped_->name() != reply.src) return;
   const auto asked = open_changes_.extract({reply.dest, reply.body.integer_or("in_reply_to", -1)});

@@ -36,7 +36,7 @@ void DynamoNode::look_again(Operation& operation) {
   } else if (operation.phase == Operation::Phase::fetching) {
     ask(operation, operation.owners);
     if (is_sloppy()) ask(operation, operation.others);
-    // Who was not an owner counts from now on.
+    // A node that was not an owner counts from now on.
     if (has_read_quorum(operation)) on_fetched(operation);
   } else if (operation.kind != Kind::read && is_sloppy()) {
     replace_silent_owners(operation);

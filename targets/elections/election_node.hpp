@@ -1,8 +1,8 @@
 // Nodes that choose a leader: the highest one that is there. Two ways to do it:
 //
-//   Bully   Whoever misses the leader asks all higher nodes. If none is there, it leads; if one is,
+//   Bully   A node without a leader asks all higher nodes. If none is there, it leads; if one is,
 //           that one takes over, and has to say so in time.
-//   Ring    Whoever misses the leader sends a list around, past the dead, on which everybody writes
+//   Ring    A node without a leader sends a list around, past the dead, on which everybody writes
 //           its name. When it is back, it goes round once more with the highest name on it.
 //
 // The leader says again and again that it is there. A higher node that hears a lower one lead calls

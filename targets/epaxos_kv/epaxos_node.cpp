@@ -75,7 +75,7 @@ void EpaxosNode::apply(const Prepared& state) {
   instance.votes = state.votes;
 }
 
-// The instance, if that ballot may still change it. Who is late hears how it ended.
+// The instance, if that ballot may still change it. A late sender hears how it ended.
 const EpaxosNode::Instance* EpaxosNode::open_to(Place from, const InstanceId& id, Ballot ballot) {
   if (id.leader >= cluster_size()) return nullptr;
   const Instance& instance = instance_at(id);

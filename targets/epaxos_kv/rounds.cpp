@@ -18,7 +18,7 @@ EpaxosNode::Round* EpaxosNode::round_in(const InstanceId& id, Ballot ballot, Rou
   if (at == rounds_.end() || at->second.ballot != ballot || at->second.phase != phase) {
     return nullptr;
   }
-  // Who has promised a higher ballot has told its owner that this round decides nothing.
+  // A node that has promised a higher ballot has told its owner that this round decides nothing.
   return instance_at(id).promised > ballot ? nullptr : &at->second;
 }
 

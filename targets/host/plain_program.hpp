@@ -31,7 +31,7 @@ struct PlainProgram {
   std::function<void()> look = {};
 };
 
-// Who sends `init` and the greetings, and with which number. A client to the program, but none that
+// The sender of `init` and the greetings, with its number. A client to the program, but none that
 // clients of a run are called.
 inline constexpr const char* greeter_name = "c1000000000";
 inline constexpr std::int64_t init_number = 1;

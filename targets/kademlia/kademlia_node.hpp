@@ -1,7 +1,7 @@
-// A hash table over many nodes, in which a value lies on the k nodes closest to its key. Whoever
-// looks for them asks the closest ones that it knows, `alpha` at a time, hears of closer ones, and
-// goes on until the k closest that answer have all been asked. Holders store their values anew from
-// time to time, so the values follow when nodes come and go. A value never changes.
+// A hash table over many nodes, in which a value lies on the k nodes closest to its key. A node
+// that looks for them asks the closest ones that it knows, `alpha` at a time, hears of closer ones,
+// and goes on until the k closest that answer have all been asked. Holders store their values anew
+// from time to time, so the values follow when nodes come and go. A value never changes.
 //
 // Every message tells its receiver of a contact. In place of the paper's refresh of buckets, a node
 // pings the nodes of its configuration in turn, which also mends a network that was cut. The

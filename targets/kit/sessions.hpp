@@ -4,8 +4,8 @@
 //   return sessions.reply_once(client, id, fingerprint, [&] { return execute(...); });
 //
 // Source: Ongaro's dissertation on Raft (2014), section 6.3. A session is the client's name
-// (`src`), a request its msg_id, which a client must not use twice. Who executes the same requests
-// in the same order remembers and forgets the same, and a snapshot carries it.
+// (`src`), a request its msg_id, which a client must not use twice. Every node that executes the
+// same requests in the same order remembers and forgets the same, and a snapshot carries it.
 //
 // Bounds. Replies: the last `most_replies` of all clients; when one is forgotten, its client's
 // floor rises to that msg_id, and an unknown request at or below the floor may have taken effect,

@@ -69,7 +69,7 @@ void MapReduceNode::tell(Place to, PeerMessage message) {
   std::visit([&](const auto& content) { handle(to, content); }, message);
 }
 
-// Who is asked again for what it has not begun does it once.
+// A worker that is asked again for what it has not begun does it once.
 void MapReduceNode::take(Task task) {
   const auto is_it = [&](const Task& known) { return id_of(known.work) == id_of(task.work); };
   if (std::ranges::any_of(tasks_, is_it)) return;

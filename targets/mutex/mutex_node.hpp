@@ -1,7 +1,7 @@
 // Locks without a server: a node that wants one asks all others, and has it when all have agreed.
-// Who wants it as well agrees at once if its own request is later, by the stamps of Lamport's
-// clock, and else when it has had the lock. So a holder is alone, and locks are had in the order of
-// the stamps, which are the tokens that clients get.
+// A node that wants it as well agrees at once if its own request is later, by the stamps of
+// Lamport's clock, and else when it has had the lock. So a holder is alone, and locks are had in
+// the order of the stamps, which are the tokens that clients get.
 //
 // Options choose two other ways to the same end: Lamport's queue (lamport.cpp) and a token
 // (token.cpp).

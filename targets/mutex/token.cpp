@@ -1,6 +1,6 @@
-// A lock by a token. Who wants it tells all; who has the token and does not need it gives it to the
-// next such node in a circle, so that nobody is passed over for long. The token counts its hops:
-// it may be sent again, and an old copy is worth nothing.
+// A lock by a token. A node that wants it tells all; a holder that does not need the token gives it
+// to the next such node in a circle, so that nobody is passed over for long. The token counts its
+// hops: it may be sent again, and an old copy is worth nothing.
 //
 // Source: Suzuki and Kasami, "A Distributed Mutual Exclusion Algorithm" (1985), with a circle in
 // place of the queue in the token.

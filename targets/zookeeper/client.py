@@ -127,7 +127,7 @@ class Client:
         if error == NO_NODE:
             return None, None
         size = max(struct.unpack_from(">i", answer)[0], 0)
-        # Of what is known about the node, four numbers of eight bytes come before the version.
+        # In the node's Stat, four numbers of eight bytes come before the version.
         version = struct.unpack_from(">i", answer, 4 + size + 32)[0]
         return json.loads(answer[4 : 4 + size]), version
 

@@ -40,7 +40,7 @@ std::vector<std::uint32_t> GrowingReads::in_stages(std::span<const std::uint32_t
 
 std::optional<GrowingReads::Inversion> GrowingReads::inversion(
     std::span<const std::uint32_t> order) const {
-  // Who was invoked last so far. In a stage, that is the one before: nobody to be preceded.
+  // The operation invoked last so far. In a stage, that is the one before: nobody to be preceded.
   std::uint32_t newest = none;
   for (std::uint32_t position : order) {
     if (newest != none && ranks_.completed[position] < ranks_.invoked[newest]) {
@@ -61,7 +61,7 @@ FastVerdict GrowingReads::refute(Inversion inversion, std::span<const std::uint3
     if (is_read(inversion.later)) {
       return contradicted("read before it was inserted", std::move(positions));
     }
-    // Who shows that they came the other way round.
+    // The read that shows that they came the other way round.
     positions.push_back(seen_by[number_of(operations_[inversion.earlier].value)]);
     return contradicted("came after a value inserted later", std::move(positions));
   }

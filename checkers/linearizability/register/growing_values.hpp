@@ -27,7 +27,7 @@ class GrowingValues {
   // Whether it is text, a list or nil, which are those that grow here.
   static bool can_hold(const Value& value);
 
-  // All that is seen first, then all that is appended, then the rest. Of values that can be held;
+  // All that is seen first, then all that is appended, then the rest. For values that can be held;
   // what is appended to text is text.
   void add_seen(const Value& value) { texts_.push_back(spelled(value)); }
   void sort_seen();

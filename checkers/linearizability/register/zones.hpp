@@ -7,8 +7,8 @@
 // each chain is one block. Chain A must precede chain B when some operation of A completes before
 // some operation of B is invoked, that is, when first(A) < last(B), first being the earliest
 // completion and last the latest invocation in the chain. An order of the chains exists when no two
-// of them must precede each other. (A longer circle holds such a pair: let A have the earliest
-// `first` of the circle. Everything in it follows something there, so each `last` is later than the
+// of them must precede each other. (A longer cycle holds such a pair: let A have the earliest
+// `first` of the cycle. Everything in it follows something there, so each `last` is later than the
 // `first` of its predecessor, and so later than first(A): A must precede all of them, its own
 // predecessor too.) And within a chain the order of the clusters is given, and each operation must
 // fit to it.

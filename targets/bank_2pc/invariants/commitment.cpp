@@ -118,7 +118,7 @@ void Invariants::on_abort(const BankNode& node, const TxId& tx, Course& course) 
   if (course.committed.any() || course.has(Kind::decided_commit)) {
     accuse("decide-alike", ", which others have committed");
   }
-  // Who has not voted yes may refuse, and who asks it then may abort.
+  // A participant that has not voted yes may refuse, and one that asks it may then abort.
   const bool somebody_may = course.has(Kind::decided_abort) || course.has(Kind::presumed_abort) ||
                             (course.aborted & ~course.yes).any();
   if (course.yes[node.place()] && !somebody_may) {

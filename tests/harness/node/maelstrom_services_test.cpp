@@ -125,7 +125,7 @@ TEST(MaelstromServices, seq_kv_swaps_in_the_newest_state) {
   EXPECT_EQ(last, steps);
 }
 
-// Who writes what is there already may be in the past, and learns nothing of later writes by it.
+// A client that writes the same value may be in the past, and learns nothing of later writes by it.
 TEST(MaelstromServices, seq_kv_writes_what_is_there_in_any_state) {
   int stale = 0;
   for (std::uint64_t seed = 1; seed <= 50; ++seed) {

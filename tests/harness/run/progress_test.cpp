@@ -79,7 +79,7 @@ TEST(Progress, is_not_asked_for_unless_the_plan_does) {
   EXPECT_FALSE(without.run().progress) << "nothing could prove it";
 }
 
-// Who is cut off answers nobody. One client that always asked the same node would prove nothing.
+// A cut-off node answers nobody. One client that always asked the same node would prove nothing.
 TEST(Progress, a_single_client_finds_whoever_serves) {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     ProgressExperiment experiment;

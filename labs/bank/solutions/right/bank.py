@@ -14,10 +14,10 @@ class Bank:
     def __init__(self, node):
         self.node = node
         self.accounts = {str(a): FIRST_BALANCE for a in range(ACCOUNTS) if self.home_of(a) == node.id}
-        # Of a participant:
+        # As a participant:
         self.prepared = None  # the transaction that has the lock: {"name", "coordinator", "changes"}
         self.ended = set()  # so that a late copy of `prepare` begins nothing anew
-        # Of a coordinator. What it knows nothing of is aborted.
+        # As a coordinator. An unknown transaction counts as aborted.
         self.undecided, self.committed = set(), set()
         for kind, what in node.disk.read("bank"):
             if kind == "prepared":

@@ -16,12 +16,12 @@ class Server:
         self.view = None  # {"number", "primary", "life", "backup"}
         self.data = {}
         self.heard = node.now  # from the other one of the view
-        # Of a primary:
+        # As a primary:
         self.changes, self.held = {}, []  # for the next message; answers that wait for it
         self.sent, self.sent_answers = None, []  # the message that is under way
         self.backup_life = None  # the first that it has told in this view
         self.taken = set()  # requests, since the network may bring them twice
-        # Of a backup: the view whose data it has, and the number of the last message in it.
+        # As a backup: the view whose data it has, and the number of the last message in it.
         self.backs_up, self.count = None, 0
         self.takes_over = None  # the view of which it acknowledges nothing more
         for kind in "read", "write", "cas":
