@@ -41,6 +41,7 @@ std::optional<SeedOutcome> outcome_of(const ReadySimulation& ready, std::uint64_
     SeedOutcome outcome;
     outcome.seed = seed;
     outcome.reason = "there was no memory left for the run";
+    outcome.why = {UnknownCause::out_of_memory};
     return outcome;
   }
 }
@@ -80,12 +81,16 @@ SeedOutcome outcome_of(const JudgedRun& run, std::uint64_t seed) {
   outcome.figures = run.figures;
   outcome.digest = run.record.simulation->digest;
   if (outcome.validity == Validity::invalid) outcome.anomaly = findings_of(run).front();
-  if (outcome.validity == Validity::unknown) outcome.reason = run.record.interrupted;
+  if (outcome.validity == Validity::unknown && !run.record.interrupted.empty()) {
+    outcome.reason = run.record.interrupted;
+    outcome.why = {UnknownCause::cut_short};
+  }
   for (const Verdict& verdict : run.judgement.verdicts) {
     if (!outcome.reason.empty()) break;
     if (verdict.checker == limits_verdict) continue;
     if (verdict.validity == outcome.validity && !verdict.reasons.empty()) {
       outcome.reason = verdict.reasons.front();
+      outcome.why = why_unknown(verdict);
     }
   }
   return outcome;

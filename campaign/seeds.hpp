@@ -27,7 +27,8 @@ struct SeedOutcome {
   std::string anomaly;  // of an invalid one, by name: "election-safety", "linearizable: stale read"
   std::string reason;   // of one that is not valid
   std::string digest;
-  Figures figures;  // that a workload in a file has measured
+  Figures figures;      // that a workload in a file has measured
+  WhyUnknown why = {};  // the cause behind the reason of an unknown one
 };
 
 // The outcome of a simulated run.

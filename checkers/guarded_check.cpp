@@ -11,8 +11,7 @@ namespace {
 Verdict unknown_because(const std::string& checker, std::string reason) {
   Verdict verdict;
   verdict.checker = checker;
-  verdict.validity = Validity::unknown;
-  verdict.reasons.push_back(std::move(reason));
+  add_doubt(verdict, {UnknownCause::checker_broke, checker}, std::move(reason));
   return verdict;
 }
 

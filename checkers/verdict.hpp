@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "checkers/evidence.hpp"
+#include "checkers/why_unknown.hpp"
 
 namespace faultrig {
 
@@ -31,6 +32,12 @@ struct Verdict {
   std::vector<std::pair<std::string, std::string>> statistics;
   // Those of the figures that are times, as they were measured, by the same names.
   std::map<std::string, std::chrono::nanoseconds> times = {};
+  WhyUnknown why = {};  // behind the first reason, if the verdict is unknown; read by why_unknown
 };
+
+// Makes the verdict unknown, unless it is invalid, and adds the reason. The first cause counts.
+void add_doubt(Verdict& verdict, WhyUnknown why, std::string reason);
+// The cause of an unknown verdict. A checker that names none is the subject itself.
+WhyUnknown why_unknown(const Verdict& verdict);
 
 }  // namespace faultrig

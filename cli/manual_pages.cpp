@@ -112,8 +112,7 @@ Plain text on a terminal.
 std::string man_page(const CLI::App& app) {
   std::string page = fmt::format(
       ".TH FAULTRIG 1 \"\" \"faultrig {}\"\n.ad l\n.nh\n.SH NAME\nfaultrig \\- fault injection and "
-      "history "
-      "checking for distributed systems\n.SH SYNOPSIS\n.B faultrig\n\\fICOMMAND\\fR "
+      "history checking for distributed systems\n.SH SYNOPSIS\n.B faultrig\n\\fICOMMAND\\fR "
       "[\\fIOPTION\\fR]...\n.SH DESCRIPTION\n{}.\n.SH EXAMPLES\n",
       roff(std::string(version_text)), roff(app.get_description()));
   show_examples(page, "");

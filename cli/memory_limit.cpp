@@ -82,8 +82,7 @@ std::string words_of_no_memory() {
         bound.rlim_cur >> 20, flag);
   }
   return "out of memory: the machine has no more to give; it may be enough for a smaller history, "
-         "a "
-         "shorter run or fewer --threads";
+         "a shorter run or fewer --threads";
 }
 
 MemoryLimit::MemoryLimit(std::size_t bytes) {

@@ -77,6 +77,7 @@ Verdict stored_verdict(const Value& value) {
   verdict.validity = validity_from(value.string_or("validity", ""));
   verdict.procedure = value.string_or("procedure", "");
   verdict.reasons = text_list(value, "reasons");
+  if (const Value* why = value.find("why_unknown")) verdict.why = why_unknown_from(*why);
   if (verdict.reasons.empty() && verdict.validity != Validity::valid) {
     verdict.reasons.push_back("the run found this; its story.txt tells more");
   }

@@ -13,6 +13,7 @@
 #include "campaign/failure_rate.hpp"
 #include "campaign/seeds.hpp"
 #include "campaign/signature.hpp"
+#include "campaign/unknown_runs.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "cli/attempts.hpp"
 #include "cli/interruption.hpp"
@@ -35,13 +36,12 @@ using Clock = std::chrono::steady_clock;
 
 constexpr std::uint64_t most_seeds_until_anomaly = 10'000;
 
-// By what they have in common.
-std::map<std::string, std::uint64_t> unknown_reasons(const SeedsResult& result) {
-  std::map<std::string, std::uint64_t> counts;
+UnknownRuns unknown_runs(const SeedsResult& result) {
+  UnknownRuns runs;
   for (const SeedOutcome& outcome : result.outcomes) {
-    if (outcome.validity == Validity::unknown) ++counts[without_particulars(outcome.reason)];
+    if (outcome.validity == Validity::unknown) runs.add(outcome.why, outcome.reason);
   }
-  return counts;
+  return runs;
 }
 
 // What a workload in a file has measured over all runs, and what exceeds its limit.
@@ -135,7 +135,7 @@ ExitCode run_campaign(const Experiment& experiment, const RunFlags& flags, const
   fmt::print("  {:<10} {}\n", "rate",
              failure_rate_words(result.invalid, result.valid + result.invalid));
   say_counts("anomalies", result.anomalies);
-  say_counts("unknown", unknown_reasons(result));
+  say_counts("unknown", unknown_runs(result).counts());
   say_figures(result);
   if (!result.first_anomaly) say_where_bug_shows(experiment.plan);
   std::fflush(stdout);

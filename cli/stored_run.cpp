@@ -73,8 +73,7 @@ std::string only_its_release_can(const std::string& what, const StoredRun& run) 
   const std::string folder = run.folder.string();
   return fmt::format(
       "{0}: only faultrig {1} can {2} this run: it was stored by faultrig {1}, and this is {3}, "
-      "where "
-      "the same seed takes another course\n"
+      "where the same seed takes another course\n"
       "  judge what was recorded:    faultrig check {0}\n"
       "  run its plan as a new run:  faultrig run --plan {0}/plan.toml\n",
       folder, run.version, what, version_text);

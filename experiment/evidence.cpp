@@ -4,7 +4,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <iterator>
 #include <map>
 #include <set>
 #include <span>
@@ -13,6 +12,7 @@
 #include "checkers/built_in_checks.hpp"
 #include "checkers/invariants/shown.hpp"
 #include "harness/faults/fault_catalog.hpp"
+#include "harness/run/refusal.hpp"
 #include "nemesis/fault.hpp"
 #include "nemesis/majority.hpp"
 #include "reports/words.hpp"
@@ -112,27 +112,28 @@ std::set<std::string> untried_after_first_fault(const Kinds& kinds) {
   return gaps;
 }
 
-// What the figures do not show of the kinds of operation.
-std::vector<std::string> gaps_of_kinds(const Kinds& kinds, std::span<const FaultRecord> faults,
-                                       const Names& nodes, const RunPlan& plan, Time end) {
-  std::vector<std::string> gaps;
-  if (faults.empty() || !plan.workload_script.empty()) return gaps;
+// Adds a doubt for each kind of operation that the faults left untried.
+void judge_kinds(const Kinds& kinds, std::span<const FaultRecord> faults, const Names& nodes,
+                 const RunPlan& plan, Time end, Verdict& verdict) {
+  if (faults.empty() || !plan.workload_script.empty()) return;
   for (const std::string& names : untried_after_first_fault(kinds)) {
-    gaps.push_back(fmt::format("no {} succeeded after the first fault had struck at {}", names,
-                               seconds(faults.front().started)));
+    add_doubt(verdict, {UnknownCause::none_after_fault, names},
+              fmt::format("no {} succeeded after the first fault had struck at {}", names,
+                          seconds(faults.front().started)));
   }
   std::uint64_t ok = 0, under_faults = 0;
   for (const auto& [name, kind] : kinds) {
     ok += kind.ok;
     under_faults += kind.under_faults;
   }
-  if (ok == 0 || under_faults > 0) return gaps;
+  if (ok == 0 || under_faults > 0) return;
   const Duration tried = longest_with_majority(faults, nodes, end);
-  if (tried < longest_silence(plan)) return gaps;
-  gaps.push_back(fmt::format(
-      "no operation succeeded while a fault was in force, though a majority was left for {}",
-      seconds(tried)));
-  return gaps;
+  if (tried < longest_silence(plan)) return;
+  add_doubt(
+      verdict, {UnknownCause::none_under_faults},
+      fmt::format(
+          "no operation succeeded while a fault was in force, though a majority was left for {}",
+          seconds(tried)));
 }
 
 // Whatever a run shows by fewer changes than this, of so many that were tried, is chance.
@@ -197,8 +198,7 @@ std::string why_nothing_succeeded(std::span<const Operation> operations) {
   std::map<std::string, std::uint64_t> counts;  // by the word that an error begins with
   for (const Operation& operation : operations) {
     if (operation.outcome == Outcome::ok) return "";
-    const std::string error = operation.error.value_or("unanswered");
-    ++counts[printable(error.substr(0, error.find(':')), 40)];
+    ++counts[operation.error ? printable(error_word(*operation.error), 40) : "unanswered"];
   }
   std::vector<std::string> words;
   for (const auto& [word, count] : counts) words.push_back(fmt::format("{} {}", count, word));
@@ -214,14 +214,14 @@ void doubt_what_saw_nothing(const History& history, std::vector<Verdict>& verdic
     const bool needs_clients =
         verdict.checker != checks::faults && verdict.checker != checks::invariants;
     if (verdict.validity != Validity::valid || !needs_clients) continue;
-    verdict.validity = Validity::unknown;
-    verdict.reasons.push_back(why);
+    add_doubt(verdict, {UnknownCause::no_success}, why);
   }
 }
 
 // What succeeded at all, and what did so when and where it was to: one verdict.
 void join(const Verdict& service, Verdict& activity) {
   activity.validity = worst(activity.validity, service.validity);
+  if (activity.reasons.empty()) activity.why = service.why;
   activity.procedure += "; " + service.procedure;
   activity.reasons.insert(activity.reasons.end(), service.reasons.begin(), service.reasons.end());
   activity.statistics.insert(activity.statistics.end(), service.statistics.begin(),
@@ -244,23 +244,22 @@ Verdict judge_service(const ServiceRecord& service, const RunRecord& record) {
   verdict.procedure = "what succeeded, when and where";
   Names nodes;
   for (const NodeRecord& node : record.nodes) nodes.push_back(node.name);
-  Inactivity inactivity;
-  inactivity.gaps = gaps_of_kinds(service.kinds, faults_in_history(record), nodes, record.plan,
-                                  record.main_ended.value_or(Time{}));
-  if (record.dropped)
-    std::ranges::copy(record.dropped->doubts, std::back_inserter(inactivity.gaps));
+  verdict.validity = Validity::valid;
+  judge_kinds(service.kinds, faults_in_history(record), nodes, record.plan,
+              record.main_ended.value_or(Time{}), verdict);
+  if (record.dropped) {
+    for (const std::string& doubt : record.dropped->doubts) add_doubt(verdict, {}, doubt);
+  }
   for (const auto& [name, node] : service.nodes) {
     if (node.answered > 0 || name.empty() || is_kept_away(name, record)) continue;
-    inactivity.gaps.push_back(
-        fmt::format("{} never answered, though it was asked {}", name,
-                    node.asked == 1 ? "once" : fmt::format("{} times", node.asked)));
+    add_doubt(verdict, {UnknownCause::silent_node, name},
+              fmt::format("{} never answered, though it was asked {}", name,
+                          node.asked == 1 ? "once" : fmt::format("{} times", node.asked)));
   }
   verdict.statistics = {
       {std::string(has_updates(service) ? seconds_with_update : seconds_with_answer),
        fmt::format("{} of {}", service.served_seconds, service.seconds)}};
-  verdict.validity = inactivity.gaps.empty() ? Validity::valid : Validity::unknown;
-  verdict.reasons = inactivity.gaps;
-  if (!inactivity.gaps.empty()) verdict.evidence = std::move(inactivity);
+  if (!verdict.reasons.empty()) verdict.evidence = Inactivity{verdict.reasons};
   return verdict;
 }
 
@@ -274,8 +273,7 @@ std::optional<ServiceRecord> judge_evidence(const History& history, const Client
     Verdict service = judge_service(*got, record);
     const std::string little = why_too_little(*got, history.operations());
     if (service.validity == Validity::valid && !little.empty()) {
-      service.validity = Validity::unknown;
-      service.reasons.push_back(little);
+      add_doubt(service, {UnknownCause::too_few_changes}, little);
     }
     const auto activity =
         std::find_if(judgement.verdicts.begin(), judgement.verdicts.end(),

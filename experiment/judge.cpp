@@ -23,6 +23,7 @@ void add_convergence(const Verdict& inside, std::vector<Verdict>& verdicts) {
     return;
   }
   outside->validity = worst(outside->validity, inside.validity);
+  if (!inside.reasons.empty()) outside->why = inside.why;
   outside->procedure = inside.procedure + "; " + outside->procedure;
   outside->reasons.insert(outside->reasons.begin(), inside.reasons.begin(), inside.reasons.end());
   outside->statistics.insert(outside->statistics.begin(), inside.statistics.begin(),

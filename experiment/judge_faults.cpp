@@ -42,19 +42,21 @@ std::string last_evidence(const FaultRecord& fault) {
 // A swarm promises no family: each run has others.
 bool is_swarm(const RunPlan& plan) { return std::ranges::count(plan.faults, swarm_word) > 0; }
 
-void judge_swarm(const RunRecord& record, std::vector<std::string>& gaps) {
+void judge_swarm(const RunRecord& record, Verdict& verdict) {
   const std::vector<FaultRecord>& faults = record.faults;
   if (faults.empty()) {
-    gaps.emplace_back("a swarm of faults was asked for, but the run was over before one struck");
+    add_doubt(verdict, {UnknownCause::fault_missed},
+              "a swarm of faults was asked for, but the run was over before one struck");
   } else if (std::none_of(faults.begin(), faults.end(),
                           [](const FaultRecord& fault) { return fault.took_effect; })) {
-    gaps.push_back(fmt::format("no fault took effect: {} struck, the last was {} ({}): {}",
-                               faults.size(), faults.back().kind, faults.back().detail,
-                               last_evidence(faults.back())));
+    add_doubt(
+        verdict, {UnknownCause::fault_without_effect},
+        fmt::format("no fault took effect: {} struck, the last was {} ({}): {}", faults.size(),
+                    faults.back().kind, faults.back().detail, last_evidence(faults.back())));
   }
 }
 
-void judge_families(const RunRecord& record, std::vector<std::string>& gaps) {
+void judge_families(const RunRecord& record, Verdict& verdict) {
   for (const std::string& family : families_asked_for(record)) {
     const FaultRecord* last = nullptr;
     std::uint64_t struck = 0;
@@ -66,30 +68,36 @@ void judge_families(const RunRecord& record, std::vector<std::string>& gaps) {
       took_effect = took_effect || fault.took_effect;
     }
     if (struck == 0) {
-      gaps.push_back(fmt::format(
-          "faults of family {} were asked for, but the run was over before one struck", family));
+      add_doubt(
+          verdict, {UnknownCause::fault_missed, family},
+          fmt::format("faults of family {} were asked for, but the run was over before one struck",
+                      family));
     } else if (!took_effect) {
-      gaps.push_back(fmt::format("no {} fault took effect: {} struck, the last was {} ({}): {}",
-                                 family, struck, last->kind, last->detail, last_evidence(*last)));
+      add_doubt(verdict, {UnknownCause::fault_without_effect, family},
+                fmt::format("no {} fault took effect: {} struck, the last was {} ({}): {}", family,
+                            struck, last->kind, last->detail, last_evidence(*last)));
     }
   }
 }
 
-void judge_phases(const RunRecord& record, std::vector<std::string>& gaps) {
+void judge_phases(const RunRecord& record, Verdict& verdict) {
   if (!record.environment_error.empty()) {
-    gaps.push_back("the machine refused: " + record.environment_error);
+    add_doubt(verdict, {UnknownCause::refused}, "the machine refused: " + record.environment_error);
   }
-  if (!record.interrupted.empty()) gaps.push_back("the run was cut short: " + record.interrupted);
+  if (!record.interrupted.empty()) {
+    add_doubt(verdict, {UnknownCause::cut_short}, "the run was cut short: " + record.interrupted);
+  }
   if (!record.ready) {
-    gaps.push_back("the target never got ready");
+    add_doubt(verdict, {UnknownCause::never_ready}, "the target never got ready");
     return;
   }
   if (!record.main_ended) {
-    if (gaps.empty()) gaps.push_back("the run ended before its main phase did");
+    if (!verdict.reasons.empty()) return;
+    add_doubt(verdict, {UnknownCause::cut_short}, "the run ended before its main phase did");
     return;
   }
   if (const std::string why = why_unmeasured(record); !why.empty()) {
-    gaps.push_back("recovery was not measured: " + why);
+    add_doubt(verdict, {UnknownCause::recovery_unmeasured}, "recovery was not measured: " + why);
     return;
   }
   if (!record.connected) {
@@ -100,24 +108,26 @@ void judge_phases(const RunRecord& record, std::vector<std::string>& gaps) {
                          record.connectivity.broken.size(), record.connectivity.pairs, broken.from,
                          broken.to, broken.why);
     }
-    gaps.push_back(gap);
+    add_doubt(verdict, {UnknownCause::disconnected}, gap);
   }
   if (!record.recovered && record.reads_at_end) {
-    gaps.push_back(fmt::format("no operation succeeded after healing, within {}",
-                               seconds(Time(record.plan.settle))));
+    add_doubt(verdict, {UnknownCause::no_recovery},
+              fmt::format("no operation succeeded after healing, within {}",
+                          seconds(Time(record.plan.settle))));
   }
 }
 
 // One that ended by itself and runs again, since a fault had it started, is only warned of.
-void judge_nodes(const RunRecord& record, std::vector<std::string>& gaps) {
+void judge_nodes(const RunRecord& record, Verdict& verdict) {
   for (const NodeRecord& node : record.nodes) {
     if (node.down_at_end.empty()) continue;
     if (node.deaths.empty()) {
-      gaps.push_back(
-          fmt::format("node {} did not run at the end ({})", node.name, node.down_at_end));
+      add_doubt(verdict, {UnknownCause::node_down, node.name},
+                fmt::format("node {} did not run at the end ({})", node.name, node.down_at_end));
     } else {
-      gaps.push_back(fmt::format("node {} ended by itself ({}) and did not run at the end",
-                                 node.name, node.deaths.back()));
+      add_doubt(verdict, {UnknownCause::node_down, node.name},
+                fmt::format("node {} ended by itself ({}) and did not run at the end", node.name,
+                            node.deaths.back()));
     }
   }
 }
@@ -128,20 +138,18 @@ Verdict judge_faults(const RunRecord& record) {
   Verdict verdict;
   verdict.checker = checks::faults;
   verdict.procedure = "evidence of every fault";
-  Inactivity inactivity;
-  judge_phases(record, inactivity.gaps);
-  judge_nodes(record, inactivity.gaps);
+  verdict.validity = Validity::valid;
+  judge_phases(record, verdict);
+  judge_nodes(record, verdict);
   if (record.main_ended && is_swarm(record.plan)) {
-    judge_swarm(record, inactivity.gaps);
+    judge_swarm(record, verdict);
   } else if (record.main_ended) {
-    judge_families(record, inactivity.gaps);
+    judge_families(record, verdict);
   }
   const auto took_effect = std::ranges::count_if(record.faults, &FaultRecord::took_effect);
   verdict.statistics = {{"struck", std::to_string(record.faults.size())},
                         {"took effect", std::to_string(took_effect)}};
-  verdict.validity = inactivity.gaps.empty() ? Validity::valid : Validity::unknown;
-  verdict.reasons = inactivity.gaps;
-  if (!inactivity.gaps.empty()) verdict.evidence = std::move(inactivity);
+  if (!verdict.reasons.empty()) verdict.evidence = Inactivity{verdict.reasons};
   return verdict;
 }
 

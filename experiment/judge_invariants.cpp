@@ -36,6 +36,7 @@ Verdict judge_invariants(const RunRecord& record) {
     if (verdict.validity == Validity::valid && !record.rules->not_judged.empty()) {
       verdict.validity = Validity::unknown;  // nobody passes by staying silent
       verdict.reasons = record.rules->not_judged;
+      verdict.why = {UnknownCause::untried_rule};
     }
   }
   for (const BrokenInvariant& broken : record.broken_invariants) {
@@ -56,7 +57,8 @@ Verdict judge_progress(const RunRecord& record) {
   verdict.checker = checks::progress;
   verdict.procedure = "a majority healed, the rest cut off";
   if (!record.progress || (!record.progress->reached && was_cut_short(record))) {
-    verdict.reasons = {"the run ended before progress of a healed majority was measured"};
+    add_doubt(verdict, {UnknownCause::cut_short},
+              "the run ended before progress of a healed majority was measured");
     return verdict;
   }
   const ProgressRecord& progress = *record.progress;
@@ -84,7 +86,8 @@ Verdict judge_convergence(const RunRecord& record) {
   verdict.checker = checks::convergence;
   verdict.procedure = "the states of all nodes after healing";
   if (!record.convergence || (!record.convergence->reached && was_cut_short(record))) {
-    verdict.reasons = {"the run ended before the nodes had time to come to agree"};
+    add_doubt(verdict, {UnknownCause::cut_short},
+              "the run ended before the nodes had time to come to agree");
     return verdict;
   }
   const ConvergenceRecord& convergence = *record.convergence;

@@ -62,6 +62,7 @@ void doubt_anomalies(const std::string& why, Judgement& judgement) {
     if (verdict.validity != Validity::invalid) continue;
     verdict.validity = Validity::unknown;
     verdict.reasons.insert(verdict.reasons.begin(), why);
+    verdict.why = {UnknownCause::not_deterministic};
     verdict.evidence = {};
   }
 }

@@ -20,21 +20,23 @@ Completion completion_of_error(const ClientCodec& codec, const Invocation& invoc
           fmt::format("{}: {}", name, printable(body.string_or("text", "")))};
 }
 
+std::string_view word_of(TransportFailure failure) {
+  switch (failure) {
+    case TransportFailure::not_sent:
+      return "not-sent";
+    case TransportFailure::timed_out:
+      return "timed-out";
+    case TransportFailure::broken:
+      return "broken";
+  }
+  return "?";
+}
+
 Completion completion_of_failure(const ClientCodec& codec, const Invocation& invocation,
                                  TransportFailure failure, std::string_view detail) {
-  const auto word = [&] {
-    switch (failure) {
-      case TransportFailure::not_sent:
-        return "not-sent";
-      case TransportFailure::timed_out:
-        return "timed-out";
-      case TransportFailure::broken:
-        return "broken";
-    }
-    return "?";
-  }();
   const bool certain = failure == TransportFailure::not_sent || codec.is_idempotent(invocation);
-  return {certain ? Outcome::fail : Outcome::info, Value(), fmt::format("{}: {}", word, detail)};
+  return {certain ? Outcome::fail : Outcome::info, Value(),
+          fmt::format("{}: {}", word_of(failure), detail)};
 }
 
 }  // namespace faultrig

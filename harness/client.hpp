@@ -46,6 +46,8 @@ enum class TransportFailure {
   timed_out,  // sent, no answer within the time limit
   broken,     // sent, then the connection ended
 };
+// The code that leads its error in a history: "timed-out".
+std::string_view word_of(TransportFailure failure);
 
 class ClientCodec {
  public:

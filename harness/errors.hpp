@@ -9,7 +9,7 @@
 namespace faultrig {
 
 // What the user asked for cannot be understood or done: exit 254.
-// what() is "plan.toml:7:3: unknown key `durration_s`; did you mean `duration_s`?"
+// what() is "plan.toml:7:3: unknown key `durration_ms`; did you mean `duration_ms`?"
 struct UsageError : std::runtime_error {
   UsageError(std::string what_text, std::string hint_text = "", std::string file_name = "",
              int line_number = 0, int column_number = 0);

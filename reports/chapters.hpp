@@ -34,6 +34,6 @@ std::string clean_words(const Report& report);
 // What a promise means, in one sentence; empty for one that has none here.
 std::string promise_words(std::string_view promise);
 // What else could look like an anomaly of this object, and what speaks against it. Linear.
-std::vector<std::string> doubts_about(const Report& report, const std::optional<Value>& key);
+std::vector<FalseAlarm> doubts_about(const Report& report, const std::optional<Value>& key);
 
 }  // namespace faultrig

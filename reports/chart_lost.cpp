@@ -144,8 +144,7 @@ std::string lost_chart(std::span<const Operation> operations, const RunRecord* r
       if (slot.lost == 0) continue;
       put(out,
           "<a href='#op={0}' data-op='{0}' data-mark='{1}' tabindex='-1'><title>{2} of {3} that "
-          "{4} "
-          "acknowledged here are lost</title><rect x='{5:.1f}' y='{6:.1f}' width='3.2' "
+          "{4} acknowledged here are lost</title><rect x='{5:.1f}' y='{6:.1f}' width='3.2' "
           "height='{7:.1f}' class='gone'/></a>\n",
           slot.first_lost, lost_marks, slot.lost, slot.kept + slot.lost, escape_markup(who),
           x - 0.8, y + bar_top - 3, std::max(3.0, gone) + 3);

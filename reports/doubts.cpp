@@ -22,38 +22,37 @@ Doubtful count_doubtful(const Report& report, const std::optional<Value>& key) {
 }
 
 std::string about_failures(const Doubtful& counts, const std::string& where) {
-  if (counts.failed == 0) {
-    return fmt::format("Wrong error codes: no, nothing{} was reported as failed.", where);
-  }
+  if (counts.failed == 0) return fmt::format("no, nothing{} was reported as failed.", where);
   return fmt::format(
-      "Wrong error codes: {}{} reported as failed. If one did happen all the same, the client is "
-      "wrong.",
+      "{}{} reported as failed. If one did happen all the same, the client is wrong.",
       counted(counts.failed, "change"), where + (counts.failed == 1 ? " was" : " were"));
 }
 
 }  // namespace
 
-std::vector<std::string> doubts_about(const Report& report, const std::optional<Value>& key) {
+std::vector<FalseAlarm> doubts_about(const Report& report, const std::optional<Value>& key) {
   const std::string where = key ? " on key " + value_words(*key) : "";
   const Doubtful counts = count_doubtful(report, key);
-  std::vector<std::string> doubts = {about_failures(counts, where)};
+  std::vector<FalseAlarm> doubts = {{"Wrong error codes", about_failures(counts, where)}};
   if (counts.unknown > 0) {
-    doubts.push_back(fmt::format(
-        "Timeouts: no, {}{} with an unknown outcome may have happened at any time or never.",
-        counted(counts.unknown, "change"), where));
+    doubts.push_back(
+        {"Timeouts",
+         fmt::format("no, {}{} with an unknown outcome may have happened at any time or never.",
+                     counted(counts.unknown, "change"), where)});
   }
   if (report.record == nullptr) {
-    doubts.emplace_back(
-        "Order: the events of the file must stand in their true order. Where several recorders "
-        "were merged, their clocks must have agreed.");
+    doubts.push_back(
+        {"Order",
+         "the events of the file must stand in their true order. Where several recorders "
+         "were merged, their clocks must have agreed."});
   } else {
-    doubts.emplace_back("Clocks: no, one recorder saw all events; clocks of nodes play no part.");
+    doubts.push_back({"Clocks", "no, one recorder saw all events; clocks of nodes play no part."});
   }
   const bool is_simulated = report.record != nullptr && report.record->simulation.has_value();
   if (!is_simulated) {
-    doubts.emplace_back(
-        "Repeated requests: a client library that sends a request again by itself looks the same. "
-        "See its settings.");
+    doubts.push_back({"Repeated requests",
+                      "a client library that sends a request again by itself looks the same. "
+                      "See its settings."});
   }
   return doubts;
 }

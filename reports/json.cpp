@@ -160,12 +160,16 @@ Value evidence_of(const Linearization&) { return {}; }
 Value checker_value(const Verdict& verdict) {
   Value::Map statistics;
   for (const auto& [name, figure] : verdict.statistics) statistics.emplace_back(name, figure);
-  return Value::map({{"name", Value(verdict.checker)},
-                     {"validity", Value(to_string(verdict.validity))},
-                     {"procedure", Value(verdict.procedure)},
-                     {"reasons", texts(verdict.reasons)},
-                     {"statistics", Value(std::move(statistics))},
-                     {"evidence", to_value(verdict.evidence)}});
+  Value::Map fields = {{"name", Value(verdict.checker)},
+                       {"validity", Value(to_string(verdict.validity))},
+                       {"procedure", Value(verdict.procedure)},
+                       {"reasons", texts(verdict.reasons)},
+                       {"statistics", Value(std::move(statistics))},
+                       {"evidence", to_value(verdict.evidence)}};
+  if (verdict.validity == Validity::unknown) {
+    fields.emplace_back("why_unknown", to_value(why_unknown(verdict)));
+  }
+  return fields;
 }
 
 Value time_value(const std::optional<Time>& time) { return time ? Value(time->count()) : Value(); }

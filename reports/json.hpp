@@ -1,8 +1,8 @@
 // verdict.json: what a program wants to know of a run.
 //
 //   {"validity":"invalid","exit_code":1,"checkers":[{"name","validity","procedure","reasons":[...],
-//    "statistics":{...},"evidence":{...}}],"operations":{"read":{"ok","fail","info"},...},
-//    "answered_operations":...,"headline":...,
+//    "statistics":{...},"evidence":{...},"why_unknown":{"cause","subject"}}],
+//    "operations":{"read":{"ok","fail","info"},...},"answered_operations":...,"headline":...,
 //    "story":[{"checker","steps":[{"text","operations"}],...}],
 //    "recovery":{...},"faults":{"struck","took_effect"},"seed":...,"repeat_with":"..."}
 #pragma once

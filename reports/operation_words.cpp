@@ -60,6 +60,17 @@ Row row_of(const Operation& operation, const std::string& name, bool with_key) {
           what + operation_words(operation)};
 }
 
+// Whether row_of leaves out a part of a name or a value.
+bool is_row_cut(const Operation& operation, bool with_key) {
+  const auto is_long = [](const Value& value) {
+    return needs_shortening(value.to_string(), longest_value);
+  };
+  return (with_key && operation.key && is_long(*operation.key)) || is_long(operation.input) ||
+         (operation.outcome == Outcome::ok && is_long(operation.output)) ||
+         needs_shortening(process_name(operation), longest_name) ||
+         needs_shortening(operation.node, longest_name);
+}
+
 // Columns that are empty in all rows are left out; all but the last two are aligned to the right.
 std::string laid_out(const Row& headings, const std::vector<Row>& rows) {
   std::vector<std::size_t> widths(headings.size());
@@ -167,16 +178,18 @@ std::string table_of(std::span<const Operation> operations, std::string_view num
   const bool has_many_keys = std::ranges::any_of(
       operations, [&](const Operation& each) { return each.key != operations.front().key; });
   std::vector<Row> rows;
+  bool is_cut = false;
   for (std::size_t i = 0; i < std::min(ordered.size(), most); ++i) {
     const std::string name =
         numbered.empty() ? std::string() : fmt::format("{}{}", numbered, i + 1);
     rows.push_back(row_of(*ordered[i], name, has_many_keys));
+    is_cut = is_cut || is_row_cut(*ordered[i], has_many_keys);
   }
   const bool by_line = is_placed_by_line(*ordered.front());
   std::string text = laid_out(
       {"", by_line ? "lines" : "events", "asked", "answered", "process", "node", "operation"},
       rows);
-  if (text.find(" bytes left out) ...") != std::string::npos) {
+  if (is_cut) {
     text += wrapped(fmt::format("What is left out here stands whole in the history, at these {}.",
                                 by_line ? "lines" : "events"),
                     "  ");

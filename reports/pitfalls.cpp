@@ -27,8 +27,7 @@ std::string pitfall_of(Shape shape) {
       return lost_words;
     case Shape::failed_write:
       return "This often comes from an error that only means \"no answer in time\", and is "
-             "reported "
-             "as if nothing had happened.";
+             "reported as if nothing had happened.";
     case Shape::double_cas:
     case Shape::came_out_twice:
       return twice_words;
@@ -62,14 +61,12 @@ std::string pitfall_of(const BrokenProperties& evidence, std::string_view checke
 
 std::string pitfall_of_causality() {
   return "This often comes from updates that are applied as they arrive: one that builds on "
-         "another "
-         "has to wait for it.";
+         "another has to wait for it.";
 }
 
 std::string pitfall_of_totals() {
   return "Wrong totals often come from transfers that are seen half done, or of which only one "
-         "half "
-         "survived a failure.";
+         "half survived a failure.";
 }
 
 }  // namespace faultrig

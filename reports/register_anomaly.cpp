@@ -143,8 +143,7 @@ class RegisterAnomaly {
     const char* quote = value.is_integer() ? "" : "'";
     return fmt::format(
         "If {} held {} from the start, that is no anomaly: judge it with `faultrig check --model "
-        "{} "
-        "--initial {}{}{}`.",
+        "{} --initial {}{}{}`.",
         object_, words, evidence_.model, quote, words, quote);
   }
 

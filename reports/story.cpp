@@ -40,7 +40,7 @@ void tell_broken_rule(const Report& report, Chapter& chapter) {
   chapter.certain.emplace_back(
       "The nodes themselves were looked at: no answer, clock or error code of a client is "
       "involved.");
-  chapter.doubts = {"The rule: only if this system does not promise it."};
+  chapter.doubts = {{"The rule", "only if this system does not promise it."}};
 }
 
 // The nodes were looked at until time was up; clients may have asked none of those that differ.
@@ -56,8 +56,8 @@ void tell_disagreement(const Report& report, Chapter& chapter) {
   chapter.certain.emplace_back(
       "The nodes themselves were looked at, nothing kept them apart any more, and the promised "
       "time was over.");
-  chapter.doubts = {fmt::format("Time: only if this system may take longer than {} to agree.",
-                                seconds(convergence.within))};
+  chapter.doubts = {{"Time", fmt::format("only if this system may take longer than {} to agree.",
+                                         seconds(convergence.within))}};
   const Operation healing = moment_at(convergence.begun);
   chapter.in_force = faults_in_force(*report.record, std::span(&healing, 1));
 }

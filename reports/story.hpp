@@ -34,6 +34,14 @@ struct Exhibit {
   std::string drawing = {};          // a case that `faultrig check` reads
 };
 
+// One thing that could make a correct system look wrong, and whether it does here.
+struct FalseAlarm {
+  std::string topic;  // "Timeouts"
+  std::string answer;
+
+  std::string text() const { return topic + ": " + answer; }
+};
+
 struct Chapter {
   std::string checker = {};
   Validity validity = Validity::unknown;
@@ -45,7 +53,7 @@ struct Chapter {
   std::optional<FaultsInForce> in_force;  // nothing where the run had no faults
   bool first_faults_tell = false;         // more than the last ones
   std::vector<Sentence> helps = {};       // of an unknown verdict: what would decide it
-  std::vector<std::string> doubts = {};
+  std::vector<FalseAlarm> doubts = {};
   std::string pitfall = {};  // what it often comes from
 
   std::vector<Operation> operations = {};      // that show it, in order of invocation

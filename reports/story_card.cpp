@@ -69,12 +69,11 @@ std::string lines_part(std::string_view css, std::string_view title, std::string
                   list(tag, lines, last, all));
 }
 
-std::string doubts_part(const std::vector<std::string>& doubts) {
+std::string doubts_part(const std::vector<FalseAlarm>& doubts) {
   std::string text;
-  for (const std::string& doubt : doubts) {
-    const std::size_t colon = std::min(doubt.find(':'), doubt.size());
-    text += fmt::format("<li><b>{}</b>{}</li>\n", escape_markup(doubt.substr(0, colon)),
-                        escape_markup(doubt.substr(colon)));
+  for (const FalseAlarm& doubt : doubts) {
+    text += fmt::format("<li><b>{}</b>: {}</li>\n", escape_markup(doubt.topic),
+                        escape_markup(doubt.answer));
   }
   return text.empty() ? text
                       : part("doubtful", "Could it be a false alarm?",

@@ -5,6 +5,12 @@
 namespace faultrig {
 namespace {
 
+Value doubts_value(const std::vector<FalseAlarm>& doubts) {
+  Value::List texts;
+  for (const FalseAlarm& doubt : doubts) texts.emplace_back(doubt.text());
+  return texts;
+}
+
 Value sentences_value(const std::vector<Sentence>& sentences) {
   Value::List list;
   for (const Sentence& sentence : sentences) {
@@ -30,15 +36,14 @@ Value faults_value(const Chapter& chapter) {
 Value to_value(const Story& story) {
   Value::List chapters;
   for (const Chapter& chapter : story.chapters) {
-    chapters.push_back(
-        Value::map({{"checker", chapter.checker},
-                    {"headline", visible_line(chapter.headline)},
-                    {"promise", chapter.promise},
-                    {"steps", sentences_value(chapter.steps)},
-                    {"certain", sentences_value(chapter.certain)},
-                    {"in_force", faults_value(chapter)},
-                    {"doubts", Value(Value::List(chapter.doubts.begin(), chapter.doubts.end()))},
-                    {"helps", sentences_value(chapter.helps)}}));
+    chapters.push_back(Value::map({{"checker", chapter.checker},
+                                   {"headline", visible_line(chapter.headline)},
+                                   {"promise", chapter.promise},
+                                   {"steps", sentences_value(chapter.steps)},
+                                   {"certain", sentences_value(chapter.certain)},
+                                   {"in_force", faults_value(chapter)},
+                                   {"doubts", doubts_value(chapter.doubts)},
+                                   {"helps", sentences_value(chapter.helps)}}));
   }
   return Value(std::move(chapters));
 }

@@ -127,8 +127,7 @@ std::string matrix(const SuiteResults& results) {
       "anomaly it was to show, &times; anomaly, &dagger; ended without a verdict, ? unknown, - too "
       "little or not what it was to show, e the machine refused something, q in quarantine, empty: "
       "not run. A square leads to the page of its run, or to the command that repeats "
-      "it.</p>\n<div "
-      "class='scroll'><table class='cells'>"
+      "it.</p>\n<div class='scroll'><table class='cells'>"
       "<thead><tr><th>target</th>";
   for (const std::string& column : columns) text += "<th>" + escape_markup(column) + "</th>";
   text += "</tr></thead><tbody>\n";

@@ -8,18 +8,19 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/run/refusal.hpp"
 #include "reports/text.hpp"
 #include "reports/words.hpp"
 
 namespace faultrig {
 namespace {
 
-// How a request went unanswered, by the code that leads its error (harness/client.hpp).
+// How a request went unanswered; empty if it did not.
 std::string_view transport_words(std::string_view error) {
-  const std::string_view code = error.substr(0, error.find(':'));
-  if (code == "timed-out") return "timed out";
-  if (code == "not-sent") return "could not be sent";
-  if (code == "broken") return "lost their connection";
+  const std::optional<TransportFailure> failure = transport_failure_of(error);
+  if (failure == TransportFailure::timed_out) return "timed out";
+  if (failure == TransportFailure::not_sent) return "could not be sent";
+  if (failure == TransportFailure::broken) return "lost their connection";
   return {};
 }
 
@@ -35,9 +36,7 @@ std::string counts_of(const std::map<std::string_view, std::size_t>& counts) {
 
 // The word that an error begins with: "timed-out".
 std::string_view code_of(const Operation& operation) {
-  if (!operation.error) return {};
-  const std::string_view error = *operation.error;
-  return error.substr(0, error.find(':'));
+  return operation.error ? error_word(*operation.error) : std::string_view();
 }
 
 // A system that lacks an operation is not helped by more time.
@@ -108,7 +107,7 @@ std::string unanswered_in_peace(const Report& report) {
   for (const Operation& operation : report.operations) {
     Count& count = kinds[operation.f];
     ++count.asked;
-    count.late += code_of(operation) == "timed-out" ? 1 : 0;
+    count.late += code_of(operation) == word_of(TransportFailure::timed_out) ? 1 : 0;
   }
   std::vector<std::string> parts;
   for (const auto& [f, count] : kinds) {

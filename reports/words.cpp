@@ -4,7 +4,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <sstream>
 
 #include "checkers/history/shown_text.hpp"
 #include "harness/faults/fault_catalog.hpp"
@@ -50,27 +49,6 @@ std::string without_asides(std::string text) {
     text.resize(begin);
   }
   return text;
-}
-
-std::string without_particulars(const std::string& sentence) {
-  std::vector<std::string> words;
-  std::istringstream text(sentence.substr(0, sentence.find(": ")));
-  for (std::string word; text >> word;) {
-    const bool is_unit = word == "s" || word == "s,";
-    if (is_unit && words.size() > 1 && words.back().starts_with('#')) {
-      words.resize(words.size() - 2);  // with the "at" or "for" before it
-      if (!words.empty() && words.back().ends_with(',')) words.back().pop_back();
-      continue;
-    }
-    std::string plain;
-    for (const char letter : word) {
-      const bool is_digit = letter >= '0' && letter <= '9';
-      if (!is_digit) plain += letter;
-      if (is_digit && !plain.ends_with('#')) plain += '#';
-    }
-    words.push_back(std::move(plain));
-  }
-  return fmt::format("{}", fmt::join(words, " "));
 }
 
 std::string verdict_word(Validity validity) {

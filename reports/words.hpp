@@ -24,9 +24,6 @@ std::string value_words(const Value& value);
 std::string capital(std::string text);  // the first letter, where it is one
 // "n1 takes write 5 without write 4" of "n1 takes write 5 without write 4 (it has [3,1])".
 std::string without_asides(std::string text);
-// What sentences have in common that differ from run to run: "no cas succeeded after the first
-// fault had struck" of "... had struck at 2.514 s", "n# never answered" of "n3 never answered".
-std::string without_particulars(const std::string& sentence);
 std::string verdict_word(Validity validity);  // "VALID", "UNKNOWN", "INVALID"
 
 // The instant of its completion; of its invocation where none is known.

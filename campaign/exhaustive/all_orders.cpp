@@ -6,19 +6,17 @@
 #include "campaign/difference.hpp"
 #include "checkers/built_in_checks.hpp"
 #include "checkers/invariants/shown.hpp"
-#include "reports/words.hpp"
 
 namespace faultrig {
 namespace {
 
-// Why the order could not be judged; empty when it could. That a few operations are little is
-// known.
-std::string why_order_is_open(const JudgedRun& run) {
+// The verdict that leaves the order open, if any. A few operations are always too little activity.
+const Verdict* open_verdict(const JudgedRun& run) {
   for (const Verdict& verdict : run.judgement.verdicts) {
-    if (verdict.validity != Validity::unknown || verdict.checker == checks::activity) continue;
-    return verdict.reasons.empty() ? verdict.checker : without_particulars(verdict.reasons.front());
+    if (verdict.validity == Validity::unknown && verdict.checker != checks::activity)
+      return &verdict;
   }
-  return "";
+  return nullptr;
 }
 
 bool is_change(const Operation& operation) {
@@ -36,14 +34,15 @@ class OrdersSearch {
       covered.crashes = crashes;
       OrderTree tree({crashes, options_.bounds.timers});
       report_.valid = 0;  // they all come again
-      report_.unknowns.clear();
+      report_.unknowns = {};
       do {
         if (!run_one(tree, covered)) return std::move(report_);
       } while (tree.next());
       covered.is_finished = covered.too_long == 0;
     }
     if (!has_changed_ && report_.valid > 0) {
-      report_.unknowns["no change succeeded in any order"] = std::exchange(report_.valid, 0);
+      report_.unknowns.add({UnknownCause::too_few_changes}, "no change succeeded in any order",
+                           std::exchange(report_.valid, 0));
     }
     return std::move(report_);
   }
@@ -74,8 +73,12 @@ class OrdersSearch {
       return false;
     }
     has_changed_ = has_changed_ || std::ranges::any_of(run.history.operations(), is_change);
-    const std::string why = why_order_is_open(run);
-    ++(why.empty() ? report_.valid : report_.unknowns[why]);
+    if (const Verdict* open = open_verdict(run)) {
+      report_.unknowns.add(why_unknown(*open),
+                           open->reasons.empty() ? open->checker : open->reasons.front());
+    } else {
+      ++report_.valid;
+    }
     return true;
   }
 

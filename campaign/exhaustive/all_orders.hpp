@@ -8,12 +8,12 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "campaign/exhaustive/order_tree.hpp"
+#include "campaign/unknown_runs.hpp"
 #include "checkers/verdict.hpp"
 #include "experiment/simulated_run.hpp"
 
@@ -38,8 +38,8 @@ struct OrdersReport {
   std::vector<OrdersCovered> covered;
   std::uint64_t runs = 0;   // those included that turned out to be no new order
   std::uint64_t valid = 0;  // orders
-  std::map<std::string, std::uint64_t> unknowns;  // orders, by reason
-  std::optional<RunPlan> find;                    // the plan of the first that failed
+  UnknownRuns unknowns;
+  std::optional<RunPlan> find;  // the plan of the first that failed
   std::string difference;  // between two runs that should have been the same; it ends the search
   bool was_stopped = false;
 };

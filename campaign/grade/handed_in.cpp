@@ -374,8 +374,9 @@ HandedIn take_in(const Lab& lab, const fs::path& given, const fs::path& folder,
     in.trouble = told.output;
     return in;
   }
-  if (!told.output.starts_with("in namespaces"))
+  if (!told.output.starts_with(confined_in_namespaces)) {
     in.for_staff.push_back("the work ran " + told.output);
+  }
   build(*program, limits, folder, in, tools);
   in.manifest = (folder / "target.toml").string();
   write_file(in.manifest, manifest_of_work(lab, *program, limits, tools));

@@ -23,6 +23,8 @@ constexpr std::uint64_t enough_silent_runs = 5;
 // Whether a cas meets its value is chance; that so many of one kind are declined is none.
 constexpr std::uint64_t enough_declined = 100;
 constexpr const char* not_repeatable = "not repeatable";
+constexpr const char* too_few_answers = "too few answers";
+constexpr const char* declines_everything = "declines everything";
 // In so many runs some node does what every run asks for, and not always the same one.
 constexpr std::uint64_t enough_to_log = 10;
 // Fewer seeds than one in so many are no judgement.
@@ -202,7 +204,7 @@ class OneItem {
     grade_.story = std::move(story);
     grade_.repeat_with = fmt::format("--item {} --seed {}", item_.id, seed);
     // The hint is about the guarantee, and leads astray who has another trouble.
-    const bool is_about_life = (finding == "too few answers" || finding == "declines everything") &&
+    const bool is_about_life = (finding == too_few_answers || finding == declines_everything) &&
                                item_.guarantee != Guarantee::works;
     const bool is_other = finding == not_repeatable || finding == floods;
     if (is_about_processes(finding) || is_other || is_about_life) grade_.hint.clear();
@@ -237,7 +239,7 @@ class OneItem {
       const JudgedRun first = run(seed);
       std::string ignored;
       const NodeEnds ends = look_at(first, item_).ends;
-      lose(finding_with(ends, is_declined ? "declines everything" : "too few answers"), "", seed,
+      lose(finding_with(ends, is_declined ? declines_everything : too_few_answers), "", seed,
            story_of_failure(first, ignored));
       const std::string seeds = counted(grade_.seeds, "seed");
       grade_.reason =

@@ -23,8 +23,7 @@ constexpr Cause causes[] = {
      "or somebody who did not know it was allowed to decide."},
     {"value went back",
      "Clients saw a newer value and then an older one. A read has to leave behind what it "
-     "returned, "
-     "so that no later read sees less."},
+     "returned, so that no later read sees less."},
     {"failed write took effect",
      "A client was told that nothing had happened, and then it happened. Say `error` only when no "
      "node can carry the request out any more; else do not answer, or use code 13."},

@@ -11,7 +11,7 @@ bool SearchReport::count(const SeedOutcome& outcome, bool is_fresh) {
       break;
     case Validity::unknown:
       ++(is_fresh ? unknown : changed_unknown);
-      if (is_fresh) ++unknowns[outcome.reason];
+      if (is_fresh) unknowns.add(outcome.why, outcome.reason);
       break;
     case Validity::invalid:
       ++invalid;

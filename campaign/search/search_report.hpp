@@ -9,6 +9,7 @@
 
 #include "campaign/search/sightings.hpp"
 #include "campaign/seeds.hpp"
+#include "campaign/unknown_runs.hpp"
 #include "harness/plan/plan.hpp"
 
 namespace faultrig {
@@ -30,7 +31,7 @@ struct SearchReport {
   std::string difference;  // of a program that does not repeat, which has ended the search
   std::optional<SearchFind> first_anomaly;
   std::map<std::string, std::uint64_t> anomalies;  // by name
-  std::map<std::string, std::uint64_t> unknowns;   // of fresh seeds, by reason
+  UnknownRuns unknowns;                            // among the fresh seeds
   std::vector<std::uint64_t> behaviours;           // how many features were known after each run
   std::uint64_t seen_once = 0;                     // features that a single run has shown
   std::vector<NeverSeen> never;

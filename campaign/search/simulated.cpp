@@ -42,6 +42,7 @@ std::optional<SearchedRun> run_and_listen(const ReadySimulation& ready, std::uin
   } catch (const std::bad_alloc&) {
     searched.outcome.seed = seed;
     searched.outcome.reason = "there was no memory left for the run";
+    searched.outcome.why = {UnknownCause::out_of_memory};
   }
   return searched;
 }

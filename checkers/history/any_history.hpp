@@ -42,6 +42,7 @@ struct AnyHistory {
   bool has_real_time = true;  // false: only the order of each process means anything
   // Which of several histories in one text: "second run, from line 12". Empty where it is alone.
   std::string part = {};
+  bool time_goes_back = false;  // in the lines of JSON, EDN or a table; a warning says where
 };
 
 struct ReadOptions {

@@ -308,7 +308,10 @@ Value EdnReader::value_of_token(std::string_view token) const {
     refuse(fmt::format("`{:.60}` is no number", token));
   }
   if (token == "..." || token == "\xE2\x80\xA6") {
-    refuse("`...` stands for something that was left out");
+    // Printers shorten what they show, and Jepsen keeps all of it.
+    refuse(
+        "`...` stands for something that was left out; the whole history lies in Jepsen's store, "
+        "as history.edn");
   }
   for (const char c : token) {
     if (static_cast<unsigned char>(c) < 0x20) refuse("a control character, this is no EDN");

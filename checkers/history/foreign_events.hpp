@@ -77,6 +77,7 @@ class ForeignEvents {
   const std::vector<std::string>& warnings() const { return warnings_; }
   // After finish(): what was no client's, in order.
   const std::vector<NemesisEvent>& nemesis() const { return nemesis_; }
+  bool time_goes_back() const { return doubts_.order.time_goes_back; }
 
  private:
   [[noreturn]] void refuse(std::int64_t line, std::string rule) const;

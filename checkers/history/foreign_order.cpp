@@ -203,7 +203,8 @@ FoundOrder settle_order(std::vector<ForeignEvent>& events, bool is_log, const st
   FoundOrder found;
   found.is_indexed = follow_indices(events, source, warnings);
   const Clocks clocks(events);
-  if (clocks.goes_back != none) {
+  found.time_goes_back = clocks.goes_back != none;
+  if (found.time_goes_back) {
     constexpr Time most = std::chrono::seconds(1);
     const std::int64_t line = events[clocks.goes_back].line;
     const std::string words = words_for(clocks, events);

@@ -23,6 +23,7 @@ namespace faultrig {
 
 struct FoundOrder {
   bool is_indexed = false;  // by indices of the whole file
+  bool time_goes_back = false;
   bool is_by_time = false;
   bool may_be_by_lines = false;  // though times were followed
   bool are_lines_doubtful = false;

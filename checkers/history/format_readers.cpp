@@ -132,6 +132,7 @@ std::string cut_off_warning(const std::string& source, std::int64_t line) {
 void finish_maps(MapEvents& maps, const ReadOptions& options, AnyHistory& result) {
   result.history = maps.finish(options.keyed, options.model.empty());
   result.nemesis = maps.events().nemesis();
+  result.time_goes_back = maps.events().time_goes_back();
   result.model = maps.model();
   if (!maps.initial().empty()) result.options["initial"] = maps.initial();
   append_warnings(maps.events().warnings(), result);

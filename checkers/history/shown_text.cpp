@@ -137,9 +137,13 @@ std::string visible(std::string_view text) { return made_visible(text, true); }
 
 std::string visible_line(std::string_view text) { return made_visible(text, false); }
 
-std::string shortened(std::string_view text, std::size_t most) {
+bool needs_shortening(std::string_view text, std::size_t most) {
   constexpr std::size_t remark = 40;  // to say that something is missing takes as much room
-  if (text.size() <= most + remark) return std::string(text);
+  return text.size() > most + remark;
+}
+
+std::string shortened(std::string_view text, std::size_t most) {
+  if (!needs_shortening(text, most)) return std::string(text);
   std::size_t head = most / 2;
   std::size_t tail = text.size() - (most - head);
   const std::size_t slack = most / 8;

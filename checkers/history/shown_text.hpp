@@ -29,6 +29,7 @@ std::string visible_line(std::string_view text);
 // last: "abc... (9999800 bytes left out) ...xyz". Cuts between characters, and where it can between
 // words or items.
 std::string shortened(std::string_view text, std::size_t most);
+bool needs_shortening(std::string_view text, std::size_t most);
 
 // One line of at most about `most` bytes: a part of a sentence or of a table.
 std::string shown(std::string_view text, std::size_t most = 400);

@@ -61,19 +61,12 @@ class WrappedText {
       // What has events and cannot be read is no history of another kind.
       if (has_events_) break;
     }
-    if (has_events_ || (refusal_ && options_.format)) throw with_advice(*refusal_);
+    if (has_events_ || (refusal_ && options_.format)) throw HistoryError(*refusal_);
     throw HistoryError(source_, 1, why_no_history(text_));
   }
 
  private:
   using Reader = Histories (WrappedText::*)(std::string_view);
-
-  // Printers shorten what they show, and Jepsen keeps all of it.
-  static HistoryError with_advice(const HistoryError& error) {
-    if (error.rule.find("left out") == error.rule.npos) return error;
-    return {error.source, error.line,
-            error.rule + "; the whole history lies in Jepsen's store, as history.edn"};
-  }
 
   Histories tried(Reader reader, std::string_view text) {
     try {
@@ -265,9 +258,7 @@ bool may_hold_several(std::string_view text, const AnyHistory& read) {
   if (is_counted || (read.format != edn && read.format != json)) return false;
   if (read.format == edn && text.find("\n;") != text.npos && !marks_in(text).empty()) return true;
   if (read.format == json && has_two_arrays(text)) return true;
-  return std::any_of(read.warnings.begin(), read.warnings.end(), [](const std::string& warning) {
-    return warning.find("time goes back") != warning.npos;
-  });
+  return read.time_goes_back;
 }
 
 void read_table(std::string_view text, const std::string& source, const ReadOptions& options,

@@ -23,11 +23,8 @@ std::string gap_of(const std::string& f, const Tally& tally) {
   return fmt::format("no {} succeeded ({} failed, {} unknown)", f, tally.failed, tally.unknown);
 }
 
-// Nothing is taken back that the verdict says already.
-void add_gaps(const std::vector<std::string>& gaps, Verdict& verdict) {
-  if (gaps.empty()) return;
-  verdict.validity = worst(verdict.validity, Validity::unknown);
-  verdict.reasons.insert(verdict.reasons.end(), gaps.begin(), gaps.end());
+void add_gap(Verdict& verdict, WhyUnknown why, std::string gap) {
+  add_doubt(verdict, std::move(why), std::move(gap));
   verdict.evidence = Inactivity{verdict.reasons};
 }
 
@@ -39,10 +36,9 @@ Verdict begun_verdict(std::string procedure) {
   return verdict;
 }
 
-std::vector<std::string> gaps_of_what_was_shown(const History& history) {
+void judge_what_was_shown(const History& history, Verdict& verdict) {
   std::string missing = what_was_not_shown(history.operations());
-  if (missing.empty()) return {};
-  return {std::move(missing)};
+  if (!missing.empty()) add_gap(verdict, {UnknownCause::nothing_shown}, std::move(missing));
 }
 
 class ShownChecker final : public Checker {
@@ -50,7 +46,7 @@ class ShownChecker final : public Checker {
   std::string name() const override { return ActivityChecker::verdict_name; }
   Verdict check(const History& history, const CheckBudget&) const override {
     Verdict verdict = begun_verdict("what answers showed");
-    add_gaps(gaps_of_what_was_shown(history), verdict);
+    judge_what_was_shown(history, verdict);
     return verdict;
   }
 };
@@ -62,7 +58,7 @@ class WithGap final : public Checker {
   std::string name() const override { return checker_->name(); }
   Verdict check(const History& history, const CheckBudget& budget) const override {
     Verdict verdict = checker_->check(history, budget);
-    add_gaps({gap_}, verdict);
+    add_gap(verdict, {UnknownCause::nothing_shown}, gap_);
     return verdict;
   }
 
@@ -95,14 +91,20 @@ Verdict ActivityChecker::check(const History& history, const CheckBudget&) const
     }
   }
   Verdict verdict = begun_verdict("counting");
-  std::vector<std::string> gaps;
-  if (history.empty()) gaps.emplace_back("the history is empty");
+  const auto add = [&](const std::string& f, std::string gap) {
+    add_doubt(verdict, {UnknownCause::no_success, f}, std::move(gap));
+  };
+  if (history.empty()) add("", "the history is empty");
   for (const auto& [f, tally] : tallies) {
-    if (tally.ok == 0) gaps.push_back(gap_of(f, tally));
+    if (tally.ok == 0) add(f, gap_of(f, tally));
     verdict.statistics.emplace_back(
         f, fmt::format("{} ok, {} failed, {} unknown", tally.ok, tally.failed, tally.unknown));
   }
-  add_gaps(gaps.empty() ? gaps_of_what_was_shown(history) : gaps, verdict);
+  if (verdict.reasons.empty()) {
+    judge_what_was_shown(history, verdict);
+  } else {
+    verdict.evidence = Inactivity{verdict.reasons};
+  }
   return verdict;
 }
 

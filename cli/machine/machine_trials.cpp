@@ -48,6 +48,7 @@ FolderVerdict verdict_in(const std::filesystem::path& folder) {
     const std::vector<std::string> reasons = texts_in(checker, "reasons");
     if (validity == word && result.reason.empty() && !reasons.empty()) {
       result.reason = reasons.front();
+      if (const Value* why = checker.find("why_unknown")) result.why = why_unknown_from(*why);
     }
   }
   return result;
@@ -66,6 +67,7 @@ SeedOutcome seed_outcome(const FolderVerdict& verdict, std::uint64_t seed) {
   outcome.seed = seed;
   outcome.validity = verdict.validity;
   outcome.reason = verdict.reason;
+  outcome.why = verdict.why;
   if (verdict.validity == Validity::invalid) {
     outcome.anomaly = !verdict.findings.empty() ? verdict.findings.front()
                       : !verdict.failed.empty() ? verdict.failed.front()

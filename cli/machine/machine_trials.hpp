@@ -23,6 +23,7 @@ struct FolderVerdict {
   std::vector<std::string> failed;    // checkers whose verdict is invalid
   std::string reason;                 // of the first that is not valid
   std::string headline = {};
+  WhyUnknown why = {};  // behind that reason
 };
 // Unknown where the folder has no verdict, or a damaged one.
 FolderVerdict verdict_in(const std::filesystem::path& folder);

@@ -145,7 +145,7 @@ ExitCode run_exhaustive(const RunFlags& asked) {
   fmt::print("{} in {:.1f} s: {}\n", counted(report.runs, "run"),
              std::chrono::duration<double>(Steady::now() - start).count(), to_string(validity));
   for (const OrdersCovered& covered : report.covered) say_covered(covered, report);
-  say_counts("unknown", report.unknowns);
+  say_counts("unknown", report.unknowns.counts());
   if (!report.difference.empty()) fmt::print("  {:<10} {}\n", "differs", shown(report.difference));
   if (validity == Validity::valid) say_left_out(small, options.bounds);
   std::fflush(stdout);

@@ -9,6 +9,7 @@
 #include "cli/log_lines.hpp"
 #include "cli/run_folder.hpp"
 #include "experiment/log_watch.hpp"
+#include "harness/run/refusal.hpp"
 #include "harness/store.hpp"
 
 namespace faultrig {
@@ -53,7 +54,7 @@ SearchedRun searched_run_in(const std::filesystem::path& folder, const RunPlan& 
   std::vector<TraceEvent> events = logged_events(folder, manifest);
   for (const Operation& operation : history.operations()) {
     if (!operation.error || !operation.complete_time) continue;
-    const std::string word = operation.error->substr(0, operation.error->find(':'));
+    const std::string word(error_word(*operation.error));
     events.push_back({operation.node, "error " + word, Value(), operation.complete_time});
   }
   std::ranges::stable_sort(events, {}, &TraceEvent::at);

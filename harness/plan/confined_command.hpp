@@ -20,6 +20,9 @@ inline std::string confinement_refused() {
   return (mark == nullptr ? who : who + "[" + mark + "]") + " cannot ";
 }
 
+// What it prints when asked how it would confine, if the kernel allows the strongest way.
+inline constexpr const char* confined_in_namespaces = "in namespaces of its own";
+
 // Where a stranger's program finds those of the machine.
 inline constexpr const char* confined_path =
     "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";

@@ -38,7 +38,7 @@ struct PlanValues {
   // workload is usually held against.
   std::string promise;
   std::string rules;             // more than the manifest has, with semicolons between them
-  std::string challenge;         // whose targets are judged (cli/challenges.hpp): "3d"
+  std::string challenge;         // whose targets are judged (experiment/challenges.hpp): "3d"
   std::string limits;            // on latency, errors and rate (experiment/service_limits.hpp)
   std::string availability;      // "total", or the share of requests that must succeed
   bool stop_on_anomaly = false;  // end the main phase at the first certain violation

@@ -22,7 +22,7 @@ void CalmBefore::see(const Event& event, const ClientCodec& codec) {
     invocation.key = event.key;
     invocation.value = event.value;
     if (codec.is_idempotent(invocation)) asked_ = event;
-  } else if (event.error && (is_refusal(*event.error) || event.error->starts_with("timed-out"))) {
+  } else if (event.error && (is_refusal(*event.error) || transport_failure_of(*event.error))) {
     ++unserved_;
   } else {
     ++served_;

@@ -213,7 +213,7 @@ void Interpreter::note_service(const Event& event) {
 void Interpreter::abandon(std::string_view why, Time now) {
   generator_ = nullptr;
   is_kept_ = false;
-  const Completion cut_off{Outcome::info, Value(), fmt::format("cut off: {}", why)};
+  const Completion cut_off{Outcome::info, Value(), fmt::format("{}: {}", cut_off_word, why)};
   for (WorkerId id : all_) {
     if (worker(id).in_flight) complete(id, cut_off, now);
   }

@@ -7,9 +7,20 @@
 
 namespace faultrig {
 
+std::string_view error_word(std::string_view error) { return error.substr(0, error.find(':')); }
+
+std::optional<TransportFailure> transport_failure_of(std::string_view error) {
+  using enum TransportFailure;
+  for (const TransportFailure failure : {not_sent, timed_out, broken}) {
+    if (error_word(error) == word_of(failure)) return failure;
+  }
+  return std::nullopt;
+}
+
 bool is_refusal(std::string_view error) {
-  const std::string_view word = error.substr(0, error.find(':'));
-  if (word == "not-sent" || word == "broken") return true;
+  if (const auto failure = transport_failure_of(error))
+    return failure != TransportFailure::timed_out;
+  const std::string_view word = error_word(error);
   constexpr ErrorCode codes[] = {ErrorCode::node_not_found, ErrorCode::not_supported,
                                  ErrorCode::temporarily_unavailable, ErrorCode::malformed_request,
                                  ErrorCode::crash};

@@ -1,14 +1,23 @@
-// Whether a node did any work for a client: what tells "no leader" and "connection refused" from
-// "the value was another one", which is an answer.
+// Reads the `error` of an operation. The history format puts a code first: "timed-out: after 1 s".
+// This is the one place that knows which codes the harness writes (harness/client.hpp).
 #pragma once
 
+#include <optional>
 #include <string_view>
+
+#include "harness/client.hpp"
 
 namespace faultrig {
 
-// By the word that an error in a history begins with (harness/client.hpp): nothing was sent, the
-// connection broke, or the node said that it cannot serve. Not for requests that timed out, nor for
-// errors in a workload's own words.
+// The code of an operation that was still in flight when the run stopped.
+inline constexpr std::string_view cut_off_word = "cut off";
+
+// The code that the error begins with; a view of `error`.
+std::string_view error_word(std::string_view error);
+// Why no answer came; nothing for any other error.
+std::optional<TransportFailure> transport_failure_of(std::string_view error);
+// Whether the node did no work for the client: nothing was sent, the connection broke, or the node
+// said that it cannot serve. A timeout is no refusal, nor is an answer such as "another value".
 bool is_refusal(std::string_view error);
 
 }  // namespace faultrig

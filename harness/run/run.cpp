@@ -194,7 +194,7 @@ class RunInProgress {
     record_.progress = ProgressRecord{core, now(), plan_.progress, std::nullopt};
     watch_.begin_phase("progress", now() + plan_.progress);
     // A client that asked before the core had a leader may wait for an answer all that time, or
-    // longer. Who asks now must get one.
+    // longer. One that asks now must get one.
     if (!serves_within(plan_.progress) && watch_.stopped().empty() &&
         !serves_within(std::min(plan_.progress, plan_.timeout)) && calm_.served_few()) {
       record_.progress.reset();

@@ -13,8 +13,7 @@ namespace {
 bool is_heard_of(const Operation& operation) {
   if (operation.outcome == Outcome::ok) return true;
   if (!operation.error) return operation.outcome == Outcome::fail;
-  const std::string word = operation.error->substr(0, operation.error->find(':'));
-  return word != "not-sent" && word != "broken" && word != "timed-out" && word != "cut off";
+  return !transport_failure_of(*operation.error) && error_word(*operation.error) != cut_off_word;
 }
 
 bool may_change_something(const Operation& operation, const ClientCodec& codec) {

@@ -126,8 +126,8 @@ constexpr const char* bank =
     "end redis.call('HSET',KEYS[1],0,ARGV[2]) end "
     "if ARGV[3]==nil then return redis.call('HGETALL',KEYS[1]) end "
     "if redis.call('HGET',KEYS[1],ARGV[3])-ARGV[5]<0 then return 0 end "
-    "redis.call('HINCRBY',KEYS[1],ARGV[3],-ARGV[5]) "
-    "redis.call('HINCRBY',KEYS[1],ARGV[4],ARGV[5]) return 1";
+    "redis.call('HINCRBY',KEYS[1],ARGV[3],-ARGV[5]) redis.call('HINCRBY',KEYS[1],ARGV[4],ARGV[5]) "
+    "return 1";
 
 Value stored(const Value& told) { return told.is_string() ? parse_json(told.as_string()) : told; }
 

@@ -151,7 +151,7 @@ void clear_environment() {
     ::_exit(wrong_usage);
   }
   if (options.tells) {
-    say(STDOUT_FILENO, "in namespaces of its own\n");
+    say(STDOUT_FILENO, std::string(confined_in_namespaces) + "\n");
     ::_exit(0);
   }
   // Not the program itself: signals do not end a first process.

@@ -115,6 +115,26 @@ TEST(JudgeFaults, without_faults_there_is_nothing_to_prove) {
   EXPECT_EQ(judge_faults(record).validity, Validity::valid);
 }
 
+TEST(JudgeFaults, the_cause_of_the_first_reason_is_a_value) {
+  const auto why = [](const std::function<void(RunRecord&)>& spoil) {
+    RunRecord record = finished_run();
+    spoil(record);
+    return why_unknown(judge_faults(record));
+  };
+  using enum UnknownCause;
+  EXPECT_EQ(why([](RunRecord& r) { r.ready.reset(); }), WhyUnknown{never_ready});
+  EXPECT_EQ(why([](RunRecord& r) { r.main_ended.reset(); }), WhyUnknown{cut_short});
+  EXPECT_EQ(why([](RunRecord& r) { r.environment_error = "disk full"; }), WhyUnknown{refused});
+  EXPECT_EQ(why([](RunRecord& r) { r.connected.reset(); }), WhyUnknown{disconnected});
+  EXPECT_EQ(why([](RunRecord& r) { r.recovered.reset(); }), WhyUnknown{no_recovery});
+  EXPECT_EQ(why([](RunRecord& r) { r.nodes[1].down_at_end = "exit 1"; }),
+            (WhyUnknown{node_down, "n2"}));
+  EXPECT_EQ(why([](RunRecord& r) { r.faults[0].took_effect = false; }),
+            (WhyUnknown{fault_without_effect, "kill"}));
+  EXPECT_EQ(why([](RunRecord& r) { r.plan.faults.emplace_back("pause"); }),
+            (WhyUnknown{fault_missed, "pause"}));
+}
+
 TEST(JudgeFaults, every_way_of_not_finishing_is_unknown) {
   const auto gap = [](const std::function<void(RunRecord&)>& spoil) {
     RunRecord record = finished_run();

@@ -27,8 +27,8 @@ TEST(Chapters, DoubtsKnowWhichObjectIsMeant) {
   StaleRun run;
   const auto has = [&](const char* text) {
     const std::vector<Chapter> chapters = tell(run.report()).chapters;
-    for (const std::string& doubt : chapters.front().doubts) {
-      if (doubt.find(text) != std::string::npos) return true;
+    for (const FalseAlarm& doubt : chapters.front().doubts) {
+      if (doubt.text().find(text) != std::string::npos) return true;
     }
     return false;
   };

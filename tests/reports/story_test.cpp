@@ -297,19 +297,6 @@ TEST(Words, EvidenceOfEveryNodeInShort) {
   EXPECT_EQ(evidence_words(fault), "9 packets dropped on 2 of 2 links");
 }
 
-TEST(Words, sentences_that_differ_in_their_numbers_only_are_one) {
-  EXPECT_EQ(without_particulars("no cas succeeded after the first fault had struck at 2.514 s"),
-            "no cas succeeded after the first fault had struck");
-  EXPECT_EQ(without_particulars("no operation succeeded after healing, within 5.000 s"),
-            "no operation succeeded after healing");
-  EXPECT_EQ(without_particulars("n3 never answered, though it was asked 17 times"),
-            "n# never answered, though it was asked # times");
-  EXPECT_EQ(without_particulars("no fault took effect: 3 struck, the last was kill-one (n2)"),
-            "no fault took effect");
-  for (const char* const plain : {"", "s", "5 s", "too little succeeded"})
-    without_particulars(plain);
-}
-
 TEST(Words, TimesListsAndWrapping) {
   EXPECT_EQ(seconds(at_seconds(1.2346)), "1.235 s");
   EXPECT_EQ(seconds(at_seconds(-0.2)), "-0.200 s");

@@ -174,8 +174,7 @@ TEST(ssh_run, the_key_may_be_with_an_ssh_agent) {
     const std::string script = fmt::format(
         "eval $(ssh-agent) >/dev/null; ssh-add -q {}; {}/bin/faultrig run raft_kv --backend ssh "
         "--hosts hosts.toml --faults none --duration 1s --seed 1; code=$?; ssh-agent -k "
-        ">/dev/null; "
-        "exit $code",
+        ">/dev/null; exit $code",
         hosts.key().string(), FAULTRIG_BINARY_DIR);
     hosts.hosts_file("key = \"\"");
     std::ofstream(hosts.folder() / "hosts.toml")

@@ -147,8 +147,7 @@ class Trier {
     if (answer != nullptr && is_error(*answer)) return pass(name);
     fail(name, told(result),
          "answer {\"type\":\"error\",\"code\":10,\"text\":\"not supported\"}; standard output is "
-         "for "
-         "answers alone");
+         "for answers alone");
   }
 
   bool find_words() {

@@ -1,0 +1,39 @@
+#include "campaign/unknown_runs.hpp"
+
+#include <gtest/gtest.h>
+
+#include <map>
+
+#include "campaign/seeds.hpp"
+#include "tests/campaign/plans_support.hpp"
+
+namespace faultrig {
+namespace {
+
+using RunCounts = std::map<std::string, std::uint64_t>;
+
+TEST(UnknownRuns, the_cause_decides_what_is_counted_together) {
+  UnknownRuns runs;
+  EXPECT_TRUE(runs.empty());
+  runs.add({UnknownCause::silent_node, "n1"}, "n1 was asked 17 times");
+  runs.add({UnknownCause::silent_node, "n1"}, "quite other words");
+  runs.add({UnknownCause::silent_node, "n2"}, "n2 was asked 17 times");
+  runs.add({UnknownCause::never_ready}, "not ready", 2);
+  runs.add({UnknownCause::never_ready}, "not ready");
+  EXPECT_EQ(runs.counts(), (RunCounts{{"like this: n1 was asked 17 times", 2},
+                                      {"n2 was asked 17 times", 1},
+                                      {"not ready", 3}}));
+}
+
+TEST(UnknownRuns, a_seed_knows_why_it_is_unknown) {
+  const RunPlan plan = simulated_plan(
+      "", "[nemesis]\nfaults = [\"kill\"]\n[nemesis.kill]\nfirst_ms = 3600000\n");
+  const SeedsResult result = run_seeds(plan, raft_kv_manifest(), {1, 3}, {});
+  ASSERT_EQ(result.unknown, 3U);
+  for (const SeedOutcome& outcome : result.outcomes) {
+    EXPECT_EQ(outcome.why, (WhyUnknown{UnknownCause::fault_missed, "kill"})) << outcome.reason;
+  }
+}
+
+}  // namespace
+}  // namespace faultrig
