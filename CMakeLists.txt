@@ -32,7 +32,7 @@ faultrig_layer(live live
                        live/disk/main.cpp live/disk/passthrough.cpp
                        live/confine live/compose
                        live/machine/guest_main.cpp live/machine/gate.cpp
-               ALONE live/backends.cpp live/probes.cpp  # they know every backend
+               APART live/backends.cpp live/probes.cpp  # they know every backend
                DEPENDS faultrig_harness Boost::headers)
 include(cmake/clock_image.cmake)
 find_library(FAULTRIG_YAML yaml-cpp REQUIRED)
@@ -85,9 +85,7 @@ foreach(target IN LISTS bundled_targets)
   string(APPEND bundled_list "BUNDLED_TARGET(${target})\n")
 endforeach()
 file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/generated/bundled_targets.inc CONTENT "${bundled_list}")
-list(TRANSFORM bundled_targets REPLACE "(.+)" "targets/\\1/program.cpp" OUTPUT_VARIABLE bundled_programs)
-faultrig_layer(bundled targets EXCLUDE targets/host targets/programs.cpp ${bundled_programs}
-               DEPENDS faultrig_harness)
+faultrig_layer(bundled targets EXCLUDE targets/host targets/programs.cpp SIZE 14 DEPENDS faultrig_harness)
 target_include_directories(faultrig_bundled PUBLIC ${PROJECT_BINARY_DIR}/generated)
 
 # Models in Lua, where it is; no part of the library of the checkers.
@@ -97,17 +95,19 @@ if(FAULTRIG_LUA)
   set(lua_library faultrig_lua)
 endif()
 
-faultrig_layer(workloads workloads ALONE workloads/lock.cpp DEPENDS faultrig_harness)
+faultrig_layer(workloads workloads APART workloads/lock.cpp DEPENDS faultrig_harness)
 faultrig_layer(nemesis nemesis DEPENDS faultrig_harness)
-faultrig_layer(reports reports ALONE reports/grade_class.cpp reports/grade_results.cpp reports/gradescope.cpp DEPENDS faultrig_harness ${FAULTRIG_GVC} ${FAULTRIG_CGRAPH})
+faultrig_layer(reports reports APART reports/grade_class.cpp reports/grade_results.cpp reports/gradescope.cpp DEPENDS faultrig_harness ${FAULTRIG_GVC} ${FAULTRIG_CGRAPH})
 include(cmake/web_page.cmake)
 faultrig_layer(experiment experiment
                DEPENDS faultrig_workloads faultrig_nemesis faultrig_reports faultrig_bundled)
 target_include_directories(faultrig_experiment PRIVATE ${PROJECT_BINARY_DIR}/generated)
 faultrig_layer(campaign campaign DEPENDS faultrig_experiment Boost::filesystem)
 # libssh is linked here and not with the live layer: the agent is of that layer, and static.
-faultrig_layer(commands cli EXCLUDE cli/main.cpp cli/allocator.cpp cli/stdio_node.cpp DEPENDS faultrig_live faultrig_clients faultrig_compose faultrig_campaign
-               CLI11::CLI11 ${FAULTRIG_SSH})
+faultrig_layer(commands cli EXCLUDE cli/main.cpp cli/allocator.cpp cli/stdio_node.cpp
+               APART cli/branch/branch_options.cpp cli/command_line.cpp cli/grade/grade_options.cpp  # they read CLI11
+                     cli/help_formatter.cpp cli/manual_pages.cpp cli/search/search_flags.cpp cli/suite_options.cpp
+               DEPENDS faultrig_live faultrig_clients faultrig_compose faultrig_campaign CLI11::CLI11 ${FAULTRIG_SSH})
 
 # The program alone, which is all that a run on this machine takes; `faultrig` is it with its helpers.
 faultrig_program(faultrig_program cli/main.cpp DEPENDS faultrig_commands ${lua_library})
@@ -170,8 +170,7 @@ add_dependencies(faultrig faultrig_guest faultrig_gate)
 faultrig_program(faultrig_stdio cli/stdio_node.cpp STATIC DEPENDS faultrig_live faultrig_host)
 add_dependencies(faultrig faultrig_stdio)
 # The bundled nodes are one program under many names.
-faultrig_program(faultrig_nodes targets/programs.cpp ${bundled_programs}
-                 STATIC DEPENDS faultrig_bundled faultrig_host)
+faultrig_program(faultrig_nodes targets/programs.cpp STATIC DEPENDS faultrig_bundled faultrig_host)
 target_include_directories(faultrig_nodes PRIVATE ${PROJECT_BINARY_DIR}/generated)
 foreach(target IN LISTS bundled_targets)
   faultrig_name(${target} faultrig_nodes)

@@ -91,7 +91,7 @@ int main(int count, char** arguments) {
     checkout = std::filesystem::absolute(names[1]);
     names.erase(names.begin(), names.begin() + 2);
   }
-  const auto beside = std::filesystem::path(__FILE__).parent_path();
+  const auto beside = std::filesystem::path(SOURCE_FOLDER) / "bench";
   const faultrig::PorcupineColumn porcupine(checkout, beside);
   faultrig::print_table(names, porcupine, 10'000, 10);
   faultrig::print_table(names, porcupine, 1'000, 30);

@@ -1,5 +1,4 @@
-# How the project itself is compiled: warnings, sanitizers, the compiler cache. Who takes in the
-# checkers as a part of another project has flags of their own, and these are not read.
+# How the project is compiled: warnings, sanitizers, the compiler cache. Not used when faultrig is embedded.
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
@@ -8,13 +7,13 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 
 find_program(FAULTRIG_CCACHE ccache)
 if(FAULTRIG_CCACHE)
-  # What one clone has compiled serves the others, wherever they lie. The compiler itself says which headers it
-  # read, which saves a run of the preprocessor; precompiled headers are kept only when no source may ask for the
-  # time of its compilation, and none of ours does.
-  set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR}
-                                  CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1
+  # Clones share the cache: it makes paths relative, and __FILE__ starts at the root. ccache keeps precompiled
+  # headers only if no source asks for the time of its compilation, and none of ours does.
+  set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1
                                   CCACHE_SLOPPINESS=pch_defines,time_macros ${FAULTRIG_CCACHE})
 endif()
+# No program knows the folder of its clone, so all clones build the same image for a machine.
+add_compile_options(-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
 
 add_compile_options(-Wall -Wextra -Wpedantic -Werror=switch -Wnon-virtual-dtor)
 # In a batch, what hides a name of another file hides nothing that its own file knows.
@@ -31,6 +30,8 @@ endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND NOT CMAKE_BUILD_TYPE AND NOT FAULTRIG_SANITIZER)
   # Format strings are checked by release builds and by ./dev lint: here that took a fifth of the time.
   add_compile_definitions(FMT_CONSTEVAL=)
+  # A compiler may take 1 GB (./dev), so it need not collect its garbage below that: a tenth of the time.
+  add_compile_options(--param=ggc-min-heapsize=400000)
   # One changed file has some twenty programs linked again; gold takes half the time for each.
   include(CheckLinkerFlag)
   check_linker_flag(CXX -fuse-ld=gold FAULTRIG_GOLD)

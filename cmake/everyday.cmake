@@ -1,12 +1,13 @@
-# What makes everyday builds quick, with g++ alone: the headers that most files include are precompiled, and what
-# computes little is optimised less. Headers of ours are not among the precompiled ones: a change in one of them
-# would compile everything again.
+# What makes everyday builds with g++ quick: headers that most files include are precompiled, and code that computes
+# little is optimised less.
 set(common_headers <algorithm> <array> <charconv> <chrono> <cstdint> <deque> <filesystem> <fstream> <functional>
                    <limits> <map> <memory> <optional> <set> <span> <sstream> <stdexcept> <string> <string_view>
                    <tuple> <unordered_map> <utility> <variant> <vector> <fmt/format.h> <fmt/ranges.h>)
-# What mostly waits for the machine or for its user, or computes little. Compiling it with -Og takes a sixth less
-# time than with -O1; whoever builds with other flags gets those.
-set(waiting_targets faultrig_live faultrig_clients faultrig_reports faultrig_campaign faultrig_commands
+# Nearly every batch above harness/ reads these.
+set(run_headers <checkers/checker.hpp> <harness/client.hpp> <harness/plan/manifest.hpp> <harness/run/run_record.hpp>)
+# These layers mostly wait for the machine or the user. They and the tests get -Og in place of -O1, which compiles
+# a sixth to a quarter faster. Other flags stay as they are.
+set(waiting_targets faultrig_live faultrig_clients faultrig_compose faultrig_reports faultrig_campaign faultrig_commands
                     faultrig_experiment faultrig_nemesis faultrig_workloads)
 set(waiting_options "")
 if(CMAKE_CXX_FLAGS MATCHES "-O1")
@@ -27,7 +28,7 @@ function(faultrig_precompile name)
 endfunction()
 
 faultrig_precompile(faultrig_headers)
-faultrig_precompile(faultrig_headers_waiting OPTIONS ${waiting_options})
+faultrig_precompile(faultrig_headers_waiting OPTIONS ${waiting_options} HEADERS ${run_headers})
 
 # faultrig_everyday(TARGET): compiles a layer or a program so.
 function(faultrig_everyday target)

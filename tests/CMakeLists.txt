@@ -12,7 +12,8 @@ target_include_directories(faultrig_folders PUBLIC ${PROJECT_SOURCE_DIR})
 target_compile_options(faultrig_folders INTERFACE
   "$<$<NOT:$<BOOL:$<TARGET_PROPERTY:PRECOMPILE_HEADERS_REUSE_FROM>>>:SHELL:-include ${PROJECT_SOURCE_DIR}/tests/folders.hpp>")
 if(COMMAND faultrig_precompile)
-  faultrig_precompile(faultrig_headers_tests HEADERS <gtest/gtest.h> <tests/folders.hpp> DEPENDS GTest::gtest)
+  faultrig_precompile(faultrig_headers_tests OPTIONS ${waiting_options} DEPENDS GTest::gtest
+                      HEADERS <gtest/gtest.h> <tests/folders.hpp> ${run_headers})
 endif()
 
 # What tests of several layers share.
@@ -23,6 +24,7 @@ list(TRANSFORM shared_support PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
 add_library(faultrig_test_support STATIC ${shared_support})
 target_link_libraries(faultrig_test_support PUBLIC faultrig_live faultrig_folders GTest::gtest)
 if(TARGET faultrig_headers_tests)
+  target_compile_options(faultrig_test_support PRIVATE ${waiting_options})
   target_precompile_headers(faultrig_test_support REUSE_FROM faultrig_headers_tests)
 endif()
 
@@ -37,11 +39,12 @@ function(faultrig_tests name folder)
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/*_test.cpp
        ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/*_support.cpp)
   list(REMOVE_ITEM sources ${shared_support})
-  faultrig_batches(sources ${name}_tests ${sources})
   add_executable(${name}_tests ${sources})
+  faultrig_batches(${name}_tests)
   target_link_libraries(${name}_tests PRIVATE ${suite_DEPENDS} faultrig_fmt faultrig_folders
                         GTest::gtest_main rapidcheck)
   if(TARGET faultrig_headers_tests)
+    target_compile_options(${name}_tests PRIVATE ${waiting_options})
     target_precompile_headers(${name}_tests REUSE_FROM faultrig_headers_tests)
   endif()
   list(APPEND suite_PROPERTIES ENVIRONMENT_MODIFICATION "RC_PARAMS=string_prepend:seed=1 ")

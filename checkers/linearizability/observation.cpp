@@ -10,7 +10,7 @@
 namespace faultrig {
 namespace {
 
-constexpr std::uint32_t nobody = std::numeric_limits<std::uint32_t>::max();
+constexpr std::uint32_t no_sighting = std::numeric_limits<std::uint32_t>::max();
 
 }  // namespace
 
@@ -44,13 +44,13 @@ std::vector<ObservationGraph::Latest> ObservationGraph::latest_of(
     return sightings_[a].completed_at < sightings_[b].completed_at;
   });
   const auto is_later = [&](std::uint32_t a, std::uint32_t b) {
-    return b == nobody || sightings_[a].invoked_at > sightings_[b].invoked_at;
+    return b == no_sighting || sightings_[a].invoked_at > sightings_[b].invoked_at;
   };
   std::vector<Latest> result;
-  std::uint32_t first = nobody;
-  std::uint32_t other = nobody;
+  std::uint32_t first = no_sighting;
+  std::uint32_t other = no_sighting;
   for (std::uint32_t i : mutations) {
-    if (first == nobody || sightings_[i].written == sightings_[first].written) {
+    if (first == no_sighting || sightings_[i].written == sightings_[first].written) {
       if (is_later(i, first)) first = i;
     } else if (is_later(i, first)) {
       other = first;
@@ -74,7 +74,7 @@ std::optional<ObservationGraph::Overwriter> ObservationGraph::overwriter_of(
   const Latest& last = *(after - 1);
   const bool is_same = sightings_[last.first].written == sighting.observed;
   const std::uint32_t number = is_same ? last.other : last.first;
-  if (number == nobody) return std::nullopt;
+  if (number == no_sighting) return std::nullopt;
   return Overwriter{number, sightings_[number].invoked_at};
 }
 
@@ -119,15 +119,16 @@ std::vector<std::uint32_t> ObservationGraph::all_writers_of(ModelState state) co
 std::uint32_t ObservationGraph::surely_not_author(std::uint32_t observer) const {
   const Sighting& sighting = sightings_[observer];
   // What a read of the initial value saw needs no author.
-  if (*sighting.observed == initial_ || *sighting.observed >= writers_of_.size()) return nobody;
-  std::uint32_t last_overwritten = nobody;
+  if (*sighting.observed == initial_ || *sighting.observed >= writers_of_.size())
+    return no_sighting;
+  std::uint32_t last_overwritten = no_sighting;
   for (std::uint32_t writer : all_writers_of(*sighting.observed)) {
     if (writer == observer) continue;
     if (sightings_[writer].invoked_at > sighting.completed_at) {
-      return last_overwritten != nobody ? last_overwritten : writer;
+      return last_overwritten != no_sighting ? last_overwritten : writer;
     }
     const bool is_later =
-        last_overwritten == nobody ||
+        last_overwritten == no_sighting ||
         sightings_[writer].completed_at > sightings_[last_overwritten].completed_at;
     if (is_later) last_overwritten = writer;
   }
@@ -153,7 +154,7 @@ std::vector<std::uint32_t> ObservationGraph::needed_by(std::uint32_t observer) c
   std::vector<std::uint32_t> authors = possible_authors(observer, sightings_.size());
   if (!authors.empty()) return authors;
   const std::uint32_t author = surely_not_author(observer);
-  return author == nobody ? authors : std::vector<std::uint32_t>{author};
+  return author == no_sighting ? authors : std::vector<std::uint32_t>{author};
 }
 
 // Empty when the observer may have seen somebody, or the initial value.
@@ -167,10 +168,10 @@ std::vector<std::uint32_t> ObservationGraph::contradiction_of(std::uint32_t obse
   if (starts_so && !overwriter) return {};
   std::vector<std::uint32_t> contradiction = {observer};
   const std::uint32_t author = surely_not_author(observer);
-  if (author != nobody) contradiction.push_back(author);
-  const std::int64_t overwritten_since = starts_so          ? -1
-                                         : author != nobody ? sightings_[author].completed_at
-                                                            : Operation::never;
+  if (author != no_sighting) contradiction.push_back(author);
+  const std::int64_t overwritten_since = starts_so               ? -1
+                                         : author != no_sighting ? sightings_[author].completed_at
+                                                                 : Operation::never;
   if (overwriter && overwriter->invoked_at > overwritten_since) {
     const auto blind = overwriter_of(observer, latest_blind_);
     const bool is_enough = blind && blind->invoked_at > overwritten_since;

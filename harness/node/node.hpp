@@ -95,7 +95,7 @@ struct TraceEffect {
 };
 
 // Most of what nodes do is to talk to each other and to trace numbers. A simulation needs no texts
-// for that; who writes it down or sends it out of the process makes them of `message` and `fields`.
+// for that; `message` and `fields` make them when an effect is stored or leaves the process.
 struct PeerSendEffect {
   NodeNumber from = 0;
   NodeNumber to = 0;
@@ -129,27 +129,17 @@ using Effect = std::variant<SendEffect, SetTimerEffect, CancelTimerEffect, DiskW
 
 class Effects {
  public:
-  void send(Message message) { effects_.emplace_back(SendEffect{std::move(message)}); }
-  void send(NodeNumber from, NodeNumber to, std::shared_ptr<const NativeBody> body) {
-    effects_.emplace_back(std::in_place_type<PeerSendEffect>, from, to, std::move(body));
-  }
-  void set_timer(TimerId timer, std::chrono::nanoseconds after) {
-    effects_.emplace_back(SetTimerEffect{timer, after});
-  }
-  void cancel_timer(TimerId timer) { effects_.emplace_back(CancelTimerEffect{timer}); }
-  void persist(DiskWrite write) { effects_.emplace_back(std::move(write)); }
-  void trace(std::string event, Value::Map fields) {
-    effects_.emplace_back(TraceEffect{std::move(event), Value(std::move(fields))});
-  }
+  void send(Message message);
+  void send(NodeNumber from, NodeNumber to, std::shared_ptr<const NativeBody> body);
+  void set_timer(TimerId timer, std::chrono::nanoseconds after);
+  void cancel_timer(TimerId timer);
+  void persist(DiskWrite write);
+  void trace(std::string event, Value::Map fields);
   // `event` and the names are literals; at most NumbersEffect::most numbers, in the order of their
   // names.
-  void trace_numbers(std::string_view event, std::initializer_list<TracedNumber> numbers) {
-    NumbersEffect traced{event, {}, numbers.size()};
-    std::copy(numbers.begin(), numbers.end(), traced.numbers.begin());
-    effects_.emplace_back(traced);
-  }
+  void trace_numbers(std::string_view event, std::initializer_list<TracedNumber> numbers);
   const std::vector<Effect>& all() const { return effects_; }
-  std::vector<Effect>& all() { return effects_; }  // for who performs them, and need not copy
+  std::vector<Effect>& all() { return effects_; }  // so that a shell can move them out
   void clear() { effects_.clear(); }
 
  private:

@@ -74,7 +74,9 @@ TEST(HttpOutcomes, are_those_of_the_table_for_every_status) {
   for (const int status : statuses) {
     const std::string told = client.told(write_seven);
     EXPECT_EQ(parse_code(told), expected_code(outcomes.of({std::to_string(status)}))) << told;
-    if (open.contains(status)) EXPECT_EQ(parse_code(told), 13) << told;
+    if (open.contains(status)) {
+      EXPECT_EQ(parse_code(told), 13) << told;
+    }
   }
 }
 

@@ -5,6 +5,7 @@
 #include <map>
 #include <regex>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "tests/house/source_tree_support.hpp"
@@ -83,6 +84,51 @@ TEST(SourceRules, a_type_name_is_defined_once_a_namespace) {
   }
 }
 
+std::string folder_of(const std::string& path) { return path.substr(0, path.rfind('/')); }
+
+// The types and constants that a file defines in its unnamed namespaces, each with its scope.
+std::vector<std::string> private_names(const SourceFile& file) {
+  static const std::regex defines(
+      R"(^(?:(?:struct|class|enum class) (\w+)\b[^;]*$|constexpr [^(=]*?(\w+)(?:\[\])? ?[={]))");
+  std::vector<std::string> names;
+  std::string scope;
+  bool is_private = false;
+  for (const std::string& line : file.lines) {
+    if (line.starts_with("namespace ") && line != "namespace {") scope = line;
+    is_private = (is_private || line == "namespace {") && line != "}  // namespace";
+    std::smatch match;
+    if (!is_private || line.empty() || line.front() < 'c' || line.front() > 's') continue;
+    if (std::regex_search(line, match, defines)) {
+      names.push_back(scope + " " + match[1].str() + match[2].str());
+    }
+  }
+  return names;
+}
+
+// Files of one folder may become one batch (cmake/batches.cmake). A clash would otherwise stay
+// hidden until somebody else's new file moves the border between two batches.
+TEST(SourceRules, private_types_and_constants_differ_within_a_folder) {
+  constexpr int small_folder = 8;
+  std::vector<SourceFile> files = source_files();
+  std::erase_if(files, [](const SourceFile& file) {
+    const std::string& path = file.path;
+    const bool is_in_suite = path.ends_with("_test.cpp") || path.ends_with("_support.cpp");
+    return file.is_header() || path.ends_with("main.cpp") || path.starts_with("bench/") ||
+           (path.starts_with("tests/") && !is_in_suite);
+  });
+  std::map<std::string, int> sizes;
+  for (const SourceFile& file : files) ++sizes[folder_of(file.path)];
+  std::map<std::pair<std::string, std::string>, std::string> defined_in;
+  for (const SourceFile& file : files) {
+    std::string room = folder_of(file.path);
+    if (sizes[room] < small_folder && !room.starts_with("tests/")) room = folder_of(room);
+    for (const std::string& name : private_names(file)) {
+      const std::string& first = defined_in.try_emplace({room, name}, file.path).first->second;
+      EXPECT_EQ(first, file.path) << "both define `" << name << "`: rename one";
+    }
+  }
+}
+
 // Words that have no place in a line of code, and where they are allowed all the same.
 struct Forbidden {
   std::vector<std::string> words;  // one of them stands in every match, and is found faster
@@ -141,7 +187,9 @@ TEST(SourceRules, a_comment_begins_with_its_subject) {
     if (file.path.starts_with("tests/house/")) continue;
     for (std::size_t i = 0; i < file.lines.size(); ++i) {
       const std::string& line = file.lines[i];
-      EXPECT_FALSE(line.find("// Of ") != line.npos || line.find("// Whoever ") != line.npos)
+      const std::size_t comment = line.find("// ");
+      const auto has = [&](const char* words) { return line.find(words, comment) != line.npos; };
+      EXPECT_FALSE(has("// Of ") || has(". Of ") || has("// Whoever ") || has(". Whoever "))
           << file.path << ":" << i + 1 << ": begin with the name of the thing";
     }
   }

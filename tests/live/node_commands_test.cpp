@@ -19,7 +19,7 @@ class NodeCommandsTest : public testing::Test {
     manifest.file = "/opt/system/target.toml";
     manifest.name = "system";
     manifest.command = {"{bin}/system"};
-    manifest.bugs = {{"lose-write", "", "", ""}, {"stale-read", "", "", ""}};
+    manifest.bugs = {{"lose-write", "", "", "", "", ""}, {"stale-read", "", "", "", "", ""}};
     plan.seed = 7;
   }
   std::string command_of(int node) {

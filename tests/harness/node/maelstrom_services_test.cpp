@@ -177,7 +177,9 @@ TEST(VersionedStore, reads_every_kept_state) {
         const auto at = known.find(other);
         const Value* found = store.read(other, state);
         ASSERT_EQ(found != nullptr, at != known.end()) << "state " << state;
-        if (found != nullptr) ASSERT_EQ(*found, Value(at->second)) << "state " << state;
+        if (found != nullptr) {
+          ASSERT_EQ(*found, Value(at->second)) << "state " << state;
+        }
       }
     }
   }

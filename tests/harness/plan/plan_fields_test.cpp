@@ -53,7 +53,9 @@ TEST(PlanFields, read_what_they_wrote) {
     RunPlan read;
     read_fields(written, read);
     for (const PlanField& field : plan_fields) {
-      if (field.table == table) EXPECT_EQ(text_of(field, read), text_of(field, plan)) << field.key;
+      if (field.table == table) {
+        EXPECT_EQ(text_of(field, read), text_of(field, plan)) << field.key;
+      }
     }
   }
 }

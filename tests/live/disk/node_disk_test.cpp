@@ -39,7 +39,9 @@ class NodeDiskTest : public testing::Test {
 void append(const std::filesystem::path& path, const std::string& text, bool synced) {
   const Descriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600));
   ASSERT_EQ(::write(file.get(), text.data(), text.size()), static_cast<ssize_t>(text.size()));
-  if (synced) ASSERT_EQ(::fsync(file.get()), 0);
+  if (synced) {
+    ASSERT_EQ(::fsync(file.get()), 0);
+  }
 }
 
 TEST_F(NodeDiskTest, keeps_what_was_synced) {
