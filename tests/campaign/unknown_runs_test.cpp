@@ -26,8 +26,8 @@ TEST(UnknownRuns, the_cause_decides_what_is_counted_together) {
 }
 
 TEST(UnknownRuns, a_seed_knows_why_it_is_unknown) {
-  const RunPlan plan = simulated_plan(
-      "", "[nemesis]\nfaults = [\"kill\"]\n[nemesis.kill]\nfirst_ms = 3600000\n");
+  const RunPlan plan =
+      simulated_plan("", "[nemesis]\nfaults = [\"kill\"]\n[nemesis.kill]\nfirst_ms = 3600000\n");
   const SeedsResult result = run_seeds(plan, raft_kv_manifest(), {1, 3}, {});
   ASSERT_EQ(result.unknown, 3U);
   for (const SeedOutcome& outcome : result.outcomes) {
