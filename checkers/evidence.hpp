@@ -146,7 +146,7 @@ struct NotIsolated {
     Value later = {};    // the version of `to`, where it wrote one
     // No read tells the order of the two versions; no other one fits the rest.
     bool is_inferred = false;
-    // The witnesses of that order, where `from` and `to` do not: the last one read the key as
+    // The witnesses of that order, if `from` and `to` hide it: the last one read the key as
     // `shown`. In an inferred order each came after the one before, the first one after `from`, or
     // it wrote what `from` had read; nothing is `shown` where they lead to the writer of `later`.
     // In `operations`.

@@ -95,7 +95,7 @@ void StruckProcesses::take_down(const Strike& strike, FaultRecord& record,
     seen = fmt::format("was {} already{}", to_string(before.state),
                        before.how.empty() ? "" : " (" + before.how + ")");
   } else {
-    // What few systems survive has to be done to take effect.
+    // A strike that flips bits takes effect only when they are flipped.
     if (strike.bits_to_flip == 0) record.took_effect = true;
     seen = count_words(static_cast<std::uint64_t>(loss.processes), "process", "es") + " ended";
   }

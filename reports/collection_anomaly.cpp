@@ -97,7 +97,7 @@ class CollectionRecogniser {
     const auto found = inserters_.find(element);
     return found == inserters_.end() ? nobody : found->second;
   }
-  // The operations that may have taken the element out, known or not.
+  // Whether an operation, known or not, may have taken the element out.
   bool may_be_taken(const Value& element, const Operation& before) {
     looks_ += all_.size();
     return std::any_of(all_.begin(), all_.end(), [&](const Operation* operation) {

@@ -4,8 +4,8 @@
 // They are when every node has answered and none has said anything new for as long as the run calls
 // unrest, or as soon as nothing can be missing. A node that does not answer is waited for with the
 // patience of the phase, and nodes that go on changing for three times that. A node that has not
-// answered by then is not asked for the last word: it may have begun to serve a moment ago. Cost:
-// an offer looks at each node.
+// answered by then is not asked for the last word: it may have begun to serve a moment ago.
+// Cost: an offer looks at each node.
 #pragma once
 
 #include <memory>

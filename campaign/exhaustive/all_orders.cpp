@@ -13,8 +13,9 @@ namespace {
 // The verdict that leaves the order open, if any. A few operations are always too little activity.
 const Verdict* open_verdict(const JudgedRun& run) {
   for (const Verdict& verdict : run.judgement.verdicts) {
-    if (verdict.validity == Validity::unknown && verdict.checker != checks::activity)
+    if (verdict.validity == Validity::unknown && verdict.checker != checks::activity) {
       return &verdict;
+    }
   }
   return nullptr;
 }

@@ -37,9 +37,8 @@ std::string missing_for(const Lab& lab, const std::filesystem::path& work,
                         const GradingTools& tools);
 
 // `work`: a folder, or the one file. `folder` must exist. `group`: the folder of the control group
-// in which it runs; may be empty. It runs only the student's build;
-// after it all children of this process are ended. Throws EnvironmentError when files cannot be
-// written.
+// in which it runs; may be empty. Only the student's build is run; after it all children of this
+// process are ended. Throws EnvironmentError when files cannot be written.
 HandedIn take_in(const Lab& lab, const std::filesystem::path& work,
                  const std::filesystem::path& folder, const std::string& group,
                  const GradingTools& tools);

@@ -185,7 +185,7 @@ LabItem read_item(const TomlTable& table, const TomlTable& root, const std::stri
   return item;
 }
 
-// A lost item takes those along that need it.
+// An item is lost with any item that it needs.
 void add_needed(std::vector<LabItem>& items) {
   for (LabItem& item : items) {
     for (const std::string& need : item.needs) {

@@ -119,8 +119,9 @@ std::vector<std::uint32_t> ObservationGraph::all_writers_of(ModelState state) co
 std::uint32_t ObservationGraph::surely_not_author(std::uint32_t observer) const {
   const Sighting& sighting = sightings_[observer];
   // What a read of the initial value saw needs no author.
-  if (*sighting.observed == initial_ || *sighting.observed >= writers_of_.size())
+  if (*sighting.observed == initial_ || *sighting.observed >= writers_of_.size()) {
     return no_sighting;
+  }
   std::uint32_t last_overwritten = no_sighting;
   for (std::uint32_t writer : all_writers_of(*sighting.observed)) {
     if (writer == observer) continue;

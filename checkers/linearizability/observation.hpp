@@ -9,8 +9,9 @@
 // Where surely nobody is left to have written v, the last who did is kept all the same (it is the
 // start of the story of a stale read), or else the first who did so too late.
 // An operation that saw "anything but" a value may have seen any mutation that was not surely
-// overwritten, so it keeps them all. Cost: O(n log n) where most of what is seen was written
-// shortly before; dropping needs the pairs of observer and possible writer.
+// overwritten, so it keeps them all.
+// Cost: O(n log n) where most of what is seen was written shortly before; dropping needs the pairs
+// of observer and possible writer.
 #pragma once
 
 #include <cstdint>

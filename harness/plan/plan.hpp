@@ -83,7 +83,7 @@ std::string node_name(const RunPlan& plan, int place);
 // What a run folder may be named: letters, digits, - and _.
 bool is_run_name(std::string_view text);
 
-// Supplies the target of a plan that names none.
+// Where the target of a plan comes from.
 enum class TargetComes { in_the_plan, by_a_flag };
 // Throw UsageError with file, line, column and the nearest known key.
 RunPlan read_plan(std::string_view toml, const std::string& file);

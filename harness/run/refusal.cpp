@@ -18,8 +18,9 @@ std::optional<TransportFailure> transport_failure_of(std::string_view error) {
 }
 
 bool is_refusal(std::string_view error) {
-  if (const auto failure = transport_failure_of(error))
+  if (const auto failure = transport_failure_of(error)) {
     return failure != TransportFailure::timed_out;
+  }
   const std::string_view word = error_word(error);
   constexpr ErrorCode codes[] = {ErrorCode::node_not_found, ErrorCode::not_supported,
                                  ErrorCode::temporarily_unavailable, ErrorCode::malformed_request,

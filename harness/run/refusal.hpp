@@ -1,5 +1,5 @@
 // Reads the `error` of an operation. The history format puts a code first: "timed-out: after 1 s".
-// This is the one place that knows which codes the harness writes (harness/client.hpp).
+// harness/client.hpp writes these codes.
 #pragma once
 
 #include <optional>
