@@ -25,6 +25,11 @@ function(faultrig_precompile name)
   target_compile_options(${name} PRIVATE ${precompile_OPTIONS})
   target_link_libraries(${name} PRIVATE faultrig_fmt ${precompile_DEPENDS})
   target_precompile_headers(${name} PRIVATE ${common_headers} ${precompile_HEADERS})
+  # `#pragma once` knows a precompiled header by its bytes, so the cache must not overlook a changed comment.
+  if(FAULTRIG_CCACHE)
+    set_property(TARGET ${name} PROPERTY CXX_COMPILER_LAUNCHER
+                 ${CMAKE_COMMAND} -E env CCACHE_DEPEND=1 ${CMAKE_CXX_COMPILER_LAUNCHER})
+  endif()
 endfunction()
 
 faultrig_precompile(faultrig_headers)
