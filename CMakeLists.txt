@@ -3,8 +3,9 @@
 cmake_minimum_required(VERSION 3.25)
 project(faultrig VERSION 0.3.0 LANGUAGES CXX)
 
-option(FAULTRIG_BUILD_TESTS "Build the tests" ON)
-option(FAULTRIG_BUILD_BENCHMARKS "Build the benchmarks" ON)
+option(FAULTRIG_BUILD_TESTS "Build the tests, if GoogleTest is installed" ON)
+option(FAULTRIG_BUILD_BENCHMARKS "Build the benchmarks, if the tests are built and Google Benchmark is installed" ON)
+set(FAULTRIG_SYSTEMS "" CACHE STRING "The reference systems to build; empty for all")
 option(FAULTRIG_FUZZ "Build the libFuzzer drivers (clang only)" OFF)
 set(FAULTRIG_SANITIZER "" CACHE STRING "Value of -fsanitize=, for example address,undefined")
 
@@ -23,13 +24,20 @@ find_package(CLI11 REQUIRED)
 find_library(FAULTRIG_SSH ssh REQUIRED)        # libssh
 find_library(FAULTRIG_GVC gvc REQUIRED)        # Graphviz; its headers are included as graphviz/...
 find_library(FAULTRIG_CGRAPH cgraph REQUIRED)
+find_library(FAULTRIG_GV_CORE gvplugin_core PATH_SUFFIXES graphviz REQUIRED)
+find_library(FAULTRIG_GV_DOT gvplugin_dot_layout PATH_SUFFIXES graphviz REQUIRED)
+set(CMAKE_INSTALL_RPATH_USE_LINK_PATH ON)  # those two lie in a folder of their own
 
 # Debian's shared libarchive loads libxml2 and ICU, which would add 35 MB to every VM image. Its static
 # library contributes only the formats that we use.
 find_library(FAULTRIG_ARCHIVE NAMES libarchive.a archive REQUIRED)
 find_library(FAULTRIG_CRYPTO crypto REQUIRED)  # OpenSSL
-find_package(Boost 1.81 REQUIRED COMPONENTS filesystem)
+find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS filesystem)
 set(shared_libraries ${FAULTRIG_ARCHIVE} ${FAULTRIG_CRYPTO} Boost::filesystem)
+if(Boost_VERSION VERSION_GREATER_EQUAL 1.86)  # before that, Boost.Process was header-only
+  find_package(Boost CONFIG REQUIRED COMPONENTS process)
+  list(APPEND shared_libraries Boost::process)
+endif()
 if(FAULTRIG_ARCHIVE MATCHES "\\.a$")
   list(APPEND shared_libraries nettle bz2 lzma zstd z -Wl,--gc-sections)
 endif()
@@ -92,6 +100,13 @@ set(bundled_targets raft_kv causal_kv bank_2pc dynamo mvcc_kv pb_kv crdt_store p
                     clocks rate_limiter events file_cache registry blocks spanner tablets chord synod epaxos_kv
                     hotstuff_kv bank_3pc saga calvin crdt_text accrual kademlia hash_ring txn_queue session_files
                     indexed_kv tendermint_kv algorand_kv)
+set(other_targets "")
+if(FAULTRIG_SYSTEMS)
+  set(other_targets ${bundled_targets})
+  list(REMOVE_ITEM other_targets ${FAULTRIG_SYSTEMS})
+  list(REMOVE_ITEM bundled_targets ${other_targets})
+  list(TRANSFORM other_targets PREPEND targets/)
+endif()
 set(bundled_list "")
 include(cmake/bug_table.cmake)
 foreach(target IN LISTS bundled_targets)
@@ -101,7 +116,8 @@ foreach(target IN LISTS bundled_targets)
   string(APPEND bundled_list "BUNDLED_TARGET(${target})\n")
 endforeach()
 file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/generated/bundled_targets.inc CONTENT "${bundled_list}")
-faultrig_layer(bundled targets EXCLUDE targets/host targets/programs.cpp SIZE 14 DEPENDS faultrig_harness)
+faultrig_layer(bundled targets EXCLUDE targets/host targets/programs.cpp ${other_targets} SIZE 14
+               DEPENDS faultrig_harness)
 target_include_directories(faultrig_bundled PUBLIC ${PROJECT_BINARY_DIR}/generated)
 
 # Models in Lua, where it is; no part of the library of the checkers.
@@ -113,7 +129,8 @@ endif()
 
 faultrig_layer(workloads workloads APART workloads/lock.cpp DEPENDS faultrig_harness)
 faultrig_layer(nemesis nemesis DEPENDS faultrig_harness)
-faultrig_layer(reports reports APART reports/grade_class.cpp reports/grade_results.cpp reports/gradescope.cpp DEPENDS faultrig_harness ${FAULTRIG_GVC} ${FAULTRIG_CGRAPH})
+faultrig_layer(reports reports APART reports/grade_class.cpp reports/grade_results.cpp reports/gradescope.cpp
+               DEPENDS faultrig_harness ${FAULTRIG_GV_CORE} ${FAULTRIG_GV_DOT} ${FAULTRIG_GVC} ${FAULTRIG_CGRAPH})
 include(cmake/web_page.cmake)
 faultrig_layer(experiment experiment
                DEPENDS faultrig_workloads faultrig_nemesis faultrig_reports faultrig_bundled)
@@ -121,7 +138,7 @@ target_include_directories(faultrig_experiment PRIVATE ${PROJECT_BINARY_DIR}/gen
 # libssh is linked here and not with the live layer: the agent is of that layer, and static.
 faultrig_layer(runner runner DEPENDS faultrig_experiment faultrig_live faultrig_clients faultrig_compose ${FAULTRIG_SSH})
 faultrig_layer(campaign campaign DEPENDS faultrig_runner Boost::filesystem)
-faultrig_layer(commands cli EXCLUDE cli/main.cpp cli/allocator.cpp cli/stdio_node.cpp
+faultrig_layer(commands cli EXCLUDE cli/main.cpp cli/allocator.cpp cli/launcher.cpp cli/stdio_node.cpp
                APART cli/branch/branch_options.cpp cli/command_line.cpp cli/grade/grade_options.cpp  # they read CLI11
                      cli/help_formatter.cpp cli/manual_pages.cpp cli/search/search_flags.cpp cli/suite_options.cpp
                DEPENDS faultrig_campaign CLI11::CLI11)
@@ -194,6 +211,10 @@ add_dependencies(faultrig_program faultrig_backtrace)
 # Runs programs that speak over standard input and output as nodes.
 faultrig_program(faultrig_stdio cli/stdio_node.cpp STATIC DEPENDS faultrig_live faultrig_host)
 add_dependencies(faultrig faultrig_stdio)
+# Only the packages have it: it starts their programs with the C library that they bring along.
+add_executable(faultrig_launcher cli/launcher.cpp)
+target_compile_options(faultrig_launcher PRIVATE -fno-sanitize=all)
+target_link_options(faultrig_launcher PRIVATE -fno-sanitize=all -static -s)
 # The bundled nodes are one program under many names.
 faultrig_program(faultrig_nodes targets/programs.cpp STATIC DEPENDS faultrig_bundled faultrig_host)
 target_include_directories(faultrig_nodes PRIVATE ${PROJECT_BINARY_DIR}/generated)
@@ -233,12 +254,21 @@ foreach(piece IN LISTS integrations)
 endforeach()
 install(DIRECTORY integrations/ DESTINATION ${CMAKE_INSTALL_DATADIR}/faultrig/integrations
         USE_SOURCE_PERMISSIONS)
+# The generated workflow builds faultrig from where this clone came from, if that is a URL without a login.
+execute_process(COMMAND git remote get-url origin WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
+                OUTPUT_VARIABLE origin OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
+string(REGEX MATCH "^https://[-A-Za-z0-9._/~]+$" origin "${origin}")
+file(WRITE ${PROJECT_BINARY_DIR}/share/faultrig/integrations/source-url "${origin}")
+install(FILES ${PROJECT_BINARY_DIR}/share/faultrig/integrations/source-url
+        DESTINATION ${CMAKE_INSTALL_DATADIR}/faultrig/integrations)
 
-if(FAULTRIG_BUILD_TESTS)
+find_package(GTest QUIET)
+find_package(benchmark QUIET)
+if(FAULTRIG_BUILD_TESTS AND GTest_FOUND AND NOT FAULTRIG_SYSTEMS)
   enable_testing()
   add_subdirectory(tests)
-endif()
-if(FAULTRIG_BUILD_BENCHMARKS)
-  add_subdirectory(bench)
+  if(FAULTRIG_BUILD_BENCHMARKS AND benchmark_FOUND)
+    add_subdirectory(bench)
+  endif()
 endif()
 include(cmake/package.cmake)

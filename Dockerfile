@@ -4,8 +4,9 @@
 # A run needs --privileged, since it makes network namespaces of its own.
 FROM debian:12-slim
 COPY faultrig_*.deb /tmp/
-# The lists of packages are fetched only where a dependency is missing.
-RUN dpkg -i /tmp/faultrig_*.deb 2>/dev/null || \
-    { apt-get update && apt-get install -y --no-install-recommends -f && rm -rf /var/lib/apt/lists/*; }
+# The clients of several database recipes are Python programs.
+ARG EXTRA_PACKAGES=python3
+RUN dpkg -i /tmp/faultrig_*_"$(dpkg --print-architecture)".deb && if [ -n "$EXTRA_PACKAGES" ]; then \
+      apt-get update && apt-get install -y --no-install-recommends $EXTRA_PACKAGES && rm -rf /var/lib/apt/lists/*; fi
 WORKDIR /work
 ENTRYPOINT ["faultrig"]

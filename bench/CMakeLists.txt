@@ -1,5 +1,4 @@
 # One benchmark program a room: bench/NAME.cpp -> bench_NAME. `./dev bench` runs them all.
-find_package(benchmark REQUIRED)
 file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
 foreach(source IN LISTS sources)
   get_filename_component(name ${source} NAME_WE)

@@ -86,13 +86,27 @@ class Writer {
   InitializedSuite& result_;
 };
 
+// A .gitignore that exists belongs to the user.
+void ignore_results(const fs::path& folder, Writer& files, InitializedSuite& result) {
+  const bool is_ignored = text_if_there(folder / ".gitignore").find("suites") != std::string::npos;
+  files.write(".gitignore", "runs/\nsuites/\nfaultrig-results/\n");
+  if (is_ignored || std::ranges::count(result.kept, ".gitignore") == 0) return;
+  result.advice.emplace_back("Add runs/, suites/ and faultrig-results/ to .gitignore.");
+}
+
 void write_workflow(CiSystem system, Writer& files, InitializedSuite& result) {
   if (system == CiSystem::github) {
     files.copy("github/action.yml", ".github/actions/faultrig/action.yml");
-    files.copy("github/workflow.yml", ".github/workflows/faultrig.yml");
-    result.advice.emplace_back(
-        "Set the repository variable FAULTRIG_PACKAGE to the address of faultrig's Debian "
-        "package.");
+    const std::string source = Writer::shipped("source-url");
+    files.write(".github/workflows/faultrig.yml",
+                with_value(Writer::shipped("github/workflow.yml"), "{source}", source));
+    result.advice.push_back(
+        source.empty()
+            ? "Set the repository variable FAULTRIG_PACKAGE to the URL of faultrig's archive, or "
+              "FAULTRIG_SOURCE to the git URL that you cloned faultrig from."
+            : fmt::format("The workflow builds faultrig from {} and caches it. To use an archive "
+                          "instead, set the repository variable FAULTRIG_PACKAGE to its URL.",
+                          source));
   } else if (system == CiSystem::gitlab) {
     files.copy("gitlab/faultrig.yml", ".gitlab/faultrig.yml");
     files.write(".gitlab-ci.yml", "include:\n  - local: .gitlab/faultrig.yml\n");
@@ -131,6 +145,7 @@ InitializedSuite init_suite(const fs::path& folder, std::string target) {
   suite = with_value(std::move(suite), "\"{name}\"", to_json(Value(suite_name_for(folder))));
   files.write("suite.toml", with_value(std::move(suite), "\"{target}\"", to_json(Value(target))));
   write_workflow(ci_system_of(folder), files, result);
+  ignore_results(folder, files, result);
   return result;
 }
 

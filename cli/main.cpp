@@ -1,3 +1,5 @@
+#include <sys/prctl.h>
+
 #include "cli/commands.hpp"
 #include "experiment/targets.hpp"
 #include "live/stepped/stepped_target.hpp"
@@ -8,6 +10,7 @@
 #endif
 
 int main(int argc, char** argv) {
+  ::prctl(PR_SET_NAME, "faultrig");  // started by cli/launcher.cpp, we have the loader's name
   faultrig::outlive_readers();
   faultrig::find_program_target = faultrig::live::stepped_target;
 #ifdef FAULTRIG_HAS_LUA

@@ -1,18 +1,5 @@
-// What programs use of fmt beyond its headers, compiled once from those headers.
-#include <fmt/format-inl.h>
-
-FMT_BEGIN_NAMESPACE
-namespace detail {
-
-template FMT_API auto dragonbox::to_decimal(float x) noexcept -> dragonbox::decimal_fp<float>;
-template FMT_API auto dragonbox::to_decimal(double x) noexcept -> dragonbox::decimal_fp<double>;
-template FMT_API auto thousands_sep_impl(locale_ref) -> thousands_sep_result<char>;
-template FMT_API auto decimal_point_impl(locale_ref) -> char;
-// Times are formatted with it; an optimised build gives it no symbol unless asked.
-template FMT_API auto locale_ref::get<std::locale>() const -> std::locale;
-template FMT_API void buffer<char>::append(const char*, const char*);
-template FMT_API void vformat_to(buffer<char>&, string_view,
-                                 basic_format_args<buffer_context<char>>, locale_ref);
-
-}  // namespace detail
-FMT_END_NAMESPACE
+// The functions of fmt that are not in its headers, for the statically linked programs: Debian
+// ships no static library. In header-only mode they are inline functions, and library.cmake tells
+// the compiler to emit them all.
+#define FMT_HEADER_ONLY
+#include <fmt/format.h>

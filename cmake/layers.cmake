@@ -9,7 +9,10 @@ function(faultrig_layer name folder)
   endforeach()
   list(TRANSFORM layer_APART PREPEND ${PROJECT_SOURCE_DIR}/)
   add_library(faultrig_${name} STATIC ${sources})
-  faultrig_batches(faultrig_${name} SIZE ${layer_SIZE} APART ${layer_APART})
+  if(layer_SIZE)
+    list(PREPEND layer_SIZE SIZE)
+  endif()
+  faultrig_batches(faultrig_${name} ${layer_SIZE} APART ${layer_APART})
   set_target_properties(faultrig_${name} PROPERTIES LINKER_LANGUAGE CXX EXPORT_NAME ${name})
   target_include_directories(faultrig_${name} PUBLIC
     $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}>

@@ -4,15 +4,21 @@
 find_package(Threads REQUIRED GLOBAL)
 find_package(fmt REQUIRED GLOBAL)
 find_package(nlohmann_json REQUIRED)
-find_package(Boost 1.74 REQUIRED)
+find_package(Boost 1.74 CONFIG REQUIRED)
 find_library(FAULTRIG_Z z REQUIRED)  # zlib; linked as `z`, since some programs are static
 
 # Debian's fmt has no archive, which programs that are linked statically need.
 add_library(faultrig_fmt STATIC ${PROJECT_SOURCE_DIR}/cmake/fmt_archive.cpp)
 target_include_directories(faultrig_fmt PUBLIC
   $<TARGET_PROPERTY:fmt::fmt,INTERFACE_INCLUDE_DIRECTORIES>)
-target_compile_definitions(faultrig_fmt INTERFACE
-  $<TARGET_PROPERTY:fmt::fmt,INTERFACE_COMPILE_DEFINITIONS>)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  # Every function keeps its symbol, templates included, and the linker drops those that nothing calls.
+  target_compile_options(faultrig_fmt PRIVATE -fkeep-inline-functions -ffunction-sections -fno-inline-functions
+    -fno-inline-small-functions -fno-inline-functions-called-once -fno-early-inlining -fno-ipa-sra -fno-ipa-cp)
+  target_link_options(faultrig_fmt INTERFACE LINKER:--gc-sections)
+else()
+  target_compile_definitions(faultrig_fmt INTERFACE FMT_HEADER_ONLY)
+endif()
 target_compile_features(faultrig_fmt PUBLIC cxx_std_20)
 set_target_properties(faultrig_fmt PROPERTIES EXPORT_NAME fmt)
 

@@ -1,14 +1,15 @@
 # The script of the page (reports/web, TypeScript) as one file, embedded in the library of the reports.
 # Debian's esbuild bundles it with D3's modules (node-d3-*); where they are missing the page is a still one.
 find_program(FAULTRIG_ESBUILD esbuild)
-find_path(FAULTRIG_D3 d3-zoom/package.json PATHS /usr/share/nodejs /usr/lib/nodejs NO_DEFAULT_PATH)
+find_path(FAULTRIG_D3 d3-zoom/package.json PATHS /usr/share/nodejs /usr/lib/nodejs NO_DEFAULT_PATH
+          NO_CMAKE_FIND_ROOT_PATH)
 if(FAULTRIG_ESBUILD AND FAULTRIG_D3)
   set(web_folder ${PROJECT_BINARY_DIR}/web)
   file(MAKE_DIRECTORY ${web_folder})
   file(GLOB web_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/reports/web/*.ts)
   # Every page contains D3, whose licence (BSD) must go with it.
   set(notice "D3, https://d3js.org")
-  find_file(FAULTRIG_D3_LICENCE copyright PATHS /usr/share/doc/node-d3-zoom NO_DEFAULT_PATH)
+  find_file(FAULTRIG_D3_LICENCE copyright PATHS /usr/share/doc/node-d3-zoom NO_DEFAULT_PATH NO_CMAKE_FIND_ROOT_PATH)
   if(FAULTRIG_D3_LICENCE)
     file(READ ${FAULTRIG_D3_LICENCE} notice)
   endif()

@@ -119,7 +119,10 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
   if (record.catch_up) record.catch_up->missed_lines = logs.has_fallen_behind();
   record.target_summary = manifest.summary;
   note_varied_options(manifest, record);
-  for (NodeRecord& node : record.nodes) node.version = cluster.version(node.name);
+  for (NodeRecord& node : record.nodes) {
+    node.version = cluster.version(node.name);
+    if (node.version.empty()) node.version = manifest.programs.tested_version;
+  }
   if (record.main_ended) {
     std::ranges::move(warnings_of(nemesis), std::back_inserter(record.warnings));
   }

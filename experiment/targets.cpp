@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "harness/backend_traits.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/stdio_command.hpp"
 
@@ -20,7 +21,6 @@ const std::vector<SimulatedTarget>& catalog() {
 #define BUNDLED_TARGET(name) name::simulated_target(),
   static const std::vector<SimulatedTarget> targets = {
 #include "bundled_targets.inc"
-#include "harness/backend_traits.hpp"
   };
 #undef BUNDLED_TARGET
   return targets;
@@ -104,6 +104,12 @@ void check_target(const RunPlan& plan, const TargetManifest& manifest) {
   // Whether a program can be simulated is no question of a live run.
   if (!traits_of(plan.backend).is_simulated && !behind_stdio(manifest.command).empty()) return;
   const SimulatedTarget* target = find_simulated_target(manifest);
+  if (target == nullptr && !manifest.command.empty() &&
+      manifest.command.front() == "{bin}/" + manifest.name) {
+    throw EnvironmentError(
+        "cannot run", manifest.name + ", which is not part of this build", 0,
+        "`./dev demo` builds only raft_kv; `./dev build` builds all reference systems");
+  }
   if (target == nullptr || !target->check) return;
   Surroundings around{static_cast<std::size_t>(plan.nodes), {}};
   for (const auto& [name, entry] : plan.workload_options.entries()) {

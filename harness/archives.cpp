@@ -98,6 +98,23 @@ std::string ArchiveBuilder::finish() {
   return std::move(bytes_);
 }
 
+std::string read_decompressed(const fs::path& file) {
+  const std::unique_ptr<archive, int (*)(archive*)> reader(archive_read_new(), archive_read_free);
+  archive_read_support_filter_xz(reader.get());
+  archive_read_support_format_raw(reader.get());
+  std::string content, chunk(std::size_t{1} << 16, '\0');
+  archive_entry* entry = nullptr;
+  if (archive_read_open_filename(reader.get(), file.c_str(), chunk.size()) == ARCHIVE_OK &&
+      archive_read_next_header(reader.get(), &entry) == ARCHIVE_OK) {
+    la_ssize_t size = 0;
+    while ((size = archive_read_data(reader.get(), chunk.data(), chunk.size())) > 0) {
+      content.append(chunk, 0, static_cast<std::size_t>(size));
+    }
+    if (size == 0) return content;
+  }
+  throw EnvironmentError("cannot decompress", file.string(), 0);
+}
+
 // libarchive's own extraction changes the umask of the process, which other threads would see.
 bool unpack_archive(const fs::path& file, const fs::path& folder) {
   const Descriptor input(::open(file.c_str(), O_RDONLY | O_CLOEXEC));

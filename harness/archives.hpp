@@ -39,4 +39,7 @@ class ArchiveBuilder {
 // EnvironmentError if a file cannot be written, or if an entry would lie outside the folder.
 bool unpack_archive(const std::filesystem::path& file, const std::filesystem::path& folder);
 
+// The content of a file that may be compressed with xz. Throws EnvironmentError.
+std::string read_decompressed(const std::filesystem::path& file);
+
 }  // namespace faultrig

@@ -114,6 +114,11 @@ void add_node_placeholders(Placeholders& values, const NodePlace& place, const R
 std::vector<std::string> visible_paths(const NodeProgram& program, const Placeholders& values) {
   std::vector<std::string> paths{program.folder, values.at("bin"), values.at("manifest")};
   if (!values.at("packages").empty()) paths.push_back(values.at("packages"));
+  for (const fs::path& linked : programs_on_host(values.at("packages"))) {
+    const fs::path folder = fs::weakly_canonical(linked).parent_path();
+    paths.push_back(linked);
+    paths.push_back(folder.string().ends_with("bin") ? folder.parent_path() : folder);
+  }
   const auto add_if_path = [&](const std::string& text) {
     if (text.rfind('/', 0) == 0 && ::access(text.c_str(), F_OK) == 0) paths.push_back(text);
   };
@@ -127,19 +132,6 @@ std::vector<std::string> visible_paths(const NodeProgram& program, const Placeho
   for (const std::string& entry : program.environment)
     add_if_path(entry.substr(entry.find('=') + 1));
   return paths;
-}
-
-// Packages that are unpacked elsewhere have their libraries there as well.
-std::string library_path(const fs::path& packages) {
-  std::vector<std::string> folders;
-  for (const fs::path& parent : {packages / "usr/lib", packages / "lib"}) {
-    std::error_code error;
-    for (const auto& entry : fs::directory_iterator(parent, error)) {
-      if (entry.path().filename().string().ends_with("-linux-gnu")) folders.push_back(entry.path());
-    }
-    if (!error) folders.push_back(parent);
-  }
-  return fmt::format("{}", fmt::join(folders, ":"));
 }
 
 using FillIn = std::function<std::string(const std::string&)>;
@@ -197,8 +189,9 @@ std::vector<NodeProgram> programs_by(const RunPlan& plan, const TargetManifest& 
     make(program, place, fill_in);
     for (const auto& [key, value] : manifest.environment)
       program.environment.push_back(key + "=" + fill_in(value));
-    if (!manifest.packages_folder.empty() && !manifest.environment.contains("LD_LIBRARY_PATH")) {
-      program.environment.push_back("LD_LIBRARY_PATH=" + library_path(manifest.packages_folder));
+    const std::string libraries = library_path(manifest.packages_folder);
+    if (!libraries.empty() && !manifest.environment.contains("LD_LIBRARY_PATH")) {
+      program.environment.push_back("LD_LIBRARY_PATH=" + libraries);
     }
     program.visible = visible_paths(program, values);
     program.visible.push_back(place.folder.string());
@@ -251,6 +244,30 @@ std::string how_to_get_program(const TargetManifest& manifest) {
 }
 
 }  // namespace
+
+std::string library_path(const fs::path& packages) {
+  if (packages.empty()) return "";
+  std::vector<std::string> folders;
+  for (const fs::path& parent : {packages / "usr/lib", packages / "lib"}) {
+    std::error_code error;
+    for (const auto& entry : fs::directory_iterator(parent, error)) {
+      if (entry.path().filename().string().ends_with("-linux-gnu")) folders.push_back(entry.path());
+    }
+    if (!error) folders.push_back(parent);
+  }
+  return fmt::format("{}", fmt::join(folders, ":"));
+}
+
+std::vector<fs::path> programs_on_host(const fs::path& packages) {
+  std::vector<fs::path> programs;
+  if (packages.empty()) return programs;
+  std::error_code missing;
+  for (const auto& entry : fs::directory_iterator(packages / "programs", missing)) {
+    const fs::path target = fs::read_symlink(entry, missing);
+    if (target.is_absolute()) programs.push_back(target);
+  }
+  return programs;
+}
 
 std::string word_of(const Value& value) {
   return value.is_string() ? value.as_string() : value.to_string();

@@ -54,6 +54,12 @@ NodeProgram removal_program(const RunPlan& plan, const TargetManifest& manifest,
 // An option's value as a command line has it: text as it is, all else as JSON.
 std::string word_of(const Value& value);
 
+// The LD_LIBRARY_PATH of programs that are unpacked in this folder; empty if they need none.
+std::string library_path(const std::filesystem::path& packages);
+
+// The programs outside this folder to which its links in programs/ lead.
+std::vector<std::filesystem::path> programs_on_host(const std::filesystem::path& packages);
+
 // What {NAME} stands for on every node and client: the target's options, and {packages}. Throws
 // UsageError for an option of the plan that the target does not have.
 std::map<std::string, std::string> option_values(const RunPlan& plan,

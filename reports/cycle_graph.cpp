@@ -13,20 +13,26 @@
 #include "reports/transaction_words.hpp"
 #include "reports/words.hpp"
 
-#ifdef __SANITIZE_ADDRESS__
-// Graphviz has fontconfig read its settings, which that library never frees.
-extern "C" const char* __lsan_default_suppressions() { return "leak:libfontconfig\n"; }
-extern "C" const char* __lsan_default_options() { return "print_suppressions=0"; }
-#endif
+// The two plugins are linked to the program, so Graphviz needs no files of its own.
+extern "C" gvplugin_library_t gvplugin_core_LTX_library, gvplugin_dot_layout_LTX_library;
 
 namespace faultrig {
 namespace {
 
-// One for all drawings, and kept: the text plugin remembers a font of the context before, and looks
-// at it again though that context has been freed.
+// One for all drawings. Without a font plugin, Graphviz estimates the width of text.
 GVC_t* context() {
-  static GVC_t* const kept = gvContext();
+  static const lt_symlist_t plugins[] = {
+      {"gvplugin_core_LTX_library", &gvplugin_core_LTX_library},
+      {"gvplugin_dot_layout_LTX_library", &gvplugin_dot_layout_LTX_library},
+      {nullptr, nullptr}};
+  static GVC_t* const kept = gvContextPlugins(plugins, 0);
   return kept;
+}
+
+// Graphviz 13 changed the type of the length from unsigned to size_t.
+template <typename Length>
+Length zero_length(int (* /*render*/)(GVC_t*, graph_t*, const char*, char**, Length*)) {
+  return 0;
 }
 
 // The graph and its layout, which must go before it.
@@ -73,7 +79,7 @@ class Drawing {
   std::string svg() {
     is_laid_out_ = gvLayout(context_, graph_, "dot") == 0;
     char* data = nullptr;
-    unsigned length = 0;
+    auto length = zero_length(gvRenderData);
     if (!is_laid_out_ || gvRenderData(context_, graph_, "svg", &data, &length) != 0) return "";
     std::string picture(data, length);
     gvFreeRenderData(data);

@@ -270,7 +270,9 @@ std::string experiment_words(const RunRecord& record) {
     if (!node.version.empty()) by_version[node.version].push_back(node.name);
   }
   for (const auto& [version, nodes] : by_version) {
-    text += fmt::format("; version of {}: {}", listed(nodes), version);
+    text += nodes.size() == record.nodes.size()
+                ? fmt::format("; version: {}", version)
+                : fmt::format("; version of {}: {}", listed(nodes), version);
   }
   return text;
 }

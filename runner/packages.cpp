@@ -3,14 +3,13 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <algorithm>
 #include <cstdlib>
 #include <filesystem>
 
 #include "harness/errors.hpp"
-#include "harness/plan/manifest_words.hpp"
 #include "harness/random.hpp"
 #include "live/child_command.hpp"
+#include "live/node_commands.hpp"
 #include "runner/bundled.hpp"
 
 namespace faultrig {
@@ -18,7 +17,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::string_view placeholder = "{packages}";
 constexpr std::size_t longest_name = 200;  // file systems allow 255 bytes, and a copy has some more
 
 // After the packages. What many of them would make too long ends in a number that is theirs.
@@ -27,32 +25,6 @@ std::string folder_name(const std::vector<std::string>& packages) {
   if (name.size() <= longest_name) return name;
   const std::uint64_t number = Random(0).fork(name).next();
   return fmt::format("{}+{:016x}", name.substr(0, longest_name - 17), number);
-}
-
-bool names_packages(const std::vector<std::string>& words) {
-  return std::ranges::any_of(
-      words, [](const std::string& word) { return word.find(placeholder) != std::string::npos; });
-}
-
-// Unless every option that points into the packages says something else.
-bool uses_packages(const RunPlan& plan, const TargetManifest& manifest) {
-  if (names_packages(manifest.command) || names_packages(manifest.setup)) return true;
-  for (const NodeCommand& process : manifest.processes) {
-    if (names_packages(process.command)) return true;
-  }
-  const auto client = manifest.client.entries().find("command");
-  if (client != manifest.client.entries().end() &&
-      names_packages({client->second.value.to_string()})) {
-    return true;
-  }
-  for (const auto& [name, text] : manifest.environment) {
-    if (name == "PATH" && names_packages({text})) return true;
-  }
-  return std::ranges::any_of(manifest.options.entries(), [&](const auto& option) {
-    const Value& value = option.second.value;
-    return value.is_string() && names_packages({value.as_string()}) &&
-           !plan.target_options.has(option.first);
-  });
 }
 
 }  // namespace
@@ -64,32 +36,37 @@ fs::path cache_folder() {
   return fs::path(home == nullptr ? "/tmp" : home) / ".cache/faultrig";
 }
 
-fs::path unpacked_packages(const std::vector<std::string>& names, const std::string& remedy,
-                           Dependencies dependencies) {
-  const fs::path folder = cache_folder() / "packages" / folder_name(names);
-  if (fs::exists(folder)) return folder;
-  fmt::print(stderr, "fetching {} of Debian into {}\n", fmt::join(names, ", "), folder.string());
+fs::path package_folder(const std::vector<std::string>& names) {
+  return cache_folder() / "packages" / folder_name(names);
+}
+
+bool fetch_packages(const std::vector<std::string>& names, Dependencies dependencies) {
+  const fs::path folder = package_folder(names);
+  if (fs::exists(folder)) return true;
+  if (live::find_program("apt-get").empty()) {
+    fmt::print(stderr, "this machine has no apt-get to fetch {} with\n", fmt::join(names, ", "));
+    return false;
+  }
+  fmt::print(stderr, "fetching {} with apt into {}\n", fmt::join(names, ", "), folder.string());
   std::vector<std::string> words = {(targets_folder() / "unpack_packages").string()};
   if (dependencies == Dependencies::left_out) words.emplace_back("--alone");
   words.push_back(folder.string());
   words.insert(words.end(), names.begin(), names.end());
-  if (live::run_to_end(words, live::ChildOutput::nothing).exit_code == 0) return folder;
-  throw EnvironmentError("cannot unpack the packages; why, it says above:", folder.string(), 0,
-                         remedy);
+  return live::run_to_end(words, live::ChildOutput::nothing).exit_code == 0;
 }
 
-void provide_packages(const RunPlan& plan, TargetManifest& manifest) {
-  if (const std::string note = unfilled_placeholder(manifest); !note.empty()) {
-    fmt::print(stderr, "{}: {}\n", manifest.file, note);
-  }
-  if (manifest.packages.empty()) return;
-  const fs::path folder = cache_folder() / "packages" / folder_name(manifest.packages);
-  manifest.packages_folder = folder.string();
-  if (fs::exists(folder) || !uses_packages(plan, manifest)) return;
-  unpacked_packages(manifest.packages,
-                    "or name the programs of your own with --set target.NAME=PATH; the manifest's "
-                    "[options] list them",
-                    Dependencies::fetched);
+fs::path unpacked_packages(const std::vector<std::string>& names, const std::string& remedy,
+                           Dependencies dependencies) {
+  if (fetch_packages(names, dependencies)) return package_folder(names);
+  throw EnvironmentError("cannot fetch", fmt::format("{}", fmt::join(names, ", ")), 0, remedy);
+}
+
+std::string package_behind(const std::string& metapackage) {
+  const live::ChildResult result =
+      live::run_to_end({targets_folder() / "unpack_packages", "--resolve",
+                        package_folder({metapackage}), metapackage},
+                       live::ChildOutput::output);
+  return result.exit_code == 0 ? result.output.substr(0, result.output.find('\n')) : "";
 }
 
 }  // namespace faultrig

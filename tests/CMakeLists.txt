@@ -1,7 +1,11 @@
 # One test program a layer, mirroring the source tree; a new file is picked up by itself.
-find_package(GTest REQUIRED)
 find_package(rapidcheck QUIET)
 include(GoogleTest)
+# Test code is optimised little in every build, and linked with the quickest linker.
+set(test_options -Og)
+if(FAULTRIG_GOLD)
+  add_link_options(-fuse-ld=gold)
+endif()
 
 # Where the source and the build lie, as tests say it.
 add_library(faultrig_folders STATIC folders.cpp)
@@ -12,7 +16,7 @@ target_include_directories(faultrig_folders PUBLIC ${PROJECT_SOURCE_DIR})
 target_compile_options(faultrig_folders INTERFACE
   "$<$<NOT:$<BOOL:$<TARGET_PROPERTY:PRECOMPILE_HEADERS_REUSE_FROM>>>:SHELL:-include ${PROJECT_SOURCE_DIR}/tests/folders.hpp>")
 if(COMMAND faultrig_precompile)
-  faultrig_precompile(faultrig_headers_tests OPTIONS ${waiting_options} DEPENDS GTest::gtest
+  faultrig_precompile(faultrig_headers_tests OPTIONS ${test_options} DEPENDS GTest::gtest
                       HEADERS <gtest/gtest.h> <tests/folders.hpp> ${run_headers})
 endif()
 
@@ -24,7 +28,7 @@ list(TRANSFORM shared_support PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
 add_library(faultrig_test_support STATIC ${shared_support})
 target_link_libraries(faultrig_test_support PUBLIC faultrig_live faultrig_folders GTest::gtest)
 if(TARGET faultrig_headers_tests)
-  target_compile_options(faultrig_test_support PRIVATE ${waiting_options})
+  target_compile_options(faultrig_test_support PRIVATE ${test_options})
   target_precompile_headers(faultrig_test_support REUSE_FROM faultrig_headers_tests)
 endif()
 
@@ -44,7 +48,7 @@ function(faultrig_tests name folder)
   target_link_libraries(${name}_tests PRIVATE ${suite_DEPENDS} faultrig_fmt faultrig_folders
                         GTest::gtest_main rapidcheck)
   if(TARGET faultrig_headers_tests)
-    target_compile_options(${name}_tests PRIVATE ${waiting_options})
+    target_compile_options(${name}_tests PRIVATE ${test_options})
     target_precompile_headers(${name}_tests REUSE_FROM faultrig_headers_tests)
   endif()
   list(APPEND suite_PROPERTIES ENVIRONMENT_MODIFICATION "RC_PARAMS=string_prepend:seed=1 ")
@@ -129,7 +133,20 @@ add_dependencies(docker_tests faultrig raft_kv docker_echo_node)
 # The package in an empty Debian, then the image made of it: needs root, mmdebstrap and a network.
 faultrig_tests(package package DEPENDS faultrig_test_support faultrig_live
                PROPERTIES LABELS package TIMEOUT 900 COST 2000 IN_CONTAINERS PackageImage.*)
-set_tests_properties(package.in_containers PROPERTIES DEPENDS Package.works_in_an_empty_root_and_leaves_nothing)
+if(NOT FAULTRIG_SANITIZER)
+  set(made ${PROJECT_BINARY_DIR}/package_test)
+  add_test(NAME package.make COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/package/make ${PROJECT_BINARY_DIR} ${made}/packages)
+  add_test(NAME package.without_libc COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/package/without_libc ${made}/packages
+           ${made}/without_libc)
+  foreach(suite IN ITEMS bookworm trixie)
+    add_test(NAME package.${suite} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/package/in_empty_root ${suite} ${made}/packages
+             ${made}/${suite})
+  endforeach()
+  set_tests_properties(package.make PROPERTIES FIXTURES_SETUP packages LABELS package COST 4000)
+  set_tests_properties(package.without_libc package.bookworm package.trixie PROPERTIES FIXTURES_REQUIRED packages
+                       SKIP_RETURN_CODE 77 LABELS package TIMEOUT 900 COST 2000 RESOURCE_GROUPS runs:1)
+  set_tests_properties(package.in_containers PROPERTIES DEPENDS package.bookworm)
+endif()
 add_dependencies(package_tests faultrig_package)
 # It goes into an empty image, so it has nothing from elsewhere, sanitizers included.
 add_executable(docker_echo_node docker/echo_node.cpp)

@@ -60,7 +60,9 @@ void add_grader(ArchiveBuilder& zip, const fs::path& bin) {
       zip.add_file("faultrig/lib/" + name, content);
     }
   }
-  zip.add_file("faultrig/bin/faultrig.bin", read_file("/proc/self/exe"), 0755);
+  const fs::path behind_launcher = bin / "faultrig.bin";
+  zip.add_file("faultrig/bin/faultrig.bin",
+               read_file(fs::exists(behind_launcher) ? behind_launcher : "/proc/self/exe"), 0755);
   zip.add_file("faultrig/bin/faultrig",
                fmt::format("#!/bin/sh\nbin=$(dirname \"$0\")\nexec \"$bin/{}\" --library-path "
                            "\"$bin/../lib\" \"$bin/faultrig.bin\" \"$@\"\n",

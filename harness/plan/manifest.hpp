@@ -23,6 +23,7 @@
 //             leaves: a command, or a request to its nodes: add = { type = "add_member", ... });
 //             keep_data = true   (whoever joins again has its files)
 //   nodes = 3, or [3, 7]   packages = ["etcd-server"]   (of Debian, unpacked into {packages})
+//   [programs] names = ["etcd"], conda = ["etcd"], version = ["{etcd}", "--version"]
 //   [progress] unit = "election_max_ms", within = 20   (with a majority healed a client is served
 //             within so many times that option)
 //   [convergence] unit, within   (once everything is healed the nodes agree within so many times)
@@ -120,6 +121,14 @@ struct VariedOption {
   std::int64_t min = 0, max = 0;
 };
 
+// Programs that may come from PATH, from the manifest's packages or from conda-forge.
+struct ProgramSources {
+  std::vector<std::string> names;    // "redis-server|valkey-server" accepts either
+  std::vector<std::string> conda;    // packages of conda-forge that have them
+  std::vector<std::string> version;  // a command that prints the version of the system
+  std::string tested_version;        // what it printed; filled in when the plan is resolved
+};
+
 struct TargetManifest {
   std::string file;
   std::string name;
@@ -140,6 +149,7 @@ struct TargetManifest {
   int fewest_nodes = 1, most_nodes = 99;
   std::vector<std::string> packages;
   std::string packages_folder;  // where those are; filled in by who unpacked them
+  ProgramSources programs;
   Options client;
   bool keeps_data = true;
   std::vector<std::string> kept_logs;  // patterns of names

@@ -141,9 +141,34 @@ void refuse_beside_units(const Options& node, const TargetManifest& manifest) {
   }
 }
 
+static void read_programs(const Options& table, TargetManifest& manifest) {
+  table.expect_only({"names", "conda", "version"});
+  ProgramSources& programs = manifest.programs;
+  programs = {table.texts("names", {}), table.texts("conda", {}), table.texts("version", {}), ""};
+  for (const std::string& name : programs.names) {
+    if (!name.empty() && name.find('/') == std::string::npos) continue;
+    throw table.error("names", fmt::format("`{}` is not the name of a program", name),
+                      "give names without a folder, as in names = [\"etcd\"]");
+  }
+  for (const std::string& name : programs.conda) {
+    if (!name.starts_with('-') && name.find_first_of("/:") == std::string::npos) continue;
+    throw table.error("conda", fmt::format("`{}` is not a package of conda-forge", name));
+  }
+  std::map<std::string, std::string> known = {{"manifest", ""}, {"packages", ""}};
+  for (const auto& option : manifest.options.entries()) known[option.first] = "";
+  for (const std::string& word : programs.version) {
+    try {
+      substitute(word, known);
+    } catch (const UsageError& error) {
+      throw table.error("version", error.message, error.hint);
+    }
+  }
+}
+
 void read_life(const TomlTable& root, TargetManifest& manifest) {
   read_node_count(root.options, manifest);
   manifest.packages = root.options.texts("packages", {});
+  read_programs(root.table("programs").plain(), manifest);
   manifest.keeps_data = root.options.boolean("keep_data", true);
   const Options& setup = root.table("setup").plain();
   setup.expect_only({"command", "within"});

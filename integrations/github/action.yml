@@ -16,7 +16,10 @@ inputs:
     description: Time for all, as 9m; empty for that of the profile
     default: ''
   package:
-    description: Path or address of the Debian package; not needed where faultrig is on the PATH
+    description: Path or URL of faultrig's archive or Debian package; not needed if faultrig is on PATH
+    default: ''
+  source:
+    description: Git repository to build faultrig from if there is no package, as URL or URL#TAG
     default: ''
   sudo:
     description: Run as root, which live nodes need on hosted runners
@@ -34,30 +37,68 @@ outputs:
 runs:
   using: composite
   steps:
+    - name: Choose where faultrig comes from
+      id: origin
+      shell: bash
+      env:
+        PACKAGE: ${{ inputs.package }}
+        SOURCE: ${{ inputs.source }}
+      run: |
+        if command -v faultrig >/dev/null || [ -n "$PACKAGE" ]; then exit 0; fi
+        if [ -z "$SOURCE" ]; then
+          echo "::error::faultrig is not installed. Set FAULTRIG_PACKAGE or FAULTRIG_SOURCE in the workflow;" \
+            "pull requests from forks get no repository variables."
+          exit 1
+        fi
+        ref=HEAD
+        if [[ $SOURCE == *'#'* ]]; then ref=${SOURCE#*#}; fi
+        echo "commit=$(git ls-remote --exit-code -- "${SOURCE%%#*}" "$ref" | sed -n '1s/\t.*//p')" >>"$GITHUB_OUTPUT"
+        grep -q '^commit=.' "$GITHUB_OUTPUT" || { echo "::error::Cannot find $ref in ${SOURCE%%#*}."; exit 1; }
+    - name: Restore an earlier build
+      if: steps.origin.outputs.commit != ''
+      uses: actions/cache/restore@v6
+      with:
+        path: ${{ runner.temp }}/faultrig-build
+        key: faultrig-${{ runner.arch }}-${{ steps.origin.outputs.commit }}
+    - name: Build faultrig
+      id: build
+      if: steps.origin.outputs.commit != ''
+      shell: bash
+      env:
+        SOURCE: ${{ inputs.source }}
+      run: |
+        if [ -e "$RUNNER_TEMP/faultrig-build" ]; then exit 0; fi
+        branch=()
+        if [[ $SOURCE == *'#'* ]]; then branch=(--branch "${SOURCE#*#}"); fi
+        git clone --depth 1 "${branch[@]}" -- "${SOURCE%%#*}" "$RUNNER_TEMP/faultrig-source"
+        cd "$RUNNER_TEMP/faultrig-source"
+        ./dev package
+        install -D build/package/faultrig-*.tar.gz "$RUNNER_TEMP/faultrig-build/faultrig.tar.gz"
+        echo "built=true" >>"$GITHUB_OUTPUT"
+    - name: Cache the build, even if the suite fails
+      if: steps.build.outputs.built != ''
+      uses: actions/cache/save@v6
+      with:
+        path: ${{ runner.temp }}/faultrig-build
+        key: faultrig-${{ runner.arch }}-${{ steps.origin.outputs.commit }}
     - name: Install faultrig
       shell: bash
       env:
         PACKAGE: ${{ inputs.package }}
       run: |
         if command -v faultrig >/dev/null; then exit 0; fi
-        if [ -z "$PACKAGE" ]; then
-          echo "::error::faultrig is not installed: the input package names no Debian package." \
-            "Pull requests from forks get no repository variables; write its address into the workflow."
-          exit 1
+        file=${PACKAGE:-$RUNNER_TEMP/faultrig-build/faultrig.tar.gz}
+        if [[ $file == http://* || $file == https://* ]]; then
+          file=$RUNNER_TEMP/faultrig-download
+          curl --fail --silent --show-error --location --output "$file" "$PACKAGE"
         fi
-        as_root=()
-        if [ "$(id -u)" -ne 0 ]; then as_root=(sudo); fi
-        "${as_root[@]}" apt-get update --quiet=2
-        install=("${as_root[@]}" apt-get install --yes --quiet=2 --no-install-recommends)
-        file="$RUNNER_TEMP/faultrig.deb"
-        case "$PACKAGE" in
-          http://* | https://*)
-            command -v curl >/dev/null || "${install[@]}" ca-certificates curl
-            curl --fail --silent --show-error --location --output "$file" "$PACKAGE"
-            ;;
-          *) cp "$PACKAGE" "$file" ;;
-        esac
-        "${install[@]}" "$file"
+        mkdir -p "$RUNNER_TEMP/faultrig/usr"
+        if [ "$(head -c 7 "$file" | tr -d '\0')" = '!<arch>' ]; then
+          dpkg-deb --extract "$file" "$RUNNER_TEMP/faultrig"
+        else
+          tar -xzf "$file" -C "$RUNNER_TEMP/faultrig/usr" --strip-components=1
+        fi
+        echo "$RUNNER_TEMP/faultrig/usr/bin" >>"$GITHUB_PATH"
     - name: Run the suite
       id: suite
       shell: bash
@@ -73,7 +114,7 @@ runs:
         if [ -n "$SHARD" ]; then command+=(--shard "$SHARD"); fi
         if [ -n "$BUDGET" ]; then command+=(--budget "$BUDGET"); fi
         if [ "$AS_ROOT" = true ] && [ "$(id -u)" -ne 0 ]; then
-          command=(sudo --preserve-env=GITHUB_ACTIONS,GITHUB_STEP_SUMMARY "${command[@]}")
+          command=(sudo --preserve-env env "PATH=$PATH" "${command[@]}")  # with the job's toolchains
         fi
         code=0
         "${command[@]}" || code=$?
@@ -92,7 +133,7 @@ runs:
         exit "$code"
     - name: Keep the results
       if: always() && inputs.upload == 'true'
-      uses: actions/upload-artifact@v4
+      uses: actions/upload-artifact@v7
       with:
         name: faultrig-${{ github.job }}-${{ strategy.job-index }}
         # `latest` is a link, which the upload would follow.

@@ -1,5 +1,5 @@
 # Fault injection for every pull request, and more of it at night. `faultrig init` wrote this file; change it
-# as you like. The package is one for Debian 12, and live nodes need the container's privileges.
+# as you like. The jobs run on the runner itself, so your toolchains are there.
 name: faultrig
 on:
   pull_request:
@@ -9,35 +9,38 @@ on:
 permissions:
   contents: read
 env:
-  # Path or address of faultrig's Debian package. Pull requests from forks get no repository variables: if you have
-  # forks, write it here.
+  # Path or URL of faultrig's archive or Debian package. Pull requests from forks get no repository variables: if you
+  # have forks, write it here.
   FAULTRIG_PACKAGE: ${{ vars.FAULTRIG_PACKAGE }}
+  # Without a package, faultrig is built from this git repository and cached. URL#TAG pins a release.
+  FAULTRIG_SOURCE: ${{ vars.FAULTRIG_SOURCE || '{source}' }}
 jobs:
   pull-request:
     if: github.event_name != 'schedule'
     runs-on: ubuntu-latest
-    container: { image: debian:12, options: --privileged }
-    timeout-minutes: 15
+    timeout-minutes: 40
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       # Build your system here, so that its manifest finds the program.
       - uses: ./.github/actions/faultrig
         with:
           profile: pr
           package: ${{ env.FAULTRIG_PACKAGE }}
+          source: ${{ env.FAULTRIG_SOURCE }}
   nightly:
     if: github.event_name == 'schedule'
     runs-on: ubuntu-latest
-    container: { image: debian:12, options: --privileged }
     timeout-minutes: 350
     strategy:
       fail-fast: false
       matrix:
         shard: [1, 2, 3, 4]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
+      # Build your system here too.
       - uses: ./.github/actions/faultrig
         with:
           profile: nightly
           shard: hash:${{ matrix.shard }}/4
           package: ${{ env.FAULTRIG_PACKAGE }}
+          source: ${{ env.FAULTRIG_SOURCE }}

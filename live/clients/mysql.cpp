@@ -4,6 +4,7 @@
 #include <mariadb/mysql.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <memory>
 
 #include "live/clients/conversation.hpp"
@@ -24,6 +25,17 @@ struct FreeMysqlResult {
   void operator()(MYSQL_RES* result) const { ::mysql_free_result(result); }
 };
 
+// The login plugins that the relocatable archive brings along; empty in other installations.
+const std::string& bundled_login_plugins() {
+  static const std::string folder = [] {
+    std::error_code missing;
+    const auto path =
+        std::filesystem::read_symlink("/proc/self/exe", missing).parent_path() / "lib/mariadb";
+    return std::filesystem::exists(path, missing) ? path.string() : "";
+  }();
+  return folder;
+}
+
 class MysqlSession final : public SqlSession {
  public:
   MysqlSession(const ClientPlace& place, MysqlLogin login, Outcomes outcomes)
@@ -39,6 +51,9 @@ class MysqlSession final : public SqlSession {
     connection_ = ::mysql_init(nullptr);
     if (connection_ == nullptr) throw std::bad_alloc();
     ::mysql_options(connection_, MYSQL_OPT_NONBLOCK, nullptr);
+    if (const std::string& plugins = bundled_login_plugins(); !plugins.empty()) {
+      ::mysql_options(connection_, MYSQL_PLUGIN_DIR, plugins.c_str());
+    }
     const my_bool no = 0;  // later libraries ask for TLS unless they are told
     ::mysql_options(connection_, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &no);
     MYSQL* made = nullptr;

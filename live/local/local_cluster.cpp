@@ -2,8 +2,12 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <spawn.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstdlib>
 #include <map>
@@ -105,10 +109,30 @@ void append_to_variable(NodeProgram& program, const std::string& name, const std
       fmt::format("{}={}{}{}", name, before, before.empty() ? "" : ":", value));
 }
 
+// A host's C library may be older than ours, or not glibc. A program would then fail to start.
+bool can_preload(const std::string& library) {
+  std::string shell = "/bin/sh", flag = "-c", script = ":", preload = "LD_PRELOAD=" + library;
+  const std::array<char*, 4> command = {shell.data(), flag.data(), script.data(), nullptr};
+  const std::array<char*, 2> environment = {preload.data(), nullptr};
+  posix_spawn_file_actions_t quiet;
+  ::posix_spawn_file_actions_init(&quiet);
+  ::posix_spawn_file_actions_addopen(&quiet, STDERR_FILENO, "/dev/null", O_WRONLY, 0);
+  pid_t child = 0;
+  const int error =
+      ::posix_spawn(&child, shell.c_str(), &quiet, nullptr, command.data(), environment.data());
+  ::posix_spawn_file_actions_destroy(&quiet);
+  int status = 0;
+  while (error == 0 && ::waitpid(child, &status, 0) < 0 && errno == EINTR) {
+  }
+  return error == 0 && status == 0;
+}
+
 // See live/backtrace. LD_PRELOAD cannot name a path that has a space or a colon in it.
 void preload_backtrace(NodeProgram& program, const fs::path& programs) {
   const std::string library = fs::absolute(programs / "backtrace.so");
   if (!fs::exists(library) || library.find_first_of(" :") != std::string::npos) return;
+  static const bool is_loadable = can_preload(library);
+  if (!is_loadable) return;
   append_to_variable(program, "LD_PRELOAD", library);
   append_to_variable(program, "ASAN_OPTIONS", "verify_asan_link_order=0");
 }

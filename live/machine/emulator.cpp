@@ -9,8 +9,10 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <csignal>
+#include <cstdlib>
 #include <string_view>
 
 #include "harness/errors.hpp"
@@ -157,8 +159,14 @@ void Emulator::end() {
 
 void Emulator::migrate(const char* command, const Descriptor& state, const char* what) {
   if (!state.is_open()) throw EnvironmentError("cannot open the state:", what, errno);
-  monitor_->give(state_name, state);
-  monitor_->ask(command, Value(Value::Map{{"uri", Value(std::string("fd:") + state_name)}}));
+  // QEMU 9.1 deprecates a descriptor that is a file, and `file:` is new in 8.2.
+  const std::string version = emulator_version();
+  const bool takes_file =
+      std::atoi(&version[std::min(version.find_first_of("123456789"), version.size())]) >= 9;
+  if (!takes_file) monitor_->give(state_name, state);
+  const std::string uri =
+      takes_file ? fmt::format("file:{}", files::state) : fmt::format("fd:{}", state_name);
+  monitor_->ask(command, Value(Value::Map{{"uri", Value(uri)}}));
   while (true) {
     const Value event = monitor_->await("MIGRATION", std::chrono::minutes(1));
     const Value* const data = event.is_map() ? event.find("data") : nullptr;

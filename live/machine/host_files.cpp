@@ -157,7 +157,9 @@ void HostFiles::need_libraries(const std::vector<fs::path>& files, const fs::pat
     const std::size_t begin = line.find('/');
     if (!line.starts_with('\t') || begin == std::string_view::npos) continue;
     const std::string_view library = line.substr(begin, line.find(" (", begin) - begin);
-    if (root.empty() || !library.starts_with(root.string())) files_.emplace(library);
+    if (!root.empty() && library.starts_with(root.string())) continue;
+    files_.emplace(library);
+    libraries_.emplace(library);
   }
 }
 

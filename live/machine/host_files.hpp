@@ -38,6 +38,8 @@ class HostFiles {
 
   // Absolute paths of all that was needed so far; links and folders among them.
   const std::set<std::filesystem::path>& files() const { return files_; }
+  // Those of them that the dynamic loader loads.
+  const std::set<std::filesystem::path>& libraries() const { return libraries_; }
 
  private:
   void need_package(const std::string& name);
@@ -45,7 +47,7 @@ class HostFiles {
   std::map<std::string, std::vector<std::string>> dependencies_;  // of installed packages
   std::map<std::string, std::string> providers_;                  // of names that are no packages
   std::set<std::string> packages_;
-  std::set<std::filesystem::path> files_;
+  std::set<std::filesystem::path> files_, libraries_;
 };
 
 }  // namespace faultrig::live

@@ -173,6 +173,12 @@ void add_faultrig(const ImageParts& parts, HostFiles& host, ImageFiles& files) {
     files.add_as(fs::path(folder) / name, fs::canonical(program), false);
     host.need_libraries({program});
   }
+  if (fs::exists(parts.programs / "faultrig.bin")) {  // see cli/launcher.cpp
+    for (const char* name : {"faultrig.bin", "faultrig_disk.bin", "ld-linux.so"}) {
+      files.add_as(fs::path(folder) / name, parts.programs / name, false);
+    }
+    files.add_tree(folder + "/lib", parts.programs / "lib", false);
+  }
   for (const auto& entry : fs::directory_iterator(parts.programs)) {
     if (entry.is_symlink() && fs::read_symlink(entry.path()).filename() == "faultrig_nodes") {
       files.add_link(folder + "/" + entry.path().filename().string(), "faultrig_nodes");
@@ -184,30 +190,6 @@ void add_faultrig(const ImageParts& parts, HostFiles& host, ImageFiles& files) {
   }
   files.add_as("/init", fs::canonical(guest), false);
   files.add_tree("/opt/faultrig/share/faultrig/targets", parts.targets, false);
-}
-
-// Graphviz loads these by a list; without a program for fonts it reckons with the usual widths.
-void add_drawing(HostFiles& host, ImageFiles& files) {
-  const std::vector<std::string> plugins = {"libgvplugin_core.so.6", "libgvplugin_dot_layout.so.6"};
-  for (const fs::path& library : host.files()) {
-    if (!library.filename().string().starts_with("libgvc.so")) continue;
-    const fs::path folder = fs::canonical(library.parent_path()) / "graphviz";
-    const fs::path list = folder / "config6a";
-    if (!fs::exists(list)) return;
-    const std::string text = read_file(list);
-    std::string kept;
-    std::vector<fs::path> programs;
-    for (const std::string& plugin : plugins) {
-      const std::size_t begin = text.find("\n" + plugin);
-      if (begin == std::string::npos) continue;
-      kept += text.substr(begin + 1, text.find("\n}\n", begin) + 2 - begin);
-      programs.push_back(folder / plugin);
-    }
-    host.need_libraries(programs);
-    for (const fs::path& program : programs) files.add_from_host(program);
-    files.add_text(list, kept);
-    return;
-  }
 }
 
 bool is_program(const fs::path& file) {
@@ -234,9 +216,9 @@ void add_packages(const fs::path& packages, HostFiles& host, ImageFiles& files) 
 
 void add_machine(const ImageParts& parts, ImageFiles& files) {
   int number = 100;
-  for (const fs::path& module : modules_in_order(parts.kernel, needed_modules)) {
-    files.add_as(fmt::format("{}/{}-{}", guest_modules, number++, module.filename().string()),
-                 module, false);
+  for (KernelModule& module : modules_in_order(parts.kernel, needed_modules)) {
+    files.add_text(fmt::format("{}/{}-{}", guest_modules, number++, module.name),
+                   std::move(module.bytes));
   }
   for (const char* folder : {"/dev", "/proc", "/sys", "/run", "/tmp", "/root", "/var/tmp"}) {
     files.add_folder(folder);
@@ -296,12 +278,17 @@ MachineImage make_image(const ImageParts& parts, const fs::path& cache) {
   ImageFiles files;
   host.need_packages(everyday_packages);
   add_faultrig(parts, host, files);
-  add_drawing(host, files);
   host.need_programs(parts.files);
   for (const fs::path& file : parts.files) files.add_from_host(file);
   if (!parts.packages.empty()) add_packages(parts.packages, host, files);
   for (const fs::path& folder : parts.folders) files.add_tree(folder, folder, true);
   for (const fs::path& file : host.files()) files.add_from_host(file);
+  // The VM has no ld.so.cache, so its loader looks only in the standard folders.
+  for (const fs::path& library : host.libraries()) {
+    const std::string path = library;
+    if (path.starts_with("/lib") || path.starts_with("/usr/lib")) continue;
+    files.add_link("/usr/lib" / library.filename(), fs::canonical(library));
+  }
   add_machine(parts, files);
   return files.remembered(cache);
 }

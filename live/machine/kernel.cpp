@@ -3,11 +3,12 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <sstream>
 #include <string_view>
 
+#include "harness/archives.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
-#include "live/machine/host_files.hpp"
 
 namespace faultrig::live {
 namespace {
@@ -17,26 +18,28 @@ namespace fs = std::filesystem;
 constexpr std::string_view prefix = "linux-image-";
 
 MachineKernel kernel_in(const fs::path& folder) {
-  std::error_code error;
-  for (const auto& version : fs::directory_iterator(folder / "lib/modules", error)) {
-    const std::string name = version.path().filename();
-    MachineKernel kernel{folder.filename(), folder / "boot" / ("vmlinuz-" + name),
-                         version.path() / "kernel"};
-    if (fs::exists(kernel.image)) return kernel;
+  for (const char* modules : {"lib/modules", "usr/lib/modules"}) {
+    std::error_code error;
+    for (const auto& version : fs::directory_iterator(folder / modules, error)) {
+      const std::string name = version.path().filename();
+      MachineKernel kernel{folder.filename(), folder / "boot" / ("vmlinuz-" + name), version};
+      if (fs::exists(kernel.image)) return kernel;
+    }
   }
   return {};
 }
 
-// As modules and their files are named alike but for - and _.
-std::string module_name(std::string name) {
+// "virtio_pci" for "kernel/drivers/virtio/virtio-pci.ko.xz".
+std::string module_name(const fs::path& file) {
+  std::string name = file.filename();
+  name = name.substr(0, name.find(".ko"));
   std::ranges::replace(name, '-', '_');
   return name;
 }
 
 // Their file says which others a module needs: "depends=virtio,virtio_ring".
-std::vector<std::string> needs_of(const fs::path& module) {
+std::vector<std::string> needs_of(const std::string& bytes) {
   constexpr std::string_view key = "depends=";
-  const std::string bytes = read_file(module);
   std::size_t at = bytes.find(std::string("\0", 1) + std::string(key));
   if (at == std::string::npos) return {};
   at += 1 + key.size();
@@ -68,30 +71,29 @@ MachineKernel find_kernel(const fs::path& packages, const std::string& name) {
   return best;
 }
 
-std::string kernel_package_of_today() {
-  const std::string said = said_by({"apt-cache", "depends", "linux-image-cloud-amd64"});
-  const std::size_t begin = said.find(prefix, said.find("Depends: "));
-  if (said.find("Depends: ") == std::string::npos || begin == std::string::npos) return "";
-  return said.substr(begin, said.find_first_of(" \n", begin) - begin);
-}
-
-std::vector<fs::path> modules_in_order(const MachineKernel& kernel,
-                                       const std::vector<std::string>& names) {
+std::vector<KernelModule> modules_in_order(const MachineKernel& kernel,
+                                           const std::vector<std::string>& names) {
   std::map<std::string, fs::path> files;
   for (const auto& entry : fs::recursive_directory_iterator(kernel.modules)) {
-    if (entry.path().extension() == ".ko") files[module_name(entry.path().stem())] = entry.path();
+    const bool is_module = entry.path().filename().string().find(".ko") != std::string::npos;
+    if (is_module) files[module_name(entry)] = entry;
   }
-  std::vector<fs::path> ordered;
   std::set<std::string> seen;
+  if (const fs::path list = kernel.modules / "modules.builtin"; fs::exists(list)) {
+    std::istringstream built_in(read_file(list));
+    for (std::string line; std::getline(built_in, line);) seen.insert(module_name(line));
+  }
+  std::vector<KernelModule> ordered;
   const auto add = [&](const auto& self, const std::string& name) -> void {
     if (!seen.insert(name).second) return;
     const auto file = files.find(name);
     if (file == files.end()) {
       throw EnvironmentError("cannot find", "the module " + name + " of " + kernel.package, 0,
-                             "--backend machine needs Debian 12's kernel for virtual machines");
+                             "remove that package's folder from faultrig's cache, and try again");
     }
-    for (const std::string& need : needs_of(file->second)) self(self, need);
-    ordered.push_back(file->second);
+    std::string bytes = read_decompressed(file->second);
+    for (const std::string& need : needs_of(bytes)) self(self, need);
+    ordered.push_back({name + ".ko", std::move(bytes)});
   };
   for (const std::string& name : names) add(add, name);
   return ordered;

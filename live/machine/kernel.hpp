@@ -11,19 +11,20 @@ namespace faultrig::live {
 struct MachineKernel {
   std::string package;            // "linux-image-6.1.0-59-cloud-amd64"
   std::filesystem::path image;    // boot/vmlinuz-...
-  std::filesystem::path modules;  // lib/modules/VERSION/kernel
+  std::filesystem::path modules;  // [usr/]lib/modules/VERSION
 };
 
 // Below `packages`, the newest by its name, or the one named. Empty `package`: there is none.
 MachineKernel find_kernel(const std::filesystem::path& packages, const std::string& name = "");
 
-// The package that Debian has today; empty when apt does not know. Throws EnvironmentError where
-// there is no apt.
-std::string kernel_package_of_today();
+struct KernelModule {
+  std::string name;   // "tun.ko"
+  std::string bytes;  // decompressed
+};
 
-// Files of the modules named, each after those that it needs. Throws EnvironmentError for one that
-// the kernel does not have.
-std::vector<std::filesystem::path> modules_in_order(const MachineKernel& kernel,
-                                                    const std::vector<std::string>& names);
+// The named modules, each after those that it needs. Those built into the kernel are left out.
+// Throws EnvironmentError for one that the kernel does not have.
+std::vector<KernelModule> modules_in_order(const MachineKernel& kernel,
+                                           const std::vector<std::string>& names);
 
 }  // namespace faultrig::live

@@ -23,12 +23,17 @@ namespace fs = std::filesystem;
 constexpr int least_memory = 512, most_memory = 65'536;
 // The emulator itself, with the code that it has translated.
 constexpr std::int64_t emulator_mb = 400;
+#ifdef __x86_64__
 constexpr const char* remedy = "sudo apt-get install --no-install-recommends qemu-system-x86";
+#else
+constexpr const char* remedy = "use --backend sim or --backend local";
+#endif
 
 // Below 7 the options for counting mean something else.
 constexpr int oldest_version = 7;
-// The gate is written against the insides of this one.
-constexpr std::string_view tried_version = "7.2.";
+// The gate depends on QEMU's internals, and is tested with the releases of Debian 12 and 13.
+constexpr int newest_version = 10;
+constexpr std::string_view tested_versions[] = {"7.2.", "10.0."};
 
 std::int64_t free_memory_mb() {
   std::ifstream file("/proc/meminfo");
@@ -69,10 +74,19 @@ std::string version_of_emulator() {
 
 // Why there is no emulator that can do it; empty when there is.
 std::string emulator_missing() {
+#ifndef __x86_64__
+  return "--backend machine works only on x86-64 hosts";
+#endif
   if (find_program(emulator_program).empty()) {
     return fmt::format("there is no program {} in PATH", emulator_program);
   }
   const int version = std::atoi(version_of_emulator().c_str());
+  if (version > newest_version && std::getenv("FAULTRIG_TRY_QEMU") == nullptr) {
+    return fmt::format(
+        "{} is of version {}, and faultrig knows only versions {} to {}; set FAULTRIG_TRY_QEMU=1 "
+        "to try it anyway",
+        emulator_program, version, oldest_version, newest_version);
+  }
   if (version >= oldest_version) return "";
   return fmt::format("{} is of version {}, and {} or later is needed", emulator_program, version,
                      oldest_version);
@@ -118,7 +132,7 @@ std::vector<Probe> probe_machine_backend(const fs::path& programs) {
   if (probe.why.empty() &&
       (find_program("apt-get").empty() || find_program("dpkg-query").empty())) {
     probe.why = "the machine's kernel and programs come from Debian's packages";
-    probe.remedy = "use Debian 12, in a container for instance";
+    probe.remedy = "use Debian 12 or 13, in a container for instance";
   }
   probe.ok = probe.why.empty();
   return {probe};
@@ -126,11 +140,13 @@ std::vector<Probe> probe_machine_backend(const fs::path& programs) {
 
 std::string doubt_about_emulator() {
   const std::string version = version_of_emulator();
-  if (version.starts_with(tried_version)) return "";
+  for (const std::string_view tested : tested_versions) {
+    if (version.starts_with(tested)) return "";
+  }
   return fmt::format(
-      "QEMU is of version {}, and runs are known to repeat with {}x of Debian 12; "
+      "QEMU is of version {}, and runs are known to repeat with 7.2 and 10.0; "
       "`faultrig replay RUN --compare` shows whether they do here",
-      version.substr(0, version.find(' ')), tried_version);
+      version.substr(0, version.find(' ')));
 }
 
 void expect_room_for_machine(int memory_mb, int machines, const fs::path& cache) {

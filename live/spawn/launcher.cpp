@@ -17,6 +17,7 @@
 #include <cstdint>
 #include <cstdio>
 #include <cstring>
+#include <filesystem>
 #include <fstream>
 #include <iostream>
 #include <optional>
@@ -219,9 +220,16 @@ bool may_make_namespaces() {
 }
 
 std::string namespace_remedy(int error) {
-  if (first_word("/proc/sys/kernel/apparmor_restrict_unprivileged_userns") == "1")
-    return "allow it with `sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0`, or run "
-           "as root";
+  if (first_word("/proc/sys/kernel/apparmor_restrict_unprivileged_userns") == "1") {
+    std::error_code unknown;
+    const auto folder = std::filesystem::read_symlink("/proc/self/exe", unknown).parent_path();
+    return "AppArmor restricts user namespaces on this machine, as Ubuntu does. Allow them for "
+           "faultrig with `echo 'abi <abi/4.0>, profile faultrig-local \"" +
+           (folder / "faultrig").string() +
+           "\" flags=(unconfined) { userns, }' | sudo tee /etc/apparmor.d/faultrig-local | sudo "
+           "apparmor_parser -r`, or for every program with `sudo sysctl -w "
+           "kernel.apparmor_restrict_unprivileged_userns=0`, or run as root";
+  }
   if (first_word("/proc/sys/kernel/unprivileged_userns_clone") == "0")
     return "allow it with `sudo sysctl -w kernel.unprivileged_userns_clone=1`, or run as root";
   if (error == ENOSPC || first_word("/proc/sys/user/max_user_namespaces") == "0")

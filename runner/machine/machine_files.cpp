@@ -30,11 +30,17 @@ live::MachineKernel machine_kernel() {
   const fs::path packages = cache_folder() / "packages";
   live::MachineKernel kernel = live::find_kernel(packages);
   if (!kernel.package.empty()) return kernel;
-  const std::string remedy = "`sudo apt-get update` lets apt know Debian's kernels";
-  const std::string name = live::kernel_package_of_today();
-  if (name.empty()) throw EnvironmentError("cannot find", "Debian's kernel by apt", 0, remedy);
+  const std::string metapackage = "linux-image-cloud-amd64";
+  const std::string remedy =
+      "--backend machine needs the package sources of Debian 12 or 13; on another distribution, "
+      "run faultrig in a Debian container";
+  const std::string name = package_behind(metapackage);
+  if (name.empty()) throw EnvironmentError("cannot find", "the package " + metapackage, 0, remedy);
   unpacked_packages({name}, remedy);
-  return live::find_kernel(packages, name);
+  kernel = live::find_kernel(packages, name);
+  if (kernel.package.empty())
+    throw EnvironmentError("cannot find", "a kernel in " + name, 0, remedy);
+  return kernel;
 }
 
 // Every command of the manifest, with the placeholders filled in that may name files of this host.
@@ -188,6 +194,7 @@ live::ImageParts machine_files(const Experiment& experiment) {
   parts.targets = targets_folder();
   const fs::path packages = experiment.manifest.packages_folder;
   if (fs::exists(packages)) parts.packages = packages;
+  for (const fs::path& program : live::programs_on_host(packages)) take_file(program, parts);
   if (experiment.plan.has_own_manifest()) take_folder_of(experiment.plan.target, parts);
   for (const std::vector<std::string>& command : commands) {
     for (const std::string& word : command) {

@@ -17,7 +17,7 @@
 #include "live/clients/catalog.hpp"
 #include "live/ssh/hosts.hpp"
 #include "runner/backend.hpp"
-#include "runner/packages.hpp"
+#include "runner/programs.hpp"
 #include "workloads/large_values.hpp"
 #include "workloads/workload.hpp"
 
@@ -111,9 +111,9 @@ void understand(Experiment& experiment) {
         ready_simulation(plan, manifest, experiment.faults, experiment.workload);
     check_simulable(*experiment.simulation);
   } else {
-    provide_packages(plan, experiment.manifest);
+    provide_programs(plan, experiment.manifest);
     // Programs of clients may be among the packages.
-    if (!manifest.packages.empty()) live::read_clients(manifest, plan);
+    if (!manifest.packages_folder.empty()) live::read_clients(manifest, plan);
   }
 }
 

@@ -50,8 +50,9 @@ test("the workflow for GitHub", () => {
     assert.equal(done.status, 0, done.stdout + done.stderr);
   }
   for (const job of Object.values(read(workflow).jobs)) {
-    assert.equal(job.container?.image, "debian:12", "the package needs the libraries of Debian 12");
+    assert.equal(job.container, undefined, "the user's toolchains are on the runner itself");
   }
+  assert.match(readFileSync(join(repository, ".gitignore"), "utf8"), /^runs\/$/m);
   const broken = join(repository, ".github/workflows/broken.yml");
   writeFileSync(broken, readFileSync(workflow, "utf8").replace("runs-on", "run-on"));
   assert.notEqual(validateAction(broken).status, 0, "the validator finds fault with nothing");

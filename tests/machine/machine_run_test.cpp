@@ -177,6 +177,10 @@ self = "{self}")",
   const Result old = with_path();
   EXPECT_EQ(old.exit_code, 3) << old.output;
   EXPECT_TRUE(is_said("is of version 6, and 7 or later is needed", old)) << old.output;
+  scratch.write("qemu-system-x86_64", "#!/bin/sh\necho QEMU emulator version 99.0.0\n");
+  const Result unknown = with_path();
+  EXPECT_EQ(unknown.exit_code, 3) << unknown.output;
+  EXPECT_TRUE(is_said("set FAULTRIG_TRY_QEMU=1", unknown)) << unknown.output;
   scratch.write("qemu-system-x86_64", "#!/bin/sh\necho 'QEMU emulator version 9.1.0 (new)'\n");
   const Result untried = with_path();  // which comes no further without dpkg
   EXPECT_TRUE(is_said("QEMU is of version 9.1.0, and runs are known to repeat with 7.2", untried))

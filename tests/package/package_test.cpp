@@ -1,4 +1,4 @@
-// The Debian package, the image made of it and a packed lab, as users get them: in an empty
+// The container image and a packed lab, as users get them: in an empty
 // Debian 12.
 #include <gtest/gtest.h>
 #include <unistd.h>
@@ -23,45 +23,19 @@ bool is_there(const std::string& program) {
   return run({"sh", "-c", "command -v " + program}, "/").exit_code == 0;
 }
 
-// What is left for the image: packages/ and root.tar, an empty Debian with what they depend on.
+// Left by package.make and package.bookworm: packages/, and bookworm/root.tar, an empty Debian.
 fs::path made_folder() { return fs::path(FAULTRIG_BINARY_DIR) / "package_test"; }
-
-TEST(Package, works_in_an_empty_root_and_leaves_nothing) {
-  if (::geteuid() != 0) GTEST_SKIP() << "NOT TESTED: making a root file system needs root";
-  for (const char* program : {"mmdebstrap", "dpkg-shlibdeps", "unshare"}) {
-    if (!is_there(program)) GTEST_SKIP() << "NOT TESTED: there is no " << program;
-  }
-  const fs::path source = FAULTRIG_SOURCE_DIR, build = FAULTRIG_BINARY_DIR;
-  fs::remove_all(made_folder());
-  const std::string packages = made_folder() / "packages";
-  fs::create_directories(packages);
-  MUST_RUN(run({"cmake", "--build", build, "--target", "faultrig_package"}, "/"));
-  MUST_RUN(run({"cpack", "--config", build / "CPackConfig.cmake", "-B", packages}, build));
-  const std::string deb = [&] {
-    for (const auto& entry : fs::directory_iterator(packages)) {
-      const std::string name = entry.path().filename();
-      if (name.starts_with("faultrig_") && name.ends_with(".deb")) return entry.path().string();
-    }
-    return std::string();
-  }();
-  ASSERT_FALSE(deb.empty());
-  const Result root = run({source / "tests/package/in_empty_root", deb, made_folder()}, "/");
-  constexpr int no_root = 77;
-  if (root.exit_code == no_root) GTEST_SKIP() << "NOT TESTED: no empty Debian: " << root.output;
-  ASSERT_EQ(root.exit_code, 0) << root.output;
-  EXPECT_NE(root.output.find("VALID"), std::string::npos) << root.output;
-}
 
 // No image can be fetched here, so the empty root stands for Debian's.
 TEST(PackageImage, judges_a_history) {
-  const std::string root = made_folder() / "root.tar", packages = made_folder() / "packages";
+  const std::string root = made_folder() / "bookworm/root.tar", packages = made_folder() / "packages";
   if (!fs::exists(root)) GTEST_SKIP() << "NOT TESTED: " << root << " was not made before";
   FAULTRIG_NEED_ENGINE(engine);
   const ScratchFolder scratch;
   MUST_RUN(run({"docker", "import", root, "debian:12-slim"}, "/"));
   fs::copy_file(fs::path(FAULTRIG_SOURCE_DIR) / "Dockerfile", packages + "/Dockerfile",
                 fs::copy_options::overwrite_existing);
-  MUST_RUN(run({"docker", "build", "-q", "-t", "faultrig", packages}, "/"));
+  MUST_RUN(run({"docker", "build", "-q", "--build-arg=EXTRA_PACKAGES=", "-t", "faultrig", packages}, "/"));
   scratch.write("history.txt",
                 "check linearizable model=register initial=0\n"
                 "p0  |--write 1--|\n"
@@ -71,7 +45,6 @@ TEST(PackageImage, judges_a_history) {
           scratch.path());
   EXPECT_EQ(checked.exit_code, 1) << checked.output;
   EXPECT_NE(checked.output.find("A stale read"), std::string::npos) << checked.output;
-  fs::remove_all(made_folder());
 }
 
 // With few seeds, since it is the zip that is tried and not the solution.

@@ -144,6 +144,9 @@ void SshHosts::become_sshd(int host) {
     mount_own("/run/small", "mode=1777,size=256k");
     must(::mkdir("/run/no-programs", 0777) == 0, "mkdir");
     must(::mount("tmpfs", "/run/no-programs", "tmpfs", MS_NOEXEC, "mode=1777") == 0, "mount");
+    // An agent that is installed on this machine is not part of the test's hosts.
+    if (::access("/usr/libexec/faultrig", F_OK) == 0)
+      mount_own("/usr/libexec/faultrig", "mode=0755");
     show(folder() / "passwd", "/etc/passwd");
     show(folder() / "shadow", "/etc/shadow");
     const std::string config = (folder() / fmt::format("sshd_config_{}", host)).string();

@@ -1,0 +1,224 @@
+#include "runner/programs.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <sys/file.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <functional>
+#include <map>
+#include <sstream>
+
+#include "checkers/history/shown_text.hpp"
+#include "harness/backend_traits.hpp"
+#include "harness/errors.hpp"
+#include "harness/plan/manifest_words.hpp"
+#include "harness/random.hpp"
+#include "live/child_command.hpp"
+#include "live/machine/machine_backend.hpp"
+#include "live/node_commands.hpp"
+#include "live/switch/descriptor.hpp"
+#include "runner/packages.hpp"
+
+namespace faultrig {
+namespace {
+
+namespace fs = std::filesystem;
+
+// The name of each link in {packages}/programs, and its target.
+using ProgramLinks = std::map<std::string, fs::path>;
+// Returns an empty path if there is no program of that name.
+using ProgramLookup = std::function<fs::path(const std::string&)>;
+
+// Empty unless every program is found. "redis-server|valkey-server" is either, under the first
+// name.
+ProgramLinks locate_programs(const std::vector<std::string>& names, const ProgramLookup& find) {
+  ProgramLinks links;
+  for (const std::string& choices : names) {
+    std::istringstream choice(choices);
+    fs::path found;
+    for (std::string name; found.empty() && std::getline(choice, name, '|');) found = find(name);
+    if (found.empty()) return {};
+    links[choices.substr(0, choices.find('|'))] = found;
+  }
+  return links;
+}
+
+// Another process may be making the same links.
+void link_programs(const fs::path& folder, const ProgramLinks& links) {
+  std::error_code error;
+  fs::create_directories(folder / "programs", error);
+  for (const auto& [name, target] : links) {
+    if (!error) fs::create_symlink(target, folder / "programs" / name, error);
+    if (error == std::errc::file_exists) error.clear();
+  }
+  if (error) throw EnvironmentError("cannot write to", folder.string(), error.value());
+}
+
+bool link_fetched_programs(const fs::path& folder, const std::vector<std::string>& names) {
+  std::vector<fs::path> bins = {"usr/bin", "usr/sbin", "conda/bin", "conda/sbin"};
+  std::error_code missing;
+  for (const auto& entry : fs::directory_iterator(folder / "usr/lib/postgresql", missing)) {
+    bins.push_back(entry.path().lexically_relative(folder) / "bin");
+  }
+  const ProgramLinks links = locate_programs(names, [&](const std::string& name) -> fs::path {
+    const auto bin = std::ranges::find_if(
+        bins, [&](const fs::path& each) { return fs::exists(folder / each / name, missing); });
+    return bin == bins.end() ? fs::path() : ".." / *bin / name;
+  });
+  if (!links.empty()) link_programs(folder, links);
+  return !links.empty();
+}
+
+fs::path programs_from_path(const TargetManifest& manifest) {
+  const ProgramLinks links = locate_programs(manifest.programs.names, [](const std::string& name) {
+    const std::string file = live::find_program(name);
+    return file.empty() ? fs::path() : fs::absolute(file);
+  });
+  if (links.empty()) return {};
+  std::string key;
+  for (const auto& [name, target] : links) key += fmt::format("{}={}\n", name, target.string());
+  fs::path folder = package_folder({fmt::format("path-{:016x}", Random(0).fork(key).next())});
+  link_programs(folder, links);
+  return folder;
+}
+
+fs::path conda_folder(const TargetManifest& manifest) {
+  std::vector<std::string> name = manifest.programs.conda;
+  name.insert(name.begin(), "conda-forge");
+  return package_folder(name);
+}
+
+// A conda environment cannot be renamed, so it is built in place, under a lock.
+bool fetch_from_conda(const TargetManifest& manifest) {
+  const std::vector<std::string>& packages = manifest.programs.conda;
+  std::string conda = live::find_program("micromamba");
+  if (conda.empty()) conda = live::find_program("conda");
+  if (conda.empty() || packages.empty()) return false;
+  const fs::path folder = conda_folder(manifest);
+  std::error_code ignored;
+  fs::create_directories(folder, ignored);
+  const Descriptor lock(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (::flock(lock.get(), LOCK_EX) != 0) throw EnvironmentError("cannot lock", folder, errno);
+  if (!fs::exists(folder / "programs")) {
+    fs::remove_all(folder / "conda", ignored);
+    fmt::print(stderr, "fetching {} from conda-forge into {}\n", fmt::join(packages, ", "),
+               folder.string());
+    std::vector<std::string> command = {
+        conda,       "create",      "--yes",    "--quiet",       "--override-channels",
+        "--channel", "conda-forge", "--prefix", folder / "conda"};
+    command.insert(command.end(), packages.begin(), packages.end());
+    const live::ChildResult result = run_to_end(command, live::ChildOutput::output_and_errors);
+    if (result.exit_code != 0) {
+      fmt::print(stderr, "{}", result.output);
+      return false;
+    }
+  }
+  return link_fetched_programs(folder, manifest.programs.names);
+}
+
+[[noreturn]] void refuse_missing_programs(const TargetManifest& manifest) {
+  std::string remedy = "install them, so that they are on PATH";
+  for (const auto& [name, entry] : manifest.options.entries()) {
+    if (entry.value.to_string().find("{packages}") == std::string::npos) continue;
+    remedy += fmt::format(", or pass --set target.{}=PATH", name);
+  }
+  if (!manifest.programs.conda.empty()) {
+    remedy += "; with micromamba or conda on PATH, faultrig fetches them from conda-forge";
+  }
+  throw EnvironmentError("cannot find",
+                         fmt::format("the programs of {}: {}", manifest.name,
+                                     fmt::join(manifest.programs.names, ", ")),
+                         0, remedy);
+}
+
+fs::path folder_with_programs(const RunPlan& plan, const TargetManifest& manifest) {
+  const std::vector<std::string>& names = manifest.programs.names;
+  // A container or a VM gets only the folder, so packages are the safer source there.
+  const bool is_on_host =
+      traits_of(plan.backend).runs_in_namespaces && !live::repeated_from_outside();
+  if (is_on_host || manifest.packages.empty()) {
+    if (fs::path folder = programs_from_path(manifest); !folder.empty()) return folder;
+  }
+  fs::path debian = package_folder(manifest.packages), conda = conda_folder(manifest);
+  const bool has_packages = !manifest.packages.empty();
+  if (has_packages && link_fetched_programs(debian, names)) return debian;
+  if (fs::exists(conda / "programs") && link_fetched_programs(conda, names)) return conda;
+  if (has_packages && fetch_packages(manifest.packages, Dependencies::fetched) &&
+      link_fetched_programs(debian, names)) {
+    return debian;
+  }
+  if (fetch_from_conda(manifest)) return conda;
+  refuse_missing_programs(manifest);
+}
+
+bool mentions_packages(const std::vector<std::string>& texts) {
+  return std::ranges::any_of(
+      texts, [](const std::string& text) { return text.find("{packages}") != std::string::npos; });
+}
+
+// False if the plan overrides every option that points into the packages.
+bool needs_packages(const RunPlan& plan, const TargetManifest& manifest) {
+  if (mentions_packages(manifest.command) || mentions_packages(manifest.setup)) return true;
+  for (const NodeCommand& process : manifest.processes) {
+    if (mentions_packages(process.command)) return true;
+  }
+  const auto client = manifest.client.entries().find("command");
+  if (client != manifest.client.entries().end() &&
+      mentions_packages({client->second.value.to_string()})) {
+    return true;
+  }
+  for (const auto& [name, text] : manifest.environment) {
+    if (name == "PATH" && mentions_packages({text})) return true;
+  }
+  return std::ranges::any_of(manifest.options.entries(), [&](const auto& option) {
+    return mentions_packages({option.second.value.to_string()}) &&
+           !plan.target_options.has(option.first);
+  });
+}
+
+// The first line with a digit that the command prints; empty if it fails.
+std::string ask_for_version(const RunPlan& plan, const TargetManifest& manifest) {
+  std::map<std::string, std::string> values = live::option_values(plan, manifest);
+  values["manifest"] = fs::absolute(manifest.file).parent_path();
+  std::vector<std::string> command = {"timeout", "20", "env"};
+  if (live::find_program("timeout").empty()) return "";
+  const std::string libraries = live::library_path(manifest.packages_folder);
+  if (!libraries.empty()) command.push_back("LD_LIBRARY_PATH=" + libraries);
+  for (const std::string& word : manifest.programs.version) {
+    command.push_back(substitute(word, values));
+  }
+  const live::ChildResult result = run_to_end(command, live::ChildOutput::output_and_errors);
+  constexpr std::size_t max_length = 100;
+  std::istringstream lines(result.exit_code == 0 ? result.output : "");
+  for (std::string line; std::getline(lines, line);) {
+    if (line.find_first_of("0123456789") == std::string::npos) continue;
+    return visible_line(line.substr(0, max_length));
+  }
+  return "";
+}
+
+}  // namespace
+
+void provide_programs(const RunPlan& plan, TargetManifest& manifest) {
+  if (const std::string note = unfilled_placeholder(manifest); !note.empty()) {
+    fmt::print(stderr, "{}: {}\n", manifest.file, note);
+  }
+  if (!manifest.packages.empty()) manifest.packages_folder = package_folder(manifest.packages);
+  if (needs_packages(plan, manifest)) {
+    if (!manifest.programs.names.empty()) {
+      manifest.packages_folder = folder_with_programs(plan, manifest);
+    } else if (!manifest.packages.empty()) {
+      unpacked_packages(manifest.packages,
+                        "or name your own programs with --set target.NAME=PATH; the manifest's "
+                        "[options] list them",
+                        Dependencies::fetched);
+    }
+  }
+  if (manifest.programs.version.empty()) return;
+  manifest.programs.tested_version = ask_for_version(plan, manifest);
+}
+
+}  // namespace faultrig
