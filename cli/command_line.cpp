@@ -246,7 +246,8 @@ void add_init(CLI::App& app, Selected& selected) {
   CLI::App* init =
       app.add_subcommand("init", "Write suite.toml and a workflow for CI; or a node in a language");
   add(init, "language", selected.init.language, "LANGUAGE",
-      "A node that runs, in python, javascript, go, java, rust or cpp; else a suite");
+      "Write an example node with this kit, such as python or go; without one, write a suite");
+  add(init, "--lab", selected.init.lab, "LAB", "Write this lab's starter instead of the example");
   add(init, "folder", selected.init.folder, "FOLDER", "Where the files go", ".");
   init->callback([&] { selected.command = [&] { return init_command(selected.init); }; });
 }

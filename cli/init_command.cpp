@@ -4,7 +4,11 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <map>
 
+#include "campaign/grade/lab_files.hpp"
+#include "campaign/grade/starter.hpp"
+#include "cli/grade/lending.hpp"
 #include "cli/init_suite.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
@@ -31,12 +35,22 @@ void make_folder(const fs::path& folder) {
   if (error) throw EnvironmentError("cannot make", folder.string(), error.value());
 }
 
-std::vector<fs::path> files_in(const fs::path& folder) {
-  std::vector<fs::path> files;
-  for (const auto& entry : fs::recursive_directory_iterator(folder)) {
-    if (entry.is_regular_file()) files.push_back(entry.path());
+std::map<std::string, std::string> files_to_write(const InitFlags& flags) {
+  if (!flags.lab.empty()) {
+    const GradingTools tools = grading_tools();
+    return starter_files(find_lab(flags.lab, tools), flags.language, tools);
   }
-  std::sort(files.begin(), files.end());
+  const fs::path kit = kits_folder() / flags.language;
+  std::map<std::string, std::string> files;
+  for (const auto& entry : fs::recursive_directory_iterator(kit)) {
+    if (!entry.is_regular_file() || entry.path().filename() == starter_template) continue;
+    files[entry.path().lexically_relative(kit)] = read_file(entry.path());
+  }
+  if (files.size() ==
+      files_of_kit(flags.language, grading_tools()).size() + 1) {  // and target.toml
+    throw UsageError("the student edition of faultrig has no examples",
+                     fmt::format("start from a lab: faultrig init {} --lab NAME", flags.language));
+  }
   return files;
 }
 
@@ -54,6 +68,10 @@ std::vector<std::string> kit_languages() {
 
 ExitCode init_command(const InitFlags& flags) {
   if (flags.language.empty()) {
+    if (!flags.lab.empty()) {
+      throw UsageError("--lab needs a language",
+                       "for example: faultrig init python --lab " + flags.lab);
+    }
     fmt::print("{}", to_words(init_suite(flags.folder)));
     return ExitCode::valid;
   }
@@ -64,16 +82,20 @@ ExitCode init_command(const InitFlags& flags) {
                      did_you_mean(flags.language, languages, known));
   }
   const fs::path folder = flags.folder, kit = kits_folder() / flags.language;
-  make_folder(folder);
-  for (const fs::path& file : files_in(kit)) {
-    const fs::path copy = folder / file.lexically_relative(kit);
+  for (const auto& [name, text] : files_to_write(flags)) {
+    const fs::path copy = folder / name;
     make_folder(copy.parent_path());
     const bool is_there = fs::exists(copy);
-    if (!is_there) write_file(copy, read_file(file));
+    if (!is_there) write_file(copy, text);
     fmt::print("{:<8} {}\n", is_there ? "kept" : "written", copy.lexically_normal().string());
   }
   fmt::print("\nNext:\n");
   if (folder != ".") fmt::print("  cd {}\n", folder.string());
+  if (!flags.lab.empty()) {
+    const bool is_folder = fs::exists(fs::path(flags.lab) / "lab.toml");
+    fmt::print("  faultrig grade {} .\n", is_folder ? fs::absolute(flags.lab).string() : flags.lab);
+    return ExitCode::valid;
+  }
   if (const std::string build = build_command(kit / "target.toml"); !build.empty()) {
     fmt::print("  {}\n", build);
   }

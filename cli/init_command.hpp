@@ -15,6 +15,7 @@ namespace faultrig {
 
 struct InitFlags {
   std::string language;
+  std::string lab;           // whose starter takes the place of the example; may be empty
   std::string folder = ".";  // made when missing
 };
 

@@ -93,6 +93,112 @@ std::string words_of(std::string_view type, const Value& body,
   return fmt::format("{}", fmt::join(parts, ", "));
 }
 
+std::string in_lower_case(std::string text) {
+  for (char& c : text) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  return text;
+}
+
+// The numbers, booleans and strings of a body at any depth, without the protocol's own fields.
+void collect_fields(const Value& body, Value::Map& fields) {
+  if (!body.is_map()) return;
+  for (const auto& [name, field] : body.as_map()) {
+    if (name == "type" || name == "msg_id" || name == "in_reply_to") continue;
+    collect_fields(field, fields);
+    if (!field.is_map() && !field.is_list() && !field.is_nil()) fields.emplace_back(name, field);
+  }
+}
+
+// Chooses among the messages of a user's program, of which only the fields are known. A message is
+// on the subject if the violation names one of its numbers, as "term 3". Heartbeats would crowd out
+// the votes, so each kind of message is drawn once for each link, and the earliest kinds go first.
+class FieldChooser {
+ public:
+  FieldChooser(const MessageLog& log, const MessageSubject& subject)
+      : log_(log), subject_(subject), words_(in_lower_case(subject.words)) {}
+
+  MessageChoice choose() const {
+    std::vector<std::pair<std::string, std::vector<ChosenMessage>>> kinds;
+    std::set<std::string> seen;
+    MessageChoice choice;
+    for (const SeenMessage& message : log_.messages()) {
+      if (message.sent > subject_.until) break;
+      const Value body = message.message.wire_body();
+      if (!is_on_subject(body)) continue;
+      const std::string type = body.string_or("type", "");
+      if (!seen.insert(fmt::format("{} {} {} {} {}", message.from, message.to, type, flags_of(body),
+                                   message.arrived.has_value()))
+               .second) {
+        ++choice.left_out;
+        continue;
+      }
+      auto kind = std::ranges::find_if(kinds, [&](const auto& each) { return each.first == type; });
+      if (kind == kinds.end()) kind = kinds.insert(kind, {type, {}});
+      kind->second.push_back({&message, describe(type, body)});
+    }
+    for (const auto& [type, messages] : kinds) {
+      const bool fits = choice.messages.size() + messages.size() <= max_drawn;
+      if (fits) choice.messages.insert(choice.messages.end(), messages.begin(), messages.end());
+      choice.left_out += fits ? 0 : messages.size();
+    }
+    std::ranges::stable_sort(choice.messages, {},
+                             [](const ChosenMessage& each) { return each.message->sent; });
+    if (!choice.messages.empty()) add_marks(choice);
+    return choice;
+  }
+
+ private:
+  static constexpr std::size_t max_drawn = 24, max_fields = 3;
+
+  bool is_on_subject(const Value& body) const {
+    Value::Map fields;
+    collect_fields(body, fields);
+    return std::ranges::any_of(fields, [&](const auto& field) {
+      return field.second.is_integer() &&
+             says(words_, in_lower_case(field.first) + " " + field.second.to_string());
+    });
+  }
+
+  // A granted and a refused vote are different messages.
+  static std::string flags_of(const Value& body) {
+    Value::Map fields;
+    collect_fields(body, fields);
+    std::erase_if(fields,
+                  [](const auto& field) { return field.second.kind() != Value::Kind::boolean; });
+    return Value(std::move(fields)).to_string();
+  }
+
+  // The fields that the violation names and the booleans come first.
+  std::string describe(const std::string& type, const Value& body) const {
+    Value::Map fields;
+    collect_fields(body, fields);
+    std::ranges::stable_partition(fields, [&](const auto& field) {
+      return field.second.kind() == Value::Kind::boolean ||
+             says(words_, in_lower_case(field.first));
+    });
+    std::string text = type_words(type);
+    for (const auto& [name, field] : std::span(fields).first(std::min(fields.size(), max_fields))) {
+      text += fmt::format(
+          ", {} {}", shown(name, longest_field),
+          shown(field.is_string() ? field.as_string() : field.to_string(), longest_field));
+    }
+    return text;
+  }
+
+  void add_marks(MessageChoice& choice) const {
+    for (const SeenMark& mark : log_.marks()) {
+      if (mark.at > subject_.until || choice.marks.size() == most_marks) break;
+      if (mark.at < choice.messages.front().message->sent) continue;
+      const bool is_life = mark.event == "host.start" || mark.event == life_ends;
+      if (!is_life && !is_on_subject(mark.fields)) continue;
+      choice.marks.push_back({&mark, describe(mark.event, is_life ? Value() : mark.fields)});
+    }
+  }
+
+  const MessageLog& log_;
+  const MessageSubject& subject_;
+  std::string words_;  // of the subject, in lower case
+};
+
 class Chooser {
  public:
   Chooser(const MessageLog& log, const MessageSubject& subject) : log_(log), subject_(subject) {}
@@ -239,6 +345,10 @@ class Chooser {
 }  // namespace
 
 MessageChoice choose_messages(const MessageLog& log, const MessageSubject& subject) {
+  if (!log.topics && subject.operations.empty()) {
+    MessageChoice choice = FieldChooser(log, subject).choose();
+    if (!choice.messages.empty()) return choice;
+  }
   return Chooser(log, subject).choose();
 }
 

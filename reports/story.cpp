@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "checkers/built_in_checks.hpp"
@@ -36,8 +37,19 @@ Operation moment_at(Time time) {
 }
 
 void tell_broken_rule(const Report& report, Chapter& chapter) {
-  const Operation moment = moment_at(report.record->broken_invariants.front().at);
-  chapter.in_force = faults_in_force(*report.record, std::span(&moment, 1));
+  const RunRecord& record = *report.record;
+  const Operation moment = moment_at(record.broken_invariants.front().at);
+  chapter.in_force = faults_in_force(record, std::span(&moment, 1));
+  // A rule that is checked when the run ends is about what came before, so that moment says little.
+  if (chapter.in_force->empty() && record.main_ended && moment.invoke_time >= *record.main_ended) {
+    chapter.in_force.reset();
+    const std::array whole_run = {moment_at(Time{}), moment};
+    Exhibit faults{"Faults injected before that"};
+    for (const FaultInForce& fault : faults_in_force(record, whole_run))
+      faults.items.emplace_back(fault.words);
+    keep_first(most_reasons, faults.items);
+    if (!faults.items.empty()) chapter.exhibits.push_back(std::move(faults));
+  }
   chapter.certain.emplace_back(
       "The nodes themselves were looked at: no answer, clock or error code of a client is "
       "involved.");
@@ -180,6 +192,16 @@ int rank_of(const Verdict& verdict) {
   return is_told ? 1 : 2;
 }
 
+// A user's rule that broke before clients saw anything wrong is nearer to the cause, so it leads.
+void lead_with_earlier_rule(const Report& report, std::vector<Chapter>& chapters) {
+  const RunRecord* record = report.record;
+  if (record == nullptr || !record->rules || record->broken_invariants.empty()) return;
+  const auto rule = std::ranges::find(chapters, checks::invariants, &Chapter::checker);
+  if (rule == chapters.end() || chapters.front().operations.empty()) return;
+  if (record->broken_invariants.front().at >= ended_at(chapters.front().operations.back())) return;
+  std::rotate(chapters.begin(), rule, rule + 1);
+}
+
 // The first line, without what announces the lines left out: "...; the last lines of log.txt:".
 std::string first_line(const std::string& text) {
   std::string line = text.substr(0, text.find('\n'));
@@ -220,6 +242,7 @@ Story tell(const Report& report) {
   std::ranges::stable_sort(verdicts, {}, [](const Verdict* verdict) { return rank_of(*verdict); });
   Story story;
   for (const Verdict* verdict : verdicts) story.chapters.push_back(chapter_of(report, *verdict));
+  lead_with_earlier_rule(report, story.chapters);
   story.lead = lead_of(report, story.chapters);
   return story;
 }

@@ -94,7 +94,7 @@ class ClassRun {
     note_basis(grade, lab_, digest_of_work(work.work));
     if (const std::optional<Grade> before = options_.earlier(work.name))
       keep_judged(grade, *before);
-    for (ItemGrade& item : grade.items) name_mistake(lab_, item);  // in the words of today
+    name_mistakes(lab_, grade);  // in the words of today
   }
 
   // From there on.
@@ -144,6 +144,7 @@ class ClassRun {
     if (!judged.text.empty()) judged.workers_for_item = 0;
     judged.text = std::move(text);
     judged.grade = std::move(grade);
+    name_mistakes(lab_, judged.grade);
     if (!judged.grade.is_complete) told_(number, judged.grade);  // else when its worker has ended
   }
 

@@ -10,7 +10,6 @@
 #include "campaign/grade/handed_in.hpp"
 #include "campaign/grade/judge_item.hpp"
 #include "campaign/grade/lab_files.hpp"
-#include "campaign/grade/mistakes.hpp"
 #include "campaign/grade/seed_look.hpp"
 #include "campaign/grade/students_tests.hpp"
 #include "campaign/grade/threaded_work.hpp"
@@ -216,7 +215,6 @@ class OneWork {
       if (refusal.empty()) refuse("Your program does not start: " + error.hint + "\n");
       return false;
     }
-    name_mistake(lab_, grade);
     add_lab(grade.repeat_with);
     return true;
   }

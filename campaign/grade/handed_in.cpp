@@ -359,6 +359,15 @@ HandedIn take_in(const Lab& lab, const fs::path& given, const fs::path& folder,
         fmt::format("{} is empty: did you save it before you handed it in?\n", program->file);
     return in;
   }
+  const fs::path example = tools.shared / "kits" / program->kit / program->file;
+  if (!program->has_threads && fs::is_regular_file(example) &&
+      fs::file_size(example) == fs::file_size(work / program->file) &&
+      read_file(example) == read_file(work / program->file)) {
+    in.refusal = fmt::format(
+        "{} is the kit's example, not your own work. Start from `faultrig init {} --lab {}`.\n",
+        program->file, program->kit, lab.name);
+    return in;
+  }
   in.has_threads = program->has_threads;
   in.missing = missing_program(*program, lab);
   if (!in.missing.empty()) return in;

@@ -246,7 +246,8 @@ std::vector<std::uint64_t> hidden_seeds(std::string_view toml, const std::string
 }
 
 void read_lab_head(const Options& head, Lab& lab) {
-  head.expect_only({"name", "title", "seeds", "time_limit", "packages", "leader", "machine_seeds"});
+  head.expect_only(
+      {"name", "title", "seeds", "time_limit", "packages", "leader", "machine_seeds", "requests"});
   lab.name = read_name(head, "name", "\"register\"");
   lab.title = head.text("title", lab.name);
   lab.seeds = read_lab_seeds(head);
@@ -254,6 +255,7 @@ void read_lab_head(const Options& head, Lab& lab) {
   lab.machine_seeds = static_cast<std::size_t>(head.integer("machine_seeds", 4, 1, 10'000));
   lab.time_limit = read_time(head, "time_limit", "8m");
   lab.packages = head.texts("packages", {});
+  lab.requests = head.texts("requests", {});
   lab.leader = head.text("leader", "");
 }
 

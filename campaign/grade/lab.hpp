@@ -101,6 +101,7 @@ struct Lab {
   std::vector<std::string> packages;  // of Debian and Ubuntu, that programs need
   std::string leader;  // trace event after which a node leads, for faults that strike leaders
   std::vector<LabProgram> programs;
+  std::vector<std::string> requests;  // their types; a starter has an empty handler for each
   std::optional<TestedTarget> tests;  // in place of programs
   Confinement limits;                 // without folder
   int sent_mb = 0;                    // by nodes to each other in a simulated run, at most; 0: any

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <set>
+#include <span>
 #include <sstream>
 
 #include "campaign/grade/lab_files.hpp"
@@ -82,6 +83,15 @@ void add_kits(ArchiveBuilder& zip, const Lab& lab, const GradingTools& tools) {
       const fs::path place = fs::path("kits") / kit / file;
       zip.add_file("faultrig/share/faultrig/" + place.string(), read_file(tools.shared / place));
     }
+  }
+}
+
+// So that the grader recognises one that is handed in as a solution.
+void add_examples(ArchiveBuilder& zip, const Lab& lab, const GradingTools& tools) {
+  for (const LabProgram& program : lab.programs) {
+    const fs::path example = fs::path("kits") / program.kit / program.file;
+    if (program.has_threads || !fs::is_regular_file(tools.shared / example)) continue;
+    zip.add_file("faultrig/share/faultrig/" + example.string(), read_file(tools.shared / example));
   }
 }
 
@@ -206,9 +216,13 @@ std::string packed_for_gradescope(const Lab& lab, const GradingTools& tools) {
   ArchiveBuilder zip(ArchiveFormat::zip);
   zip.add_file("setup.sh", setup_script(lab), 0755);
   zip.add_file("run_autograder", gradescope_script, 0755);
-  add_lab_files(zip, lab, "lab/", {"solutions", "solutions.toml"});
+  add_lab_files(zip, lab, "lab/", {"hidden.toml", "solutions", "solutions.toml"});
+  if (const auto hidden = std::span(lab.seeds).subspan(lab.public_seeds); !hidden.empty()) {
+    zip.add_file("lab/hidden.toml", fmt::format("seeds = [{}]\n", fmt::join(hidden, ", ")));
+  }
   add_grader(zip, tools.programs);
   add_kits(zip, lab, tools);
+  add_examples(zip, lab, tools);
   add_tested_target(zip, lab, tools.shared / "targets");
   return zip.finish();
 }

@@ -16,11 +16,11 @@ struct Cause {
 // Ordered: the first that fits counts.
 constexpr Cause causes[] = {
     {"stale read",
-     "A client read a value that had been replaced before it asked. Somebody answered from memory "
-     "without asking a majority whether that is still the latest."},
+     "A client read a value that had been replaced before it asked. A common cause is a node that "
+     "answers from its own copy without checking that it is still the latest."},
     {"lost write",
-     "A write was acknowledged and then forgotten. It was on too few nodes, or not on their disks, "
-     "or somebody who did not know it was allowed to decide."},
+     "A write was acknowledged and then forgotten. It may have been on too few nodes or "
+     "not on their disks, or a node that did not have it was allowed to decide."},
     {"value went back",
      "Clients saw a newer value and then an older one. A read has to leave behind what it "
      "returned, so that no later read sees less."},
@@ -46,20 +46,36 @@ bool is_in(const std::string& finding, std::string_view part) {
   return finding.find(part) != std::string::npos;
 }
 
-}  // namespace
+bool is_supported(const LabMistake& mistake, const ItemGrade& item, const Grade& grade) {
+  if (!is_in(item.finding, mistake.finding)) return false;
+  if (mistake.items.empty()) return true;
+  const auto is_named = [&](const ItemGrade& one) {
+    return std::ranges::count(mistake.items, one.id) > 0;
+  };
+  if (item.guarantee == to_string(Guarantee::works)) return is_named(item);  // it has no faults
+  return is_named(item) && std::ranges::none_of(grade.items, [&](const ItemGrade& other) {
+           return !is_named(other) && other.standing == ItemStanding::lost &&
+                  is_in(other.finding, mistake.finding);
+         });
+}
 
-void name_mistake(const Lab& lab, ItemGrade& item) {
+void name_mistake(const Lab& lab, const Grade& grade, ItemGrade& item) {
   if (item.standing != ItemStanding::lost || item.finding.empty()) return;
   item.mistake.clear();
   for (const LabMistake& mistake : lab.mistakes) {
-    const bool is_meant = mistake.items.empty() || std::ranges::count(mistake.items, item.id) > 0;
-    if (!is_meant || !is_in(item.finding, mistake.finding)) continue;
+    if (!is_supported(mistake, item, grade)) continue;
     item.mistake = mistake.says;
     return;
   }
   const auto* const cause = std::ranges::find_if(
       causes, [&](const Cause& one) { return is_in(item.finding, one.finding); });
   if (cause != std::end(causes)) item.mistake = cause->says;
+}
+
+}  // namespace
+
+void name_mistakes(const Lab& lab, Grade& grade) {
+  for (ItemGrade& item : grade.items) name_mistake(lab, grade, item);
 }
 
 }  // namespace faultrig

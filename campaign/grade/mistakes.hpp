@@ -7,7 +7,9 @@
 
 namespace faultrig {
 
-// Fills in `item.mistake` where the finding has a known cause.
-void name_mistake(const Lab& lab, ItemGrade& item);
+// Fills in the `mistake` of each lost item whose finding has a known cause. A cause that the lab
+// ties to some items, such as a missing sync to those with power failures, is not named if another
+// item shows the same finding without their faults.
+void name_mistakes(const Lab& lab, Grade& grade);
 
 }  // namespace faultrig

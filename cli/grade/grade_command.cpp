@@ -17,6 +17,7 @@
 #include "campaign/seed_range.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "cli/commands.hpp"
+#include "cli/grade/course_secret.hpp"
 #include "cli/grade/lending.hpp"
 #include "cli/machine_clock.hpp"
 #include "harness/errors.hpp"
@@ -211,6 +212,8 @@ ExitCode grade_command(const GradeFlags& flags) {
   Lab lab = find_lab(flags.lab, tools);
   lab.is_live = flags.live;
   if (flags.seed) return show_run(lab, flags, tools);
+  derive_hidden_seeds(lab, flags.secret);
+  if (!flags.seeds) warn_of_public_seeds(lab, tools);
   if (flags.seeds) lab.seeds = read_seed_range(*flags.seeds, "--seeds", most_lab_seeds).all();
   const std::vector<ClassWork> works = name_work(flags.work);
   if (!flags.gradescope.empty() && works.size() != 1) {

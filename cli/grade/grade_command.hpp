@@ -27,6 +27,7 @@ struct GradeFlags {
   std::string junit, csv, html;
   // In which submissions get one each; empty: none. A worker's is that of its submission.
   std::string control_group;
+  std::string secret;  // a file from which the hidden seeds derive; may be empty
   bool quiet = false;
   bool anew = false;   // judges again what was judged
   bool live = false;   // work with threads runs live, not in a machine
@@ -43,6 +44,7 @@ struct LabFlags {
   bool live = false;                   // as in GradeFlags
   bool all_items = false;              // also for wrong solutions
   std::string output;                  // of `package`; empty: NAME.zip
+  std::string secret;                  // as in GradeFlags
   bool for_students = false;           // without hidden seeds, solutions and the grader itself
 };
 

@@ -11,6 +11,8 @@ namespace {
 constexpr const char* live_help =
     "Run work with threads live and unconfined, not in a machine; for work that you trust";
 
+constexpr const char* secret_help = "Derive the hidden seeds from the secret in this file";
+
 template <typename Target>
 CLI::Option* grade_option(CLI::App* command, const char* name, Target& target, const char* type,
                           const char* help, const char* fallback = "") {
@@ -28,6 +30,7 @@ void add_grade(CLI::App& app, std::function<ExitCode()>& command) {
   grade_option(grade, "--seed", flags->seed, "N",
                "Only this seed, whose run is stored with its page");
   grade_option(grade, "--seeds", flags->seeds, "FIRST..LAST", "In place of the lab's seeds");
+  grade_option(grade, "--secret", flags->secret, "FILE", secret_help);
   grade_option(grade, "--time", flags->time, "TIME", "For each submission, in place of the lab's");
   grade_option(grade, "--jobs", flags->jobs, "N", "Submissions at a time; runs of a single one",
                "1")
@@ -78,6 +81,7 @@ void add_lab(CLI::App& app, std::function<ExitCode()>& command) {
   grade_option(package, "lab", flags->lab, "LAB", "A shipped lab, or a folder with lab.toml")
       ->required();
   grade_option(package, "--output", flags->output, "FILE", "Where it goes; else NAME.zip");
+  grade_option(package, "--secret", flags->secret, "FILE", secret_help);
   package->add_flag("--for-students", flags->for_students,
                     "The lab as students may have it: no hidden seeds, no solutions");
   package->callback(

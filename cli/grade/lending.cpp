@@ -45,6 +45,7 @@ std::vector<std::string> words_of_worker(const GradeFlags& flags, const WorkerOr
                                       "--time",
                                       fmt::format("{}ms", order.time.count())};
   if (flags.seeds) command.insert(command.end(), {"--seeds", *flags.seeds});
+  if (!flags.secret.empty()) command.insert(command.end(), {"--secret", flags.secret});
   if (flags.live) command.emplace_back("--live");
   command.insert(command.end(), {"--jobs", fmt::format("{}", order.jobs)});
   if (!order.control_group.empty()) {

@@ -6,6 +6,7 @@
 
 #include "campaign/grade/lab_files.hpp"
 #include "campaign/grade/lab_package.hpp"
+#include "cli/grade/course_secret.hpp"
 #include "cli/grade/grade_command.hpp"
 #include "cli/grade/lending.hpp"
 #include "harness/store.hpp"
@@ -14,7 +15,9 @@ namespace faultrig {
 
 ExitCode lab_package_command(const LabFlags& flags) {
   const GradingTools tools = grading_tools();
-  const Lab lab = find_lab(flags.lab, tools);
+  Lab lab = find_lab(flags.lab, tools);
+  derive_hidden_seeds(lab, flags.secret);
+  if (!flags.for_students) warn_of_public_seeds(lab, tools);
   const std::string content =
       flags.for_students ? packed_for_students(lab) : packed_for_gradescope(lab, tools);
   const std::string usual = lab.name + (flags.for_students ? "-for-students.zip" : ".zip");

@@ -10,6 +10,7 @@
 #include "campaign/grade/guarded_nodes.hpp"
 #include "campaign/grade/lab_files.hpp"
 #include "campaign/seed_range.hpp"
+#include "cli/grade/course_secret.hpp"
 #include "cli/grade/grade_command.hpp"
 #include "cli/grade/lending.hpp"
 #include "experiment/targets.hpp"
@@ -49,6 +50,7 @@ ExitCode grade_one(const GradeFlags& flags) {
   const GradingTools tools = grading_tools();
   Lab lab = find_lab(flags.lab, tools);
   lab.is_live = flags.live;
+  derive_hidden_seeds(lab, flags.secret);
   if (flags.seeds) lab.seeds = read_seed_range(*flags.seeds, "--seeds", most_lab_seeds).all();
   WorkerOrder order;
   order.work = flags.work.front();
