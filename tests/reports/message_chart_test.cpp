@@ -36,6 +36,19 @@ struct Election {
   MessageSubject subject{"n2 voted for n1 and for n3 in term 6", "n2", at_seconds(2.1), {}};
 };
 
+TEST(MessageChart, FindsBothVotesOfAUsersProgramByTheirFields) {
+  Election election;
+  election.log.topics = nullptr;
+  std::vector<std::string> drawn;
+  for (const ChosenMessage& each : election.choose().messages) {
+    drawn.push_back(each.message->from + " " + each.message->to + " " + each.words);
+  }
+  EXPECT_EQ(drawn,
+            (std::vector<std::string>{"n1 n2 heartbeat, term 6", "n1 n2 request vote, term 6",
+                                      "n2 n1 vote reply, term 6", "n3 n2 request vote, term 6",
+                                      "n2 n3 vote reply, term 6", "n1 n3 request vote, term 6"}));
+}
+
 TEST(MessageChart, DrawsWhatWasSaidOfTheMatterAndNothingElse) {
   Election election;
   const MessageChoice choice = election.choose();
