@@ -10,9 +10,12 @@
 #include <utility>
 
 #include "checkers/history/decoded_text.hpp"
+#include "checkers/history/imports/etcd_report.hpp"
 #include "checkers/history/json.hpp"
 #include "checkers/history/merged_history.hpp"
 #include "checkers/history/reading_time.hpp"
+#include "checkers/history/shown_text.hpp"
+#include "checkers/implied_check.hpp"
 #include "checkers/invariants/catalog.hpp"
 #include "checkers/linearizability/object_judge.hpp"
 #include "checkers/models/catalog.hpp"
@@ -91,6 +94,12 @@ bool asks_something_else(const CheckFlags& flags) {
          !flags.order_file.empty();
 }
 
+// Whether a flag asks for more than the verdict of a linearizability check.
+bool asks_about_order(const CheckFlags& flags) {
+  return flags.ladder || !flags.order_file.empty() ||
+         (!flags.consistency.empty() && flags.consistency != "linearizable");
+}
+
 std::string all_of_standard_input() {
   std::string content;
   char buffer[65536];
@@ -114,7 +123,11 @@ std::string all_of_standard_input() {
 std::vector<AnyHistory> read_all(const std::string& source, const CheckFlags& flags, Keyed keyed) {
   const std::size_t said = memory_in_check_limit(flags.limit);
   const std::size_t bytes = memory_for_reading(flags.limit);
-  const ReadOptions options{known_format(flags.format), keyed, flags.model, bytes};
+  const bool needs_single_keys =
+      asks_about_order(flags) ||
+      (!flags.checker.empty() && make_invariant_checker(flags.checker)->name() != etcd_checker);
+  const ReadOptions options{known_format(flags.format), keyed, flags.model, bytes,
+                            needs_single_keys};
   const CheckClock clock(flags.limit);
   const ReadingTime time(clock.token());
   try {
@@ -139,24 +152,92 @@ AnyHistory read_one(const std::string& source, const CheckFlags& flags, Keyed ke
       fmt::format("{} histories stand in this file, and one is wanted", histories.size()));
 }
 
+// The file, or else its gzipped copy; empty if there is neither.
+fs::path plain_or_gzipped(const fs::path& file) {
+  std::error_code none;
+  if (fs::exists(file, none)) return file;
+  const fs::path packed = file.string() + ".gz";
+  return fs::exists(packed, none) ? packed : fs::path();
+}
+
 // etcd's robustness tests write a folder for each client.
 std::vector<std::string> files_of_clients(const fs::path& folder) {
   std::vector<std::string> files;
   for (const auto& entry : fs::directory_iterator(folder)) {
-    const fs::path file = entry.path() / "operations.json";
-    if (entry.is_directory() && fs::exists(file)) files.push_back(file.string());
+    for (const char* name : {"operations.json", "watch.json"}) {
+      const fs::path file = plain_or_gzipped(entry.path() / name);
+      if (!file.empty()) files.push_back(file.string());
+    }
   }
   std::sort(files.begin(), files.end());
   return files;
 }
 
 // The file of a folder that holds its history: ours, or that of a test of Jepsen's or Maelstrom's.
+// Jepsen's binary files come last, so that their reader can explain why it refuses them.
 fs::path history_in(const fs::path& folder) {
-  for (const char* name :
-       {"history.jsonl", "history.edn", "history.txt", "history.json", "jepsen.log"}) {
-    if (fs::exists(folder / name)) return folder / name;
+  for (const char* name : {"history.jsonl", "history.edn", "history.txt", "history.json",
+                           "jepsen.log", "test.jepsen", "test.fressian"}) {
+    if (fs::path file = plain_or_gzipped(folder / name); !file.empty()) return file;
   }
   return folder / "history.jsonl";
+}
+
+// What the folder of a Jepsen test says about one of its history files.
+JepsenTest test_around(const std::string& source, const CheckFlags& flags) {
+  const std::string name = fs::path(source).filename().string();
+  if (!name.starts_with("history.") && !name.starts_with("jepsen.log")) return {};
+  std::error_code none;
+  const fs::path folder = fs::weakly_canonical(fs::absolute(source).parent_path(), none);
+  JepsenTest test;
+  if (const fs::path log = plain_or_gzipped(folder / "jepsen.log"); !log.empty()) {
+    const std::size_t bytes = memory_for_reading(flags.limit);
+    if (fs::file_size(log) > bytes) refuse_size(bytes, memory_in_check_limit(flags.limit) > 0);
+    const std::string content = read_file(log);
+    std::string storage;
+    std::vector<std::string> warnings;
+    const std::string_view text = decoded_text(content, storage, log.string(), bytes, warnings);
+    const auto plain = plain_jepsen_log(text, log.string());
+    test = read_jepsen_test(plain ? *plain : text);
+  }
+  // Maelstrom stores a test as WORKLOAD/TIME.
+  const std::string workload = folder.parent_path().filename().string();
+  for (const char* known : {"broadcast", "g-set", "g-counter", "pn-counter"}) {
+    if (test.names.empty() && workload == known) test.names.push_back(workload);
+  }
+  return test;
+}
+
+// Takes the checker or the isolation level from the test or its operations, where no flag names
+// one.
+void take_what_the_test_implies(const CheckFlags& flags, CheckCase& loaded) {
+  AnyHistory& read = loaded.read;
+  if (read.format == HistoryFormat::drawing ||
+      is_run_folder(fs::path(loaded.source).parent_path())) {
+    return;
+  }
+  const bool is_open = !asks_something_else(flags) && loaded.checker.empty();
+  const JepsenTest test = is_open || loaded.promise == Promise::eventual
+                              ? test_around(loaded.source, flags)
+                              : JepsenTest();
+  if (is_open && has_transactions(read.history.operations())) {
+    loaded.isolation = implied_isolation(test, read.skipped);
+    if (loaded.isolation) {
+      loaded.implied_flags = fmt::format("--consistency {}", to_string(*loaded.isolation));
+    }
+  } else if (is_open && !flags.ladder && !flags.initial) {
+    const ImpliedChecker implied = implied_checker(read, test);
+    loaded.checker = implied.name;
+    loaded.promise = implied.promise;
+    if (!implied.name.empty()) loaded.implied_flags = "--checker " + implied.name;
+    if (implied.promise == Promise::eventual) loaded.implied_flags += " --promise eventual";
+  }
+  const bool is_eventual_counter =
+      loaded.checker == "counter" && loaded.promise == Promise::eventual;
+  if (!is_eventual_counter && loaded.checker != "convergence") return;
+  if (!mark_final_reads(read, test) && is_eventual_counter) {
+    read.skipped.add("whether the counter converged, because no final read succeeded", 0);
+  }
 }
 
 // The one that the operations tell, else the usual one.
@@ -221,6 +302,7 @@ void take_isolation(const CheckFlags& flags, CheckCase& loaded) {
                          "so only levels of isolation can be judged",
                      "leave out --model, --checker and --order; docs/transactions.md");
   }
+  if (loaded.isolation) return;  // the test names it
   loaded.isolation =
       isolation_from(flags.consistency.empty() ? default_level(loaded.read) : flags.consistency);
   if (!loaded.isolation) {
@@ -238,7 +320,12 @@ CheckCase case_of(std::string source, AnyHistory read, const CheckFlags& flags) 
   loaded.checker = flags.checker;
   loaded.promise = promise_from(flags.promise);
   take_what_it_names(flags, loaded);
+  take_what_the_test_implies(flags, loaded);
   take_isolation(flags, loaded);
+  if (!loaded.read.predecessors.empty() &&
+      (!loaded.checker.empty() || loaded.consistency != "linearizable")) {
+    loaded.read.skipped.add("the order of each thread's operations", 0);
+  }
   if (!loaded.read.nemesis.empty()) {
     loaded.record.emplace();
     loaded.record->faults = faults_of_nemesis(loaded.read.nemesis);
@@ -250,6 +337,12 @@ CheckCase case_of(std::string source, AnyHistory read, const CheckFlags& flags) 
 CheckCase for_model(CheckCase loaded) {
   if (!loaded.checker.empty()) {
     loaded.read.history = in_words_of_checker(loaded.checker, std::move(loaded.read.history));
+    for (const Operation& operation : loaded.read.history.operations()) {
+      if (!is_ignored_by_checker(loaded.checker, operation)) continue;
+      loaded.read.skipped.add(fmt::format("results of {}, which the checker {} does not know",
+                                          shown(operation.f, 40), loaded.checker),
+                              0);
+    }
   } else if (!is_script_name(loaded.model)) {
     loaded.read.history = in_words_of(loaded.model, std::move(loaded.read.history));
   }
@@ -327,6 +420,11 @@ CheckCase load_folder(const fs::path& source, const CheckFlags& flags) {
           "cannot find a history in", source.string(), 0,
           fmt::format("histories lie in folders below it: faultrig check {}", below.back()));
     }
+    if (!is_run_folder(source)) {
+      throw EnvironmentError(
+          "cannot find a history in", source.string(), 0,
+          "a test's folder has history.jsonl, history.edn, history.txt or jepsen.log");
+    }
   }
   CheckCase loaded =
       case_of(file.string(), read_one(file.string(), flags, keyed_from(flags.keyed)), flags);
@@ -355,6 +453,9 @@ std::vector<CheckCase> load_cases(const std::string& name, const CheckFlags& fla
     return cases;
   }
   for (AnyHistory& read : read_all(source, flags, keyed_from(flags.keyed))) {
+    if (read.checker == etcd_checker && read.format != HistoryFormat::drawing) {
+      doubt_partial_report(read.history);
+    }
     std::string name_of_part = read.part.empty() ? source : source + " (" + read.part + ")";
     cases.push_back(for_model(case_of(std::move(name_of_part), std::move(read), flags)));
   }

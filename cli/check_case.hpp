@@ -35,6 +35,7 @@ struct CheckCase {
   Assumptions assumptions;                            // of their registers
   std::string checker;  // of single properties; empty: consistency of the model
   Promise promise = Promise::customary;
+  std::string implied_flags;         // that the test or its operations chose: "--checker echo"
   std::optional<RunRecord> record;   // what is known of faults
   std::optional<Verdict> of_logs;    // of nodes: then nobody asks for the history
   std::filesystem::path run_folder;  // whose verdicts count too; empty: only the history is judged

@@ -14,8 +14,10 @@
 #include "checkers/history/json.hpp"
 #include "checkers/history/reading_time.hpp"
 #include "checkers/history/shown_text.hpp"
+#include "checkers/implied_check.hpp"
 #include "checkers/invariants/activity.hpp"
 #include "checkers/invariants/shown.hpp"
+#include "checkers/linearizability/interleavings.hpp"
 #include "checkers/linearizability/linearizability_checker.hpp"
 #include "checkers/models/model.hpp"
 #include "checkers/models/words.hpp"
@@ -152,9 +154,13 @@ Judgement judge_history(const CheckCase& loaded, const History& history, const C
     checkers.push_back(
         make_transaction_checker(*loaded.isolation, loaded.initial, loaded.assumptions));
   } else if (asks_for_order) {
-    checkers.push_back(make_linearizability_checker(
+    auto checker = make_linearizability_checker(
         loaded.model, loaded.initial,
-        {.keep_order = !flags.order_file.empty(), .stop = clock.token()}));
+        {.keep_order = !flags.order_file.empty(), .stop = clock.token()});
+    if (!loaded.read.predecessors.empty()) {
+      checker = make_interleavings_checker(std::move(checker), loaded.read.predecessors);
+    }
+    checkers.push_back(with_short_explanations(std::move(checker), loaded.model, loaded.initial));
   } else {
     checkers.push_back(make_promise_checker(loaded.consistency, loaded.model, loaded.initial));
   }
@@ -178,12 +184,14 @@ std::string open_by(const OtherReading& reading, const CheckCase& loaded, Validi
   }
 }
 
-// Certain is only what every reading of the file leads to.
+// A verdict is certain only if every reading of the file leads to it, and if nothing that the
+// reader skipped could change it.
 void ask_other_readings(const CheckCase& loaded, const CheckFlags& flags, const CheckBudget& budget,
                         Judgement& judgement) {
   Verdict& verdict = judgement.verdicts.front();
   if (verdict.validity == Validity::unknown) return;
-  std::vector<std::string> reasons;
+  std::vector<std::string> reasons =
+      loaded.read.skipped.doubts(verdict.validity == Validity::invalid);
   for (const OtherReading& reading : loaded.read.history.other_readings()) {
     std::string why = open_by(reading, loaded, verdict.validity, flags, budget);
     if (!why.empty()) reasons.push_back(std::move(why));
@@ -209,6 +217,10 @@ Judgement judge_case(const CheckCase& loaded, const CheckFlags& flags, const Che
 void warn(const CheckCase& loaded) {
   for (const std::string& warning : loaded.read.warnings) {
     fmt::print(stderr, "warning: {}\n", visible_line(warning));
+  }
+  if (!loaded.implied_flags.empty()) {
+    fmt::print(stderr, "note: {}: checked with {}, as its test or its operations imply\n",
+               visible_line(loaded.source), loaded.implied_flags);
   }
   if (loaded.is_model_found && loaded.checker.empty() && !loaded.isolation) {
     fmt::print(stderr, "note: {}: judged as {}, by its operations; --model says otherwise\n",

@@ -28,6 +28,7 @@
 #include "workloads/set.hpp"
 #include "workloads/transactions.hpp"
 #include "workloads/unique_ids.hpp"
+#include "workloads/watch.hpp"
 #include "workloads/word_count.hpp"
 #include "workloads/workload.hpp"
 
@@ -145,6 +146,12 @@ const std::vector<Entry>& table() {
         "a lock has one holder, and its tokens grow",
         {"linearizable"}},
        read_lock_workload},
+      {{"watch",
+        watch_summary,
+        {"partition", "kill", "pause"},
+        "requests are ordered by one revision, and watches deliver every change in that order",
+        {"strict-serializable"}},
+       read_watch_workload},
   };
   return entries;
 }
@@ -247,7 +254,8 @@ constexpr LoadSupport load_support[] = {
     {"kafka", "logs", true},      {"queue", "", true},
     {"long_fork", nullptr, true}, {"cart", "carts", false},
     {"lock", "locks", false},     {"fencing", "locks", false},
-    {"set", "", false},           {"counter", "", false},
+    {"watch", "keys", false},     {"set", "", false},
+    {"counter", "", false},
 };
 
 // Returns the plan with `hot_key` spelled out in the workload's own options.

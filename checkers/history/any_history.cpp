@@ -8,6 +8,7 @@
 #include "checkers/history/decoded_text.hpp"
 #include "checkers/history/format_readers.hpp"
 #include "checkers/history/history_marks.hpp"
+#include "checkers/history/imports/jepsen_settings.hpp"
 #include "checkers/history/left_out.hpp"
 #include "checkers/history/plain_characters.hpp"
 #include "checkers/history/wrapped_history.hpp"
@@ -15,7 +16,7 @@
 namespace faultrig {
 namespace {
 
-constexpr std::array<std::pair<std::string_view, HistoryFormat>, 9> format_names = {{
+constexpr std::array<std::pair<std::string_view, HistoryFormat>, 10> format_names = {{
     {"jsonl", HistoryFormat::jsonl},
     {"json", HistoryFormat::json},
     {"edn", HistoryFormat::edn},
@@ -25,6 +26,7 @@ constexpr std::array<std::pair<std::string_view, HistoryFormat>, 9> format_names
     {"drawing", HistoryFormat::drawing},
     {"sessions", HistoryFormat::sessions},
     {"csv", HistoryFormat::csv},
+    {"lincheck", HistoryFormat::lincheck},
 }};
 
 // What was read as one history, unless it turns out to be several.
@@ -122,7 +124,8 @@ std::vector<AnyHistory> read_any_histories(std::string_view content, const std::
   std::string storage;
   const std::string_view text =
       decoded_text(content, storage, source, options.most_bytes, warnings);
-  std::vector<AnyHistory> histories = histories_around_gaps(text, source, options);
+  const std::optional<std::string> log = plain_jepsen_log(text, source);
+  std::vector<AnyHistory> histories = histories_around_gaps(log ? *log : text, source, options);
   std::vector<std::string>& first = histories.front().warnings;
   first.insert(first.begin(), warnings.begin(), warnings.end());
   return histories;

@@ -11,6 +11,7 @@
 
 #include "checkers/history/foreign_events.hpp"
 #include "checkers/history/history.hpp"
+#include "checkers/history/imports/skipped_input.hpp"
 
 namespace faultrig {
 
@@ -24,11 +25,12 @@ enum class HistoryFormat {
   drawing,     // timeline.hpp
   sessions,    // session_histories.hpp
   csv,         // found_table.hpp
+  lincheck,    // imports/lincheck_table.hpp
 };
 
 // "jsonl" ... as `--format` takes them. Nothing for an unknown word.
 std::optional<HistoryFormat> history_format_from(std::string_view word);
-// All of them: "jsonl, json, edn, jepsen-log, etcd-log, limo, drawing, sessions, csv".
+// All of them: "jsonl, json, edn, jepsen-log, etcd-log, limo, drawing, sessions, csv, lincheck".
 std::string history_format_names();
 
 struct AnyHistory {
@@ -36,13 +38,18 @@ struct AnyHistory {
   History history;
   std::vector<std::string> warnings;
   std::string model;                           // where the text names it
-  std::string checker;                         // of a drawing: "linearizable", "set-full" ...
+  std::string checker;                         // where the text names or implies one
   std::map<std::string, std::string> options;  // of a drawing: model, initial ...
   std::vector<NemesisEvent> nemesis = {};      // of another tool's history
   bool has_real_time = true;  // false: only the order of each process means anything
   // Which of several histories in one text: "second run, from line 12". Empty where it is alone.
   std::string part = {};
   bool time_goes_back = false;  // in the lines of JSON, EDN or a table; a warning says where
+  SkippedInput skipped = {};
+  std::vector<std::int64_t> final_reads = {};  // invocations marked `:final? true`, ascending
+  // An order that real time cannot express: for each operation, the indices of earlier ones. Empty
+  // for all formats but Lincheck's.
+  std::vector<std::vector<std::size_t>> predecessors = {};
 };
 
 struct ReadOptions {
@@ -51,6 +58,8 @@ struct ReadOptions {
   std::string model =
       {};  // asked for, where the text names none: some words mean another thing then
   std::size_t most_bytes = std::numeric_limits<std::size_t>::max();  // of the text
+  // Reads etcd's requests as gets, puts and deletes of single keys. Naming a model implies it.
+  bool splits_etcd_requests = false;
 };
 
 // What the text looks like; nothing when like none of them.

@@ -30,6 +30,7 @@ void add_range(const Value& range, const Value& found, std::vector<EtcdOperation
   const Value& start = field_or_nil(range, "Start");
   const bool is_one_key = range.string_or("End", "").empty();
   if (range.integer_or("Revision", 0) != 0 || !found.is_map()) return;
+  if (field_or_nil(range, "KeysOnly") == Value(true)) return;
   const Value::List& pairs = list_or_empty(field_or_nil(found, "KVs"));
   for (const Value& pair : pairs) {
     operations.push_back(

@@ -1,4 +1,5 @@
-// Requests of etcd's robustness tests as operations on single keys.
+// Requests of etcd's robustness tests as operations on single keys, for a user who names a model.
+// By default they are read whole (imports/etcd_report.hpp).
 //
 // A request reads and writes several keys at one instant, and etcd promises that such instants have
 // an order. So each key by itself must have one too, and a request becomes an operation for each

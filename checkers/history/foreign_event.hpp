@@ -23,6 +23,7 @@ struct ForeignEvent {
   bool has_argument = true;     // false: an invocation that does not say what was asked for
   bool is_odd = false;          // info, since nobody knows the word for its outcome
   bool is_refused = false;      // a word says that nothing was done, and need not be sure of it
+  bool is_final = false;        // `:final? true`, or `:seek-to-beginning? true` of a Kafka consumer
 };
 
 // What no client did: Jepsen's nemesis, and whoever else never invoked an operation.

@@ -118,6 +118,11 @@ void ForeignEvents::add_told(const ToldFields& told, std::int64_t line) {
   if (!begins && !told.refusal.empty()) doubt_refusal(number, told.refusal);
   for (const ToldFields::Rest& rest : told.rest) {
     if (beside.process.is_nil() && loosely_spelled(*rest.name) == "id") ids_.push_back(*rest.value);
+    const std::string& name = *rest.name;
+    if (name == "final?" || name == "final" || name == "seek-to-beginning?") {
+      events_.back().is_final = *rest.value == Value(true);
+      continue;
+    }
     leave(number, *rest.name, *rest.value, !rest.may_matter);
   }
 }
@@ -212,6 +217,13 @@ void ForeignEvents::set_nemesis_apart() {
     if (process >= 0) return false;
     told.event.process = numbers[name_at(process)];
     if (invokes[name_at(process)]) return false;
+    const bool is_result = told.event.type == EventType::ok &&
+                           (asks_for_a_value(told.event.f) || is_blind_write(told.event.f));
+    if (is_result && names_[name_at(process)] != nemesis_name) {
+      skipped_.add("results of processes that never invoke an operation", told.line,
+                   asks_for_a_value(told.event.f) ? SkippedInput::Risk::hides_anomaly
+                                                  : SkippedInput::Risk::explains_anomaly);
+    }
     nemesis_.push_back({names_[name_at(process)], std::move(told.event.f),
                         std::move(told.event.value), told.event.time, told.line});
     return true;
@@ -269,6 +281,35 @@ void ForeignEvents::settle_keys(Keyed keyed) {
   }
 }
 
+void ForeignEvents::settle_final_operations() {
+  std::unordered_set<ProcessId> rewinding;
+  for (std::size_t i = 0; i < events_.size(); ++i) {
+    Event& event = events_[i].event;
+    const bool begins = event.type == EventType::invoke;
+    if (event.f != "assign") {
+      if (begins && events_[i].is_final) final_reads_.push_back(static_cast<std::int64_t>(i));
+    } else if (begins ? events_[i].is_final : rewinding.erase(event.process) > 0) {
+      if (begins) rewinding.insert(event.process);
+      event.f = "assign-from-beginning";
+    }
+  }
+}
+
+// A register without versions would accept two updates that both succeed on one version.
+void ForeignEvents::skip_versions() {
+  const bool is_register = std::ranges::any_of(events_, [](const ForeignEvent& told) {
+    const std::string& f = told.event.f;
+    return f == "write" || f == "put" || f == "set" || f == "cas" || f == "update";
+  });
+  if (!is_register) return;
+  for (const std::string& name : open_.versions()) {
+    skipped_.add(fmt::format("the field \"{}\"; see the model versioned-register, or name another "
+                             "with --model to check the values alone",
+                             name),
+                 0);
+  }
+}
+
 History ForeignEvents::finish(Keyed keyed, bool mends) {
   join_by_ids();
   doubts_.order = settle_order_and_times();
@@ -294,6 +335,8 @@ History ForeignEvents::finish(Keyed keyed, bool mends) {
     warnings_.push_back(
         fmt::format("{}: not used, though not the same in all events: {}", source_, names));
   }
+  if (mends && !open_.empty()) skip_versions();
+  settle_final_operations();
   HistoryBuilder builder(source_, origin_);
   for (std::size_t i = 0; i < events_.size(); ++i) {
     events_[i].event.index = static_cast<std::int64_t>(i);

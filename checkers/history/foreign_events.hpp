@@ -30,6 +30,7 @@
 #include "checkers/history/foreign_keys.hpp"
 #include "checkers/history/foreign_times.hpp"
 #include "checkers/history/history.hpp"
+#include "checkers/history/imports/skipped_input.hpp"
 #include "checkers/history/open_fields.hpp"
 
 namespace faultrig {
@@ -77,6 +78,10 @@ class ForeignEvents {
   const std::vector<std::string>& warnings() const { return warnings_; }
   // After finish(): what was no client's, in order.
   const std::vector<NemesisEvent>& nemesis() const { return nemesis_; }
+  SkippedInput& skipped() { return skipped_; }
+  const SkippedInput& skipped() const { return skipped_; }
+  // After finish(): the indices of the invocations of final reads.
+  const std::vector<std::int64_t>& final_reads() const { return final_reads_; }
   bool time_goes_back() const { return doubts_.order.time_goes_back; }
 
  private:
@@ -89,6 +94,8 @@ class ForeignEvents {
   void set_nemesis_apart();
   void pair_events();
   void settle_keys(Keyed keyed);
+  void settle_final_operations();
+  void skip_versions();
 
   std::string source_;
   std::vector<ForeignEvent> events_;
@@ -110,6 +117,8 @@ class ForeignEvents {
   TimeScale scale_;
   OpenFields open_;
   ForeignDoubts doubts_;
+  SkippedInput skipped_;
+  std::vector<std::int64_t> final_reads_;
 };
 
 }  // namespace faultrig

@@ -34,6 +34,8 @@ std::optional<KeyAndValue> taken_apart(const std::string& f, const Value& value)
 // Whether the value would make no sense if it were no pair with a key.
 bool needs_a_key(const Event& event, const Value& value) {
   if (event.f == "cas") return value.is_list() && value.as_list().size() == 2;
+  // Jepsen's etcd test reads [version value], and its other operations have a nil version.
+  if (value.is_list() && value.as_list().size() == 2 && value.as_list()[0].is_nil()) return true;
   return value.is_nil() && event.f != "write" && event.f != "put";
 }
 

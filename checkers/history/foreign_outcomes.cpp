@@ -33,8 +33,9 @@ std::unordered_map<std::string_view, Ending> all_endings() {
        "applied",  "stored",    "updated",  "created",    "inserted",  "deleted",  "written",
        "true",     "yes",       "y",        "pass",       "passed",    "finished", "value",
        "found",    "granted",   "returned", "good",       "normal",    "okstatus"});
-  add(Ending::absent, {"notfound", "keynotfound", "nosuchkey", "missing", "absent", "nil", "null",
-                       "none", "empty", "miss", "keydoesnotexist", "doesnotexist", "nokey"});
+  add(Ending::absent,
+      {"notfound", "keynotfound", "nosuchkey", "missing", "absent", "nil", "null", "none", "empty",
+       "miss", "keydoesnotexist", "doesnotexist", "nokey", "errnokey"});
   add(Ending::refused,
       {"fail",       "failed",       "failure",  "false",    "no",         "n",
        "abort",      "aborted",      "reject",   "rejected", "refused",    "denied",

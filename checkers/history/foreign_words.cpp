@@ -117,11 +117,11 @@ bool may_need_an_amount(std::string_view f) {
 bool asks_for_a_value(std::string_view f) {
   if (f == "read") return true;
   if (f == "write" || f == "cas" || f == "txn") return false;  // quickly, for most events
-  constexpr std::array<std::string_view, 33> names = {
-      "read",     "r",    "get",     "load",   "fetch",    "query", "select", "lookup", "find",
-      "peek",     "scan", "readall", "getall", "dequeue",  "deq",   "pop",    "poll",   "take",
-      "receive",  "recv", "consume", "drain",  "generate", "next",  "size",   "count",  "balance",
-      "retrieve", "lpop", "rpop",    "hget",   "list",     "pull"};
+  constexpr std::array<std::string_view, 34> names = {
+      "read",     "r",    "get",     "load",   "fetch",    "query", "select",   "lookup", "find",
+      "peek",     "scan", "readall", "getall", "dequeue",  "deq",   "pop",      "poll",   "take",
+      "receive",  "recv", "consume", "drain",  "generate", "next",  "size",     "count",  "balance",
+      "retrieve", "lpop", "rpop",    "hget",   "list",     "pull",  "finalread"};
   return is_one_of(names, loosely_spelled(f));
 }
 

@@ -7,6 +7,7 @@
 
 #include "checkers/history/edn.hpp"
 #include "checkers/history/found_maps.hpp"
+#include "checkers/history/imports/lincheck_table.hpp"
 #include "checkers/history/jepsen_log.hpp"
 #include "checkers/history/jsonl.hpp"
 #include "checkers/history/log_readers.hpp"
@@ -23,7 +24,7 @@ void append_warnings(const std::vector<std::string>& warnings, AnyHistory& resul
 
 void read_edn(std::string_view text, const ReadOptions& options, const std::string& source,
               AnyHistory& result) {
-  MapEvents maps(source);
+  MapEvents maps(source, record_options(options));
   EdnReader reader(text);
   try {
     reader.enter_list();
@@ -41,7 +42,7 @@ void read_edn(std::string_view text, const ReadOptions& options, const std::stri
 
 void read_json(std::string_view text, const ReadOptions& options, const std::string& source,
                AnyHistory& result) {
-  MapEvents maps(source);
+  MapEvents maps(source, record_options(options));
   std::int64_t line = 1;
   if (add_json_maps(text, source, maps, line)) {
     if (has_event_below(text, line)) throw HistoryError(source, line, "this event has no end");
@@ -99,6 +100,7 @@ void take_log(LogHistory log, AnyHistory& result) {
   result.history = std::move(log.history);
   result.model = std::move(log.model);
   result.nemesis = std::move(log.nemesis);
+  result.skipped = std::move(log.skipped);
   append_warnings(log.warnings, result);
 }
 
@@ -110,6 +112,15 @@ void read_drawing(std::string_view text, const std::string& source, AnyHistory& 
   if (const auto model = result.options.find("model"); model != result.options.end()) {
     result.model = model->second;
   }
+}
+
+void read_lincheck(std::string_view text, const std::string& source, const ReadOptions& options,
+                   AnyHistory& result) {
+  std::vector<AnyHistory> tables = read_lincheck_tables(text, source, options.model);
+  if (tables.size() != 1) {
+    throw HistoryError(source, 1, "expected one table of Lincheck's execution results");
+  }
+  result = std::move(tables.front());
 }
 
 }  // namespace
@@ -128,12 +139,19 @@ std::string cut_off_warning(const std::string& source, std::int64_t line) {
       source, line);
 }
 
+RecordOptions record_options(const ReadOptions& options) {
+  return {options.model, options.splits_etcd_requests || !options.model.empty()};
+}
+
 // A model that was asked for judges what is there, and nothing that was put in.
 void finish_maps(MapEvents& maps, const ReadOptions& options, AnyHistory& result) {
   result.history = maps.finish(options.keyed, options.model.empty());
   result.nemesis = maps.events().nemesis();
   result.time_goes_back = maps.events().time_goes_back();
   result.model = maps.model();
+  result.checker = maps.checker();
+  result.skipped = maps.events().skipped();
+  result.final_reads = maps.events().final_reads();
   if (!maps.initial().empty()) result.options["initial"] = maps.initial();
   append_warnings(maps.events().warnings(), result);
 }
@@ -161,6 +179,8 @@ void read_as(HistoryFormat format, std::string_view text, const std::string& sou
       return;
     case HistoryFormat::csv:
       return read_table(text, source, options, result);
+    case HistoryFormat::lincheck:
+      return read_lincheck(text, source, options, result);
   }
 }
 

@@ -14,6 +14,8 @@ namespace faultrig {
 void read_as(HistoryFormat format, std::string_view text, const std::string& source,
              const ReadOptions& options, AnyHistory& result);
 
+RecordOptions record_options(const ReadOptions& options);
+
 // Takes what the maps tell, when all have been added.
 void finish_maps(MapEvents& maps, const ReadOptions& options, AnyHistory& result);
 

@@ -10,6 +10,7 @@
 #include "checkers/history/edn.hpp"
 #include "checkers/history/event.hpp"
 #include "checkers/history/foreign_fields.hpp"
+#include "checkers/history/foreign_words.hpp"
 #include "checkers/history/history.hpp"
 #include "checkers/history/json.hpp"
 #include "checkers/history/loose_fields.hpp"
@@ -34,6 +35,14 @@ bool is_event(const Value& map) {
   const bool says_kind = find_loosely(map, {"type", "event", "kind", "status"});
   const bool says_what = find_loosely(map, {"f", "op", "operation", "input"});
   return says_who + says_kind + says_what >= 2;
+}
+
+bool names_an_operation(const Value& map) {
+  const Value* name = find_loosely(map, {"f", "op", "operation"});
+  if (name == nullptr || !name->is_string()) return false;
+  const std::string& f = name->as_string();
+  const bool has_value = find_loosely(map, {"value", "result", "output"}) != nullptr;
+  return has_value && (asks_for_a_value(f) || needs_a_value(f) || f == "cas" || f == "txn");
 }
 
 const Value::List* events_within(const Value& map) {
@@ -213,6 +222,7 @@ class MapFinder {
       found_.events[first].is_named = is_named;
       found_.events[first].opens_list = opens_list;
     } else {
+      if (names_an_operation(*map)) found_.incomplete_lines.push_back(line);
       look_into_log(*map, line);
     }
   }

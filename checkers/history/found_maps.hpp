@@ -33,6 +33,8 @@ struct FoundMaps {
   std::int64_t first_dropped = 0;   // line of other text between the first and the last event
   bool is_elle = false;  // Elle names them all. Where others stand beside hers, hers are left out
   bool is_bare = true;   // nothing but lists stands around them
+  std::vector<std::int64_t> incomplete_lines =
+      {};  // maps that name an operation and are not events
 };
 
 // Throws HistoryError.

@@ -13,6 +13,7 @@
 #include "checkers/history/event.hpp"
 #include "checkers/history/foreign_fields.hpp"
 #include "checkers/history/history.hpp"
+#include "checkers/history/imports/table_times.hpp"
 #include "checkers/history/json.hpp"
 #include "checkers/history/loose_fields.hpp"
 #include "checkers/history/loose_json.hpp"
@@ -79,6 +80,25 @@ Cells cells_of(std::string_view line, char separator) {
   }
   for (std::string& cell : cells) cell = std::string(without_blanks(cell));
   return cells;
+}
+
+// Takes the next row off the text. A cell in quotes may span lines, if its quotes are ever closed.
+std::string_view take_row(std::string_view& text, char separator) {
+  bool is_quoted = false, may_open = true;
+  std::size_t end = 0;
+  for (; end < text.size() && separator != '|' && (is_quoted || text[end] != '\n'); ++end) {
+    const char c = text[end];
+    if (c == '"' && (is_quoted || may_open)) {
+      is_quoted = !is_quoted;
+      may_open = true;  // two quotes stand for one
+    } else if (!is_quoted) {
+      may_open = c == separator || (may_open && c == ' ');
+    }
+  }
+  if (is_quoted || separator == '|') end = std::min(text.find('\n'), text.size());
+  const std::string_view row = text.substr(0, end);
+  text.remove_prefix(std::min(end + 1, text.size()));
+  return row;
 }
 
 // Whether it is Markdown's line below the column names: |---|:--:|
@@ -183,15 +203,19 @@ class TableReader {
     rows_.emplace_back(number, std::move(cells));
   }
 
-  std::vector<FoundMap> maps() const {
+  char separator() const { return header_.separator; }
+
+  std::vector<FoundMap> maps() {
     if (rows_.empty()) refuse(header_line_, "this table names its columns, and has no rows");
+    normalize_times(time_cells(), header_.separator, source_);
     const std::size_t type = column_of_types();
     if (type >= header_.names.size()) expect_types();
     std::vector<FoundMap> maps;
     for (const auto& [number, cells] : rows_) {
       Value map = type < header_.names.size() ? event_in(cells, type) : record_in(cells);
       if (type >= header_.names.size() && !is_record(map)) {
-        refuse(number, std::string(columns_wanted));
+        const std::string time = FieldReader().read(map).odd_time;
+        refuse(number, time.empty() ? std::string(columns_wanted) : cannot_read_time(time));
       }
       maps.push_back({std::move(map), number, false, false, false});
     }
@@ -201,6 +225,24 @@ class TableReader {
  private:
   [[noreturn]] void refuse(std::int64_t line, std::string rule) const {
     throw HistoryError(source_, line, std::move(rule));
+  }
+
+  std::vector<TimeCell> time_cells() {
+    std::vector<FieldKind> kinds;
+    for (const std::string& name : header_.names) kinds.push_back(meaning_of(name).kind);
+    const auto has = [&](FieldKind kind) { return std::ranges::count(kinds, kind) > 0; };
+    const bool lacks_end =
+        has(FieldKind::start) && !has(FieldKind::end) && !has(FieldKind::duration);
+    std::vector<TimeCell> cells;
+    for (std::size_t i = 0; i < kinds.size(); ++i) {
+      const std::string& name = header_.names[i];
+      const bool is_time = kinds[i] == FieldKind::moment || kinds[i] == FieldKind::start ||
+                           kinds[i] == FieldKind::end || kinds[i] == FieldKind::duration ||
+                           (lacks_end && (name == "return" || name == "response"));
+      if (!is_time) continue;
+      for (auto& [number, row] : rows_) cells.push_back({&row[i], number});
+    }
+    return cells;
   }
 
   // The one in which all cells are types of events; beyond the last where there is none. A status
@@ -295,11 +337,13 @@ std::optional<std::vector<FoundMap>> find_table(std::string_view text, const std
   std::optional<TableReader> table;
   bool is_whole = true;
   for (std::int64_t number = 1; !text.empty(); ++number) {
-    const std::string_view line = take_line(text, is_whole);
     if (table) {
-      table->add(line, number);
+      const std::string_view row = take_row(text, table->separator());
+      table->add(row, number);
+      number += std::ranges::count(row, '\n');
       continue;
     }
+    const std::string_view line = take_line(text, is_whole);
     if (static_cast<std::size_t>(number) > lines_before_header) return std::nullopt;
     std::optional<Header> header = header_in(line);
     if (!header) continue;
@@ -309,6 +353,20 @@ std::optional<std::vector<FoundMap>> find_table(std::string_view text, const std
     table.emplace(std::move(*header), source, number);
   }
   return table ? std::optional(table->maps()) : std::nullopt;
+}
+
+bool begins_with_table(std::string_view text) {
+  text = text.substr(0, text.find('{'));
+  bool is_whole = true;
+  for (std::size_t i = 0; i < lines_before_header && !text.empty(); ++i) {
+    const std::string_view line = take_line(text, is_whole);
+    // Prose above a history may list its fields, too.
+    const auto header = header_in(line);
+    if (header && (line.find('"') != line.npos || text.find(header->separator) != text.npos)) {
+      return true;
+    }
+  }
+  return false;
 }
 
 bool is_table_without_names(std::string_view text) {

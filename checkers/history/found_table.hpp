@@ -5,7 +5,8 @@
 //   client,op,key,value,start,end one operation a row
 //
 // Cells are numbers, true, false, nil (also null, None and an empty cell), lists, else text; a cell
-// with a separator in it stands in quotes. What could be read in two ways is refused. Cost: linear.
+// with a separator or a line break in it stands in quotes. What could be read in two ways is
+// refused. Cost: linear.
 #pragma once
 
 #include <optional>
@@ -23,6 +24,9 @@ inline constexpr std::string_view columns_wanted =
 
 // The rows as maps; nothing where no line names columns of a history. Throws HistoryError.
 std::optional<std::vector<FoundMap>> find_table(std::string_view text, const std::string& source);
+
+// Whether the header of such a table comes before the first brace. Its cells may hold maps.
+bool begins_with_table(std::string_view text);
 
 // Whether the text is a table of events that does not name its columns.
 bool is_table_without_names(std::string_view text);

@@ -14,7 +14,17 @@
 namespace faultrig {
 namespace {
 
-constexpr std::string_view logger = "jepsen.util";
+// Where the name of the logger of operations begins and ends; npos if the line has none. An error
+// in history.txt may mention it after the operation.
+std::pair<std::size_t, std::size_t> logger_in(std::string_view line) {
+  const std::string_view head = line.substr(0, line.find("\t:"));
+  for (const std::string_view name : {"jepsen.util", "jepsen.print"}) {
+    if (const std::size_t at = head.find(name); at != head.npos) return {at, at + name.size()};
+  }
+  // Any other logger of Jepsen counts if tabs separate the fields.
+  const std::size_t at = head.size() < line.size() ? head.rfind("jepsen.") : head.npos;
+  return {at, std::min(head.find(' ', at), head.size())};
+}
 
 // "2021-04-13 23:32:29,000", at the start of the line or behind `INFO [`.
 std::optional<Time> time_at_start(std::string_view line) {
@@ -64,7 +74,13 @@ class JepsenLines {
     if (!found) {
       // Errors are printed as they are, line ends included.
       const bool is_other = is_log_ || may_go_on_ || without_blanks(line).starts_with('#');
-      if (is_other && !looks_like_operation(line)) return;
+      if (is_other && !looks_like_operation(line)) {
+        if (line.find("\t:invoke\t") != line.npos || line.find("\t:ok\t") != line.npos) {
+          events_.skipped().add("operations in lines of an unknown layout", number,
+                                SkippedInput::Risk::explains_anomaly);
+        }
+        return;
+      }
       throw HistoryError(source_, number,
                          "a line of Jepsen's history.txt reads `process :type :f value`");
     }
@@ -99,10 +115,10 @@ class JepsenLines {
 std::optional<JepsenLine> jepsen_line_in(std::string_view line) {
   JepsenLine found;
   std::string_view rest = line;
-  if (const std::size_t at = line.find(logger); at != line.npos) {
+  if (const auto [at, end] = logger_in(line); at != line.npos) {
     found.is_logged = true;
     found.time = time_at_start(line.substr(0, at));
-    rest = line.substr(at + logger.size());
+    rest = line.substr(end);
     rest.remove_prefix(std::min(rest.find_first_not_of(" \t-:"), rest.size()));
     // `: :nemesis` has lost its colon.
   }
@@ -121,8 +137,8 @@ std::optional<JepsenLine> jepsen_line_in(std::string_view line) {
 }
 
 bool looks_like_operation(std::string_view line) {
-  if (const std::size_t at = line.find(logger); at != line.npos) {
-    line = line.substr(at + logger.size());
+  if (const auto [at, end] = logger_in(line); at != line.npos) {
+    line = line.substr(end);
     line.remove_prefix(std::min(line.find_first_not_of(" \t-:"), line.size()));
   }
   const std::string_view process = take_word(line), type = take_word(line);
@@ -158,6 +174,7 @@ LogHistory read_jepsen_log(std::string_view text, const std::string& source, Key
   }
   log.history = events.finish(keyed);
   log.nemesis = events.nemesis();
+  log.skipped = events.skipped();
   log.warnings.insert(log.warnings.end(), events.warnings().begin(), events.warnings().end());
   return log;
 }

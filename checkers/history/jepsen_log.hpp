@@ -4,8 +4,9 @@
 //   INFO [2021-04-13 23:32:29,000] jepsen worker 0 - jepsen.util 3  :invoke  ...     the console
 //   2021-04-13 23:32:29,000{GMT}  INFO  [jepsen worker 0] jepsen.util: 3  :invoke ... jepsen.log
 //
-// Only such lines of a log count. A log gives times to the millisecond, and history.txt gives none.
-// Between the fields are tabs, or the spaces that became of them. Cost: linear.
+// Since Jepsen 0.3.12 the logger is jepsen.print. Only such lines of a log count. A log gives times
+// to the millisecond, and history.txt gives none. Between the fields are tabs, or the spaces that
+// became of them. Cost: linear.
 #pragma once
 
 #include <optional>

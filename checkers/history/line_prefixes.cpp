@@ -57,7 +57,7 @@ class LineStart {
 
 // Where an operation begins, nothing stands before it: `3 :invoke`, `p0 |--`, `[1] call`.
 bool begins_history(std::string_view line) {
-  if (line.find("jepsen.util") != line.npos) return true;
+  if (line.find("jepsen.util") != line.npos || line.find("jepsen.print") != line.npos) return true;
   std::string_view rest = line;
   const std::string_view first = take_word(rest), second = take_word(rest);
   const bool is_type = second.starts_with(':') && event_type_from(second.substr(1)).has_value();

@@ -36,6 +36,7 @@ LogHistory read_lines(std::string_view text, const std::string& source, Line rea
   }
   result.history = events.finish(Keyed::no);
   result.nemesis = events.nemesis();
+  result.skipped = events.skipped();
   result.warnings.insert(result.warnings.end(), events.warnings().begin(), events.warnings().end());
   return result;
 }

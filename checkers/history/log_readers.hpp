@@ -20,6 +20,7 @@
 
 #include "checkers/history/foreign_event.hpp"
 #include "checkers/history/history.hpp"
+#include "checkers/history/imports/skipped_input.hpp"
 
 namespace faultrig {
 
@@ -28,6 +29,7 @@ struct LogHistory {
   std::string model;  // empty when the log does not name it
   std::vector<std::string> warnings;
   std::vector<NemesisEvent> nemesis;
+  SkippedInput skipped = {};
 };
 
 // `source` names the text in errors. Throw HistoryError with the line; a broken last line without a

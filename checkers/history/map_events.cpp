@@ -4,7 +4,9 @@
 
 #include <algorithm>
 
+#include "checkers/history/imports/etcd_report.hpp"
 #include "checkers/history/json.hpp"
+#include "checkers/history/loose_fields.hpp"
 
 namespace faultrig {
 namespace {
@@ -89,12 +91,65 @@ const Value::List* list_around(const Value& map) {
   return found;
 }
 
+// Porcupine's Event is {ClientId, Kind, Value, Id}, and its Kind is true for a return. Returns
+// nothing for any other map.
+std::optional<bool> porcupine_kind(const Value& map) {
+  const Value* kind = map.find("Kind");
+  if (kind == nullptr) kind = map.find("kind");
+  if (kind == nullptr || find_loosely(map, {"id"}) == nullptr) return std::nullopt;
+  const bool is_event = std::ranges::all_of(map.as_map(), [](const Value::Field& field) {
+    const std::string name = loosely_spelled(field.first);
+    return name == "kind" || name == "id" || name == "value" || name == "clientid" ||
+           name == "metadata";
+  });
+  if (!is_event) return std::nullopt;
+  if (*kind == Value(true) || *kind == Value(1)) return true;
+  if (*kind == Value(false) || *kind == Value(0)) return false;
+  if (!kind->is_string() || kind->as_string() == "invoke") return std::nullopt;
+  const std::string word = loosely_spelled(kind->as_string());
+  if (word == "returnevent" || word == "callevent") return word == "returnevent";
+  return std::nullopt;
+}
+
 }  // namespace
+
+// A call and its return become one record, whose times are their positions in the file.
+void MapEvents::add_porcupine_event(const Value& event, bool is_return, std::int64_t line) {
+  const auto field = [&](std::string_view name) {
+    const Value* found = find_loosely(event, {name});
+    return found == nullptr ? Value() : *found;
+  };
+  const Value id = field("id");
+  const auto call = calls_.find(id);
+  if (is_return == (call == calls_.end())) {
+    throw HistoryError(source_, line,
+                       fmt::format(is_return ? "the return with Id {} has no call"
+                                             : "a call with Id {} is already in flight",
+                                   id.to_string()));
+  }
+  const Value position(++porcupine_events_);
+  if (!is_return) {
+    Value::Map record = {
+        {"client", field("clientid")}, {"input", field("value")}, {"start", position}};
+    calls_.emplace(id, PendingCall{std::move(record), line});
+    return;
+  }
+  call->second.record.insert(call->second.record.end(),
+                             {{"output", field("value")}, {"end", position}});
+  add_pair(std::move(calls_.extract(call).mapped()), line);
+}
+
+void MapEvents::add_pair(PendingCall call, std::int64_t return_line) {
+  const Value record(std::move(call.record));
+  records_.add_untimed(record, fields_.read(record), call.line, return_line);
+}
 
 void MapEvents::add(const Value& map, std::int64_t line) {
   if (!map.is_map()) {
     throw HistoryError(source_, line, "an event must be a map with type, f, process and value");
   }
+  if (is_etcd_watch(map)) return records_.add_etcd_watch(map, line);
+  if (const auto is_return = porcupine_kind(map)) return add_porcupine_event(map, *is_return, line);
   if (const Value::List* list = is_empty() ? list_around(map) : nullptr) {
     for (const Value& one : *list) add(one, line);
     return;
@@ -117,6 +172,7 @@ void MapEvents::add(const Value& map, std::int64_t line) {
 }
 
 History MapEvents::finish(Keyed keyed, bool mends) {
+  for (auto& [id, call] : std::exchange(calls_, {})) add_pair(std::move(call), 0);
   records_.feed(events_);
   return events_.finish(keyed, mends);
 }

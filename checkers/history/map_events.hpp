@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 
@@ -15,12 +16,12 @@ namespace faultrig {
 
 class MapEvents {
  public:
-  explicit MapEvents(const std::string& source)
-      : source_(source), events_(source), records_(source) {}
+  explicit MapEvents(const std::string& source, RecordOptions options = {})
+      : source_(source), events_(source), records_(source, std::move(options)) {}
 
   // Throws HistoryError with the line.
   void add(const Value& map, std::int64_t line);
-  bool is_empty() const { return events_.is_empty() && records_.is_empty(); }
+  bool is_empty() const { return events_.is_empty() && records_.is_empty() && calls_.empty(); }
   // As ForeignEvents::finish.
   History finish(Keyed keyed, bool mends = true);
 
@@ -29,12 +30,23 @@ class MapEvents {
   // What the records say of themselves: a model, an initial value; empty for none.
   const std::string& model() const { return records_.model(); }
   const std::string& initial() const { return records_.initial(); }
+  const std::string& checker() const { return records_.checker(); }
 
  private:
+  // The call of one of Porcupine's events, until its return arrives.
+  struct PendingCall {
+    Value::Map record;
+    std::int64_t line;
+  };
+  void add_porcupine_event(const Value& event, bool is_return, std::int64_t line);
+  void add_pair(PendingCall call, std::int64_t return_line);
+
   std::string source_;
   FieldReader fields_;
   ForeignEvents events_;
   OperationRecords records_;
+  std::map<Value, PendingCall> calls_;  // by id
+  std::int64_t porcupine_events_ = 0;
 };
 
 // Feeds the maps of a text of JSON. True when the text ends inside the last one, which is left out;

@@ -156,6 +156,8 @@ AnyHistory merged_history(std::vector<HistoryPart> parts, const std::string& sou
     require_times(part);
     AnyHistory& read = part.read;
     if (merged.model.empty()) merged.model = read.model;
+    if (merged.checker.empty()) merged.checker = read.checker;
+    merged.skipped.merge(read.skipped, part.source);
     merged.options.insert(read.options.begin(), read.options.end());
     merged.warnings.insert(merged.warnings.end(), read.warnings.begin(), read.warnings.end());
     const auto operations = read.history.operations();

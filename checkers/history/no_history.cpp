@@ -106,8 +106,7 @@ std::string name_of_text(const LookedAt& text) {
            "lies in Jepsen's store, as history.edn";
   }
   if (text.has("Invalid execution results") || text.has("| Thread 1")) {
-    return "this is a table of Lincheck's, which does not tell the order of its operations; give "
-           "their times, one JSON record an operation";
+    return "this is output of Lincheck without its table of execution results";
   }
   if (std::string code = name_of_code(text); !code.empty()) return code;
   if (text.has("jepsen.core") || text.has("jepsen.cli")) {

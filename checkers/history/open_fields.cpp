@@ -44,6 +44,22 @@ std::string OpenFields::differing() const {
   return names;
 }
 
+std::vector<std::string> OpenFields::versions() const {
+  std::vector<std::string> names;
+  for (const auto& [name, field] : fields_) {
+    const std::string plain = loosely_spelled(name);
+    const bool is_version = plain.ends_with("version") || plain.ends_with("revision") ||
+                            plain == "rev" || plain == "ver" || plain == "etag";
+    const bool is_condition =
+        plain == "ifmatch" || plain == "ifnonematch" || plain.ends_with("condition") ||
+        (is_version && (plain.starts_with("expect") || plain.starts_with("if")));
+    // A version that is a text such as "3.5.1" is that of a program.
+    const bool counts = field.first.is_integer() || plain == "etag";
+    if (is_condition || (is_version && counts && field.differs)) names.push_back(name);
+  }
+  return names;
+}
+
 std::vector<OpenFields::Unheard> OpenFields::unheard() const {
   std::vector<Unheard> found;
   for (const auto& [name, field] : fields_) {

@@ -29,6 +29,8 @@ class OpenFields {
   bool empty() const { return fields_.empty(); }
   // Names of those that differ from event to event, in quotes, with commas; empty for none.
   std::string differing() const;
+  // The names of those that hold a version or a condition, which a plain register ignores.
+  std::vector<std::string> versions() const;
   // Those whose names nobody knows. They live as long as this.
   std::vector<Unheard> unheard() const;
   // The fields among these that may name an object.

@@ -8,6 +8,8 @@
 
 #include "checkers/history/etcd_requests.hpp"
 #include "checkers/history/foreign_words.hpp"
+#include "checkers/history/imports/etcd_report.hpp"
+#include "checkers/history/imports/versioned_records.hpp"
 #include "checkers/history/loose_fields.hpp"
 #include "checkers/history/reading_time.hpp"
 
@@ -102,10 +104,15 @@ void OperationRecords::add(const Value& map, const ToldFields& told, std::int64_
   const Value* input = find_loosely(map, {"input", "request"});
   if (input != nullptr && is_etcd_request(*input)) {
     const Value* output = find_loosely(map, {"output", "response"});
-    const EtcdRequest request = etcd_request_from(*input, output == nullptr ? Value() : *output);
-    if (!request.is_answered) record.has_end = false;
-    for (const EtcdOperation& one : request.operations) add_etcd(one, record);
-    return;
+    return add_etcd_request(*input, output == nullptr ? Value() : *output, std::move(record));
+  }
+  const bool may_have_versions = told.error.value_or("").starts_with("Err") ||
+                                 std::ranges::any_of(told.rest, [](const auto& rest) {
+                                   return rest.name->ends_with("ersion");
+                                 });
+  if (may_have_versions && (options_.model.empty() || is_versioned_model(options_.model))) {
+    record.map = map;
+    has_versions_ = has_versions_ || shows_versions(map, !options_.model.empty());
   }
   Event& event = record.invocation;
   event.f = loosely_spelled(told.f);
@@ -141,6 +148,59 @@ void OperationRecords::add(const Value& map, const ToldFields& told, std::int64_
     record.left.push_back({*rest.name, *rest.value, !rest.may_matter});
   }
   keep(std::move(record));
+}
+
+void OperationRecords::add_untimed(const Value& map, const ToldFields& told, std::int64_t line,
+                                   std::int64_t return_line) {
+  has_times_ = false;
+  const std::size_t first = records_.size();
+  add(map, told, line);
+  for (std::size_t i = first; i < records_.size(); ++i) records_[i].return_line = return_line;
+}
+
+void OperationRecords::add_translated(Operation operation, Record record) {
+  checker_ = etcd_checker;
+  record.invocation.f = operation.f;
+  record.invocation.value = std::move(operation.input);
+  record.completion.f = std::move(operation.f);
+  record.completion.type = operation.outcome == Outcome::ok ? EventType::ok : EventType::fail;
+  record.completion.value = std::move(operation.output);
+  record.completion.error = std::move(operation.error);
+  if (operation.outcome == Outcome::info) record.has_end = false;
+  records_.push_back(std::move(record));
+}
+
+void OperationRecords::add_etcd_watch(const Value& map, std::int64_t line) {
+  ReadingTime::ask();
+  if (options_.splits_etcd_requests) return skipped_.add("watches", line);
+  Operation watch = translate_etcd_watch(map, line, skipped_);
+  Record record;
+  record.line = line;
+  record.client = "watcher";
+  record.told_start = record.told_end = ToldTime{watch.invoke_time};
+  add_translated(std::move(watch), std::move(record));
+}
+
+void OperationRecords::add_etcd_request(const Value& input, const Value& output, Record record) {
+  if (!options_.splits_etcd_requests) {
+    Operation request = translate_etcd_request(input, output, record.line, skipped_);
+    return add_translated(std::move(request), std::move(record));
+  }
+  skipped_.add("the revisions, conditions and ranges of requests, which were split by key",
+               record.line);
+  const EtcdRequest request = etcd_request_from(input, output);
+  if (!request.is_answered) record.has_end = false;
+  for (const EtcdOperation& one : request.operations) add_etcd(one, record);
+}
+
+void OperationRecords::settle_versions() {
+  const bool are_gets_and_puts = std::ranges::all_of(records_, [](const Record& record) {
+    return is_read_word(record.invocation.f) || record.invocation.f == "put";
+  });
+  if (!has_versions_ || !are_gets_and_puts) return;
+  model_ = "versioned-register";
+  reads_empty_text_ = false;
+  for (Record& record : records_) make_versioned(record);
 }
 
 void OperationRecords::add_etcd(const EtcdOperation& one, Record record) {
@@ -208,7 +268,9 @@ bool OperationRecords::choose_ends() {
 }
 
 void OperationRecords::feed(ForeignEvents& events) {
+  events.skipped().merge(std::exchange(skipped_, {}), "");
   if (records_.empty()) return;
+  settle_versions();
   leave_out_leased(events);
   if (has_key_parts_) events.expect_key_parts();
   for (Record& record : records_) settle_times(record);
@@ -217,9 +279,12 @@ void OperationRecords::feed(ForeignEvents& events) {
   std::vector<std::pair<std::int64_t, std::int64_t>> numbers(records_.size());
   for (const auto& [at, is_return] : order.ends) {
     Record& record = records_[at];
-    const std::int64_t number = events.add(
-        is_return ? std::move(record.completion) : std::move(record.invocation), record.line,
-        {record.client, is_return ? *record.end : record.call, -1, order.lanes[at]});
+    std::optional<Time> time;
+    if (has_times_) time = is_return ? *record.end : record.call;
+    const std::int64_t number =
+        events.add(is_return ? std::move(record.completion) : std::move(record.invocation),
+                   is_return && record.return_line > 0 ? record.return_line : record.line,
+                   {record.client, time, -1, order.lanes[at]});
     (is_return ? numbers[at].second : numbers[at].first) = number;
     if (is_return) events.doubt(number, record.is_odd, record.has_answer);
     if (is_return) continue;

@@ -4,11 +4,12 @@
 //    "Output": {"Value": ""}, "Return": 200}       (on one line)
 //
 // as programs write them that check with Porcupine, and etcd's robustness tests
-// (etcd_requests.hpp). What fields are called is read in many ways (foreign_fields.hpp), and input
-// and output may stand beside the times: {"client":1,"op":"read","key":"k","value":"a","start":100,
-// "end":200}. The value of a read is what it returned. What was not answered with "done" claims
-// nothing: a write may or may not have happened. Where a word says that it did not ("aborted"),
-// both must lead to one verdict. An end of 0 or -1 before the start is no end.
+// (imports/etcd_report.hpp). What fields are called is read in many ways (foreign_fields.hpp), and
+// input and output may stand beside the times:
+// {"client":1,"op":"read","key":"k","value":"a","start":100, "end":200}. The value of a read is
+// what it returned. What was not answered with "done" claims nothing: a write may or may not have
+// happened. Where a word says that it did not ("aborted"), both must lead to one verdict. An end of
+// 0 or -1 before the start is no end.
 //
 // The times are the order; of two at the same instant nobody knows which came first, so the
 // operations overlap. A client that has several operations under way is several processes of one
@@ -30,17 +31,29 @@
 
 namespace faultrig {
 
+struct RecordOptions {
+  std::string model = {};             // that the user named
+  bool splits_etcd_requests = false;  // into operations on single keys (etcd_requests.hpp)
+};
+
 class OperationRecords {
  public:
-  explicit OperationRecords(std::string source) : source_(std::move(source)) {}
+  explicit OperationRecords(std::string source, RecordOptions options = {})
+      : source_(std::move(source)), options_(std::move(options)) {}
 
   // Throws HistoryError with the line. Requires that `told` has the shape of a record.
   void add(const Value& map, const ToldFields& told, std::int64_t line);
+  // The same for a record whose times only count events.
+  void add_untimed(const Value& map, const ToldFields& told, std::int64_t line,
+                   std::int64_t return_line);
+  // Requires is_etcd_watch(map).
+  void add_etcd_watch(const Value& map, std::int64_t line);
   bool is_empty() const { return records_.empty(); }
   // Gives them to `events` in order, as invocations and completions.
   void feed(ForeignEvents& events);
 
   const std::string& model() const { return model_; }
+  const std::string& checker() const { return checker_; }
   // JSON. Programs in Go have no nil: what was never written reads as "" there.
   const std::string& initial() const { return initial_; }
 
@@ -68,18 +81,28 @@ class OperationRecords {
     std::optional<Time> end;
     std::optional<Time> duration;  // of one time, and nobody says which end it is of
     std::vector<Left> left = {};
+    std::int64_t return_line = 0;  // 0: the same line
+    Value map = {};                // as it was read; kept only if it may have versions
   };
 
  private:
   void refuse_odd_end(const ToldFields& told, std::int64_t line) const;
   void settle_times(Record& record) const;
   void add_etcd(const EtcdOperation& one, Record record);
+  void add_etcd_request(const Value& input, const Value& output, Record record);
+  void add_translated(Operation operation, Record record);
+  void settle_versions();
   void keep(Record record);
   std::vector<TimedOperation> timed_operations(bool are_ends) const;
   bool choose_ends();
   void leave_out_leased(ForeignEvents& events);
 
   std::string source_;
+  RecordOptions options_;
+  SkippedInput skipped_;
+  std::string checker_;
+  bool has_times_ = true;
+  bool has_versions_ = false;
   std::vector<Record> records_;
   TimeScale scale_;
   std::set<Value> leased_;  // keys

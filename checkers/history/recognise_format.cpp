@@ -38,7 +38,7 @@ std::string_view without_comments(std::string_view text) {
 // `INFO  jepsen.util - 3 :invoke`: later versions say more between the first two words.
 bool is_old_console(std::string_view line) {
   const std::string_view before = line.substr(0, line.find("jepsen.util"));
-  return without_blanks(before).ends_with("INFO");
+  return before.size() < line.size() && without_blanks(before).ends_with("INFO");
 }
 
 std::optional<HistoryFormat> format_of_maps(std::string_view text) {

@@ -12,6 +12,7 @@
 #include "checkers/history/found_maps.hpp"
 #include "checkers/history/found_table.hpp"
 #include "checkers/history/history_marks.hpp"
+#include "checkers/history/imports/lincheck_table.hpp"
 #include "checkers/history/index_order.hpp"
 #include "checkers/history/line_prefixes.hpp"
 #include "checkers/history/no_history.hpp"
@@ -32,7 +33,7 @@ AnyHistory read_maps(std::vector<FoundMap> events, const std::string& source,
   if (events.front().is_edn) result.format = HistoryFormat::edn;
   order_by_index(events, source, result.warnings);
   complete_excerpt(events, source, result.warnings);
-  MapEvents maps(source);
+  MapEvents maps(source, record_options(options));
   for (const FoundMap& one : events) maps.add(one.map, one.line);
   finish_maps(maps, options, result);
   return result;
@@ -52,8 +53,9 @@ class WrappedText {
   }
 
   Histories read() {
-    for (const auto reader : {&WrappedText::read_events, &WrappedText::read_rows,
-                              &WrappedText::read_sessions_in_json, &WrappedText::read_lines}) {
+    for (const auto reader :
+         {&WrappedText::read_lincheck_results, &WrappedText::read_events, &WrappedText::read_rows,
+          &WrappedText::read_sessions_in_json, &WrappedText::read_lines}) {
       for (const std::string_view text : {std::string_view(plain_), text_}) {
         if (Histories found = tried(reader, text); !found.empty()) return found;
         if (plain_ == text_) break;
@@ -83,9 +85,15 @@ class WrappedText {
            std::find(formats.begin(), formats.end(), *options_.format) != formats.end();
   }
 
+  Histories read_lincheck_results(std::string_view text) {
+    if (!is_asked_for({HistoryFormat::lincheck})) return {};
+    return read_lincheck_tables(text, source_, options_.model);
+  }
+
   Histories read_events(std::string_view text) {
     using enum HistoryFormat;
     if (!is_asked_for({jsonl, json, edn})) return {};
+    if (!options_.format && begins_with_table(text)) return {};
     FoundMaps found = find_maps(text, source_);
     if (found.events.empty()) return {};
     const bool is_ours_alone = found.is_bare && refusal_ && is_spelled_as_ours(text);
@@ -100,6 +108,12 @@ class WrappedText {
     warn(found.commented_line, "events that are commented out were left out");
     if (found.cut_off_line > 0) warnings.push_back(cut_off_warning(source_, found.cut_off_line));
     Histories histories = one_by_one(std::move(found.events), std::move(warnings));
+    for (AnyHistory& one : histories) {
+      for (const std::int64_t line : found.incomplete_lines) {
+        one.skipped.add("maps that name an operation, but no process or outcome", line,
+                        SkippedInput::Risk::explains_anomaly);
+      }
+    }
     // What is wrong with a history of ours is not forgiven, as it would be in another tool's.
     if (is_ours_alone && histories.size() == 1) throw HistoryError(*refusal_);
     return histories;
@@ -213,7 +227,7 @@ class WrappedText {
       std::vector<std::string> warnings;
       if (events.empty() || !complete_excerpt(events, source_, warnings)) throw;
       AnyHistory result{found.format, {}, std::move(warnings), {}, {}, {}, {}, true, {}};
-      MapEvents maps(source_);
+      MapEvents maps(source_, record_options(options_));
       for (const FoundMap& one : events) maps.add(one.map, one.line);
       finish_maps(maps, options_, result);
       return result;

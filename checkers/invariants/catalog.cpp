@@ -13,6 +13,8 @@
 #include "checkers/invariants/total_queue.hpp"
 #include "checkers/invariants/unique_ids.hpp"
 #include "checkers/invariants/word_count.hpp"
+#include "checkers/kafka/kafka.hpp"
+#include "checkers/revisions/revisioned_kv.hpp"
 
 namespace faultrig {
 namespace {
@@ -58,6 +60,10 @@ const std::vector<Entry>& table() {
        [](Promise) { return make_fencing_checker(); }},
       {{"word-count", "words are counted as one process alone would: count"},
        [](Promise) { return make_word_count_checker(); }},
+      {{"kafka", "no message of a log is lost, skipped, duplicated or moved: send, poll"},
+       [](Promise) { return make_kafka_checker(); }},
+      {{"revisioned-kv", "etcd's revisions, conditions and watches: put, range, txn, watch ..."},
+       [](Promise) { return make_revisioned_kv_checker(); }},
   };
   return entries;
 }

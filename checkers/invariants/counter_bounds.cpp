@@ -85,7 +85,7 @@ class OneCounter {
   void take(const Operation& operation) {
     if (operation.f == "read") {
       if (operation.outcome != Outcome::ok) return;
-      if (operation.output.is_integer()) {
+      if (operation.output.is_integer() || operation.output.is_nil()) {
         reads_.push_back(&operation);
       } else {
         findings_.leave_open(fmt::format("a read of {} returned {}, which is no integer",
@@ -147,7 +147,8 @@ class OneCounter {
 
   void judge_read(const Operation& read) {
     const Range range = range_of(read);
-    const std::int64_t shown = read.output.as_integer();
+    // A counter that does not exist yet reads as nil.
+    const std::int64_t shown = read.output.is_nil() ? options_.initial : read.output.as_integer();
     if (shown < range.least || shown > range.greatest) return tell_out_of_bounds(read, range);
     if (range.choices() > most_choices || range.greatest - range.least > widest) return;
     ++totals_.exact;

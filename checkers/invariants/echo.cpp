@@ -7,6 +7,12 @@
 namespace faultrig {
 namespace {
 
+// Maelstrom records the whole body of the reply.
+bool is_echoed(const Operation& operation) {
+  const Value* echo = operation.origin == nullptr ? nullptr : operation.output.find("echo");
+  return operation.output == operation.input || (echo != nullptr && *echo == operation.input);
+}
+
 class EchoChecker final : public Checker {
  public:
   std::string name() const override { return "echo"; }
@@ -18,7 +24,7 @@ class EchoChecker final : public Checker {
       for (const Operation* operation : object.operations) {
         if (operation->f != "echo" || operation->outcome != Outcome::ok) continue;
         ++echoes;
-        if (operation->output == operation->input) continue;
+        if (is_echoed(*operation)) continue;
         findings.add("changed", object.key, [&] {
           return Told(fmt::format("{} was asked to echo {} and said {}", who_answered(*operation),
                                   operation->input.to_string(), operation->output.to_string()),

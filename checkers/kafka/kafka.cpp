@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "checkers/invariants/findings.hpp"
+#include "checkers/kafka/kafka_consumers.hpp"
 
 namespace faultrig {
 namespace {
@@ -247,6 +248,7 @@ class KafkaChecker final : public Checker {
   std::string name() const override { return "kafka"; }
 
   Verdict check(const History& history, const CheckBudget&) const override {
+    if (has_kafka_transactions(history)) return check_kafka_consumers(history);
     PropertyFindings findings;
     std::size_t messages = 0, polls = 0;
     for (const ObjectOperations& object : objects_of(history)) {

@@ -18,6 +18,8 @@
 // A poll may end wherever it likes, and a committed offset may be an old one, or one more than was
 // committed: messages then come again, or where they should. Cost: polls are compared with what is
 // known between their first and their last offset: linear in what they show.
+//
+// Histories in the form of Jepsen and Maelstrom go to kafka_consumers.hpp.
 #pragma once
 
 #include <memory>

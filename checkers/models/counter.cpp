@@ -29,6 +29,7 @@ ModelState CounterModel::number_of(std::int64_t count) {
 CounterModel::Command CounterModel::compile(const Operation& operation) {
   if (operation.f == "read") {
     if (operation.outcome != Outcome::ok) return {true, 0};
+    if (operation.output.is_nil()) return {true, counts_[initial_]};
     if (!operation.output.is_integer()) {
       refuse_value(operation, "returns an integer", operation.output);
     }

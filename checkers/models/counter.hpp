@@ -1,4 +1,5 @@
-// A counter: add n (also increment and decrement; nil is 1); read -> n.
+// A counter: add n (also increment and decrement; nil is 1); read -> n. A read of nil saw the
+// initial value: the counter did not exist yet.
 #pragma once
 
 #include <optional>

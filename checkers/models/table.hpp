@@ -18,6 +18,7 @@
 #include "checkers/models/set.hpp"
 #include "checkers/models/stack.hpp"
 #include "checkers/models/unordered_queue.hpp"
+#include "checkers/models/versioned_register.hpp"
 
 namespace faultrig {
 
@@ -50,6 +51,8 @@ inline constexpr std::tuple model_rows{
     ModelRow<FencedLockModel>{"fenced-lock", "gives growing tokens", "acquire release",
                               "fenced-mutex"},
     ModelRow<SemaphoreModel>{"semaphore", "a number of permits", "acquire release"},
+    ModelRow<VersionedRegisterModel>{"versioned-register", "a value and the number of its updates",
+                                     "read write cas put"},
 };
 
 }  // namespace faultrig

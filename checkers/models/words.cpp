@@ -23,6 +23,7 @@
 #include "checkers/models/set.hpp"
 #include "checkers/models/stack.hpp"
 #include "checkers/models/unordered_queue.hpp"
+#include "checkers/models/versioned_register.hpp"
 
 namespace faultrig {
 namespace {
@@ -86,7 +87,8 @@ std::set<std::string> words_of(const History& history) {
 
 // What the model calls it; empty where it has no word for it.
 std::string_view name_for(const Vocabulary& vocabulary, const std::string& word) {
-  const std::string plain = loosely_spelled(word);
+  std::string plain = loosely_spelled(word);
+  if (plain == "finalread") plain = "read";
   for (const auto& [name, others] : vocabulary.words) {
     if (name == plain || std::find(others.begin(), others.end(), plain) != others.end()) {
       return name;
@@ -211,6 +213,7 @@ bool has_rows(const History& history) {
 std::vector<std::string> models_for(const History& history) {
   const std::set<std::string> words = words_of(history);
   if (words.empty()) return {};
+  if (has_version_pairs(history)) return {"versioned-register"};
   const bool are_rows = has_rows(history);
   if (has_exactly("cas-register", words) && !are_rows) return {"cas-register"};
   std::vector<std::string> exact, fitting;
@@ -237,9 +240,6 @@ std::string advice_on_model(const History& history, std::string_view model) {
   if (words.contains("enqueue") && words.contains("drain")) {
     return fmt::format("To judge {}: --checker total-queue", fmt::join(words, ", "));
   }
-  if (words.size() == 1 && words.contains("generate")) {
-    return "To judge generate: --checker unique-ids";
-  }
   const std::vector<std::string> models = models_for(history);
   if (models.empty() || std::find(models.begin(), models.end(), model) != models.end()) return "";
   return fmt::format("To judge {}: --model {}; {} unless --initial says otherwise",
@@ -253,6 +253,14 @@ History in_words_of(std::string_view model, History history) {
   if (vocabulary == nullptr || has_exactly(model, words)) return history;
   if (const auto names = names_for(*vocabulary, words)) history.rename_operations(*names);
   return history;
+}
+
+bool is_ignored_by_checker(std::string_view checker, const Operation& operation) {
+  std::string spelled(checker);
+  std::replace(spelled.begin(), spelled.end(), '_', '-');
+  const CheckerWords* const words = words_of_checker(spelled);
+  return words != nullptr && spelled != "unique-ids" && operation.outcome == Outcome::ok &&
+         !operation.output.is_nil() && std::ranges::count(words->known, operation.f) == 0;
 }
 
 History in_words_of_checker(std::string_view checker, History history) {

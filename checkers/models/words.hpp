@@ -30,6 +30,10 @@ History in_words_of(std::string_view model, History history);
 // may change the object in a word that the checker does not know leaves every verdict open.
 History in_words_of_checker(std::string_view checker, History history);
 
+// Whether the operation returned something about the object that this checker does not look at.
+// Requires the checker's words.
+bool is_ignored_by_checker(std::string_view checker, const Operation& operation);
+
 // Where nobody chose `model`, and it does not have the operations of the history: which flag would
 // judge them. Empty where it has them, or no other has.
 std::string advice_on_model(const History& history, std::string_view model);

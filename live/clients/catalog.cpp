@@ -156,7 +156,7 @@ const std::vector<ClientProtocol>& client_protocols() {
   static const std::vector<ClientProtocol> all = {
       {"etcd",
        "etcd 3, by its JSON gateway",
-       {"register", "causal_register", "session", "set", "unique_ids", "long_fork"},
+       {"register", "causal_register", "session", "set", "unique_ids", "long_fork", "watch"},
        {"serializable", "refusals", "unknown"},
        etcd_client,
        ""},

@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 
 #include <string>
+#include <tuple>
 
 #include "checkers/history/json.hpp"
 #include "harness/base64.hpp"
 #include "live/clients/conversation.hpp"
+#include "live/clients/etcd_revisions.hpp"
 #include "live/clients/http_exchange.hpp"
 #include "live/clients/outcomes/outcomes.hpp"
 
@@ -51,6 +53,7 @@ class EtcdConversation final : public Conversation {
         settings_(std::move(settings)),
         is_serializable_(settings_.options.boolean("serializable", false)),
         outcomes_(etcd_outcomes(), settings_.options),
+        revisions_(settings_.prefix + "/kv/", is_serializable_),
         wire_(place) {}
 
   asio::awaitable<Value> ask(const std::string& node, const Value& body) override {
@@ -72,6 +75,8 @@ class EtcdConversation final : public Conversation {
     } else if (type == "generate") {
       path = "/v3/kv/put";
       request = put(to_base64(settings_.prefix + "/id"), 1);
+    } else if (type.starts_with("kv_")) {
+      std::tie(path, request) = revisions_.request(body);
     } else if (type == "cas" || type == "txn") {
       path = "/v3/kv/txn";
       request = type == "cas" ? compare_and_set(body) : transaction(body);
@@ -84,6 +89,12 @@ class EtcdConversation final : public Conversation {
     const NodeAddress address = client_address(place_, settings_, node);
     co_await wire_.connect(address);
     leaves();
+    if (type == "kv_watch") {
+      const std::chrono::milliseconds duration(body.integer_or("duration_ms", 0));
+      const HttpAnswer stream = co_await exchange_streamed(wire_, message, duration);
+      co_return stream.status == 200 ? revisions_.watch_reply(stream.body)
+                                     : answer_of(type, body, stream);
+    }
     const HttpAnswer answer = co_await exchange(wire_, message);
     co_return answer_of(type, body, answer);
   }
@@ -130,6 +141,7 @@ class EtcdConversation final : public Conversation {
       const std::string code = std::to_string(told.integer_or("code", -1));
       return refusal(error_of(outcomes_.of({message, code})), message);
     }
+    if (type.starts_with("kv_")) return revisions_.reply(body, told);
     if (type == "read" && body.find("key") != nullptr) {
       return Value::map({{"type", "read_ok"}, {"value", first_in(told)}});
     }
@@ -181,6 +193,7 @@ class EtcdConversation final : public Conversation {
   ClientSettings settings_;
   bool is_serializable_;
   Outcomes outcomes_;
+  EtcdRevisions revisions_;
   Wire wire_;
 };
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
+#include <chrono>
 #include <string>
 
 #include "live/clients/wire.hpp"
@@ -26,5 +27,10 @@ struct HttpAnswer {
 // Requires a wire that is connected. Throws boost::system::system_error; StrangeAnswer for what is
 // no HTTP, and for a body above 64 MiB.
 boost::asio::awaitable<HttpAnswer> exchange(Wire& wire, const HttpRequest& request);
+
+// The same for a response that does not end: returns what has arrived of its body `duration` after
+// its header, and closes the connection. The body may end anywhere.
+boost::asio::awaitable<HttpAnswer> exchange_streamed(Wire& wire, const HttpRequest& request,
+                                                     std::chrono::milliseconds duration);
 
 }  // namespace faultrig::live

@@ -195,7 +195,11 @@ INSTANTIATE_TEST_SUITE_P(
     Hints, Pastes,
     testing::Values(
         Paste{"locks", {}, records({R"("op":"lock")", R"("op":"unlock")"}), 2, "--model mutex"},
-        Paste{"ids", {}, records({R"("op":"generate","result":1)"}), 2, "--checker unique-ids"},
+        Paste{"ids",
+              {},
+              records({R"("op":"generate","result":1)"}),
+              2,
+              "checked with --checker unique-ids"},
         Paste{"rows",
               {},
               records({R"("op":"write","value":1)", R"("op":"read","value":[])"}),

@@ -19,6 +19,8 @@ OutcomeTable etcd_outcomes() {
       {"etcdserver: rpc not supported for learner", Meaning::refused, entering},
       {"etcdserver: permission denied", Meaning::refused,
        "apply/apply_auth.go: checked before it is applied"},
+      {"etcdserver: mvcc: required revision has been compacted", Meaning::refused,
+       "mvcc/kvstore.go: checked before it is read or compacted"},
       {"3", Meaning::refused, "gRPC, statuscodes.md: INVALID_ARGUMENT"},
       {"7", Meaning::refused, "gRPC, statuscodes.md: PERMISSION_DENIED"},
       {"12", Meaning::refused, "gRPC, statuscodes.md: UNIMPLEMENTED"},

@@ -69,7 +69,7 @@ constexpr const char* put_both =
 constexpr const char* read_a =
     R"({"Type":"range","Range":{"Start":"a","End":"","Limit":0,"Revision":0},"Txn":null})";
 
-TEST(OperationRecords, requests_of_etcds_robustness_tests) {
+TEST(OperationRecords, requests_of_etcds_robustness_tests_are_split_for_a_named_model) {
   const AnyHistory read = read_any_history(
       etcd_line(0, put_both,
                 R"({"Txn":{"Failure":false,"Results":[{},{},{"KVs":[],"Count":0}]},"Error":""})",
@@ -78,10 +78,11 @@ TEST(OperationRecords, requests_of_etcds_robustness_tests) {
                     R"({"Range":{"KVs":[{"Key":"a","Value":{"Value":"1","Hash":0}}]},"Error":""})",
                     20) +
           etcd_line(1, put_both, R"({"Txn":null,"Error":"timed out"})", 30),
-      "h");
+      "h", ReadOptions{.model = "kv-map"});
   EXPECT_EQ(tales_of(read), (Tales{"[\"a\"] put \"1\"", "[\"c\"] get -> nil",
                                    "[\"a\"] get -> \"1\"", "[\"a\"] put \"1\" (unknown)"}));
   EXPECT_EQ(read.warnings.size(), 1U) << "the key with a lease is left out, and that is said";
+  EXPECT_EQ(read.skipped.doubts(false).size(), 1U);
 }
 
 AnyHistory part_of(std::string_view process, int start) {

@@ -258,6 +258,62 @@ ModelTwin reentrant_twin() {
   return twin;
 }
 
+// The state is [version, value].
+ModelTwin versioned_twin() {
+  ModelTwin twin;
+  twin.name = "versioned-register";
+  twin.start = Value::list({0, Value()});
+  twin.invent = [](Dice& dice) {
+    switch (dice.below(4)) {
+      case 0:
+        return asking("read");
+      case 1:
+        return asking("write", Value::list({Value(), small(dice, 2)}));
+      case 2:
+        return asking("put", Value::list({dice.below(3), small(dice, 2)}));
+      default:
+        return asking("cas", Value::list({Value(), Value::list({small(dice, 2), small(dice, 2)})}));
+    }
+  };
+  twin.results = [](const Operation& operation) {
+    if (operation.f == "put") return States{Value(), false, "absent"};
+    States results;
+    for (const Value& version : States{Value(), 1, 2, 3}) {
+      if (operation.f != "read") {
+        results.push_back(Value::list({version, operation.input.as_list()[1]}));
+        continue;
+      }
+      for (const int value : {1, 2}) results.push_back(Value::list({version, value}));
+    }
+    if (operation.f == "read") results.emplace_back();
+    return results;
+  };
+  twin.next = [](const Value& state, const Operation& operation) {
+    const std::int64_t version = state.as_list()[0].as_integer();
+    const Value& held = state.as_list()[1];
+    const Value& result = operation.output;
+    const auto shows = [&](std::int64_t expected) {
+      return !result.is_list() || result.as_list()[0].is_nil() || result.as_list()[0] == expected;
+    };
+    if (operation.f == "read") {
+      if (is_unknown(operation)) return States{state};
+      return when(result.is_nil() ? version == 0 : shows(version) && result.as_list()[1] == held,
+                  state);
+    }
+    const Value& argument = operation.input.as_list()[1];
+    if (operation.f == "cas") {
+      return when(shows(version + 1) && argument.as_list()[0] == held,
+                  Value::list({version + 1, argument.as_list()[1]}));
+    }
+    const Value after = Value::list({version + 1, argument});
+    if (operation.f == "write") return when(shows(version + 1), after);
+    const bool matches = operation.input.as_list()[0] == version;
+    if (result.is_nil()) return when(matches, after);
+    return when(!matches && (result == Value(false) || version == 0), state);
+  };
+  return twin;
+}
+
 ModelTwin fenced_twin() {
   ModelTwin twin;
   twin.name = "fenced-lock";
@@ -396,6 +452,7 @@ const std::vector<ModelTwin>& model_twins() {
       reentrant_twin(),
       fenced_twin(),
       semaphore_twin(),
+      versioned_twin(),
   };
   return twins;
 }

@@ -1,0 +1,94 @@
+// The sequential model of a revisioned key-value store, with an undo log for backtracking.
+//
+// It follows etcd's API guarantees: a request that changes anything creates exactly one revision.
+// A key's version counts its puts since it was created. Revoking a lease deletes its keys.
+// Cost: O(log keys) for each key that a request writes or returns.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "checkers/revisions/revision_history.hpp"
+
+namespace faultrig::revisions {
+
+struct StoredValue {
+  ValueId value = 0;
+  Revision revision = 0;
+  std::int64_t version = 0;
+  std::int64_t lease = 0;
+  const Operation* writer = nullptr;
+};
+
+struct KeyChange {
+  KeyId key = 0;
+  std::optional<StoredValue> before, after;
+};
+
+// 128 bits, so that two states of a search never collide in practice.
+struct Fingerprint {
+  std::uint64_t low = 0, high = 0;
+
+  // Adds an item, or removes it again.
+  void toggle(std::initializer_list<std::int64_t> item);
+  friend auto operator<=>(const Fingerprint&, const Fingerprint&) = default;
+};
+
+class RevisionStore {
+ public:
+  // How the response to a request differs from the model's.
+  struct Mismatch {
+    std::string text;
+    const Operation* writer = nullptr;  // of the value that the model holds
+  };
+
+  // States that differ only in values that no client saw have one fingerprint.
+  RevisionStore(const RevisionHistory& history, std::vector<bool> is_value_seen);
+
+  // Runs the request, whose changes get `revision` and are appended to `changes`. The response is
+  // compared if there is one. After a mismatch the caller must undo.
+  std::optional<Mismatch> run(const Request& request, Revision revision,
+                              std::vector<KeyChange>& changes);
+
+  const StoredValue* find(KeyId key) const;
+  static bool matches(const KeyValue& seen, const StoredValue& stored);
+  // `3 (revision 7, version 2)`, or `nothing`.
+  std::string describe(const KeyValue& seen) const;
+  std::string describe(const StoredValue* stored) const;
+
+  std::size_t mark() const { return undo_.size(); }
+  void undo_to(std::size_t mark);
+  const Fingerprint& fingerprint() const { return fingerprint_; }
+
+ private:
+  struct Undo {
+    KeyId key = 0;
+    std::optional<StoredValue> before;
+    std::int64_t revoked_lease = 0;  // if not 0, the entry is about this lease and no key
+  };
+
+  std::optional<Mismatch> run_step(const Step& step, const Request& request, Revision revision,
+                                   std::vector<KeyChange>& changes);
+  std::optional<Mismatch> compare_range(const Step& step) const;
+  void revoke(const Request& request, std::vector<KeyChange>& changes);
+  void change(KeyId key, const std::optional<StoredValue>& after, std::vector<KeyChange>& changes);
+  void assign(KeyId key, const std::optional<StoredValue>& value);
+  void account_for(KeyId key, const StoredValue& stored, int sign);
+  std::int64_t keys_below(KeyId end) const;
+
+  const RevisionHistory& history_;
+  std::vector<bool> is_value_seen_;
+  std::map<KeyId, StoredValue> values_;
+  std::vector<std::int32_t> counts_;                   // a Fenwick tree over the keys that exist
+  std::set<std::pair<std::int64_t, KeyId>> attached_;  // lease and key
+  std::set<std::int64_t> revoked_;
+  std::vector<Undo> undo_;
+  Fingerprint fingerprint_;
+};
+
+}  // namespace faultrig::revisions

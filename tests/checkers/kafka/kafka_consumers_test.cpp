@@ -1,0 +1,80 @@
+#include "checkers/kafka/kafka_consumers.hpp"
+
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include "checkers/history/any_history.hpp"
+
+namespace faultrig {
+namespace {
+
+std::string kafka_call(int process, const char* f, const std::string& input,
+                       const std::string& output, const char* type = "ok", const char* more = "") {
+  return fmt::format(
+      "{{:process {0} :type :invoke :f :{1} :value {2} {5}}}\n"
+      "{{:process {0} :type :{4} :f :{1} :value {3} {5}}}\n",
+      process, f, input, output, type, more);
+}
+
+// Message 10 + n goes to offset n, unless another one is given.
+std::string sent(int offset, int message = 0, const char* type = "ok") {
+  if (message == 0) message = 10 + offset;
+  return kafka_call(0, "send", fmt::format("[[:send 4 {}]]", message),
+                    fmt::format("[[:send 4 [{} {}]]]", offset, message), type);
+}
+
+std::string polled(int process, const std::vector<int>& offsets) {
+  std::string pairs;
+  for (const int offset : offsets) pairs += fmt::format("[{} {}]", offset, 10 + offset);
+  return kafka_call(process, "poll", "[[:poll]]", "[[:poll {4 [" + pairs + "]}]]");
+}
+
+std::string assigned(int process, const char* f = "assign", const char* more = "") {
+  return kafka_call(process, f, "[4]", "[4]", "ok", more);
+}
+
+std::string kafka_outcome(const std::string& text) {
+  const Verdict verdict = check_kafka_consumers(read_any_history(text, "h").history);
+  const auto* broken = std::get_if<BrokenProperties>(&verdict.evidence);
+  return broken != nullptr ? broken->findings[0].property
+                           : std::string(to_string(verdict.validity));
+}
+
+TEST(KafkaConsumers, offsets_and_messages_match_one_to_one) {
+  EXPECT_EQ(kafka_outcome(sent(0) + sent(5) + polled(1, {0, 5})), "valid")
+      << "offsets may have gaps";
+  EXPECT_EQ(kafka_outcome(sent(0) + sent(0, 99)), "reordered");
+  EXPECT_EQ(kafka_outcome(sent(1) + sent(0)), "reordered");
+  EXPECT_EQ(kafka_outcome(sent(0, 11) + polled(1, {1})), "duplicated");
+  EXPECT_EQ(kafka_outcome(sent(0) + polled(1, {0, 1})), "unexpected");
+  EXPECT_EQ(kafka_outcome(sent(0, 0, "fail") + polled(1, {0})), "unexpected");
+  EXPECT_EQ(kafka_outcome(sent(0, 0, "info") + polled(1, {0})), "valid");
+}
+
+TEST(KafkaConsumers, a_consumer_goes_on_where_it_was) {
+  const std::string log = sent(0) + sent(1) + sent(2) + polled(9, {0, 1, 2}) + polled(1, {0});
+  EXPECT_EQ(kafka_outcome(log + polled(1, {1, 2}) + polled(2, {2})), "valid");
+  EXPECT_EQ(kafka_outcome(log + polled(1, {2})), "skipped");
+  EXPECT_EQ(kafka_outcome(log + polled(1, {0})), "reordered");
+  EXPECT_EQ(kafka_outcome(log + assigned(1) + polled(1, {0})), "valid");
+  EXPECT_EQ(kafka_outcome(log + assigned(1, "subscribe") + polled(1, {2})), "valid");
+  EXPECT_EQ(kafka_outcome(log + assigned(2, "subscribe") + polled(2, {0, 2})), "skipped");
+}
+
+TEST(KafkaConsumers, a_message_is_lost_only_if_a_consumer_went_past_it) {
+  const std::string log = sent(0) + sent(1);
+  const std::string rewind = assigned(1, "assign", ":seek-to-beginning? true");
+  EXPECT_EQ(kafka_outcome(log + polled(1, {1})), "lost");
+  EXPECT_EQ(kafka_outcome(log + polled(1, {0}) + polled(1, {})), "unknown");
+  EXPECT_EQ(kafka_outcome(log + rewind + polled(1, {0})), "unknown");
+  EXPECT_EQ(kafka_outcome(log + rewind + polled(1, {0}) + polled(1, {})), "lost");
+}
+
+TEST(KafkaConsumers, cycles_of_transactions_are_not_checked) {
+  EXPECT_EQ(kafka_outcome(kafka_call(0, "txn", "[[:send 4 10] [:poll]]",
+                                     "[[:send 4 [0 10]] [:poll {4 [[0 10]]}]]")),
+            "unknown");
+}
+
+}  // namespace
+}  // namespace faultrig
