@@ -183,27 +183,39 @@ fs::path history_in(const fs::path& folder) {
   return folder / "history.jsonl";
 }
 
-// What the folder of a Jepsen test says about one of its history files.
-JepsenTest test_around(const std::string& source, const CheckFlags& flags) {
-  const std::string name = fs::path(source).filename().string();
-  if (!name.starts_with("history.") && !name.starts_with("jepsen.log")) return {};
-  std::error_code none;
-  const fs::path folder = fs::weakly_canonical(fs::absolute(source).parent_path(), none);
-  JepsenTest test;
-  if (const fs::path log = plain_or_gzipped(folder / "jepsen.log"); !log.empty()) {
+// A log that cannot be read must not cost the verdict on the history beside it.
+JepsenTest test_in_log(const fs::path& log, const CheckFlags& flags,
+                       std::vector<std::string>& warnings) {
+  try {
     const std::size_t bytes = memory_for_reading(flags.limit);
     if (fs::file_size(log) > bytes) refuse_size(bytes, memory_in_check_limit(flags.limit) > 0);
     const std::string content = read_file(log);
     std::string storage;
-    std::vector<std::string> warnings;
-    const std::string_view text = decoded_text(content, storage, log.string(), bytes, warnings);
+    std::vector<std::string> ignored;
+    const std::string_view text = decoded_text(content, storage, log.string(), bytes, ignored);
     const auto plain = plain_jepsen_log(text, log.string());
-    test = read_jepsen_test(plain ? *plain : text);
+    return read_jepsen_test(plain ? *plain : text);
+  } catch (const std::runtime_error& error) {
+    warnings.push_back(
+        fmt::format("the test's workload and consistency model were not read from {}: {}",
+                    log.string(), error.what()));
+    return {};
   }
+}
+
+// What the folder of a Jepsen test says about one of its history files.
+JepsenTest test_around(CheckCase& loaded, const CheckFlags& flags) {
+  const std::string name = fs::path(loaded.source).filename().string();
+  if (!name.starts_with("history.") && !name.starts_with("jepsen.log")) return {};
+  std::error_code none;
+  const fs::path folder = fs::weakly_canonical(fs::absolute(loaded.source).parent_path(), none);
+  const fs::path log = plain_or_gzipped(folder / "jepsen.log");
+  JepsenTest test = log.empty() ? JepsenTest() : test_in_log(log, flags, loaded.read.warnings);
   // Maelstrom stores a test as WORKLOAD/TIME.
   const std::string workload = folder.parent_path().filename().string();
   for (const char* known : {"broadcast", "g-set", "g-counter", "pn-counter"}) {
-    if (test.names.empty() && workload == known) test.names.push_back(workload);
+    if (test.names.empty() && (workload == known || folder.filename() == known))
+      test.names.push_back(workload);
   }
   return test;
 }
@@ -217,9 +229,8 @@ void take_what_the_test_implies(const CheckFlags& flags, CheckCase& loaded) {
     return;
   }
   const bool is_open = !asks_something_else(flags) && loaded.checker.empty();
-  const JepsenTest test = is_open || loaded.promise == Promise::eventual
-                              ? test_around(loaded.source, flags)
-                              : JepsenTest();
+  const JepsenTest test =
+      is_open || loaded.promise == Promise::eventual ? test_around(loaded, flags) : JepsenTest();
   if (is_open && has_transactions(read.history.operations())) {
     loaded.isolation = implied_isolation(test, read.skipped);
     if (loaded.isolation) {
@@ -322,6 +333,9 @@ CheckCase case_of(std::string source, AnyHistory read, const CheckFlags& flags) 
   take_what_it_names(flags, loaded);
   take_what_the_test_implies(flags, loaded);
   take_isolation(flags, loaded);
+  if (!loaded.read.predecessors.empty() && flags.ladder) {
+    throw UsageError("--ladder needs real time, and a table of Lincheck has none", "leave it out");
+  }
   if (!loaded.read.predecessors.empty() &&
       (!loaded.checker.empty() || loaded.consistency != "linearizable")) {
     loaded.read.skipped.add("the order of each thread's operations", 0);

@@ -81,6 +81,11 @@ void read_json_lines(std::string_view text, const ReadOptions& options, const st
   try {
     if (!is_foreign) {
       JsonLinesHistory read = read_history_jsonl(text, source);
+      // Events with another tool's fields have more to report than a history and warnings.
+      const auto operations = read.history.operations();
+      if (!operations.empty() && operations.front().origin != nullptr) {
+        return read_json(text, options, source, result);
+      }
       result.history = std::move(read.history);
       append_warnings(read.warnings, result);
       return;

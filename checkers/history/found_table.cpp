@@ -108,7 +108,11 @@ bool is_rule(std::string_view line) {
 
 std::string column_name(std::string_view cell) {
   cell = cell.substr(std::min(cell.find_first_not_of(":*_ \""), cell.size()));
-  return loosely_spelled(cell.substr(0, cell.find_last_not_of("*_ \"") + 1));
+  std::string name = loosely_spelled(cell.substr(0, cell.find_last_not_of("*_ \"") + 1));
+  // "Start Time (ms)" is start_time_ms.
+  std::string joined = name.ends_with("(s)") ? name.substr(0, name.size() - 3) + "sec" : name;
+  std::erase_if(joined, [](char c) { return c == ' ' || c == '(' || c == ')'; });
+  return meaning_of(joined).kind == FieldKind::unheard ? name : joined;
 }
 
 struct Header {
@@ -189,6 +193,12 @@ class TableReader {
     const auto is_empty = [](const std::string& cell) { return cell.empty(); };
     if (std::all_of(cells.begin(), cells.end(), is_empty)) return;
     if (cells.size() == 1) {  // text below the table
+      for (const char other : separators) {
+        if (other == header_.separator || cells_of(line, other).size() != header_.names.size())
+          continue;
+        if (without_blanks(line).find(' ') != line.npos) continue;  // a sentence
+        refuse(number, "this row has another separator than the header");
+      }
       if (below_ == 0) below_ = number;
       return;
     }
@@ -215,7 +225,12 @@ class TableReader {
       Value map = type < header_.names.size() ? event_in(cells, type) : record_in(cells);
       if (type >= header_.names.size() && !is_record(map)) {
         const std::string time = FieldReader().read(map).odd_time;
-        refuse(number, time.empty() ? std::string(columns_wanted) : cannot_read_time(time));
+        const bool has_start = std::ranges::any_of(header_.names, [](const std::string& name) {
+          return meaning_of(name).kind == FieldKind::start;
+        });
+        refuse(number, !time.empty() ? cannot_read_time(time)
+                       : has_start   ? "this row has no start time"
+                                     : std::string(columns_wanted));
       }
       maps.push_back({std::move(map), number, false, false, false});
     }
@@ -356,15 +371,16 @@ std::optional<std::vector<FoundMap>> find_table(std::string_view text, const std
 }
 
 bool begins_with_table(std::string_view text) {
-  text = text.substr(0, text.find('{'));
   bool is_whole = true;
   for (std::size_t i = 0; i < lines_before_header && !text.empty(); ++i) {
     const std::string_view line = take_line(text, is_whole);
-    // Prose above a history may list its fields, too.
+    if (line.find('{') != line.npos) return false;
     const auto header = header_in(line);
-    if (header && (line.find('"') != line.npos || text.find(header->separator) != text.npos)) {
-      return true;
-    }
+    if (!header) continue;
+    // Prose above a history may list its fields, too.
+    const std::string_view row = without_blanks(take_row(text, header->separator));
+    return !row.starts_with('{') && !row.starts_with('[') &&
+           cells_of(row, header->separator).size() == header->names.size();
   }
   return false;
 }

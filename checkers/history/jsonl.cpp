@@ -92,6 +92,8 @@ bool has_foreign_fields(const Value& event, bool is_ours) {
                                         "key",   "value", "error", "node",    "format"};
   return std::any_of(event.as_map().begin(), event.as_map().end(), [&](const Value::Field& field) {
     if (std::find(std::begin(known), std::end(known), field.first) != std::end(known)) return false;
+    const bool is_version = field.first.ends_with("version") || field.first.ends_with("revision");
+    if ((is_version && field.second.is_integer()) || field.first == "final?") return true;
     const FieldKind kind = meaning_of(field.first).kind;
     if (kind == FieldKind::unheard) return !is_ours;
     return kind == FieldKind::key || kind == FieldKind::value || kind == FieldKind::answer ||

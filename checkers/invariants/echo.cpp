@@ -9,7 +9,9 @@ namespace {
 
 // Maelstrom records the whole body of the reply.
 bool is_echoed(const Operation& operation) {
-  const Value* echo = operation.origin == nullptr ? nullptr : operation.output.find("echo");
+  const bool is_body =
+      operation.origin != nullptr || operation.output.string_or("type", "") == "echo_ok";
+  const Value* echo = is_body ? operation.output.find("echo") : nullptr;
   return operation.output == operation.input || (echo != nullptr && *echo == operation.input);
 }
 

@@ -236,6 +236,7 @@ std::vector<std::string> models_for(const History& history) {
 }
 
 std::string advice_on_model(const History& history, std::string_view model) {
+  if (model == "versioned-register") return "";  // the file's versions chose it
   const std::set<std::string> words = words_of(history);
   if (words.contains("enqueue") && words.contains("drain")) {
     return fmt::format("To judge {}: --checker total-queue", fmt::join(words, ", "));

@@ -1,4 +1,5 @@
 // The words of each protocol, as servers see them, and what their answers mean.
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <atomic>
@@ -6,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "checkers/history/json.hpp"
 #include "harness/base64.hpp"
 #include "harness/errors.hpp"
 #include "harness/random.hpp"
@@ -82,6 +84,39 @@ TEST(EtcdClient, tells_of_a_server_that_is_full_and_of_one_without_its_gateway) 
   EXPECT_EQ(parse_code(client.told(write_three)), 13) << "it may have been written";
   EXPECT_EQ(client.told(write_three),
             "strange: expected JSON of etcd's gateway (status 404): 404 page not found\\n");
+}
+
+TEST(EtcdClient, returns_revisions_and_the_branch_that_a_transaction_took) {
+  const std::string key = to_base64("faultrig/kv/k1");
+  HttpScript script(
+      {{200, R"({"header":{"revision":"9"},"responses":[{"response_range":)"
+             R"({"count":"1","kvs":[{"mod_revision":"8","version":"2","value":"Nw==",)"
+             R"("key":")" +
+                 key + R"("}]}}]})"}});
+  {
+    AskingClient client(etcd_client(settings_for(script.server)), script.server);
+    EXPECT_EQ(client.told(parse_json(R"({"type":"kv_txn","if":[{"key":"k1","revision":3}],)"
+                                     R"("then":[],"else":[{"range":{"key":"k1"}}]})")),
+              R"({"result":{"results":[{"count":1,"kvs":[{"key":"k1","revision":8,"value":7,)"
+              R"("version":2}]}],"revision":9,"succeeded":false},"type":"kv_txn_ok"})");
+  }
+  EXPECT_NE(script.seen[0].body.find(R"("mod_revision":3)"), std::string::npos);
+}
+
+TEST(EtcdClient, ends_a_watch_with_the_whole_messages_that_have_arrived) {
+  const std::string stream =
+      "{\"result\":{\"created\":true}}\n"
+      R"({"result":{"events":[{"type":"DELETE","kv":{"mod_revision":"4","key":")" +
+      to_base64("faultrig/kv/k1") + "\"}}]}}\n{\"result\":{\"ev";
+  LoopbackServer server([&](Peer& peer, int) {
+    read_http(peer);
+    peer.write(fmt::format("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n{:x}\r\n{}\r\n",
+                           stream.size(), stream));
+    peer.wait_for_end();
+  });
+  AskingClient client(etcd_client(settings_for(server)), server);
+  EXPECT_EQ(client.told(parse_json(R"({"type":"kv_watch","key":"k1","duration_ms":1})")),
+            R"({"result":[{"events":[{"key":"k1","revision":4}]}],"type":"kv_watch_ok"})");
 }
 
 TEST(HttpClient, fills_in_its_templates) {

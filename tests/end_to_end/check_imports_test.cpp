@@ -90,6 +90,8 @@ TEST_F(CheckImports, the_log_names_the_consistency_model_even_if_gzipped) {
   EXPECT_TRUE(gives({"test"}, 1));
   put("test/jepsen.log", jepsen_log(":consistency-models [:made-up]"));
   EXPECT_TRUE(gives({"test"}, 2, "consistency model made-up"));
+  put("test/jepsen.log", "lein run test -w txn-list-append --consistency-models serializable\n");
+  EXPECT_TRUE(gives({"test"}, 0, "--consistency serializable"));
   put("test/jepsen.log", jepsen_log(":consistency-models (:read-committed)"));
   ASSERT_EQ(run({"gzip", "test/jepsen.log", "test/history.edn"}, scratch.path()).exit_code, 0);
   EXPECT_TRUE(gives({"test"}, 0, "--consistency read-committed"));
@@ -131,6 +133,13 @@ TEST_F(CheckImports, versions_are_checked_or_named_as_skipped) {
   const std::string written = jepsen_call(0, "write", "[7 [nil 3]]", "[7 [1 3]]");
   EXPECT_TRUE(text_gives(written + jepsen_call(1, "read", "[7 [nil nil]]", "[7 [1 3]]"), 0));
   EXPECT_TRUE(text_gives(written + jepsen_call(1, "read", "[7 [nil nil]]", "[7 [2 3]]"), 1));
+  EXPECT_TRUE(text_gives(R"({"index":0,"time":0,"type":"invoke","process":0,"f":"write","value":1,)"
+                         R"("version":0})"
+                         "\n"
+                         R"({"index":1,"time":1,"type":"ok","process":0,"f":"write","value":1,)"
+                         R"("version":1})"
+                         "\n",
+                         2, "not checked"));
   const std::string unclear = jepsen_call(0, "write", "1", "1", ":version 2") +
                               jepsen_call(0, "read", "nil", "1", ":version 1");
   EXPECT_TRUE(text_gives(unclear, 2, "not checked: the field \"version\""));
@@ -210,6 +219,11 @@ TEST_F(CheckImports, reads_the_tables_of_lincheck) {
       text_gives(table("| offer(1): true | |\n| --- |\n| | poll(): null |\n"), 1, "", queue));
   EXPECT_TRUE(
       text_gives(table(offers + "| offer(2): false | |\n"), 2, "results of offer()", queue));
+  EXPECT_TRUE(text_gives("| Thread 1 | Thread 2 |\n| --- |\n" + offers + "and so on\n", 2,
+                         "ends without a rule", queue));
+  EXPECT_TRUE(
+      text_gives("| client | op | value | start | end |\n| Thread 1 | write | 1 | 1 | 2 |\n", 0))
+      << "a plain table";
   EXPECT_TRUE(text_gives(table("| inc(): 1 | inc(): 1 |\n"), 1));
   EXPECT_TRUE(
       text_gives("Init part:\n[inc(): 1, inc(): 2]\nParallel part:\n| get(): 2 | inc(): 3 |\n", 0));
@@ -241,6 +255,8 @@ TEST_F(CheckImports, reads_tables_as_spreadsheets_save_them) {
                     1));
   EXPECT_TRUE(
       times(',', {"1/2/2024", "1/2/2024", "2/1/2024", "2/1/2024"}, 254, "day or the month"));
+  EXPECT_TRUE(
+      times(',', {"30 Apr 2024", "30-Apr-24 23:00", "May 1, 2024 1:00 AM", "1 May 2024 2:00"}, 1));
   EXPECT_TRUE(times(',', {"May 1", "May 2", "May 3", "May 4"}, 254, "cannot be read as a time"));
 }
 

@@ -288,7 +288,9 @@ Operation translate_etcd_watch(const Value& record, std::int64_t line, SkippedIn
 }
 
 bool is_etcd_watch(const Value& record) {
-  return member(record, "Request").find("WithPrefix") != nullptr;
+  const Value& request = member(record, "Request");
+  return request.find("WithPrefix") != nullptr ||
+         (request.is_map() && record.find("Responses") != nullptr);
 }
 
 }  // namespace faultrig

@@ -30,6 +30,19 @@ void collect_entries(std::string_view map, std::string_view key, std::vector<std
   }
 }
 
+// Appends the comma-separated values of an option on the test's command line.
+void collect_option(std::string_view command, std::string_view option,
+                    std::vector<std::string>& words) {
+  for (std::string_view word = take_word(command); !word.empty(); word = take_word(command)) {
+    if (word != option) continue;
+    for (std::string_view values = take_word(command); !values.empty();) {
+      const std::size_t end = std::min(values.find(','), values.size());
+      words.emplace_back(values.substr(0, end));
+      values.remove_prefix(std::min(end + 1, values.size()));
+    }
+  }
+}
+
 // "2024-05-01T10:00:00.25+02:00" as "2024-05-01T10:00:00.250".
 std::string with_milliseconds(const std::string& timestamp) {
   constexpr std::size_t seconds_end = 19;
@@ -46,15 +59,20 @@ std::string with_milliseconds(const std::string& timestamp) {
 
 JepsenTest read_jepsen_test(std::string_view log) {
   JepsenTest test;
-  const std::size_t begin = log.find("Running test:");
-  if (begin == log.npos) return test;
-  log.remove_prefix(begin);
-  const std::string_view map = log.substr(0, log.find("\t:invoke\t"));
+  const std::string_view head = log.substr(0, log.find("\t:invoke\t"));
+  const std::string_view map = head.substr(std::min(head.find("Running test:"), head.size()));
   collect_entries(map, ":workload", test.names);
   collect_entries(map, ":name", test.names);
   collect_entries(map, ":expected-consistency-model", test.consistency_models);
   if (test.consistency_models.empty()) {
     collect_entries(map, ":consistency-models", test.consistency_models);
+  }
+  // A shortened log may have only the command line.
+  std::string_view command = head.substr(std::min(head.find("lein run "), head.size()));
+  command = command.substr(0, command.find('\n'));
+  for (const char* option : {"-w", "--workload"}) collect_option(command, option, test.names);
+  if (test.consistency_models.empty()) {
+    collect_option(command, "--consistency-models", test.consistency_models);
   }
   test.is_complete = log.find("Run complete") != log.npos;
   return test;

@@ -12,7 +12,7 @@
 namespace faultrig {
 
 struct JepsenTest {
-  std::vector<std::string> names;  // every :workload, then every :name, nested ones included
+  std::vector<std::string> names;  // of the test and its workload; nested entries are included
   std::vector<std::string> consistency_models;
   bool is_complete = false;  // the generator ran to its end, final reads included
 };

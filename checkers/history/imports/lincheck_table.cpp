@@ -45,6 +45,12 @@ Value java_value(std::string_view text) {
   }
 }
 
+bool names_only_threads(std::string_view line) {
+  if (line.size() < 3 || !line.starts_with('|') || !line.ends_with('|')) return false;
+  return std::ranges::all_of(split_outside_brackets(line.substr(1, line.size() - 2), '|'),
+                             [](std::string_view cell) { return cell.starts_with("Thread "); });
+}
+
 struct LincheckCall {
   std::size_t part = 0, thread = 0;
   std::int64_t line = 0;
@@ -89,14 +95,17 @@ class LincheckTable {
     const bool is_rule = line.find("---") != line.npos && line.find('(') == line.npos;
     if (line.ends_with(" part:") || (is_rule && bar != line.npos)) {
       ++part_;
+      has_rules_ = is_rule;
+      unclosed_line_ = 0;
     } else if (bar != line.npos && line.ends_with('|') && bar + 1 < line.size()) {
       const auto cells = split_outside_brackets(line.substr(bar + 1, line.size() - bar - 2), '|');
       for (std::size_t i = 0; i < cells.size(); ++i) add(cells[i], i, cells.size(), number);
+      if (has_rules_) unclosed_line_ = number;
     } else if (line.starts_with('[') && line.ends_with(']') && part_ > 0) {
       for (const auto cell : split_outside_brackets(line.substr(1, line.size() - 2), ',')) {
         add(cell, 0, 0, number);
       }
-    } else if (!line.starts_with("STATE:")) {
+    } else if (!line.empty() && !line.starts_with("STATE:")) {
       return calls_.empty();
     }
     return true;
@@ -107,6 +116,10 @@ class LincheckTable {
   AnyHistory finish() {
     AnyHistory read;
     read.format = HistoryFormat::lincheck;
+    if (unclosed_line_ > 0) {
+      read.skipped.add("the rest of a table that ends without a rule", unclosed_line_,
+                       SkippedInput::Risk::explains_anomaly);
+    }
     const auto uses = [&](std::initializer_list<std::string_view> names, std::size_t arguments) {
       return std::ranges::any_of(calls_, [&](const LincheckCall& call) {
         return call.arguments.size() == arguments && is_one_of_names(call.method, names);
@@ -255,6 +268,8 @@ class LincheckTable {
   const std::string& model_;
   std::vector<LincheckCall> calls_;
   std::size_t part_ = 0;
+  bool has_rules_ = false;
+  std::int64_t unclosed_line_ = 0;  // of the last row, until a rule follows it
   bool is_map_ = false, is_queue_ = false, is_counter_ = false;
 };
 
@@ -281,8 +296,8 @@ std::vector<AnyHistory> read_lincheck_tables(std::string_view text, const std::s
   for (std::int64_t number = 1; !text.empty(); ++number) {
     const std::string_view line = without_blanks(take_line(text, is_whole));
     // Without a title only the first table counts: the later ones trace the same execution.
-    const bool is_head = (line.starts_with('|') && line.find(" Thread 1 ") != line.npos) ||
-                         line == "Init part:" || line == "Parallel part:";
+    const bool is_head =
+        names_only_threads(line) || line == "Init part:" || line == "Parallel part:";
     if (has_title ? line.find(title) != line.npos : first_line == 0 && is_head) {
       finish();
       table.emplace(source, model);

@@ -9,6 +9,7 @@
 #include <tuple>
 
 #include "checkers/history/history.hpp"
+#include "checkers/history/loose_fields.hpp"
 #include "checkers/history/text_lines.hpp"
 
 namespace faultrig {
@@ -35,6 +36,27 @@ std::string on_24_hour_clock(std::string_view text) {
     rest = without_blanks(rest.substr(0, rest.size() - 2));
   }
   return fmt::format("{:02}{}", hour, rest);
+}
+
+// "31 Dec 2024", "31-Dec-24" and "December 31, 2024" as "2024-12-31", with what follows them.
+std::optional<std::string> without_month_name(std::string_view text) {
+  const auto skip = [&](const char* marks) {
+    text.remove_prefix(std::min(text.find_first_not_of(marks), text.size()));
+  };
+  int day = take_small_number(text, 2);
+  skip(" -.");
+  constexpr std::string_view months = "janfebmaraprmayjunjulaugsepoctnovdec";
+  const std::size_t month = months.find(loosely_spelled(text.substr(0, 3)));
+  if (text.size() < 3 || !is_ascii_letter(text[0]) || month == months.npos || month % 3 != 0) {
+    return std::nullopt;
+  }
+  while (!text.empty() && is_ascii_letter(text[0])) text.remove_prefix(1);
+  skip(" -.");
+  if (day < 0) day = take_small_number(text, 2);
+  skip(" ,");
+  const int year = take_small_number(text, 4);
+  if (day < 0 || year < 0 || text.starts_with(':')) return std::nullopt;
+  return fmt::format("{}-{}-{}{}", year < 100 ? year + 2000 : year, month / 3 + 1, day, text);
 }
 
 struct LocalDate {
@@ -70,6 +92,7 @@ void normalize_dates(const std::vector<TimeCell>& cells, const std::string& sour
   std::set<std::tuple<int, int, int>> days;
   const TimeCell* example = nullptr;
   for (const TimeCell& cell : cells) {
+    if (auto numeric = without_month_name(*cell.text)) *cell.text = std::move(*numeric);
     const auto date = local_date_in(*cell.text);
     if (!date || date->is_year_first) continue;
     is_day_first = is_day_first || date->first > 12 || date->mark == '.';

@@ -1,5 +1,6 @@
 // Rewrites times as spreadsheets save them into the forms that foreign_times.hpp reads: decimal
-// commas, thousands separators, and dates such as 31.12.2024 9:05:00 or 12/31/2024 9:05:00 PM.
+// commas, thousands separators, and dates such as 31.12.2024 9:05:00, 12/31/2024 9:05:00 PM or
+// 31-Dec-2024.
 //
 // One cell may be ambiguous, as 1,250 and 01/02/2024 are. All time cells of a table use one
 // convention, so the others usually decide. Cost: linear.
