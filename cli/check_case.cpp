@@ -242,6 +242,10 @@ void take_what_the_test_implies(const CheckFlags& flags, CheckCase& loaded) {
     loaded.promise = implied.promise;
     if (!implied.name.empty()) loaded.implied_flags = "--checker " + implied.name;
     if (implied.promise == Promise::eventual) loaded.implied_flags += " --promise eventual";
+    const bool is_log = fs::path(loaded.source).filename().string().starts_with("jepsen.log");
+    if (implied.name == "set-full" && is_log && !test.is_complete) {
+      read.history.add_reading({"the test was interrupted before its final reads", {}, true});
+    }
   }
   const bool is_eventual_counter =
       loaded.checker == "counter" && loaded.promise == Promise::eventual;

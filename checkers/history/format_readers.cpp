@@ -36,6 +36,7 @@ void read_edn(std::string_view text, const ReadOptions& options, const std::stri
       throw HistoryError(source, reader.line(), error.what());
     }
     result.warnings.push_back(cut_off_warning(source, error.line));
+    maps.skip_truncated(error.line);
   }
   finish_maps(maps, options, result);
 }
@@ -47,6 +48,7 @@ void read_json(std::string_view text, const ReadOptions& options, const std::str
   if (add_json_maps(text, source, maps, line)) {
     if (has_event_below(text, line)) throw HistoryError(source, line, "this event has no end");
     result.warnings.push_back(cut_off_warning(source, line));
+    maps.skip_truncated(line);
   }
   finish_maps(maps, options, result);
 }

@@ -12,6 +12,7 @@
 #include "checkers/history/foreign_fields.hpp"
 #include "checkers/history/foreign_words.hpp"
 #include "checkers/history/history.hpp"
+#include "checkers/history/imports/etcd_report.hpp"
 #include "checkers/history/json.hpp"
 #include "checkers/history/loose_fields.hpp"
 #include "checkers/history/loose_json.hpp"
@@ -30,7 +31,10 @@ bool has_any(std::string_view text, std::initializer_list<std::string_view> word
 // Two of: who, what kind of event, which operation. What a logger writes as a map has one at most.
 bool is_event(const Value& map) {
   if (!map.is_map() || map.as_map().empty()) return false;
-  if (is_record(map)) return true;
+  if (is_record(map) || is_etcd_watch(map)) return true;
+  const Value* kind = find_loosely(map, {"kind"});  // of Porcupine's events, which need no client
+  if (kind != nullptr && kind->kind() == Value::Kind::boolean && find_loosely(map, {"id"}))
+    return true;
   const bool says_who = find_loosely(map, {"process", "client", "clientid", "thread", "worker"});
   const bool says_kind = find_loosely(map, {"type", "event", "kind", "status"});
   const bool says_what = find_loosely(map, {"f", "op", "operation", "input"});

@@ -171,6 +171,11 @@ void MapEvents::add(const Value& map, std::int64_t line) {
   }
 }
 
+void MapEvents::skip_truncated(std::int64_t line) {
+  if (records_.is_empty() || porcupine_events_ > 0) return;
+  events_.skipped().add("a truncated record", line, SkippedInput::Risk::explains_anomaly);
+}
+
 History MapEvents::finish(Keyed keyed, bool mends) {
   for (auto& [id, call] : std::exchange(calls_, {})) add_pair(std::move(call), 0);
   records_.feed(events_);

@@ -22,6 +22,9 @@ class MapEvents {
   // Throws HistoryError with the line.
   void add(const Value& map, std::int64_t line);
   bool is_empty() const { return events_.is_empty() && records_.is_empty() && calls_.empty(); }
+  // The text ends inside a map. Without its last event a history is that of a shorter run, but a
+  // record may be a write that others have seen.
+  void skip_truncated(std::int64_t line);
   // As ForeignEvents::finish.
   History finish(Keyed keyed, bool mends = true);
 

@@ -107,7 +107,12 @@ class WrappedText {
     }
     warn(found.commented_line, "events that are commented out were left out");
     if (found.cut_off_line > 0) warnings.push_back(cut_off_warning(source_, found.cut_off_line));
+    const bool lacks_a_record = found.cut_off_line > 0 && is_record(found.events.back().map);
     Histories histories = one_by_one(std::move(found.events), std::move(warnings));
+    if (lacks_a_record) {
+      histories.back().skipped.add("a truncated record", found.cut_off_line,
+                                   SkippedInput::Risk::explains_anomaly);
+    }
     for (AnyHistory& one : histories) {
       for (const std::int64_t line : found.incomplete_lines) {
         one.skipped.add("maps that name an operation, but no process or outcome", line,

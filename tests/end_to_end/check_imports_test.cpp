@@ -62,12 +62,19 @@ TEST_F(CheckImports, the_operations_choose_the_checker) {
       jepsen_call(0, "generate", "nil", "1") + jepsen_call(1, "generate", "nil", "1"), 1));
   const std::string late =
       jepsen_call(0, "broadcast", "1", "1") + jepsen_call(1, "read", "nil", "[]");
-  EXPECT_TRUE(text_gives(late, 1, "lost"));
+  EXPECT_TRUE(text_gives(late, 1, "Lost"));
   EXPECT_TRUE(text_gives(late + jepsen_call(1, "read", "nil", "[1]"), 0, "--checker set-full"));
+  const std::string log = jepsen_log("", {"0\t:invoke\t:broadcast\t1", "0\t:ok\t:broadcast\t1",
+                                          "1\t:invoke\t:read\tnil", "1\t:ok\t:read\t[]"});
+  put("test/jepsen.log", log);
+  EXPECT_TRUE(gives({"test"}, 1));
+  put("test/jepsen.log", log.substr(0, log.rfind("2026")));
+  EXPECT_TRUE(gives({"test"}, 2, "interrupted"));
 }
 
 TEST_F(CheckImports, a_counter_may_lag_until_its_final_reads) {
-  const std::string lags = jepsen_call(0, "add", "4", "4") + jepsen_call(1, "read", "nil", "nil");
+  const std::string lags = jepsen_call(0, "add", "4", "4") + jepsen_call(1, "read", "nil", "nil") +
+                           jepsen_call(1, "read", "nil", "0");
   EXPECT_TRUE(text_gives(lags, 1, "only 4 is possible"));
   EXPECT_TRUE(text_gives(lags + jepsen_call(1, "read", "nil", "4", ":final? true"), 0));
   EXPECT_TRUE(text_gives(lags + jepsen_call(1, "read", "nil", "0", ":final? true"), 1));
@@ -107,7 +114,7 @@ TEST_F(CheckImports, reads_a_jepsen_log_in_json) {
                        "\n",
                        message);
   }
-  EXPECT_TRUE(text_gives(log, 1, "line 5"));
+  EXPECT_TRUE(text_gives(log, 1, "(line 4)"));
 }
 
 TEST_F(CheckImports, versions_are_checked_or_named_as_skipped) {
@@ -130,6 +137,7 @@ TEST_F(CheckImports, versions_are_checked_or_named_as_skipped) {
                              record(5, R"("Op":1,"Value":"b","Version":1)", R"("Err":"ErrMaybe")") +
                              record(7, get, R"("Value":"b","Version":2,"Err":"OK")"),
                          0));
+  EXPECT_TRUE(text_gives(created + R"({"ClientId":1,"Inp)", 2, "a truncated record (line 2)"));
   const std::string written = jepsen_call(0, "write", "[7 [nil 3]]", "[7 [1 3]]");
   EXPECT_TRUE(text_gives(written + jepsen_call(1, "read", "[7 [nil nil]]", "[7 [1 3]]"), 0));
   EXPECT_TRUE(text_gives(written + jepsen_call(1, "read", "[7 [nil nil]]", "[7 [2 3]]"), 1));
@@ -190,8 +198,7 @@ TEST_F(CheckImports, reads_the_requests_and_watches_of_an_etcd_report) {
   put("report/client-3/watch.json", R"({"Request":{"Key":"/","Revision":1,"WithPrefix":true},)"
                                     R"("Responses":[{"IsProgressNotify":true,"Revision":2}]})");
   EXPECT_TRUE(gives({"report"}, 1, "missing watch event"));
-  EXPECT_TRUE(
-      text_gives(create(2, "a") + create(4, "b"), 2, "check the folder of the whole report"));
+  EXPECT_TRUE(text_gives(create(2, "a") + create(4, "b"), 2, "lacks some revisions"));
 }
 
 TEST_F(CheckImports, reads_the_events_of_porcupine) {
@@ -237,7 +244,7 @@ TEST_F(CheckImports, reads_tables_as_spreadsheets_save_them) {
     return text_gives(
         fmt::format("\"client\"{0}\"op\"{0}\"value\"{0}\"start\"{0}\"end\"{0}\"note\"\r\n"
                     "1{0}write{0}7{0}\"{1}\"{0}\"{2}\"{0}\"two\r\n\"\"lines\"\"\"\r\n"
-                    "2{0}read{0}{0}\"{3}\"{0}\"{4}\"{0}\r\n",
+                    "2{0}read{0}nil{0}\"{3}\"{0}\"{4}\"{0}\r\n",
                     mark, cells[0], cells[1], cells[2], cells[3]),
         code, words);
   };
