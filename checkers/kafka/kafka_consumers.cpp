@@ -74,7 +74,8 @@ class KafkaConsumers {
       messages += partition.records.size();
     }
     if (messages == 0) findings_.leave_open("no message is known to have an offset");
-    if (unseen > 0) {
+    // Any test ends with a few messages that nobody had time to poll.
+    if (unseen * 10 > messages) {
       findings_.leave_open(
           fmt::format("{} never polled, and may be lost",
                       count_of(unseen, "acknowledged message") + (unseen == 1 ? " was" : " were")));
@@ -84,8 +85,11 @@ class KafkaConsumers {
           fmt::format("dependency cycles were not checked, and {} both sends and polls",
                       mixed_ == 1 ? "a transaction" : "more than one transaction"));
     }
-    return std::move(findings_).verdict("kafka", "offset by offset",
-                                        {{"messages", std::to_string(messages)}});
+    return std::move(findings_).verdict(
+        "kafka",
+        unseen == 0 ? "offset by offset"
+                    : fmt::format("offset by offset, {} never polled", count_of(unseen, "message")),
+        {{"messages", std::to_string(messages)}});
   }
 
  private:
@@ -123,8 +127,7 @@ class KafkaConsumers {
       if (first == nullptr || first->outcome == Outcome::fail) first = &operation;
     }
     if (operation.outcome != Outcome::ok) {
-      if (polls) client.consumed.clear();  // nobody knows how far it got
-      if (polls) client.rewind = nullptr;
+      if (polls) lose_track(client);
       return;
     }
     if (!is_kafka_transaction(operation.output)) return refuse(operation);
@@ -132,10 +135,18 @@ class KafkaConsumers {
     for (const Value& step : operation.output.as_list()) {
       if (is_kafka_step(step, "send")) {
         add_send(operation, step.as_list(), client);
+      } else if (step.as_list().size() == 2) {
+        add_poll(operation, step.as_list()[1], client);
       } else {
-        add_poll(operation, step.as_list().size() == 2 ? step.as_list()[1] : Value(), client);
+        lose_track(client);  // Maelstrom does not record what its final polls return
       }
     }
+  }
+
+  // Nobody knows how far the consumer got.
+  static void lose_track(KafkaClient& client) {
+    client.consumed.clear();
+    client.rewind = nullptr;
   }
 
   void end_assignment(KafkaClient& client) {

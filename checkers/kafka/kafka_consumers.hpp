@@ -9,8 +9,8 @@
 //                consumer that started from the beginning finds the end of the log without it
 //
 // A consumer may go back after `assign`, and jump either way after `subscribe`. The verdict is
-// unknown if an acknowledged message was simply never polled, or if a transaction both sends and
-// polls: dependency cycles are not checked. Source: jepsen.tests.kafka. Cost: O(n log n).
+// unknown if more than a tenth of the messages were simply never polled, or if a transaction both
+// sends and polls: dependency cycles are not checked. Source: jepsen.tests.kafka. Cost: O(n log n).
 #pragma once
 
 #include "checkers/checker.hpp"

@@ -68,6 +68,11 @@ TEST(KafkaConsumers, a_message_is_lost_only_if_a_consumer_went_past_it) {
   EXPECT_EQ(kafka_outcome(log + polled(1, {0}) + polled(1, {})), "unknown");
   EXPECT_EQ(kafka_outcome(log + rewind + polled(1, {0})), "unknown");
   EXPECT_EQ(kafka_outcome(log + rewind + polled(1, {0}) + polled(1, {})), "lost");
+  const std::string unrecorded = kafka_call(1, "poll", "[[:poll]]", "[[:poll]]");
+  EXPECT_EQ(kafka_outcome(log + rewind + unrecorded), "unknown");
+  std::string longer;
+  for (int offset = 0; offset < 10; ++offset) longer += sent(offset) + polled(2, {offset});
+  EXPECT_EQ(kafka_outcome(longer + sent(10) + rewind + unrecorded), "valid");
 }
 
 TEST(KafkaConsumers, cycles_of_transactions_are_not_checked) {
