@@ -123,9 +123,9 @@ void MapEvents::add_porcupine_event(const Value& event, bool is_return, std::int
   const auto call = calls_.find(id);
   if (is_return == (call == calls_.end())) {
     throw HistoryError(source_, line,
-                       fmt::format(is_return ? "the return with Id {} has no call"
-                                             : "a call with Id {} is already in flight",
-                                   id.to_string()));
+                       is_return
+                           ? fmt::format("the return with Id {} has no call", id.to_string())
+                           : fmt::format("a call with Id {} is already in flight", id.to_string()));
   }
   const Value position(++porcupine_events_);
   if (!is_return) {

@@ -211,8 +211,8 @@ TEST(RevisionedKv, agrees_with_a_search_over_all_orders) {
   int invalid = 0;
   for (int seed = 0; seed < histories; ++seed) {
     Dice dice(seed);
-    const auto operations =
-        random_requests(dice, 3 + seed % 5, 20 * (seed % 3), 20, seed % 2 == 0 ? 2 : 1000);
+    const auto operations = random_requests(dice, 3 + seed % 5, std::uint64_t{20} * (seed % 3), 20,
+                                            seed % 2 == 0 ? 2 : 1000);
     const bool expected = has_plain_order(operations, {});
     const Verdict verdict = check_revisions(operations);
     std::string listing;
