@@ -13,6 +13,7 @@
 #include "checkers/history/event.hpp"
 #include "checkers/history/foreign_fields.hpp"
 #include "checkers/history/history.hpp"
+#include "checkers/history/imports/table_times.hpp"
 #include "checkers/history/json.hpp"
 #include "checkers/history/loose_fields.hpp"
 #include "checkers/history/loose_json.hpp"
@@ -81,6 +82,25 @@ Cells cells_of(std::string_view line, char separator) {
   return cells;
 }
 
+// Takes the next row off the text. A cell in quotes may span lines, if its quotes are ever closed.
+std::string_view take_row(std::string_view& text, char separator) {
+  bool is_quoted = false, may_open = true;
+  std::size_t end = 0;
+  for (; end < text.size() && separator != '|' && (is_quoted || text[end] != '\n'); ++end) {
+    const char c = text[end];
+    if (c == '"' && (is_quoted || may_open)) {
+      is_quoted = !is_quoted;
+      may_open = true;  // two quotes stand for one
+    } else if (!is_quoted) {
+      may_open = c == separator || (may_open && c == ' ');
+    }
+  }
+  if (is_quoted || separator == '|') end = std::min(text.find('\n'), text.size());
+  const std::string_view row = text.substr(0, end);
+  text.remove_prefix(std::min(end + 1, text.size()));
+  return row;
+}
+
 // Whether it is Markdown's line below the column names: |---|:--:|
 bool is_rule(std::string_view line) {
   return line.find("--") != line.npos && line.find_first_not_of("|-: \t\r+") == line.npos;
@@ -88,7 +108,11 @@ bool is_rule(std::string_view line) {
 
 std::string column_name(std::string_view cell) {
   cell = cell.substr(std::min(cell.find_first_not_of(":*_ \""), cell.size()));
-  return loosely_spelled(cell.substr(0, cell.find_last_not_of("*_ \"") + 1));
+  std::string name = loosely_spelled(cell.substr(0, cell.find_last_not_of("*_ \"") + 1));
+  // "Start Time (ms)" is start_time_ms.
+  std::string joined = name.ends_with("(s)") ? name.substr(0, name.size() - 3) + "sec" : name;
+  std::erase_if(joined, [](char c) { return c == ' ' || c == '(' || c == ')'; });
+  return meaning_of(joined).kind == FieldKind::unheard ? name : joined;
 }
 
 struct Header {
@@ -169,6 +193,12 @@ class TableReader {
     const auto is_empty = [](const std::string& cell) { return cell.empty(); };
     if (std::all_of(cells.begin(), cells.end(), is_empty)) return;
     if (cells.size() == 1) {  // text below the table
+      for (const char other : separators) {
+        if (other == header_.separator || cells_of(line, other).size() != header_.names.size())
+          continue;
+        if (without_blanks(line).find(' ') != line.npos) continue;  // a sentence
+        refuse(number, "this row has another separator than the header");
+      }
       if (below_ == 0) below_ = number;
       return;
     }
@@ -183,15 +213,24 @@ class TableReader {
     rows_.emplace_back(number, std::move(cells));
   }
 
-  std::vector<FoundMap> maps() const {
+  char separator() const { return header_.separator; }
+
+  std::vector<FoundMap> maps() {
     if (rows_.empty()) refuse(header_line_, "this table names its columns, and has no rows");
+    normalize_times(time_cells(), header_.separator, source_);
     const std::size_t type = column_of_types();
     if (type >= header_.names.size()) expect_types();
     std::vector<FoundMap> maps;
     for (const auto& [number, cells] : rows_) {
       Value map = type < header_.names.size() ? event_in(cells, type) : record_in(cells);
       if (type >= header_.names.size() && !is_record(map)) {
-        refuse(number, std::string(columns_wanted));
+        const std::string time = FieldReader().read(map).odd_time;
+        const bool has_start = std::ranges::any_of(header_.names, [](const std::string& name) {
+          return meaning_of(name).kind == FieldKind::start;
+        });
+        refuse(number, !time.empty() ? cannot_read_time(time)
+                       : has_start   ? "this row has no start time"
+                                     : std::string(columns_wanted));
       }
       maps.push_back({std::move(map), number, false, false, false});
     }
@@ -201,6 +240,24 @@ class TableReader {
  private:
   [[noreturn]] void refuse(std::int64_t line, std::string rule) const {
     throw HistoryError(source_, line, std::move(rule));
+  }
+
+  std::vector<TimeCell> time_cells() {
+    std::vector<FieldKind> kinds;
+    for (const std::string& name : header_.names) kinds.push_back(meaning_of(name).kind);
+    const auto has = [&](FieldKind kind) { return std::ranges::count(kinds, kind) > 0; };
+    const bool lacks_end =
+        has(FieldKind::start) && !has(FieldKind::end) && !has(FieldKind::duration);
+    std::vector<TimeCell> cells;
+    for (std::size_t i = 0; i < kinds.size(); ++i) {
+      const std::string& name = header_.names[i];
+      const bool is_time = kinds[i] == FieldKind::moment || kinds[i] == FieldKind::start ||
+                           kinds[i] == FieldKind::end || kinds[i] == FieldKind::duration ||
+                           (lacks_end && (name == "return" || name == "response"));
+      if (!is_time) continue;
+      for (auto& [number, row] : rows_) cells.push_back({&row[i], number});
+    }
+    return cells;
   }
 
   // The one in which all cells are types of events; beyond the last where there is none. A status
@@ -295,11 +352,13 @@ std::optional<std::vector<FoundMap>> find_table(std::string_view text, const std
   std::optional<TableReader> table;
   bool is_whole = true;
   for (std::int64_t number = 1; !text.empty(); ++number) {
-    const std::string_view line = take_line(text, is_whole);
     if (table) {
-      table->add(line, number);
+      const std::string_view row = take_row(text, table->separator());
+      table->add(row, number);
+      number += std::ranges::count(row, '\n');
       continue;
     }
+    const std::string_view line = take_line(text, is_whole);
     if (static_cast<std::size_t>(number) > lines_before_header) return std::nullopt;
     std::optional<Header> header = header_in(line);
     if (!header) continue;
@@ -309,6 +368,21 @@ std::optional<std::vector<FoundMap>> find_table(std::string_view text, const std
     table.emplace(std::move(*header), source, number);
   }
   return table ? std::optional(table->maps()) : std::nullopt;
+}
+
+bool begins_with_table(std::string_view text) {
+  bool is_whole = true;
+  for (std::size_t i = 0; i < lines_before_header && !text.empty(); ++i) {
+    const std::string_view line = take_line(text, is_whole);
+    if (line.find('{') != line.npos) return false;
+    const auto header = header_in(line);
+    if (!header) continue;
+    // Prose above a history may list its fields, too.
+    const std::string_view row = without_blanks(take_row(text, header->separator));
+    return !row.starts_with('{') && !row.starts_with('[') &&
+           cells_of(row, header->separator).size() == header->names.size();
+  }
+  return false;
 }
 
 bool is_table_without_names(std::string_view text) {
