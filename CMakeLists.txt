@@ -28,15 +28,21 @@ find_library(FAULTRIG_CGRAPH cgraph REQUIRED)
 # library contributes only the formats that we use.
 find_library(FAULTRIG_ARCHIVE NAMES libarchive.a archive REQUIRED)
 find_library(FAULTRIG_CRYPTO crypto REQUIRED)  # OpenSSL
+find_library(FAULTRIG_RE2 re2 REQUIRED)
 find_package(Boost 1.81 REQUIRED COMPONENTS filesystem)
-set(shared_libraries ${FAULTRIG_ARCHIVE} ${FAULTRIG_CRYPTO} Boost::filesystem)
+set(shared_libraries ${FAULTRIG_ARCHIVE} ${FAULTRIG_CRYPTO} ${FAULTRIG_RE2} Boost::filesystem)
 if(FAULTRIG_ARCHIVE MATCHES "\\.a$")
   list(APPEND shared_libraries nettle bz2 lzma zstd z -Wl,--gc-sections)
 endif()
 # The static programs do without these, so the files that use them are in batches of their own.
 list(TRANSFORM shared_libraries REPLACE ".+" "$<$<NOT:$<BOOL:$<TARGET_PROPERTY:FAULTRIG_STATIC>>>:\\0>")
 
-faultrig_layer(harness harness APART harness/archives.cpp harness/base64.cpp DEPENDS faultrig_checkers)
+faultrig_layer(harness harness
+               APART harness/archives.cpp harness/base64.cpp
+                     harness/plan/log_expression.cpp harness/crash/exit_cause.cpp  # RE2 and its users
+                     harness/plan/failure_policy.cpp harness/plan/manifest.cpp harness/plan/manifest_life.cpp
+                     harness/run/run.cpp harness/run/run_watch.cpp harness/run/supervisor.cpp
+               DEPENDS faultrig_checkers)
 target_link_libraries(faultrig_harness INTERFACE ${shared_libraries})
 faultrig_layer(live live
                EXCLUDE live/clock/image live/docker/holder_main.cpp

@@ -1,6 +1,9 @@
-// A regular expression of a manifest, looked for in the lines of nodes' logs. The grammar is
-// ECMAScript's, as std::regex reads it, and groups may have names: `term (?<term>\d+)`. <regex> is
-// dear to compile, so it is included here alone.
+// A regular expression of a manifest, searched for in the lines of nodes' logs. The grammar is
+// ECMAScript's, as std::regex reads it, and groups may have names: `term (?<term>\d+)`.
+//
+// The expression is translated for RE2, which matches in time linear in the line. RE2 has no
+// lookaheads and backreferences. An expression with these is matched by std::regex, on the lines
+// that pass RE2 without them, and gives up after a fixed number of steps.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +21,6 @@ class LogExpression {
   // Throws std::invalid_argument with the reason for a text that is no expression.
   explicit LogExpression(const std::string& text);
 
-  // A line of over 4,096 bytes has none: expressions take their time.
   bool is_in(std::string_view line) const;
   // Nothing if it is not in the line; else the number with which its first group begins, and
   // `otherwise` for an expression without a group or a group without a number.
@@ -29,6 +31,13 @@ class LogExpression {
   // Nothing if it is not in the line; else a map of its named groups that took part, numbers as
   // numbers.
   std::optional<Value> fields_in(std::string_view line) const;
+  // The same, and whether the line was too expensive to search. The other functions treat such a
+  // line as one without a match.
+  struct Search {
+    std::optional<Value> fields;
+    bool gave_up = false;
+  };
+  Search search(std::string_view line) const;
 
  private:
   struct Compiled;

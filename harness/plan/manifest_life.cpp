@@ -4,9 +4,11 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <stdexcept>
 #include <utility>
 
 #include "harness/errors.hpp"
+#include "harness/plan/log_expression.hpp"
 #include "harness/plan/manifest_words.hpp"
 #include "harness/plan/unit_name.hpp"
 #include "harness/store.hpp"
@@ -176,6 +178,18 @@ void read_life(const TomlTable& root, TargetManifest& manifest) {
   logs.expect_only({"keep"});
   manifest.kept_logs = logs.texts("keep", {});
   manifest.client = root.table("client").plain();
+}
+
+// Here and not in manifest_words.cpp, which the static programs link without RE2.
+std::string read_expression(const Options& options, const char* name) {
+  std::string text = options.text(name, "");
+  try {
+    [[maybe_unused]] const LogExpression compiles(text);
+  } catch (const std::invalid_argument& error) {
+    throw options.error(name, fmt::format("`{}.{}` is no regular expression: {}", options.table(),
+                                          name, error.what()));
+  }
+  return text;
 }
 
 }  // namespace faultrig

@@ -6,7 +6,6 @@
 #include <stdexcept>
 
 #include "harness/errors.hpp"
-#include "harness/plan/log_expression.hpp"
 #include "harness/plan/plan_fields.hpp"
 
 namespace faultrig {
@@ -90,17 +89,6 @@ std::chrono::milliseconds read_length(const Options& options, const char* name,
   } catch (const UsageError& error) {
     throw options.error(name, error.message, error.hint);
   }
-}
-
-std::string read_expression(const Options& options, const char* name) {
-  std::string text = options.text(name, "");
-  try {
-    [[maybe_unused]] const LogExpression compiles(text);
-  } catch (const std::invalid_argument& error) {
-    throw options.error(name, fmt::format("`{}.{}` is no regular expression: {}", options.table(),
-                                          name, error.what()));
-  }
-  return text;
 }
 
 std::vector<std::string> read_command(const Options& options, const char* name,

@@ -41,34 +41,76 @@ struct Unforeseen {};
 namespace faultrig {
 namespace {
 
+// The parser and the converter recurse once for each part of a key.
+constexpr int max_key_parts = 32;
+constexpr int max_nesting = 300;
+
+// The index after the string that begins at `at`.
+std::size_t end_of_string(std::string_view text, std::size_t at) {
+  const char quote = text[at];
+  const std::string triple(3, quote);
+  const bool is_multiline = text.substr(at).starts_with(triple);
+  for (at += is_multiline ? 3 : 1; at < text.size(); ++at) {
+    if (text[at] == '\\' && quote == '"') {
+      ++at;
+    } else if (is_multiline && text.substr(at).starts_with(triple)) {
+      return std::min(text.find_first_not_of(quote, at), text.size());
+    } else if (!is_multiline && text[at] == quote) {
+      return at + 1;
+    }
+  }
+  return text.size();
+}
+
+void refuse_long_keys(std::string_view text, const std::string& file) {
+  int dots = 0;
+  for (std::size_t at = 0; at < text.size();) {
+    const char c = text[at];
+    if (c == '=' || c == ',' || c == '\n') dots = 0;
+    if (c == '.' && ++dots == max_key_parts) {
+      const std::string_view before = text.substr(0, at);
+      throw UsageError(fmt::format("a key has more than {} dotted parts", max_key_parts), "", file,
+                       1 + static_cast<int>(std::ranges::count(before, '\n')), 1);
+    }
+    at = c == '"' || c == '\'' ? end_of_string(text, at) : c == '#' ? text.find('\n', at) : at + 1;
+  }
+}
+
 class Converter {
  public:
   Converter(const std::string& file, Days days) : file_(file), days_(days) {}
 
-  TomlTable table(const toml::table& source, const std::string& path) const {
+  TomlTable table(const toml::table& source, const std::string& path, int depth) const {
+    refuse_deep(source, depth);
     TomlTable result;
     result.line = static_cast<int>(source.source().begin.line);
     result.column = static_cast<int>(source.source().begin.column);
     result.options = Options(file_, path, result.line, result.column);
-    for (const auto& [key, node] : source) add(result, key, node, path);
+    for (const auto& [key, node] : source) add(result, key, node, path, depth + 1);
     return result;
   }
 
  private:
-  void add(TomlTable& result, const toml::key& key, const toml::node& node,
-           const std::string& path) const {
+  void refuse_deep(const toml::node& node, int depth) const {
+    if (depth <= max_nesting) return;
+    throw UsageError(fmt::format("tables and lists are nested more than {} deep", max_nesting), "",
+                     file_, std::max(1, static_cast<int>(node.source().begin.line)), 1);
+  }
+
+  void add(TomlTable& result, const toml::key& key, const toml::node& node, const std::string& path,
+           int depth) const {
     const std::string name(key.str());
     const std::string full = path.empty() ? name : path + "." + name;
     if (const toml::table* inner = node.as_table()) {
-      result.tables.emplace(name, table(*inner, full));
+      result.tables.emplace(name, table(*inner, full, depth));
       if (!inner->is_inline()) return;
     }
     if (const toml::array* array = node.as_array(); array && is_list_of_tables(*array)) {
       std::vector<TomlTable>& list = result.lists[name];
-      for (const toml::node& item : *array) list.push_back(table(*item.as_table(), full));
+      for (const toml::node& item : *array) list.push_back(table(*item.as_table(), full, depth));
       return;
     }
-    result.options.set(name, value(node, full), static_cast<int>(key.source().begin.line),
+    result.options.set(name, value(node, full, depth), static_cast<int>(key.source().begin.line),
                        static_cast<int>(key.source().begin.column));
   }
 
@@ -77,20 +119,21 @@ class Converter {
                                          [](const toml::node& item) { return item.is_table(); });
   }
 
-  Value value(const toml::node& node, const std::string& path) const {
+  Value value(const toml::node& node, const std::string& path, int depth) const {
+    refuse_deep(node, depth);
     if (const auto* integer = node.as_integer()) return Value(integer->get());
     if (const auto* real = node.as_floating_point()) return Value(real->get());
     if (const auto* truth = node.as_boolean()) return Value(truth->get());
     if (const auto* text = node.as_string()) return Value(text->get());
     if (const auto* array = node.as_array()) {
       Value::List items;
-      for (const toml::node& item : *array) items.push_back(value(item, path));
+      for (const toml::node& item : *array) items.push_back(value(item, path, depth + 1));
       return Value(std::move(items));
     }
     if (const auto* inner = node.as_table()) {
       Value::Map fields;
       for (const auto& [key, item] : *inner) {
-        fields.emplace_back(std::string(key.str()), value(item, path));
+        fields.emplace_back(std::string(key.str()), value(item, path, depth + 1));
       }
       return Value(std::move(fields));
     }
@@ -200,8 +243,9 @@ const std::vector<TomlTable>& TomlTable::list(const std::string& name) const {
 }
 
 TomlTable read_toml(std::string_view text, const std::string& file, Days days) {
+  refuse_long_keys(text, file);
   try {
-    return Converter(file, days).table(toml::parse(text, std::string_view(file)), "");
+    return Converter(file, days).table(toml::parse(text, std::string_view(file)), "", 0);
   } catch (const toml::parse_error& error) {
     const toml::source_position& place = error.source().begin;
     const std::string_view what = error.description();

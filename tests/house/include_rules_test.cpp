@@ -145,8 +145,9 @@ TEST(IncludeRules, heavy_libraries_stay_in_their_place) {
       {"graphviz/", {"reports/cycle_graph.cpp"}},
       {"toml++/", {"harness/plan/toml_reader.cpp"}},
       {"regex", {"harness/plan/log_expression.cpp", "tests/"}},
+      {"re2/", {"harness/plan/log_expression.cpp"}},
       {"CLI/", {"cli/"}},
-      {"lua5.4/", {"checkers/lua/lua_script.cpp", "checkers/lua/lua_values.cpp"}},
+      {"lua5.4/", {"checkers/lua/"}},
       {"libssh/", {"live/ssh/session.cpp"}},
       {"yaml-cpp/", {"live/compose/yaml_tree.cpp"}},
       // Suites and classes are carried out by processes, which one file starts.

@@ -1,9 +1,14 @@
 #include "harness/plan/log_expression.hpp"
 
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include <regex>
 #include <stdexcept>
 #include <string>
+#include <vector>
+
+#include "harness/random.hpp"
 
 namespace faultrig {
 namespace {
@@ -20,10 +25,58 @@ TEST(LogExpression, WithoutANumberSaysWhatItWasTold) {
   EXPECT_EQ(LogExpression("leader(, term (\\d+))?").number_in("the leader", 3), 3);
 }
 
-TEST(LogExpression, LeavesOverlongLinesAlone) {
-  const std::string line = "ready" + std::string(4'091, '.');
-  EXPECT_TRUE(LogExpression("ready").is_in(line));
-  EXPECT_FALSE(LogExpression("ready").is_in(line + "."));
+TEST(LogExpression, SearchesLinesOfAnyLength) {
+  const std::string line = std::string(1'000'000, '.') + "term 7";
+  EXPECT_EQ(LogExpression(R"(.*term (\d+))").whole_number_in(line), 7);
+  EXPECT_EQ(LogExpression(R"(term (?!0)(\d+))").whole_number_in(line), 7);
+}
+
+TEST(LogExpression, DoesNotBacktrack) {
+  const std::string line = "snapshot of the state machine was written to the disk in time.";
+  for (const char* pattern : {R"(^(\w+\s?)+ leads)", R"(^(?!debug)(\w+\s?)+ leads)"}) {
+    const LogExpression::Search search = LogExpression(pattern).search(line);
+    EXPECT_FALSE(search.fields || search.gave_up) << pattern;
+  }
+}
+
+TEST(LogExpression, SaysWhenBacktrackingGivesUp) {
+  EXPECT_TRUE(LogExpression("^.*(?=x)").search(std::string(1'000'000, 'a')).gave_up);
+  EXPECT_EQ(LogExpression(R"((?<who>\w+) votes for \1)").fields_in("n2 votes for n2"),
+            Value::map({{"who", "n2"}}));
+}
+
+// The reference is std::regex, which matched all patterns in earlier releases.
+TEST(LogExpression, MatchesAsEcmaScriptDoes) {
+  const std::vector<std::string> atoms = {
+      "a",    "b",   " ",   ".",           "\\d",     "\\s",  "\\W",      "[^a]", "[]",      "[^]",
+      "[a-]", "\\.", "\\z", "[[:alpha:]]", "\\u0061", "\xc3", "[\\b\\v]", "]",    "(?:a|ab)"};
+  const std::vector<std::string> repeats = {"", "", "", "*", "+", "?", "*?", "{02}", "{1,2}?"};
+  const std::vector<std::string> others = {"^", "$", "\\b", "\\B", "(?=a)", "(?!b)", "(?=[ab]1)"};
+  constexpr std::string_view bytes = "aaabb1 .z]-\r\v\xc3";
+  Random rng(1);
+  const auto piece = [&] {
+    return rng.below(6) == 0 ? rng.pick(others) : rng.pick(atoms) + rng.pick(repeats);
+  };
+  int matches = 0;
+  for (int round = 0; round < 400; ++round) {
+    const std::string before = piece(), inside = piece() + piece();
+    const std::string after = ")" + (rng.below(8) == 0 ? "\\1" : piece());
+    const LogExpression expression(fmt::format("{}(?<g>{}{}", before, inside, after));
+    const std::regex reference(fmt::format("{}({}{}", before, inside, after));
+    for (int lines = 0; lines < 30; ++lines) {
+      std::string line;
+      for (auto size = rng.below(9); size > 0; --size) line += bytes[rng.below(bytes.size())];
+      std::smatch groups;
+      const std::optional<Value> fields = expression.fields_in(line);
+      ASSERT_EQ(fields.has_value(), std::regex_search(line, groups, reference))
+          << before << "(" << inside << after << " in " << line;
+      if (!fields || !fields->find("g")->is_string()) continue;
+      ASSERT_EQ(fields->find("g")->as_string(), groups[1].str())
+          << before << "(" << inside << after << " in " << line;
+      ++matches;
+    }
+  }
+  EXPECT_GT(matches, 1'000);
 }
 
 TEST(LogExpression, NamesItsGroups) {
@@ -38,6 +91,9 @@ TEST(LogExpression, NamesItsGroups) {
 
 TEST(LogExpression, RefusesWhatIsNone) {
   EXPECT_THROW(LogExpression("leader ("), std::invalid_argument);
+  EXPECT_THROW(LogExpression("(?<=term )(?<term>1)"), std::invalid_argument);
+  EXPECT_THROW(LogExpression(std::string(9'000, '(') + std::string(9'000, ')')),
+               std::invalid_argument);
 }
 
 }  // namespace
