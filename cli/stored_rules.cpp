@@ -65,6 +65,9 @@ std::vector<NodeEvent> events_in_logs(const fs::path& run, const Asked& asked, R
   };
   LogWatch patterns(asked.manifest);
   patterns.tell(keep);
+  patterns.on_unread([&](const NodeName& node, const std::string& event, std::string_view why) {
+    watch.note_unread(node, event, now, why);
+  });
   TraceContinuity continuity;
   for (const StoredLog& log : logs_of_run(run)) {
     each_line(log, 0, [&](std::string_view line, Time at) {
@@ -91,14 +94,21 @@ NodeName node_of_log(const fs::path& file) {
   return is_ours ? folder.string() : file.stem().string();
 }
 
-void take_log(const fs::path& file, LogWatch& patterns, RuleJudge& judge, Time& line_number) {
+void take_log(const fs::path& file, const TargetManifest& manifest, LogWatch& patterns,
+              RuleJudge& judge, Time& line_number) {
   const NodeName node = node_of_log(file);
   line_number = {};
   TraceContinuity continuity;
   each_line({node, false, file, {{}}}, 0, [&](std::string_view line, Time) {
     ++line_number;
     const auto event = line.starts_with('{') ? read_trace_line(node, line) : std::nullopt;
-    if (!event) return patterns.take(node, std::string(line));
+    if (!event) {
+      const std::string name = event_named_in(line);
+      if (!manifest.events.contains(name)) {
+        judge.note_unread(node, name, line_number, "is not valid JSON");
+      }
+      return patterns.take(node, std::string(line));
+    }
     const bool is_numbered = event->fields.find("seq") != nullptr;
     if (is_numbered && continuity.take(*event) == TraceContinuity::Place::gap) judge.note_gap(node);
     judge.take({node, event->event, event->fields, line_number});
@@ -118,12 +128,17 @@ Verdict judge_logs(const std::vector<std::string>& files, const std::string& rul
   patterns.tell([&](const TraceEvent& event) {
     judge.take({event.node, event.event, event.fields, line_number});
   });
-  for (const std::string& file : files) {
+  patterns.on_unread([&](const NodeName& node, const std::string& event, std::string_view why) {
+    judge.note_unread(node, event, line_number, why);
+  });
+  std::vector<std::string> sorted = files;  // functions in Lua see the order of the logs
+  std::ranges::stable_sort(sorted, {}, node_of_log);
+  for (const std::string& file : sorted) {
     if (!fs::is_regular_file(file)) {
       throw UsageError(fmt::format("--rules: there is no log {}", file),
                        "name a run folder, or the log of each node");
     }
-    take_log(file, patterns, judge, line_number);
+    take_log(file, asked.manifest, patterns, judge, line_number);
   }
   judge.finish({});
   Verdict verdict;
@@ -167,6 +182,7 @@ void judge_stored_rules(const fs::path& run, const std::string& rules, RunRecord
   record.traces.reset();
   record.simulation.reset();
   watch.note_in(record);
+  note_unread_trace_lines(run, events_of(asked.rules), record);
 }
 
 }  // namespace faultrig

@@ -94,6 +94,9 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
   }
   LogWatch logs(manifest);
   logs.serve_triggers(nemesis.triggers->names());
+  logs.on_unread([&](const NodeName& node, const std::string& event, std::string_view why) {
+    rules.note_unread(node, event, ground.driver.now(), why);
+  });
   std::optional<LogClock> log_clock;
   if (ground.folder != nullptr) {
     logs.follow(parts, callbacks);
@@ -111,7 +114,8 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
   }
   RunRecord record = run_experiment(plan, parts, callbacks);
   if (log_clock) log_clock->look(ground.driver.now());
-  logs.look(ground.driver.now());  // the last lines
+  logs.read_to_end();
+  if (logs.has_fallen_behind()) rules.note_delay();
   for (RunObserver* observer : observers) observer->note_in(record);
   rules.note_in(record);
   elections.note_in(record);

@@ -15,8 +15,8 @@ namespace {
 constexpr const char* says_ready = "^faultrig: ready$";
 constexpr const char* says_leader = "^faultrig: leader (\\d+)( \\(term\\))?$";
 constexpr const char* says_position = "^faultrig: position (\\d+)$";
-constexpr std::size_t max_partial_line = 65'536;  // far more than any pattern looks at
-constexpr std::size_t backlog_bytes = 1 << 20;    // read_from returns no more at once
+constexpr std::size_t max_line_bytes = 64 << 20;
+constexpr std::size_t backlog_bytes = 1 << 20;  // read_from returns no more at once
 
 }  // namespace
 
@@ -76,25 +76,48 @@ std::optional<AwaitedNode> LogWatch::missing() const {
 
 void LogWatch::look(Time now) {
   next_look_ = now + interval_;
+  for (auto& [node, log] : logs_) has_fallen_behind_ = read_more(node, log) || has_fallen_behind_;
+}
+
+void LogWatch::read_to_end() {
   for (auto& [node, log] : logs_) {
-    const std::string text = read_from(log.file, log.read);
-    has_fallen_behind_ = has_fallen_behind_ || text.size() >= backlog_bytes;
-    log.partial += text;
-    std::size_t start = 0;
-    for (std::size_t end; (end = log.partial.find('\n', start)) != std::string::npos;) {
-      take(node, log.partial.substr(start, end - start));
-      start = end + 1;
+    std::error_code missing;
+    const std::uintmax_t size = std::filesystem::file_size(log.file, missing);
+    while (read_more(node, log)) {
+      has_fallen_behind_ = true;
+      if (log.read >= size) break;  // a node that was not ours to stop goes on writing
     }
-    log.partial = log.partial.substr(start, max_partial_line);
   }
+}
+
+// Returns whether more may be waiting.
+bool LogWatch::read_more(const NodeName& node, Log& log) {
+  const std::string text = read_from(log.file, log.read);
+  for (std::size_t start = 0; start < text.size();) {
+    const std::size_t end = std::min(text.find('\n', start), text.size());
+    if (!log.is_cut) log.partial.append(text, start, end - start);
+    if (!log.is_cut && log.partial.size() > max_line_bytes) {
+      log.is_cut = true;
+      for (const auto& [name, expression] : events_) {
+        if (unread_) unread_(node, name, "is longer than 64 MiB");
+      }
+    }
+    if (end == text.size()) break;
+    if (!std::exchange(log.is_cut, false)) take(node, log.partial);
+    log.partial.clear();
+    start = end + 1;
+  }
+  return text.size() >= backlog_bytes;
 }
 
 void LogWatch::take(const NodeName& node, const std::string& line) {
   if (ready_ && !ready_nodes_.contains(node) && ready_->is_in(line)) ready_nodes_.insert(node);
   if (!tell_) return;
   for (const auto& [name, expression] : events_) {
-    if (std::optional<Value> fields = expression.fields_in(line)) {
-      tell_({node, name, std::move(*fields)});
+    LogExpression::Search search = expression.search(line);
+    if (search.fields) tell_({node, name, std::move(*search.fields)});
+    if (search.gave_up && unread_) {
+      unread_(node, name, "takes its pattern too long; avoid lookaheads and backreferences");
     }
   }
   if (const auto position = position_ ? position_->whole_number_in(line) : std::nullopt) {

@@ -9,6 +9,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -34,6 +35,12 @@ class LogWatch final : public RunObserver {
   void take(const NodeName& node, const std::string& line);
   // Reads what is new in the logs.
   void look(Time now);
+  // Reads the logs to their ends, after the nodes have stopped.
+  void read_to_end();
+  // `listener` hears of each line that may have been an event and could not be searched.
+  using Unread =
+      std::function<void(const NodeName& node, const std::string& event, std::string_view why)>;
+  void on_unread(Unread listener) { unread_ = std::move(listener); }
   // Whether a log has ever grown faster than it was read.
   bool has_fallen_behind() const { return has_fallen_behind_; }
 
@@ -42,7 +49,9 @@ class LogWatch final : public RunObserver {
     std::filesystem::path file;
     std::uint64_t read = 0;  // bytes
     std::string partial;     // a line without its end
+    bool is_cut = false;     // that line is too long to keep
   };
+  bool read_more(const NodeName& node, Log& log);
   void take_leader(const NodeName& node, const std::string& line);
   std::optional<AwaitedNode> missing() const;
 
@@ -57,6 +66,7 @@ class LogWatch final : public RunObserver {
   Duration interval_ = std::chrono::milliseconds(100);
   Time next_look_{};  // on the clock of the run
   std::function<void(const TraceEvent&)> tell_;
+  Unread unread_;
 };
 
 }  // namespace faultrig

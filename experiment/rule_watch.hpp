@@ -5,6 +5,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -42,6 +43,14 @@ class RuleWatch final : public RunObserver {
   void take(NodeEvent event);
   // Something that this node said was lost.
   void note_gap(const std::string& node) { judge_.note_gap(node); }
+  // As in RuleJudge.
+  void note_unread(const std::string& node, const std::string& event, Time at,
+                   std::string_view why) {
+    judge_.note_unread(node, event, at, why);
+  }
+  void note_delay() {
+    if (reads_logs_) judge_.note_delay();
+  }
   // Notes a fault that has begun, ended or gone on. Nodes that are replaced start empty.
   void note_fault(const FaultRecord& fault);
 

@@ -6,6 +6,7 @@
 #include <chrono>
 
 #include "experiment/conduct.hpp"
+#include "experiment/rule_watch.hpp"
 #include "experiment/run_folder.hpp"
 #include "experiment/sifting.hpp"
 #include "harness/errors.hpp"
@@ -21,6 +22,7 @@
 #include "runner/error_exit.hpp"
 #include "runner/hints/hints.hpp"
 #include "runner/interruption.hpp"
+#include "runner/log_lines.hpp"
 #include "runner/long_run/long_run.hpp"
 #include "runner/machine/machine_ground.hpp"
 #include "runner/machine/machine_turn.hpp"
@@ -82,6 +84,7 @@ class LiveRunner final : public InProcessRunner {
     const RunFolder& folder = *stored;
     const RunPlan plan = plan_for(request);
     Workload workload = experiment.workload();
+    const std::vector<std::string> events = events_of(read_rules(experiment.manifest, plan));
     std::optional<LongRun> long_run;
     if (plan.keep_last.count() > 0) long_run.emplace(plan, workload, folder, output_.quiet);
     RunRecord record =
@@ -91,6 +94,7 @@ class LiveRunner final : public InProcessRunner {
       std::string strange = strange_trace_lines(folder.path(), node.name);
       if (!strange.empty()) record.warnings.push_back(std::move(strange));
     }
+    note_unread_trace_lines(folder.path(), events, record);
     tidy_node_data(folder, experiment.manifest);
 
     const auto start = std::chrono::steady_clock::now();

@@ -1,17 +1,23 @@
 #include "runner/log_lines.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <map>
 #include <string>
 #include <utility>
 
 #include "checkers/history/json.hpp"
+#include "checkers/history/shown_text.hpp"
+#include "harness/node/trace_event.hpp"
 #include "harness/store.hpp"
 
 namespace faultrig {
 namespace {
 
 namespace fs = std::filesystem;
+
+constexpr std::size_t longest_unread_line = 120;
 
 using NamedLengths = std::map<std::pair<NodeName, std::string>, std::vector<StoredLog::Length>>;
 
@@ -67,6 +73,37 @@ void each_line(const StoredLog& log, std::uint64_t offset,
     }
     text.erase(0, begin);
     if (more.empty()) return;
+  }
+}
+
+std::string event_named_in(std::string_view line) {
+  constexpr std::string_view field = "\"event\"";
+  const std::size_t at = line.find(field);
+  if (at == std::string_view::npos) return "";
+  const std::size_t quote = line.find_first_not_of(": ", at + field.size());
+  if (quote == std::string_view::npos || line[quote] != '"') return "";
+  line.remove_prefix(quote + 1);
+  return std::string(line.substr(0, line.find('"')));
+}
+
+void note_unread_trace_lines(const fs::path& run, const std::vector<std::string>& events,
+                             RunRecord& record) {
+  if (!record.rules) return;
+  for (const StoredLog& log : logs_of_run(run)) {
+    if (!log.is_trace) continue;
+    std::uint64_t count = 0;
+    std::string first;
+    each_line(log, 0, [&](std::string_view line, Time) {
+      const bool is_whole = line.starts_with('{') && line.ends_with('}') &&
+                            line.find("\"event\"") == line.rfind("\"event\"");
+      if (!is_whole || std::ranges::count(events, event_named_in(line)) == 0) return;
+      if (!read_trace_line(log.node, line) && ++count == 1)
+        first = shown(line, longest_unread_line);
+    });
+    if (count == 0) continue;
+    record.rules->not_judged.push_back(fmt::format(
+        "the rules skipped events in the trace of {} that are not valid JSON, {} in all, first: {}",
+        log.node, count, first));
   }
 }
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/run/node_logs.hpp"
+#include "harness/run/run_record.hpp"
 
 namespace faultrig {
 
@@ -29,5 +30,13 @@ std::vector<StoredLog> logs_of_run(const std::filesystem::path& run);
 // From the byte `offset` on, one after the other. A megabyte is in memory at a time.
 void each_line(const StoredLog& log, std::uint64_t offset,
                const std::function<void(std::string_view line, Time at)>& take);
+
+// The name in `"event": "NAME"`, for a line that is not valid JSON; empty if there is none.
+std::string event_named_in(std::string_view line);
+
+// Adds to `record.rules` that they missed a line of a trace, if one names one of `events` and is
+// not valid JSON. A line that a crash cut short does not count: its event never took effect.
+void note_unread_trace_lines(const std::filesystem::path& run,
+                             const std::vector<std::string>& events, RunRecord& record);
 
 }  // namespace faultrig

@@ -14,7 +14,7 @@
 //
 // A name may stand before it: `one-primary = became_primary: one node per view`. EVENT may be
 // several (`elected or took_over`). A field is one that the node gave with the event; `node` is the
-// node itself. An event without a field that its rule names does not count for it.
+// node itself. A rule skips an event that lacks one of its fields, and reports that.
 #pragma once
 
 #include <memory>

@@ -14,9 +14,8 @@ namespace faultrig {
 // `order` says what comes before what, so it does not matter who is heard first.
 void RuleJudge::reach(Followed& followed, const NodeEvent& event, bool is_subject) {
   const Rule& rule = followed.rule;
-  const Value* const value = field_of(event, is_subject ? rule.field : rule.other_field);
-  const Value* const order = field_of(event, rule.order);
-  if (value == nullptr || order == nullptr || !value->is_number() || !order->is_number()) return;
+  const Value* const value = number_of(event, is_subject ? rule.field : rule.other_field);
+  const Value* const order = number_of(event, rule.order);
   auto& [subjects, others] = followed.reached[keys()];
   if (!(is_subject ? others : subjects).empty()) ++followed.judged;
   const auto accuse = [&](const Waiting& one, const Value& at, const Waiting& before,
@@ -49,8 +48,7 @@ void RuleJudge::reach(Followed& followed, const NodeEvent& event, bool is_subjec
 // where nobody knows the order of two nodes' events, when everything is.
 void RuleJudge::stay_below(Followed& followed, const NodeEvent& event, bool is_subject) {
   const Rule& rule = followed.rule;
-  const Value* const value = field_of(event, is_subject ? rule.field : rule.other_field);
-  if (value == nullptr || !value->is_number()) return;
+  const Value* const value = number_of(event, is_subject ? rule.field : rule.other_field);
   Ceiling& ceiling = followed.ceilings[keys()];
   const bool is_over = ceiling.below && event.at > ceiling.below->event.at;
   if (hearing_.is_ordered && is_over && followed.others_heard > 0) {
@@ -70,19 +68,20 @@ void RuleJudge::stay_below(Followed& followed, const NodeEvent& event, bool is_s
 
 void RuleJudge::look_up(Followed& followed, Ceiling& ceiling) {
   const std::optional<Waiting> below = std::exchange(ceiling.below, std::nullopt);
-  if (!below || !with_gaps_.empty()) return;  // the higher one may be what was lost
+  if (!below) return;
   const Said& event = below->event;
   if (ceiling.reached && event.value <= ceiling.reached->value) return;
   const Rule& rule = followed.rule;
-  report(followed, event.node, event.at,
-         fmt::format(
-             "{} at {} ({}): {} {}, when {}", rule_words::of(below->name, rule.keys, below->keys),
-             when(event.at), event.node, rule.field, rule_words::of(event.value),
-             ceiling.reached
-                 ? fmt::format("the highest {} of {} was {} ({})", rule.other_field,
-                               rule_words::ticked(rule.others),
-                               rule_words::of(ceiling.reached->value), ceiling.reached->node)
-                 : fmt::format("nobody had said {}", rule_words::ticked(rule.others))));
+  report_absence(
+      followed, event,
+      fmt::format("{} at {} ({}): {} {}, when {}",
+                  rule_words::of(below->name, rule.keys, below->keys), when(event.at), event.node,
+                  rule.field, rule_words::of(event.value),
+                  ceiling.reached
+                      ? fmt::format("the highest {} of {} was {} ({})", rule.other_field,
+                                    rule_words::ticked(rule.others),
+                                    rule_words::of(ceiling.reached->value), ceiling.reached->node)
+                      : fmt::format("nobody had said {}", rule_words::ticked(rule.others))));
 }
 
 }  // namespace faultrig

@@ -77,26 +77,6 @@ void RuleJudge::renew(const std::string& node) {
   if (!is_new) known->second = Value::list({node, known->second.as_list()[1].as_integer() + 1});
 }
 
-const Value* RuleJudge::field_of(const NodeEvent& event, const std::string& name) {
-  if (name != "node") return event.fields.find(name);
-  const auto known = nodes_.find(event.node);
-  return known != nodes_.end() ? &known->second
-                               : &nodes_.emplace(event.node, event.node).first->second;
-}
-
-// False where one of them is missing.
-bool RuleJudge::find_keys(const NodeEvent& event, const std::vector<std::string>& names) {
-  found_.clear();
-  for (const std::string& name : names) {
-    const bool may_be_new = !renewed_.empty() && name == "node";
-    const auto renewed = may_be_new ? renewed_.find(event.node) : renewed_.end();
-    const Value* const key = renewed == renewed_.end() ? field_of(event, name) : &renewed->second;
-    if (key == nullptr) return false;
-    found_.push_back(key);
-  }
-  return true;
-}
-
 Value::List RuleJudge::keys() const {
   Value::List keys;
   keys.reserve(found_.size());
@@ -129,54 +109,37 @@ void RuleJudge::take(const NodeEvent& event, const Concerned& concerned) {
         fmt::format("{} logged {} at {}{}", event.node, ticked({event.name}), when(event.at),
                     has_fields ? ": " + shown(event.fields.to_string(), longest_complaint) : ""));
   }
-  if (!find_keys(event, followed.rule.keys)) return;
   const Rule::Form form = followed.rule.form;
   for (const bool as_subject : {false, true}) {
-    if (!(as_subject ? concerned.is_subject : concerned.is_other)) continue;
-    if (form == Rule::Form::reaches) {
+    if (!(as_subject ? concerned.is_subject : concerned.is_other) || followed.is_broken) continue;
+    if (!has_fields(followed.rule, event, as_subject)) {
+      skip(followed, event.node, event.name, event.at, as_subject, lack_);
+    } else if (form == Rule::Form::reaches) {
       reach(followed, event, as_subject);
     } else if (form == Rule::Form::never_passes) {
       stay_below(followed, event, as_subject);
+    } else if (form == Rule::Form::then) {
+      if (hearing_.tells_time) as_subject ? ask(followed, event) : answer(followed, event);
+    } else if (form == Rule::Form::after) {
+      as_subject ? hold(followed, event) : note_other(followed, event);
     } else {
-      as_subject ? hold(followed, event) : answer(followed, event);
+      compare(followed, event);
     }
   }
 }
 
-void RuleJudge::answer(Followed& followed, const NodeEvent& event) {
-  if (followed.rule.form == Rule::Form::after) {
-    auto said = followed.others.find(found_);
-    if (said == followed.others.end()) said = followed.others.try_emplace(keys()).first;
-    said->second.insert(event.node);
-    return;
-  }
-  const auto asked = followed.open.find(keys());
-  if (asked == followed.open.end()) return;
-  ++followed.judged;
-  asked->second.until = event.at;
-  if (is_late(followed.rule, asked->second.event.at, event.at)) {
-    followed.at_end.push_back(std::move(asked->second));
-  }
-  followed.open.erase(asked);
+void RuleJudge::note_other(Followed& followed, const NodeEvent& event) {
+  auto said = followed.others.find(found_);
+  if (said == followed.others.end()) said = followed.others.try_emplace(keys()).first;
+  said->second.insert(event.node);
 }
 
 void RuleJudge::hold(Followed& followed, const NodeEvent& event) {
   const Rule& rule = followed.rule;
-  if (rule.form != Rule::Form::after && rule.form != Rule::Form::then) {
-    return compare(followed, event);
-  }
-  if (rule.form == Rule::Form::then) {
-    if (!hearing_.tells_time) return;
-    followed.open.try_emplace(keys(), Waiting{keys(), {{}, event.node, event.at}, event.name});
-    return;
-  }
-  const Value* const list = rule.list.empty() ? nullptr : event.fields.find(rule.list);
-  if (!rule.list.empty() && (list == nullptr || !list->is_list())) return;
   ++followed.judged;
-  std::set<std::string> room;
-  Said said{list == nullptr ? Value() : *list, event.node, event.at};
-  const auto& heard = heard_of(followed.others.find(found_), followed, room);
-  if (who_is_missing(rule, said, heard).empty()) return;
+  Said said{rule.list.empty() ? Value() : *event.fields.find(rule.list), event.node, event.at};
+  const auto heard = followed.others.find(found_);
+  if (heard != followed.others.end() && who_is_missing(rule, said, heard->second).empty()) return;
   // Live it may have come in time, and what a node says in one moment has no order that counts.
   const bool is_known_soon = hearing_.is_ordered && followed.others_heard > 0;
   (is_known_soon ? followed.just_now : followed.at_end)
@@ -190,30 +153,43 @@ void RuleJudge::end_moment(Followed& followed, Time now) {
   }
 }
 
+// Events of different logs have no known order. So numbers must grow within each log, and no number
+// may be issued twice in all of them.
 void RuleJudge::compare(Followed& followed, const NodeEvent& event) {
   const Rule& rule = followed.rule;
-  const Value* const value = field_of(event, rule.field);
-  if (value == nullptr || (rule.form != Rule::Form::one && !value->is_number())) return;
+  const bool is_one = rule.form == Rule::Form::one;
+  const Value& value = *(is_one ? field_of(event, rule.field) : number_of(event, rule.field));
   ++followed.judged;
-  const auto place = followed.said.find(found_);
-  if (place == followed.said.end()) {
-    followed.said.try_emplace(keys(), Said{*value, event.node, event.at});
-    return;
-  }
-  Said& before = place->second;
-  const bool holds = rule.form == Rule::Form::one     ? *value == before.value
-                     : rule.form == Rule::Form::grows ? *value > before.value
-                                                      : *value >= before.value;
-  // Events of different nodes have no known order.
-  const bool is_in_order = hearing_.is_ordered || event.node == before.node;
-  if (!holds && (rule.form == Rule::Form::one || is_in_order || *value == before.value)) {
+  const auto conflicts_with = [&](const Said& before) {
     report(followed, event.node, event.at,
            fmt::format("{0}: {1} {2} at {3} ({4}), then {1} {5} at {6} ({7})",
                        rule_words::of(event.name, rule.keys, keys()), rule.field,
                        rule_words::of(before.value), when(before.at), before.node,
-                       rule_words::of(*value), when(event.at), event.node));
+                       rule_words::of(value), when(event.at), event.node));
+  };
+  Value log;
+  if (!is_one && !hearing_.is_ordered) {
+    if (rule.form == Rule::Form::grows) {
+      Value::List number = keys();
+      number.push_back(value);
+      const auto [first, is_new] =
+          followed.issued.try_emplace(std::move(number), Said{value, event.node, event.at});
+      if (!is_new) return conflicts_with(first->second);
+    }
+    log = log_of(event);
+    found_.push_back(&log);
   }
-  if (rule.form != Rule::Form::one && holds) before = {*value, event.node, event.at};
+  const auto last = followed.said.find(found_);
+  if (last == followed.said.end()) {
+    followed.said.try_emplace(keys(), Said{value, event.node, event.at});
+    return;
+  }
+  Said& before = last->second;
+  const bool holds = is_one                           ? value == before.value
+                     : rule.form == Rule::Form::grows ? value > before.value
+                                                      : value >= before.value;
+  if (!holds) return conflicts_with(before);
+  if (!is_one) before = {value, event.node, event.at};
 }
 
 // What it says of an event, or, without one, of the whole run.
@@ -235,16 +211,6 @@ void RuleJudge::ask_script(Followed& followed, const NodeEvent* event, Time end)
   } catch (const ScriptError& error) {
     followed.failure = error.what();
   }
-}
-
-const std::set<std::string>& RuleJudge::heard_of(
-    const ByKeys<std::set<std::string>>::const_iterator& said, const Followed& followed,
-    std::set<std::string>& room) const {
-  if (said == followed.others.end()) return with_gaps_;
-  if (with_gaps_.empty()) return said->second;
-  room = with_gaps_;
-  room.insert(said->second.begin(), said->second.end());
-  return room;
 }
 
 // Empty where enough of them were heard.
@@ -273,43 +239,40 @@ std::string RuleJudge::who_is_missing(const Rule& rule, const Said& event,
 
 void RuleJudge::look_back(Followed& followed, const Waiting& waiting) {
   const Rule& rule = followed.rule;
-  std::set<std::string> room;
-  const auto& heard = heard_of(followed.others.find(waiting.keys), followed, room);
+  const auto known = followed.others.find(waiting.keys);
+  const auto heard = known == followed.others.end() ? std::set<std::string>() : known->second;
   const std::string missing = who_is_missing(rule, waiting.event, heard);
   if (missing.empty()) return;
-  report(followed, waiting.event.node, waiting.event.at,
-         fmt::format("{} at {} ({}), when {} had said {}, and {}",
-                     rule_words::of(waiting.name, rule.keys, waiting.keys), when(waiting.event.at),
-                     waiting.event.node,
-                     heard.empty() ? "nobody" : fmt::format("only {}", fmt::join(heard, " and ")),
-                     ticked(rule.others), missing));
-}
-
-void RuleJudge::report_silence(Followed& followed, const Waiting& asked) {
-  const Rule& rule = followed.rule;
-  if (rule.of_healing && !healed_) return;
-  const Time from = rule.of_healing ? std::max(asked.event.at, *healed_) : asked.event.at;
-  // An answer may be what was lost.
-  if (!is_late(rule, from, asked.until) || !with_gaps_.empty()) return;
-  if (gone_.contains(asked.event.node)) return;
-  report(followed, asked.event.node, asked.event.at,
-         fmt::format("{} at {} ({}), and no {} within {}{}",
-                     rule_words::of(asked.name, rule.keys, asked.keys), when(asked.event.at),
-                     asked.event.node, ticked(rule.others), rule_words::of(Time(rule.within)),
-                     rule.of_healing ? fmt::format(" of healing at {}", when(*healed_)) : ""));
+  std::string what =
+      fmt::format("{} at {} ({}), when {} had said {}, and {}",
+                  rule_words::of(waiting.name, rule.keys, waiting.keys), when(waiting.event.at),
+                  waiting.event.node,
+                  heard.empty() ? "nobody" : fmt::format("only {}", fmt::join(heard, " and ")),
+                  ticked(rule.others), missing);
+  std::set<std::string> possible = incomplete_logs(followed);
+  possible.insert(heard.begin(), heard.end());
+  if (who_is_missing(rule, waiting.event, possible).empty()) {
+    return report_absence(followed, waiting.event, std::move(what));
+  }
+  report(followed, waiting.event.node, waiting.event.at, std::move(what));
 }
 
 void RuleJudge::forget_before(Time time) {
+  const auto is_old = [time](const auto& entry) { return entry.second.at < time; };
   for (Followed& followed : rules_) {
-    if (followed.rule.form != Rule::Form::one) continue;
-    std::erase_if(followed.said, [time](const auto& entry) { return entry.second.at < time; });
+    if (followed.rule.form == Rule::Form::one) std::erase_if(followed.said, is_old);
+    std::erase_if(followed.issued, is_old);
+    for (auto& [keys, exchange] : followed.exchanges) {
+      if (!exchange.questions.empty()) continue;
+      for (auto& [log, times] : exchange.answers) {
+        times.erase(times.begin(), times.lower_bound(time - hearing_.play));
+      }
+      std::erase_if(exchange.answers, [](const auto& log) { return log.second.empty(); });
+    }
+    std::erase_if(followed.exchanges, [](const auto& entry) {
+      return entry.second.questions.empty() && entry.second.answers.empty();
+    });
   }
-}
-
-bool RuleJudge::awaits_answers() const {
-  return std::ranges::any_of(rules_, [](const Followed& followed) {
-    return followed.rule.of_healing && !followed.is_broken && !followed.open.empty();
-  });
 }
 
 // Nobody ever logged what should come before or after: rather a wrong word than a broken promise.
@@ -324,18 +287,14 @@ void RuleJudge::finish(Time end) {
       ask_script(followed, nullptr, end);
     }
     if (lacks_others(followed)) continue;
-    const bool asks_back = followed.rule.form == Rule::Form::after;
-    for (auto& [keys, asked] : followed.open) {
-      asked.until = end;
-      if (is_late(followed.rule, asked.event.at, end)) followed.at_end.push_back(asked);
-    }
+    check_deadlines(followed, end);
     for (auto& [keys, ceiling] : followed.ceilings) {
       if (!followed.is_broken) look_up(followed, ceiling);
     }
     std::ranges::sort(followed.at_end, {}, [](const Waiting& one) { return one.event.at; });
     for (const Waiting& one : followed.at_end) {
       if (followed.is_broken) break;
-      asks_back ? look_back(followed, one) : report_silence(followed, one);
+      look_back(followed, one);
     }
   }
 }
@@ -343,53 +302,6 @@ void RuleJudge::finish(Time end) {
 void RuleJudge::report(Followed& followed, const std::string& node, Time at, std::string what) {
   followed.is_broken = true;
   broken_.push_back({followed.rule.name, followed.rule.has_own_name, std::move(what), node, at});
-}
-
-std::string RuleJudge::why_not_judged(const Followed& followed) const {
-  const Rule& rule = followed.rule;
-  if (!followed.failure.empty()) return "its function failed, " + followed.failure;
-  if (followed.events == 0) {
-    std::string why = "no node logged " + ticked(rule.events);
-    for (const std::string& event : rule.events) {
-      const auto pattern = hearing_.patterns.find(event);
-      if (pattern == hearing_.patterns.end()) continue;
-      why += fmt::format("; the pattern of `{}` ({}) is in no line of their logs", event,
-                         pattern->second);
-    }
-    return why;
-  }
-  if (lacks_others(followed)) return "no node logged " + ticked(rule.others);
-  if (rule.form == Rule::Form::then && !hearing_.tells_time) return "these logs tell no times";
-  if (!followed.open.empty()) return "the run ended before its time was over";
-  std::vector<std::string> fields = rule.keys;
-  if (!rule.field.empty()) fields.insert(fields.begin(), rule.field);
-  if (!rule.order.empty()) fields.push_back(rule.order);
-  if (!rule.list.empty()) fields.push_back(rule.list);
-  std::erase(fields, "node");
-  return fmt::format("no {} had {}", ticked(rule.events), fmt::join(fields, " and "));
-}
-
-bool RuleJudge::lacks_events(const Followed& followed) const {
-  if (!followed.failure.empty()) return false;
-  if (followed.events == 0 || lacks_others(followed)) return true;
-  const bool lacks_times = followed.rule.form == Rule::Form::then && !hearing_.tells_time;
-  return !lacks_times && followed.open.empty();
-}
-
-std::vector<std::string> RuleJudge::not_judged(Lack lack) const {
-  std::vector<std::string> reasons;
-  for (const Followed& followed : rules_) {
-    const bool was_tried =
-        followed.judged > 0 && followed.failure.empty() && !lacks_others(followed);
-    if (followed.is_broken || was_tried || followed.rule.form == Rule::Form::never) continue;
-    if (lack == Lack::events && !lacks_events(followed)) continue;
-    const std::string& place = followed.rule.place;
-    reasons.push_back(fmt::format("rule `{}`{} was not {}: {}", followed.rule.name,
-                                  place.empty() ? "" : fmt::format(" ({})", place),
-                                  followed.failure.empty() ? "tried" : "judged",
-                                  why_not_judged(followed)));
-  }
-  return reasons;
 }
 
 }  // namespace faultrig

@@ -1,17 +1,20 @@
 // Holds the events of a run against rules, one event after the other.
 //
 // In a simulation events come in the order in which they happened. In a live run only the order of
-// each node's own events is known, and each is heard a little late: what another node said in
-// between is then asked at the end only, and times have some play. Lines may be missing: that hides
-// a broken rule and never makes one. Cost: a look-up by hash for each rule that an event concerns,
-// some 100 ns, and no allocation where the keys are known; memory is linear in the distinct keys.
+// each node's own events is known, and each is heard a little late. The verdict is then the same
+// for every interleaving of the logs: what depends on another node is decided at the end, and times
+// have some slack. A rule that skipped an event, or that only missing lines could satisfy, is
+// reported by not_judged(). Cost: a look-up by hash for each rule that an event concerns, some
+// 100 ns; memory is linear in the distinct keys, and for `grows` and `then` in the events.
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <unordered_map>
 #include <utility>
 #include <vector>
@@ -42,10 +45,16 @@ class RuleJudge {
   };
   RuleJudge(std::vector<Rule> rules, const Hearing& hearing);
 
-  // Times ascend.
+  // Times ascend, at least within the log of each node.
   void take(const NodeEvent& event);
   // Something that this node said was lost.
   void note_gap(const std::string& node) { with_gaps_.insert(node); }
+  // A line of this node may have been an event of this name, and could not be read. `why` completes
+  // "the line ...".
+  void note_unread(const std::string& node, const std::string& event, Time at,
+                   std::string_view why);
+  // Events were heard later than `play` allows, so their times prove nothing.
+  void note_delay() { is_delayed_ = true; }
   // It leaves the system, or joins it, so a majority may be one without it.
   void note_absent(const std::string& node) { absent_.insert(node); }
   // From now on an empty node has this name: what the one before it promised does not bind it.
@@ -54,8 +63,8 @@ class RuleJudge {
   void note_end(const std::string& node) { gone_.insert(node); }
   // When all faults were undone; known before finish.
   void note_healed(Time at) { healed_ = at; }
-  // For long runs: a rule of the form `one` no longer holds new events against those before this
-  // time. That hides a broken rule and never makes one.
+  // For long runs: `one`, and `grows` across nodes, no longer compare new events with those before
+  // this time. That can hide a violation and never causes one.
   void forget_before(Time time);
   // Whether somebody still has time for what must follow healing.
   bool awaits_answers() const;
@@ -64,8 +73,8 @@ class RuleJudge {
 
   // The first time that each was broken, in the order of discovery.
   const std::vector<BrokenRule>& broken() const { return broken_; }
-  // Rules that nothing was held against, and why: "no node said `voted`", or what is wrong with a
-  // function. Lack::events: only those whose events or fields no node has logged.
+  // Rules that were not checked completely, and why: "no node logged `voted`", a skipped event, an
+  // error of a function. Lack::events: only those whose events or fields nodes did not log.
   enum class Lack { anything, events };
   std::vector<std::string> not_judged(Lack lack = Lack::anything) const;
 
@@ -80,7 +89,16 @@ class RuleJudge {
     Value::List keys;
     Said event;
     std::string name;
-    Time until{};  // the answer came, or the run ended
+  };
+  // The questions of a `then` rule that have no timely answer yet, and the answers by their log.
+  struct Exchange {
+    std::multimap<Time, Waiting> questions;
+    std::map<std::string, std::set<Time>> answers;
+  };
+  // What a rule could not check.
+  struct Skipped {
+    std::uint64_t count = 0;
+    std::string first;
   };
   // By the field that tells the order, the lowest or the highest value and who said it.
   using Reached = std::map<Value, Waiting>;
@@ -112,7 +130,12 @@ class RuleJudge {
     ByKeys<std::set<std::string>> others;  // who said one of the others
     std::vector<Waiting> at_end;           // to be looked at when everything has been said
     std::vector<Waiting> just_now;         // or everything of this moment
-    std::map<Value::List, Waiting> open;   // by keys the first one that nobody has answered
+    std::map<Value::List, Exchange> exchanges;
+    ByKeys<Said> issued;  // `grows` without a common order: by keys and value, of any node
+    Skipped skipped;
+    std::set<std::string> unread;  // nodes of which one of the others was skipped
+    std::string excused;           // the first violation that missing lines may explain
+    std::uint64_t unanswered = 0;  // questions, counted at the end
     std::map<Value::List, std::pair<Reached, Reached>> reached;  // of its events, and of the others
     std::map<Value::List, Ceiling> ceilings;
     std::shared_ptr<RuleScript> script;
@@ -129,29 +152,34 @@ class RuleJudge {
   void note_concerned(std::size_t rule);
   std::string when(Time at) const;
   void take(const NodeEvent& event, const Concerned& concerned);
+  std::string log_of(const NodeEvent& event) const;
   const Value* field_of(const NodeEvent& event, const std::string& name);
+  const Value* number_of(const NodeEvent& event, const std::string& name);
   bool find_keys(const NodeEvent& event, const std::vector<std::string>& names);
+  bool has_fields(const Rule& rule, const NodeEvent& event, bool is_subject);
+  void skip(Followed& followed, const std::string& node, const std::string& event, Time at,
+            bool is_subject, std::string_view why);
   Value::List keys() const;  // those that were found
   void hold(Followed& followed, const NodeEvent& event);
   void compare(Followed& followed, const NodeEvent& event);
-  void answer(Followed& followed, const NodeEvent& event);
+  void note_other(Followed& followed, const NodeEvent& event);
   void ask_script(Followed& followed, const NodeEvent* event, Time end);
   static bool lacks_others(const Followed& followed);
   bool lacks_events(const Followed& followed) const;
   std::string why_not_judged(const Followed& followed) const;
-  // The nodes that logged one of the others, or whose lines are missing; with `room` for the
-  // answer.
-  const std::set<std::string>& heard_of(const ByKeys<std::set<std::string>>::const_iterator& said,
-                                        const Followed& followed,
-                                        std::set<std::string>& room) const;
+  std::set<std::string> incomplete_logs(const Followed& followed) const;
+  // A violation that rests on the absence of an event: certain only if no log is incomplete.
+  void report_absence(Followed& followed, const Said& event, std::string what);
   std::string who_is_missing(const Rule& rule, const Said& event,
                              const std::set<std::string>& heard) const;
   void look_back(Followed& followed, const Waiting& waiting);
   void end_moment(Followed& followed, Time now);
-  bool is_late(const Rule& rule, Time from, Time until) const {
-    return until - from > rule.within + hearing_.play;
-  }
-  void report_silence(Followed& followed, const Waiting& asked);
+
+  // rule_deadlines.cpp
+  void ask(Followed& followed, const NodeEvent& event);
+  void answer(Followed& followed, const NodeEvent& event);
+  std::optional<Time> late_answer(const Rule& rule, const Exchange& exchange, Time asked) const;
+  void check_deadlines(Followed& followed, Time end);
 
   // rule_bounds.cpp
   void reach(Followed& followed, const NodeEvent& event, bool is_subject);
@@ -166,6 +194,9 @@ class RuleJudge {
   std::unordered_map<std::string, Value> nodes_;                       // their names, as values
   std::map<std::string, Value> renewed_;  // as keys, the names of those that began anew
   FoundKeys found_;                       // of the event in hand
+  std::deque<Value> converted_;           // its numbers that were logged as text
+  std::string lack_;                      // why has_fields() was false
+  bool is_delayed_ = false;
   std::set<std::string> with_gaps_, gone_, absent_;
   std::optional<Time> healed_;
   std::vector<BrokenRule> broken_;

@@ -152,5 +152,22 @@ TEST(StoredRules, judge_logs_that_no_run_has_left) {
   EXPECT_EQ(check({"n3.log"}, "./target.toml").exit_code, 254);
 }
 
+TEST(RulesOverLogs, search_long_lines_and_name_what_they_cannot_read) {
+  const ScratchFolder scratch;
+  std::ofstream(scratch.path() / "target.toml")
+      << "name = 'logged'\nworkloads = ['register']\nnode.command = ['true']\n"
+         "rules = ['led: one node per term']\nevents.led = 'leader at term (?<term>\\d+)'\n";
+  std::ofstream(scratch.path() / "n1.log") << R"({"event":"led","term":1})"
+                                           << "\n";
+  const auto check = [&](const std::string& line, const std::string& rules) {
+    std::ofstream(scratch.path() / "n2.log") << line << "\n";
+    return faultrig({"check", "n1.log", "n2.log", "--rules", rules}, scratch.path());
+  };
+  EXPECT_EQ(check(std::string(100'000, '.') + " leader at term 1", "./target.toml").exit_code, 1);
+  const Result unread = check(R"({"event":"led","term":1,"load":NaN})", "led: one node per term");
+  EXPECT_EQ(unread.exit_code, 2) << unread.output;
+  expect_words(unread, "line 1 (n2)");
+}
+
 }  // namespace
 }  // namespace faultrig::end_to_end
