@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "checkers/linearizability/model_behind.hpp"
 #include "checkers/linearizability/model_judge.hpp"
 
@@ -10,6 +12,7 @@ namespace {
 
 // A state as people write tables.
 std::string words_of_state(const Value& state) {
+  if (state.is_list()) return "null";
   if (!state.is_map()) return state.to_string();
   std::string text;
   for (const auto& [name, field] : state.as_map()) {
@@ -17,6 +20,15 @@ std::string words_of_state(const Value& state) {
         fmt::format("{}{} = {}", text.empty() ? "" : ", ", name.substr(2), words_of_state(field));
   }
   return "{" + text + "}";
+}
+
+// In the value or the result of an operation.
+bool has_false(const Value& value) {
+  if (value.is_list()) return std::ranges::any_of(value.as_list(), has_false);
+  if (!value.is_map()) return value == Value(false);
+  return std::ranges::any_of(value.as_map(), [](const Value::Field& field) {
+    return field.first != "known" && has_false(field.second);
+  });
 }
 
 }  // namespace
@@ -50,9 +62,21 @@ std::optional<ModelState> LuaModel::step(ModelState state, const Command& comman
   const std::optional<Value> next =
       call("step", {{states_.value_of(state), LuaScript::Tables::as_they_are},
                     {operations_.value_of(command.number)}});
+  if (next == Value(false) && !may_be_false(state, command)) {
+    throw ModelMismatch(
+        "`step` returned false, but this model's states are not booleans; return nil to refuse "
+        "an operation");
+  }
   const auto answer = next ? std::optional(states_.number_of(*next)) : std::nullopt;
   answers_.emplace(question, answer);
   return answer;
+}
+
+// `return result == state and state` is a common mistake, and would make every history valid.
+bool LuaModel::may_be_false(ModelState state, const Command& command) const {
+  return states_.value_of(initial_).kind() == Value::Kind::boolean ||
+         states_.value_of(state).kind() == Value::Kind::boolean ||
+         has_false(operations_.value_of(command.number));
 }
 
 std::optional<Value> LuaModel::call(const char* function,

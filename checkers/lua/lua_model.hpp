@@ -46,6 +46,7 @@ class LuaModel : public AccumulatingModel {
   std::size_t bytes() const { return states_.bytes() + answers_.size() * 48; }
 
  private:
+  bool may_be_false(ModelState state, const Command& command) const;
   // Nothing when it returns nil. Throws ModelMismatch.
   std::optional<Value> call(const char* function, const std::vector<LuaScript::Argument>& with);
 

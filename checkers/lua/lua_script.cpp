@@ -6,13 +6,13 @@
 #include <algorithm>
 #include <cerrno>
 #include <charconv>
-#include <climits>
 #include <cstdio>
-#include <cstdlib>
 #include <cstring>
 #include <new>
 #include <utility>
 
+#include "checkers/lua/lua_integers.hpp"
+#include "checkers/lua/lua_limits.hpp"
 #include "checkers/lua/lua_values.hpp"
 #include "checkers/lua/lua_words.hpp"
 
@@ -20,7 +20,6 @@ namespace faultrig {
 namespace {
 
 constexpr std::int64_t small_heap = 16 << 20;
-constexpr const char* of_user = "=script";  // how Lua calls the chunks, in its errors too
 constexpr const char* of_ours = "=faultrig";
 
 void push_field(lua_State* lua, const ScriptField& field) {
@@ -44,6 +43,9 @@ void open_pure_libraries(lua_State* lua) {
     lua_pushnil(lua);
     lua_setglobal(lua, name);
   }
+  LuaLimits::meter_libraries(lua);
+  open_wide_integers(lua);
+  open_values(lua);
   lua_settop(lua, 0);
 }
 
@@ -71,72 +73,52 @@ std::string content_of(const std::string& path) {
   return text;
 }
 
-// Our words as Lua has compiled them: reading them takes longer than all that they do.
-std::string compiled_words() {
+// Empty if the text has a mistake.
+std::string compiled(std::string_view text, const char* name, bool is_stripped) {
   const std::unique_ptr<lua_State, void (*)(lua_State*)> lua(luaL_newstate(), lua_close);
   if (lua == nullptr) throw std::bad_alloc();
-  const std::string_view text = lua_words;
-  std::string compiled;
+  std::string code;
   const auto write = [](lua_State*, const void* part, std::size_t size, void* to) {
     static_cast<std::string*>(to)->append(static_cast<const char*>(part), size);
     return 0;
   };
-  if (luaL_loadbufferx(lua.get(), text.data(), text.size(), of_ours, "t") != LUA_OK ||
-      lua_dump(lua.get(), write, &compiled, 0) != 0) {
-    throw std::logic_error("the words of every script cannot be compiled");
+  if (luaL_loadbufferx(lua.get(), text.data(), text.size(), name, "t") == LUA_OK) {
+    lua_dump(lua.get(), write, &code, is_stripped ? 1 : 0);
   }
-  return compiled;
+  return code;
 }
 
-// Where the user's part of the script is just now; 0 where it is not running.
-int line_of_user(lua_State* lua) {
-  lua_Debug place;
-  for (int level = 0; lua_getstack(lua, level, &place) != 0; ++level) {
-    lua_getinfo(lua, "Sl", &place);
-    if (std::strcmp(place.source, of_user) == 0 && place.currentline > 0) return place.currentline;
-  }
-  return 0;
+// Whether the script reads the global `null`. Only then does a constant of that name change its
+// code; a script that assigns its own `null` does not compile with one.
+bool uses_null(const std::string& text) {
+  if (text.find("null") == std::string::npos) return false;
+  const std::string shadowed = compiled("local null <const> = 0; " + text, user_chunk, true);
+  return !shadowed.empty() && shadowed != compiled(text, user_chunk, true);
+}
+
+// Without metamethods, which would run the script outside of a call.
+int push_global(lua_State* lua, const char* name) {
+  lua_pushglobaltable(lua);
+  lua_pushstring(lua, name);
+  const int type = lua_rawget(lua, -2);
+  lua_remove(lua, -2);
+  return type;
 }
 
 }  // namespace
 
 struct LuaScript::State {
+  State(std::string file, const ScriptLimits& allowed)
+      : name(std::move(file)), limits(allowed), lua(limits.new_state()) {}
+
   std::string name;
-  ScriptLimits limits;
-  lua_State* lua = nullptr;
-  std::int64_t bytes = 0;
-  bool is_limited = false;  // while the script runs; outside of that Lua cannot say no
-  int line = 0;             // where it was when something went wrong
+  LuaLimits limits;
+  lua_State* lua;
   int note_place_kept = 0;  // that function, in Lua's registry
-
-  // As lua_Alloc says. More than there may be is "not enough memory", an error without a place.
-  static void* allocate(void* state, void* block, std::size_t before, std::size_t wanted) {
-    auto& self = *static_cast<State*>(state);
-    const auto more = static_cast<std::int64_t>(wanted) -
-                      static_cast<std::int64_t>(block == nullptr ? 0 : before);
-    if (self.is_limited && more > 0 && self.bytes + more > self.limits.bytes) {
-      self.line = line_of_user(self.lua);
-      return nullptr;
-    }
-    if (wanted == 0) {
-      std::free(block);
-      self.bytes += more;
-      return nullptr;
-    }
-    void* const moved = std::realloc(block, wanted);
-    if (moved != nullptr) self.bytes += more;
-    return moved;
-  }
-
-  // From then on at every step: a script that catches the error is stopped all the same.
-  static void stop(lua_State* lua, lua_Debug*) {
-    lua_sethook(lua, stop, LUA_MASKCOUNT, 1);
-    luaL_error(lua, "it does not end");
-  }
 
   // Called where the error is, while the stack still tells the place.
   static int note_place(lua_State* lua) {
-    static_cast<State*>(lua_touserdata(lua, lua_upvalueindex(1)))->line = line_of_user(lua);
+    LuaLimits::of(lua).line = line_of_user(lua);
     if (lua_type(lua, 1) != LUA_TSTRING && lua_type(lua, 1) != LUA_TNUMBER) {
       lua_pushfstring(lua, "an error that is a %s", luaL_typename(lua, 1));
     }
@@ -145,14 +127,14 @@ struct LuaScript::State {
 
   // Lua's own "script:7: " goes before what was noted: error() may blame a caller.
   ScriptError error(std::string text) const {
-    int at = line;
-    for (const char* chunk : {of_user, of_ours}) {
+    int at = limits.line;
+    for (const char* chunk : {user_chunk, of_ours}) {
       const std::string begin = fmt::format("{}:", chunk + 1);
       if (!text.starts_with(begin)) continue;
       int number = 0;
       const char* const end = text.data() + text.size();
       const char* const rest = std::from_chars(text.data() + begin.size(), end, number).ptr;
-      if (chunk == of_user) at = number;
+      if (chunk == user_chunk) at = number;
       text.erase(0, std::min(text.find_first_not_of(": ", rest - text.data()), text.size()));
     }
     return {name, at, text};
@@ -160,29 +142,23 @@ struct LuaScript::State {
 };
 
 LuaScript::LuaScript(const ScriptFile& file, std::string_view words, const ScriptLimits& limits)
-    : state_(std::make_unique<State>()) {
-  state_->name = file.name;
-  state_->limits = limits;
-  state_->lua = lua_newstate(State::allocate, state_.get());
-  if (state_->lua == nullptr) throw std::bad_alloc();
+    : state_(std::make_unique<State>(file.name, limits)) {
   lua_State* const lua = state_->lua;
   open_pure_libraries(lua);
-  lua_pushlightuserdata(lua, state_.get());
-  lua_pushcclosure(lua, State::note_place, 1);
+  lua_pushcfunction(lua, State::note_place);
   state_->note_place_kept = luaL_ref(lua, LUA_REGISTRYINDEX);
   try {
-    if (words.empty()) {
-      take_chance_away(lua, {"random", "randomseed"});
-    } else {
-      static const std::string common = compiled_words();
-      for (const std::string_view text : {std::string_view(common), words}) {
-        if (luaL_loadbufferx(lua, text.data(), text.size(), of_ours, nullptr) != LUA_OK) {
-          throw state_->error(text_at(lua, -1));
-        }
-        run(0, 0);
+    // Compiling it takes longer than all that it does.
+    static const std::string common = compiled(lua_words, of_ours, false);
+    if (common.empty()) throw std::logic_error("the environment of scripts cannot be compiled");
+    for (const std::string_view text : {std::string_view(common), words}) {
+      if (luaL_loadbufferx(lua, text.data(), text.size(), of_ours, nullptr) != LUA_OK) {
+        throw state_->error(text_at(lua, -1));
       }
-      take_chance_away(lua, {"randomseed"});
+      run(0, 0);
     }
+    take_chance_away(lua, {"randomseed"});
+    if (words.empty()) take_chance_away(lua, {"random"});
     load(file);
   } catch (...) {
     lua_close(lua);
@@ -196,7 +172,8 @@ void LuaScript::load(const ScriptFile& file) {
   std::string text = file.text.empty() ? content_of(file.name) : file.text;
   if (text.starts_with("\xEF\xBB\xBF")) text.erase(0, 3);
   if (text.starts_with('#')) text.insert(0, "--");  // "#!/usr/bin/lua"
-  if (luaL_loadbufferx(state_->lua, text.data(), text.size(), of_user, "t") != LUA_OK) {
+  if (uses_null(text)) pass_null_as_value(state_->lua);
+  if (luaL_loadbufferx(state_->lua, text.data(), text.size(), user_chunk, "t") != LUA_OK) {
     throw state_->error(text_at(state_->lua, -1));
   }
   run(0, 0);
@@ -208,15 +185,12 @@ void LuaScript::run(int arguments, int results) {
   const int function = lua_gettop(lua) - arguments;
   lua_rawgeti(lua, LUA_REGISTRYINDEX, state_->note_place_kept);
   lua_insert(lua, function);
-  state_->line = 0;
-  lua_sethook(lua, State::stop, LUA_MASKCOUNT,
-              static_cast<int>(std::min<std::int64_t>(state_->limits.steps, INT_MAX)));
-  state_->is_limited = true;
+  state_->limits.begin_call();
   const int outcome = lua_pcall(lua, arguments, results, function);
-  state_->is_limited = false;
-  lua_sethook(lua, nullptr, 0, 0);
-  if (outcome != LUA_OK) {
-    const std::string text = text_at(lua, -1);
+  state_->limits.end_call();
+  const char* const exceeded = state_->limits.exceeded();
+  if (outcome != LUA_OK || exceeded != nullptr) {
+    const std::string text = exceeded != nullptr ? exceeded : text_at(lua, -1);
     lua_settop(lua, 0);
     throw state_->error(text);
   }
@@ -224,7 +198,7 @@ void LuaScript::run(int arguments, int results) {
 }
 
 bool LuaScript::has_function(const char* name) const {
-  const bool has = lua_getglobal(state_->lua, name) == LUA_TFUNCTION;
+  const bool has = push_global(state_->lua, name) == LUA_TFUNCTION;
   lua_settop(state_->lua, 0);
   return has;
 }
@@ -252,14 +226,14 @@ Value LuaScript::call_pushed(const char* function, std::size_t count, Tables res
 Value LuaScript::call(const char* function, std::span<const Value> arguments) {
   lua_gc(state_->lua, LUA_GCRESTART);
   return call_pushed(function, arguments.size(), Tables::as_json, [&] {
-    lua_getglobal(state_->lua, function);
+    push_global(state_->lua, function);
     for (const Value& value : arguments) push_value(state_->lua, value);
   });
 }
 
 Value LuaScript::call(const char* function, const std::vector<Argument>& arguments, Tables result) {
   return call_pushed(function, arguments.size(), result, [&] {
-    lua_getglobal(state_->lua, function);
+    push_global(state_->lua, function);
     for (const auto& [value, tables] : arguments) {
       tables == Tables::as_json ? push_value(state_->lua, value)
                                 : push_as_it_was(state_->lua, value);
@@ -268,7 +242,7 @@ Value LuaScript::call(const char* function, const std::vector<Argument>& argumen
 }
 
 int LuaScript::keep(const char* function, std::span<const Value> arguments) {
-  lua_getglobal(state_->lua, function);
+  push_global(state_->lua, function);
   for (const Value& value : arguments) push_value(state_->lua, value);
   run(static_cast<int>(arguments.size()), 1);
   const int kept = luaL_ref(state_->lua, LUA_REGISTRYINDEX);
@@ -278,7 +252,7 @@ int LuaScript::keep(const char* function, std::span<const Value> arguments) {
 
 // Such calls leave little behind, and a run of some seconds is over before it is worth looking for.
 Value LuaScript::call_kept(int kept, std::span<const ScriptField> table) {
-  const bool is_small = state_->bytes < small_heap;
+  const bool is_small = state_->limits.bytes() < small_heap;
   if (is_small == (lua_gc(state_->lua, LUA_GCISRUNNING) != 0)) {
     lua_gc(state_->lua, is_small ? LUA_GCSTOP : LUA_GCRESTART);
   }

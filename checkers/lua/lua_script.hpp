@@ -1,4 +1,5 @@
-// A script in Lua 5.4, whose library only this and lua_values.cpp know.
+// A script in Lua 5.4, whose library only this folder knows. Workloads, rules and models all get
+// this one environment.
 //
 // It has the language, `table`, `string` and `math`, and nothing by which it could see its machine.
 // A call that takes too many steps or too much memory ends with an error that names the line, as
@@ -28,8 +29,8 @@ class LuaScript final : public UserScript {
     Tables tables = Tables::as_json;
   };
 
-  // Reads the file itself where `file` has no text. Throws ScriptError. With `words`, pairs, sort,
-  // tostring and chance are the same on every machine (lua_words.hpp).
+  // Reads the file itself where `file` has no text. Throws ScriptError. `words` is run before it.
+  // Without `words` the script is a model, whose answers are cached, so it has no math.random.
   LuaScript(const ScriptFile& file, std::string_view words, const ScriptLimits& limits);
   ~LuaScript() override;
   LuaScript(const LuaScript&) = delete;

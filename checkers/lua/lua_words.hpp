@@ -1,36 +1,28 @@
-// What every script has beside Lua's own words, in Lua: the same words where Lua's answers depend
-// on addresses, on the clock or on the chance of the day. pairs goes in the order of keys, sort is
-// stable, a table is called "table".
+// The part of every script's environment that is written in Lua. It replaces the functions whose
+// results depend on addresses or on the clock: pairs and next go in the order of the keys, sort is
+// stable, and a table is printed as "table".
 #pragma once
 
 namespace faultrig {
 
 inline constexpr const char* lua_words = R"lua(
-local next_of_lua, text_of_lua = next, tostring
-local format_of_lua, sort_of_lua = string.format, table.sort
-local set_metatable = setmetatable
-local kinds = {boolean = 1, number = 2, string = 3}
+local next_of_lua, text_of_lua, format_of_lua = next, tostring, string.format
+local set_metatable, get_metatable, protected = setmetatable, getmetatable, pcall
+local type, rawget, rawset, rawequal, select, error = type, rawget, rawset, rawequal, select, error
+local keys_of, null = faultrig_keys, null
+faultrig_keys = nil
 
-local function comes_before(a, b)
-  local x, y = type(a), type(b)
-  if x ~= y then return kinds[x] < kinds[y] end
-  if x == "boolean" then return not a and b end
-  return a < b
-end
-
-local function keys_of(map)
-  local keys, is_list = {}, true
-  for key in next_of_lua, map do
-    local kind = type(key)
-    if not kinds[kind] then error("a table with a " .. kind .. " as a key has no order", 3) end
-    keys[#keys + 1] = key
-    is_list = is_list and key == #keys
-  end
-  if not is_list then sort_of_lua(keys, comes_before) end
-  return keys
+local function event_of(value, name)
+  local meta = get_metatable(value)
+  return type(meta) == "table" and rawget(meta, name)
 end
 
 function pairs(map)
+  local own = event_of(map, "__pairs")
+  if own then return own(map) end
+  if type(map) ~= "table" then
+    error("bad argument #1 to 'pairs' (table expected, got " .. type(map) .. ")", 2)
+  end
   local keys, place = keys_of(map), 0
   return function()
     local key, value
@@ -38,20 +30,48 @@ function pairs(map)
       place = place + 1
       key = keys[place]
       if key == nil then return nil end
-      value = map[key]
+      value = rawget(map, key)
     until value ~= nil
     return key, value
   end
 end
 
+-- A traversal by next sorts the keys once, when it begins.
+local traversals = set_metatable({}, {__mode = "k"})
+
 function next(map, before)
-  local found
-  for key in next_of_lua, map do
-    local follows = before == nil or comes_before(before, key)
-    if follows and (found == nil or comes_before(key, found)) then found = key end
+  if next_of_lua(map) == nil then return nil end
+  local walk = before ~= nil and traversals[map]
+  if not walk or not rawequal(walk.keys[walk.place], before) then
+    walk = {place = 0}
+    if before == nil then
+      walk.keys = keys_of(map)
+    else
+      -- It may have been removed since it was returned.
+      local value = rawget(map, before)
+      rawset(map, before, true)
+      walk.keys = keys_of(map)
+      rawset(map, before, value)
+      repeat walk.place = walk.place + 1 until rawequal(walk.keys[walk.place], before)
+    end
+    traversals[map] = walk
   end
-  return found, map[found]
+  while true do
+    walk.place = walk.place + 1
+    local key = walk.keys[walk.place]
+    if key == nil then return nil end
+    local value = rawget(map, key)
+    if value ~= nil then return key, value end
+  end
 end
+
+-- Lua would call the handler of an exceeded limit without any limit.
+local function handled(handler, ok, ...)
+  if ok then return true, ... end
+  return false, (select(2, protected(handler, (...))))
+end
+
+function xpcall(body, handler, ...) return handled(handler, protected(body, ...)) end
 
 local function merge(list, first, last, before, room)
   if first >= last then return end
@@ -76,14 +96,24 @@ end
 
 function tostring(value)
   local kind = type(value)
-  return (kind == "table" or kind == "function") and kind or text_of_lua(value)
+  if rawequal(value, null) then return "null" end
+  local is_address = kind == "function" or (kind == "table" and not event_of(value, "__tostring"))
+  return is_address and kind or text_of_lua(value)
 end
 
+local find = string.find
+
 function string.format(text, ...)
+  if find(text, "p", 1, true) then
+    for letter in string.gmatch(text, "%%[-+ #.%d]*(.)") do
+      if letter == "p" then error("%p is not available, since addresses differ between runs", 2) end
+    end
+  end
   local values = table.pack(...)
   for place = 1, values.n do
-    if type(values[place]) == "table" or type(values[place]) == "function" then
-      values[place] = type(values[place])
+    local kind = type(values[place])
+    if kind == "table" or kind == "function" or kind == "userdata" then
+      values[place] = tostring(values[place])
     end
   end
   return format_of_lua(text, table.unpack(values, 1, values.n))

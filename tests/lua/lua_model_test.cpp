@@ -125,6 +125,29 @@ TEST_F(LuaScript, that_cannot_run_is_refused_in_words) {
             std::string::npos);
 }
 
+TEST_F(LuaScript, has_the_environment_of_all_scripts) {
+  LuaModel model(write("function initial() return {pear = 2, apple = 1, fig = null} end\n"
+                       "function step(state) return state.fig == null and (next(state)) end"),
+                 Value());
+  const auto next = model.step(model.initial(), model.compile(operation("any", {}, {})));
+  EXPECT_EQ(model.describe(next.value_or(model.initial())), "\"apple\"");
+  EXPECT_NE(complaint("setmetatable({}, {__gc = type})").find("__gc"), std::string::npos);
+  EXPECT_NE(complaint("math.random()").find("nil value"), std::string::npos);
+  EXPECT_NE(complaint("setmetatable(_G, {__index = error})").find("no function"),
+            std::string::npos);
+}
+
+TEST_F(LuaScript, does_not_take_false_for_a_state_by_mistake) {
+  LuaModel model(write("function initial() return 0 end\n"
+                       "function step(state, op)\n"
+                       "  if op.f == 'write' then return op.value end\n"
+                       "  return op.result == state and state\n"
+                       "end"),
+                 Value());
+  EXPECT_THROW(model.step(model.initial(), model.compile(operation("read", {}, 7))), ModelMismatch);
+  EXPECT_TRUE(model.step(model.initial(), model.compile(operation("write", false, {}))));
+}
+
 TEST_F(LuaScript, is_judged_like_any_model) {
   bring_lua_models();
   EXPECT_NO_THROW(make_object_judge(write(counting), Value()));

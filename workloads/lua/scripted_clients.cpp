@@ -78,11 +78,11 @@ struct ScriptedClients::Run {
         script->call("faultrig_begin", seed);
       }
       const int node = first_node + worker % nodes;
-      const std::array<Value, 1> client = {
-          Value::map({{"number", worker + 1},
-                      {"node", "n" + std::to_string(node)},
-                      {"time", std::chrono::duration<double>(now).count()},
-                      {"last", last[worker]}})};
+      Value::Map fields = {{"number", worker + 1},
+                           {"node", "n" + std::to_string(node)},
+                           {"time", std::chrono::duration<double>(now).count()}};
+      if (!last[worker].is_nil()) fields.emplace_back("last", last[worker]);
+      const std::array<Value, 1> client = {Value(std::move(fields))};
       return script->call(function, client);
     } catch (const ScriptError& error) {
       failure = error.what();

@@ -1,0 +1,71 @@
+// The limits of one Lua state on steps and memory.
+//
+// Instructions are counted by a hook, and library functions that can run long pay for their work in
+// advance. Both counts are the same on every machine. Only a loop of single expensive instructions,
+// such as comparisons of huge strings, escapes them; it is ended by the thread's processor time.
+// Once a limit is exceeded every further instruction fails, so a script cannot catch that error.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+
+#include "checkers/script.hpp"
+
+struct lua_State;
+struct lua_Debug;
+
+namespace faultrig {
+
+class LuaLimits {
+ public:
+  explicit LuaLimits(const ScriptLimits& limits) : limits_(limits) {}
+  LuaLimits(const LuaLimits&) = delete;
+  LuaLimits& operator=(const LuaLimits&) = delete;
+
+  // A state under these limits, which must outlive it. Throws std::bad_alloc.
+  lua_State* new_state();
+  static LuaLimits& of(lua_State* lua);
+  // Makes the `string` and `table` libraries and `pcall` of the state observe the limits.
+  static void meter_libraries(lua_State* lua);
+
+  // Around each call of the script. Outside of a call nothing is limited, as Lua could not recover.
+  void begin_call();
+  void end_call();
+  // Why the last call was stopped; nullptr if it was not.
+  const char* exceeded() const { return exceeded_; }
+
+  // These raise a Lua error, the first if the steps are used up.
+  void charge(std::int64_t steps);
+  void stop(const char* why);
+
+  std::int64_t steps_left() const { return steps_left_; }
+  std::int64_t bytes() const { return bytes_; }
+  // How large the copy of a result may be. Shared tables are copied each time they appear.
+  std::int64_t max_result_bytes() const;
+  // Tables are numbered as they are made. Unlike their addresses, that gives a stable order.
+  std::uint64_t serial_of(const void* table) const;
+
+  int line = 0;  // of the script, where the last error happened
+
+ private:
+  static void* allocate(void* limits, void* block, std::size_t before, std::size_t wanted);
+  static void count(lua_State* lua, lua_Debug* event);
+  bool is_out_of_time();
+
+  ScriptLimits limits_;
+  lua_State* lua_ = nullptr;
+  bool is_in_call_ = false;
+  const char* exceeded_ = nullptr;
+  std::int64_t bytes_ = 0, steps_left_ = 0;
+  std::optional<std::chrono::nanoseconds> began_;  // unknown in short calls
+  std::size_t table_bytes_ = 0;
+  std::uint64_t tables_ = 0;
+};
+
+// The line of the user's script that is running; 0 if none is.
+int line_of_user(lua_State* lua);
+inline constexpr const char* user_chunk = "=script";  // its name, in Lua's errors too
+
+}  // namespace faultrig
