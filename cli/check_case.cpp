@@ -203,6 +203,7 @@ void take_isolation(const CheckFlags& flags, CheckCase& loaded) {
   const bool is_level = !flags.consistency.empty() && !is_promise(flags.consistency);
   loaded.assumptions = assumptions_of(flags);
   loaded.assumptions.has_real_time = loaded.read.has_real_time;
+  loaded.assumptions.is_excerpt = loaded.read.is_excerpt;
   const auto operations = loaded.read.history.operations();
   const bool is_possible = loaded.checker.empty() && flags.order_file.empty() &&
                            (flags.model.empty() || loaded.model == "multi-register") &&

@@ -291,8 +291,9 @@ std::string isolation_headline(const NotIsolated& evidence) {
 
 std::string isolation_ladder(const History& history, const Value& initial,
                              const Assumptions& assumptions, const CheckBudget& budget) {
-  const TransactionHistory transactions = transaction_history(
-      history.operations(), initial, assumptions.has_initial_state, assumptions.has_real_time);
+  const TransactionHistory transactions =
+      transaction_history(history.operations(), initial, assumptions.has_initial_state,
+                          assumptions.has_real_time, assumptions.is_excerpt);
   const IsolationAnswer answer = judge_isolation(transactions, budget, assumptions);
   const NotIsolated evidence =
       isolation_evidence(transactions, answer, IsolationLevel::strict_serializable);

@@ -45,6 +45,7 @@ std::string action_words(const Value& action, bool is_answered) {
   const std::string key = value_words(action.as_list()[1]);
   const Value& value = action.as_list()[2];
   const std::string& f = action.as_list()[0].as_string();
+  if (f == "rp") return "read where " + key + (is_answered ? " -> " + value_words(value) : "");
   if (is_read_action(action)) {
     return "read key " + key + (is_answered ? " -> " + last_elements(value) : "");
   }
@@ -89,7 +90,7 @@ std::string transaction_words(const Operation& operation, std::span<const Value>
   const bool tells_all = std::ranges::none_of(*actions, is_told);
   std::vector<std::string> told;
   for (const Value& action : *actions) {
-    if (tells_all || is_told(action)) {
+    if (tells_all || is_told(action) || action.as_list()[0].as_string() == "rp") {
       told.push_back(action_words(action, operation.outcome == Outcome::ok));
     } else if (told.empty() || told.back() != "...") {
       told.emplace_back("...");

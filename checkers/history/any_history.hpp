@@ -43,6 +43,7 @@ struct AnyHistory {
   // Which of several histories in one text: "second run, from line 12". Empty where it is alone.
   std::string part = {};
   bool time_goes_back = false;  // in the lines of JSON, EDN or a table; a warning says where
+  bool is_excerpt = false;      // Elle's explanation, which shows only some transactions
 };
 
 struct ReadOptions {

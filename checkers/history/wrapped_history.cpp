@@ -30,6 +30,7 @@ AnyHistory read_maps(std::vector<FoundMap> events, const std::string& source,
                      const ReadOptions& options) {
   AnyHistory result{HistoryFormat::json, {}, {}, {}, {}, {}, {}, true, {}};
   if (events.front().is_edn) result.format = HistoryFormat::edn;
+  result.is_excerpt = events.front().is_named;
   order_by_index(events, source, result.warnings);
   complete_excerpt(events, source, result.warnings);
   MapEvents maps(source);

@@ -28,6 +28,7 @@ struct Assumptions {
   bool has_real_time = true;  // false: the history tells the order of each session alone
   // The place of a transaction in the order, by that of its completion (or invocation) in the file.
   std::unordered_map<std::int64_t, std::int64_t> order;
+  bool is_excerpt = false;  // the file shows only some transactions (excerpts.hpp)
 };
 
 // "sequential-keys,any-start". Throws std::invalid_argument for a word that is none of them.

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "checkers/transactions/told_orders.hpp"
+#include "checkers/transactions/transaction_times.hpp"
 
 namespace faultrig {
 namespace {
@@ -19,15 +20,18 @@ struct WriteEdge {
   std::uint32_t to;
   std::uint32_t order;  // `none` for what is known without one
   VersionPair versions;
+  Dependency kind = Dependency::write_write;
 };
 
 class DirtyWriteSearch {
  public:
   DirtyWriteSearch(const TransactionHistory& history, std::span<const VersionPair> known,
-                   std::uint64_t& steps)
+                   std::uint64_t& steps, const CycleLimits& limits)
       : history_(history), orders_(told_orders(history)), steps_(steps), edges_(history.size()) {
     for (std::uint32_t i = 0; i < orders_.size(); ++i) add_order(i);
     for (const VersionPair& pair : known) add(pair, none);
+    if (limits.has_sessions) add_sessions();
+    if (limits.has_real_time) add_real_time();
     keep_cycles();
   }
 
@@ -74,6 +78,36 @@ class DirtyWriteSearch {
       add({order.versions[i - 1], order.versions[i]}, number);
     }
     for (const std::uint32_t other : order.others) add({order.versions.back(), other}, number);
+  }
+
+  void add_sessions() {
+    std::map<ProcessId, std::uint32_t> last;
+    for (std::uint32_t i = 0; i < history_.size(); ++i) {
+      if (!is_acknowledged(i)) continue;
+      const auto [before, is_first] = last.try_emplace(history_.lives[i].process, i);
+      if (is_first) continue;
+      edges_[std::exchange(before->second, i)].push_back(
+          {i, none, {none, none}, Dependency::session});
+    }
+  }
+
+  // From the latest transactions that had ended, of which there is at most one for each client.
+  void add_real_time() {
+    std::vector<std::uint32_t> latest;
+    for (const TransactionMoment& moment : moments_of(history_)) {
+      const std::uint32_t one = moment.transaction;
+      if (!is_acknowledged(one)) continue;
+      if (moment.is_end) {
+        std::erase_if(latest, [&](std::uint32_t other) {
+          return history_.lives[other].end < history_.lives[one].begin;
+        });
+        latest.push_back(one);
+        continue;
+      }
+      for (const std::uint32_t before : latest) {
+        edges_[before].push_back({one, none, {none, none}, Dependency::real_time});
+      }
+    }
   }
 
   // Leaves only edges that lie on cycles, whatever orders these take.
@@ -157,6 +191,7 @@ class DirtyWriteSearch {
     std::uint32_t from;
     std::uint32_t order;
     VersionPair versions;
+    Dependency kind;
   };
 
   // How far down an order a version stands.
@@ -168,6 +203,7 @@ class DirtyWriteSearch {
 
   // Two steps by one order are one, unless that leads nowhere.
   bool joins(Step& step, const Step& next) const {
+    if (next.kind != Dependency::write_write) return next.kind == step.kind;
     if (next.order == none || step.order != next.order) return false;
     if (writer_of(next.versions.later) == step.from) return false;
     if (place_in(step.order, step.versions.later) > place_in(step.order, next.versions.earlier)) {
@@ -181,7 +217,8 @@ class DirtyWriteSearch {
     std::vector<Step> steps;
     for (std::size_t i = way.size(); i-- > 0;) {
       const WriteEdge& edge = *states_[way[i]].by;
-      const Step step{writer_of(edge.versions.earlier), edge.order, edge.versions};
+      const Step step{states_[states_[way[i]].before].transaction, edge.order, edge.versions,
+                      edge.kind};
       if (steps.empty() || !joins(steps.back(), step)) steps.push_back(step);
     }
     if (steps.size() > 2 && joins(steps.back(), steps.front())) steps.erase(steps.begin());
@@ -190,7 +227,7 @@ class DirtyWriteSearch {
     std::rotate(steps.begin(), first, steps.end());
     found.cycle.emplace();
     for (const Step& step : steps) {
-      found.cycle->steps.push_back({step.from, Dependency::write_write});
+      found.cycle->steps.push_back({step.from, step.kind});
       found.versions.push_back(step.versions);
     }
   }
@@ -208,8 +245,8 @@ class DirtyWriteSearch {
 }  // namespace
 
 DirtyWrites find_dirty_writes(const TransactionHistory& history, std::span<const VersionPair> known,
-                              std::uint64_t& steps) {
-  return DirtyWriteSearch(history, known, steps).find();
+                              std::uint64_t& steps, const CycleLimits& orders) {
+  return DirtyWriteSearch(history, known, steps, orders).find();
 }
 
 }  // namespace faultrig

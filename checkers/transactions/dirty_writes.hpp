@@ -25,8 +25,9 @@ struct DirtyWrites {
 };
 
 // `known`: pairs that are taken for granted besides. `steps` is what may still be spent, and is
-// reduced.
+// reduced. `orders` says whether the order of sessions and real time may close the cycle.
 DirtyWrites find_dirty_writes(const TransactionHistory& history, std::span<const VersionPair> known,
-                              std::uint64_t& steps);
+                              std::uint64_t& steps,
+                              const CycleLimits& orders = {CycleRule::writes, false, false});
 
 }  // namespace faultrig

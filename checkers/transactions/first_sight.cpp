@@ -31,6 +31,8 @@ bool holds_at_first_sight(const TransactionHistory& history, IsolationLevel leve
   if (is_causal && keeps_causality(history, transaction_effects(history, nullptr), most_bytes)) {
     return true;
   }
+  // A phantom is no anomaly of the views, so only the whole graph shows it.
+  if (is_causal && !history.plain_operations.empty()) return false;
   std::vector<VersionPair> pairs;
   if (is_view(level) || is_causal) {
     const auto seen = pairs_seen_together(history, view_of(level));
@@ -38,7 +40,7 @@ bool holds_at_first_sight(const TransactionHistory& history, IsolationLevel leve
     pairs = *seen;
   }
   if (is_causal) {
-    InferredOrder order = infer_causes(history, most_bytes, steps);
+    InferredOrder order = infer_causes(history, most_bytes, steps, limits.has_sessions);
     if (order.kind != InferredOrder::Kind::open) return false;
     pairs = std::move(order.pairs);
   }

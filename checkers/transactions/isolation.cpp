@@ -32,11 +32,16 @@ const std::vector<Level>& level_table() {
        "read-atomic",
        {monotonic_atomic_view},
        {CycleRule::dependencies, false, false}},
+      {update_atomic,
+       "update-atomic",
+       {read_atomic, cursor_stability},
+       {CycleRule::changes, false, false}},
+      {causal_cerone, "causal-cerone", {read_atomic}, {CycleRule::causal, false, false}},
       {parallel_snapshot_isolation,
        "parallel-snapshot-isolation",
-       {read_atomic, cursor_stability},
+       {update_atomic, causal_cerone},
        {CycleRule::one_missed, false, false}},
-      {prefix, "prefix", {read_atomic}, {CycleRule::after_read, false, false}},
+      {prefix, "prefix", {causal_cerone}, {CycleRule::after_read, false, false}},
       {snapshot_isolation,
        "snapshot-isolation",
        {parallel_snapshot_isolation, prefix},
@@ -45,17 +50,18 @@ const std::vector<Level>& level_table() {
        "update-serializable",
        {parallel_snapshot_isolation},
        {CycleRule::updates, false, false}},
-      {repeatable_read,
-       "repeatable-read",
-       {cursor_stability, read_atomic},
-       {CycleRule::items, false, false}},
+      {repeatable_read, "repeatable-read", {update_atomic}, {CycleRule::items, false, false}},
       {serializable,
        "serializable",
        {snapshot_isolation, update_serializable, repeatable_read},
        {CycleRule::any, false, false}},
+      {strong_session_read_uncommitted,
+       "strong-session-read-uncommitted",
+       {read_uncommitted},
+       {CycleRule::writes, true, false}},
       {strong_session_read_committed,
        "strong-session-read-committed",
-       {read_committed},
+       {read_committed, strong_session_read_uncommitted},
        {CycleRule::dependencies, true, false}},
       {strong_session_monotonic_atomic_view,
        "strong-session-monotonic-atomic-view",
@@ -65,7 +71,10 @@ const std::vector<Level>& level_table() {
        "strong-session-read-atomic",
        {read_atomic, strong_session_monotonic_atomic_view},
        {CycleRule::own, true, false}},
-      {causal, "causal", {strong_session_read_atomic}, {CycleRule::causal, true, false}},
+      {causal,
+       "causal",
+       {strong_session_read_atomic, causal_cerone},
+       {CycleRule::causal, true, false}},
       {strong_session_snapshot_isolation,
        "strong-session-snapshot-isolation",
        {snapshot_isolation, causal},
@@ -74,9 +83,13 @@ const std::vector<Level>& level_table() {
        "strong-session-serializable",
        {serializable, strong_session_snapshot_isolation},
        {CycleRule::any, true, false}},
+      {strong_read_uncommitted,
+       "strong-read-uncommitted",
+       {strong_session_read_uncommitted},
+       {CycleRule::writes, true, true}},
       {strong_read_committed,
        "strong-read-committed",
-       {strong_session_read_committed},
+       {strong_session_read_committed, strong_read_uncommitted},
        {CycleRule::dependencies, true, true}},
       {strong_snapshot_isolation,
        "strong-snapshot-isolation",
@@ -90,7 +103,7 @@ const std::vector<Level>& level_table() {
   return table;
 }
 
-constexpr std::array<std::pair<std::string_view, IsolationLevel>, 9> other_names = {{
+constexpr std::array<std::pair<std::string_view, IsolationLevel>, 8> other_names = {{
     {"strong-serializable", strict_serializable},
     {"linearizable", strict_serializable},
     {"sequential", strong_session_serializable},
@@ -99,10 +112,16 @@ constexpr std::array<std::pair<std::string_view, IsolationLevel>, 9> other_names
     {"forward-consistent-view", parallel_snapshot_isolation},
     {"monotonic-view", monotonic_atomic_view},
     {"monotonic-snapshot-read", monotonic_atomic_view},
-    {"causal-cerone", causal},
 }};
 
-const Level& row_of(IsolationLevel level) { return level_table()[static_cast<std::size_t>(level)]; }
+const Level& row_of(IsolationLevel level) {
+  static const std::vector<Level> by_number = [] {
+    std::vector<Level> rows = level_table();
+    std::ranges::sort(rows, {}, &Level::level);
+    return rows;
+  }();
+  return by_number[static_cast<std::size_t>(level)];
+}
 
 }  // namespace
 

@@ -3,6 +3,8 @@
 //   read-uncommitted <= read-committed <= cursor-stability, monotonic-atomic-view <= read-atomic
 //   <= parallel-snapshot-isolation <= snapshot-isolation, update-serializable <= serializable
 //   prefix <= snapshot-isolation;  cursor-stability, read-atomic <= repeatable-read
+//   read-atomic <= causal-cerone <= parallel-snapshot-isolation, prefix, causal
+//   read-atomic, cursor-stability <= update-atomic <= parallel-snapshot-isolation
 //   strong-session-...: also keeps the order of each session;  strong-session-read-committed <=
 //   strong-session-monotonic-atomic-view <= strong-session-read-atomic <= causal
 //   <= strong-session-snapshot-isolation
@@ -45,6 +47,11 @@ enum class IsolationLevel : std::uint8_t {
   strong_read_committed,
   strong_snapshot_isolation,
   strict_serializable,
+  // Added later, so that the numbers above stay. isolation_levels() has them in their order.
+  strong_session_read_uncommitted,
+  strong_read_uncommitted,
+  update_atomic,
+  causal_cerone,
 };
 
 // Weak before strong: none comes before one that it contains.

@@ -3,381 +3,80 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
-#include <iterator>
-#include <optional>
-#include <utility>
 
-#include "checkers/transactions/access_text.hpp"
-#include "checkers/transactions/contradictory_lists.hpp"
-#include "checkers/transactions/cycle_kinds.hpp"
-#include "checkers/transactions/dirty_writes.hpp"
-#include "checkers/transactions/first_sight.hpp"
-#include "checkers/transactions/order_inference.hpp"
-#include "checkers/transactions/order_search.hpp"
-#include "checkers/transactions/seen_together.hpp"
-#include "checkers/transactions/transaction_facts.hpp"
+#include "checkers/transactions/known_writers.hpp"
+#include "checkers/transactions/writer_search.hpp"
 
 namespace faultrig {
 namespace {
 
-std::size_t number_of(IsolationLevel level) { return static_cast<std::size_t>(level); }
+constexpr const char* no_real_time =
+    "the history tells the order of each session, and nothing of real time";
 
-// Levels that an order of events decides, strong before weak.
-constexpr std::array<IsolationLevel, 9> levels_of_orders = {
-    IsolationLevel::strict_serializable,
-    IsolationLevel::strong_session_serializable,
-    IsolationLevel::serializable,
-    IsolationLevel::repeatable_read,
-    IsolationLevel::strong_snapshot_isolation,
-    IsolationLevel::strong_session_snapshot_isolation,
-    IsolationLevel::snapshot_isolation,
-    IsolationLevel::prefix,
-    IsolationLevel::cursor_stability};
+Validity& validity_at(IsolationAnswer& answer, IsolationLevel level) {
+  return answer.of_level[static_cast<std::size_t>(level)];
+}
 
 // What was not told of real time may have been broken.
 void leave_real_time_open(IsolationAnswer& answer) {
   bool is_any = false;
   for (const IsolationLevel level : isolation_levels()) {
     if (!limits_of(level).has_real_time || answer[level] != Validity::valid) continue;
-    answer.of_level[number_of(level)] = Validity::unknown;
+    validity_at(answer, level) = Validity::unknown;
     is_any = true;
   }
   if (!is_any || !answer.why_unknown.empty()) return;
-  answer.why_unknown = "the history tells the order of each session, and nothing of real time";
+  answer.why_unknown = no_real_time;
 }
 
-class IsolationJudge {
- public:
-  IsolationJudge(const TransactionHistory& history, const CheckBudget& budget,
-                 const Assumptions& assumptions)
-      : history_(history),
-        is_list_(history.kind == TransactionHistory::Kind::lists),
-        steps_(budget.steps),
-        most_bytes_(budget.bytes / 4),
-        assumed_(assumed_order(history, assumptions)) {
-    answer_.of_level.assign(isolation_levels().size(), Validity::unknown);
-    answer_.transactions = static_cast<std::size_t>(
-        std::count(history.is_committed.begin(), history.is_committed.end(), true));
+void note_search(IsolationAnswer& answer, IsolationLevel level, Validity validity) {
+  for (const IsolationLevel other : isolation_levels()) {
+    const bool follows =
+        validity == Validity::valid ? implies(level, other) : implies(other, level);
+    if (follows && validity != Validity::unknown) validity_at(answer, other) = validity;
   }
+  if (validity != Validity::invalid) return;
+  std::erase_if(answer.without_order, [&](IsolationLevel other) { return implies(other, level); });
+  answer.without_order.push_back(level);
+}
 
-  IsolationAnswer judge(std::optional<IsolationLevel> asked) {
-    if (history_.has_other_operations) {
-      complain();
-      return std::move(answer_);
-    }
-    const bool may_be_quick = !is_list_ && history_.order.empty() && history_.complaints.empty() &&
-                              history_.misses.empty() && assumed_.pairs.empty() &&
-                              assumed_.contradictions.empty();
-    if (may_be_quick && asked && holds_at_first_sight(history_, *asked, most_bytes_, steps_)) {
-      answer_.of_level[number_of(*asked)] = Validity::valid;
-      keep_what_is_contained();
-      return std::move(answer_);
-    }
-    only_reads_ = transactions_that_only_read(history_);
-    find_in_reads(history_, answer_.plain);
-    find_in_contradictions(history_, answer_.plain);
-    find_what_was_assumed();
-    answer_.pairs = assumed_.pairs;
-    const DependencyGraph graph = dependency_graph(history_, {true, true, {}, assumed_.pairs});
-    answer_.edges = graph.edges();
-    const Tangle certain = tangle_of(graph);
-    find_between(history_, certain.transaction_of, answer_.plain);
-    if (asked && holds_alone(*asked, certain)) {
-      answer_.of_level[number_of(*asked)] = Validity::valid;
-      keep_what_is_contained();
-      return std::move(answer_);
-    }
-    look_for_dirty_writes(certain);
-    for (Cycle& cycle : cycles_of_each_kind(certain, steps_)) add_cycle(std::move(cycle));
-    for (const IsolationLevel level : isolation_levels()) {
-      if (is_broken(level, certain)) answer_.of_level[number_of(level)] = Validity::invalid;
-    }
-    show_what_holds(certain);
-    std::stable_sort(
-        answer_.cycles.begin(), answer_.cycles.end(),
-        [](const auto& a, const auto& b) { return a.forbidden_from < b.forbidden_from; });
-    return std::move(answer_);
+// What is broken without the open reads stays broken. What holds without them needs a search: first
+// for the level that was asked for, and if that is broken, for the weakest one that is.
+void close_open_reads(const TransactionHistory& history, CheckBudget budget,
+                      const Assumptions& assumptions, std::optional<IsolationLevel> asked,
+                      IsolationAnswer& answer) {
+  std::ranges::replace(answer.of_level, Validity::valid, Validity::unknown);
+  if (!history.complaints.empty()) return;
+  const auto search = [&](IsolationLevel level, std::uint64_t steps) {
+    if (answer[level] != Validity::unknown) return;
+    if (limits_of(level).has_real_time && !history.has_real_time) return;
+    CheckBudget share{steps, budget.bytes, budget.threads};
+    note_search(answer, level, search_writers(history, level, assumptions, share));
+    budget.steps -= steps - share.steps;
+  };
+  if (asked) search(*asked, budget.steps);
+  if (!asked || answer[*asked] == Validity::invalid) {
+    const auto& levels = isolation_levels();
+    std::for_each(levels.rbegin(), levels.rend(),
+                  [&](IsolationLevel level) { search(level, budget.steps / 4); });
   }
-
- private:
-  void find_what_was_assumed() {
-    for (const std::uint32_t version : assumed_.contradictions) {
-      const TransactionHistory::Version& known = history_.versions[version];
-      const std::uint32_t writer = known.writer < history_.size() ? known.writer : 0;
-      answer_.plain.add({PlainAnomaly::cyclic_versions, known.key, version, writer});
-    }
-    for (const TransactionHistory::Miss& miss : history_.misses) {
-      const auto key =
-          std::find_if(history_.keys.begin(), history_.keys.end(),
-                       [&](const auto& one) { return key_name(*one.name) == miss.key; });
-      if (key == history_.keys.end()) continue;
-      answer_.plain.add({PlainAnomaly::predicate_miss,
-                         static_cast<std::uint32_t>(key - history_.keys.begin()),
-                         TransactionHistory::none, miss.transaction});
-    }
+  if (asked && limits_of(*asked).has_real_time && !history.has_real_time) {
+    answer.why_unknown = no_real_time;
+  } else if (std::ranges::count(answer.of_level, Validity::unknown) > 0) {
+    answer.why_unknown = fmt::format(
+        "{} reads returned a value that was written more than once, and the search for their "
+        "writers was not conclusive; write distinct values to each key, or raise --check-limit",
+        history.open_reads.size());
   }
-
-  // The weakest level is judged by these alone.
-  void look_for_dirty_writes(const Tangle& certain) {
-    if (has_all_orders(history_) &&
-        !has_cycle(certain, limits_of(IsolationLevel::read_uncommitted)))
-      return;
-    // Hardly anybody asks for that level, and everybody waits: half a second at most.
-    constexpr std::uint64_t most = 500'000;
-    std::uint64_t share = std::min(steps_ / 10, most);
-    steps_ -= share;
-    DirtyWrites found = find_dirty_writes(history_, assumed_.pairs, share);
-    steps_ += share;
-    has_read_uncommitted_ = found.is_decided;
-    has_dirty_writes_ = found.cycle.has_value();
-    if (!has_dirty_writes_) return;
-    answer_.cycles.push_back(
-        {IsolationLevel::read_uncommitted, std::move(*found.cycle), {}, std::move(found.versions)});
-  }
-
-  void add_cycle(Cycle cycle) {
-    for (const IsolationLevel level : isolation_levels()) {
-      if (!forbids(limits_of(level), cycle, only_reads_)) continue;
-      if (level == IsolationLevel::read_uncommitted) {
-        // Some of these need not have taken effect, unless such a cycle is known.
-        if (has_dirty_writes_) return;
-        continue;
-      }
-      answer_.cycles.push_back({level, std::move(cycle), {}, {}});
-      return;
-    }
-  }
-
-  bool is_explained(IsolationLevel level) const {
-    return std::any_of(answer_.cycles.begin(), answer_.cycles.end(), [&](const auto& found) {
-      return implies(level, found.forbidden_from) ||
-             (found.name.empty() && forbids(limits_of(level), found.cycle, only_reads_));
-    });
-  }
-
-  // A cycle is looked for unless one is known that the level forbids.
-  bool is_broken(IsolationLevel level, const Tangle& tangle) {
-    const bool is_plain = is_plainly_broken(answer_.plain, level);
-    if (level == IsolationLevel::read_uncommitted) return is_plain || has_dirty_writes_;
-    if (is_explained(level)) return true;
-    const bool is_causal = is_list_ && limits_of(level).rule == CycleRule::causal;
-    CycleAnswer found = is_causal && tangle.graph.nodes() > 0
-                            ? find_missed_cause()
-                            : find_cycle(tangle, limits_of(level), only_reads_, steps_);
-    if (found.cycle) answer_.cycles.push_back({level, std::move(*found.cycle), {}, {}});
-    return is_plain || found.cycle.has_value();
-  }
-
-  // In lists a read may miss a version that caused it, and the one before that which did not.
-  CycleAnswer find_missed_cause() {
-    const GraphOptions options{true, false, {}, {}, true, true};
-    return find_cycle(tangle_of(dependency_graph(history_, options)),
-                      limits_of(IsolationLevel::causal), only_reads_, steps_);
-  }
-
-  // Whether reads tell all that matters. Any order that has no cycle with what is certain can be
-  // taken for open appends too.
-  bool is_certain(const Tangle& certain) const {
-    return is_list_ && (certain.graph.nodes() == 0 || !leaves_order_open(history_));
-  }
-
-  // Shown without a look at the other levels; false where it takes that.
-  bool holds_alone(IsolationLevel level, const Tangle& certain) {
-    const CycleLimits limits = limits_of(level);
-    if (!history_.complaints.empty() || is_plainly_broken(answer_.plain, level)) return false;
-    if (!EventGraph::decides(limits.rule) || has_cycle(certain, limits)) return false;
-    if (is_certain(certain)) return true;
-    // More is known at a stronger level, so that an order is found sooner.
-    for (const IsolationLevel stronger : levels_of_orders) {
-      const CycleLimits stricter = limits_of(stronger);
-      if (!implies(stronger, level) || is_plainly_broken(answer_.plain, stronger)) continue;
-      if (has_cycle(certain, stricter)) continue;
-      const OrderAnswer found = find_order(history_, assumed_.pairs, stricter, most_bytes_, steps_);
-      if (found.kind == OrderAnswer::Kind::found) {
-        return !has_cycle(tangle_with(found.order), limits);
-      }
-    }
-    return false;
-  }
-
-  void show_what_holds(const Tangle& certain) {
-    if (!history_.complaints.empty()) return complain();
-    Validity& weakest = answer_.of_level[number_of(IsolationLevel::read_uncommitted)];
-    if (weakest == Validity::unknown && has_read_uncommitted_) weakest = Validity::valid;
-    if (is_certain(certain)) {
-      keep_where_no_cycle(certain);
-    } else {
-      look_for_orders();
-      keep_what_is_seen();
-      keep_where_no_cycle(tangle_with(order_of_ends(history_)));
-      keep_what_is_contained();
-    }
-    const bool is_decided = std::find(answer_.of_level.begin(), answer_.of_level.end(),
-                                      Validity::unknown) == answer_.of_level.end();
-    if (is_decided) return;
-    answer_.why_unknown =
-        open_ > 0
-            ? fmt::format("the budget ended, and {} pairs of writes to one key have no order yet",
-                          open_)
-        : steps_ == 0
-            ? "the budget ended before all orders of the writes were tried"
-            : "reads do not tell the order of all writes, and none was found that explains them";
-    answer_.why_unknown +=
-        "; what helps: fewer clients on one key, reading a key before writing it, appending to "
-        "lists, a known order (--assume, --transaction-order)";
-    if (open_ > 0 || steps_ == 0) answer_.why_unknown += ", or a larger budget";
-  }
-
-  void complain() {
-    const TransactionHistory::Complaint& first = history_.complaints.front();
-    const std::uint64_t more = history_.complaints.size() + history_.more_complaints - 1;
-    answer_.why_unknown =
-        fmt::format("the transaction of process {} ({}) cannot be judged: {}{}",
-                    process_name(history_.operations[first.transaction]),
-                    invocation_place(history_.operations[first.transaction]), first.words,
-                    more > 0 ? fmt::format("; and {} more like it", more) : "");
-  }
-
-  Tangle tangle_with(const std::vector<std::uint32_t>& order) const {
-    const std::vector<std::uint32_t> ranks = ranks_of(history_, order);
-    return tangle_of(dependency_graph(history_, {true, true, ranks, assumed_.pairs}));
-  }
-
-  void look_for_orders() {
-    std::vector<std::pair<IsolationLevel, std::vector<VersionPair>>> impossible;
-    for (const IsolationLevel level : levels_of_orders) {
-      if (answer_[level] != Validity::unknown) continue;
-      std::uint64_t share = steps_ / 5;
-      steps_ -= share;
-      OrderAnswer found =
-          find_order(history_, assumed_.pairs, limits_of(level), most_bytes_, share);
-      steps_ += share;
-      if (found.kind == OrderAnswer::Kind::found) {
-        keep_where_no_cycle(tangle_with(found.order));
-        keep_what_is_contained();
-      } else if (found.kind == OrderAnswer::Kind::impossible) {
-        break_level(level);
-        std::erase_if(impossible, [&](const auto& other) { return implies(other.first, level); });
-        impossible.emplace_back(level, std::move(found.pairs));
-      } else {
-        open_ = std::max(open_, found.open);
-      }
-    }
-    for (const auto& [level, pairs] : impossible) {
-      if (!break_by_pairs(level, pairs, "")) answer_.without_order.push_back(level);
-    }
-  }
-
-  void break_level(IsolationLevel level) {
-    for (const IsolationLevel other : isolation_levels()) {
-      if (implies(other, level)) answer_.of_level[number_of(other)] = Validity::invalid;
-    }
-  }
-
-  // False when no cycle shows it.
-  bool break_by_pairs(IsolationLevel level, const std::vector<VersionPair>& pairs,
-                      std::string name) {
-    const CycleLimits limits = limits_of(level);
-    const Tangle tangle = tangle_of(
-        dependency_graph(history_, {limits.has_sessions, limits.has_real_time, {}, pairs}));
-    CycleAnswer found = find_cycle(tangle, limits, only_reads_, steps_);
-    if (!found.cycle) return false;
-    break_level(level);
-    const bool is_known = std::ranges::any_of(answer_.cycles, [&](const auto& known) {
-      return implies(level, known.forbidden_from) && known.cycle.steps == found.cycle->steps;
-    });
-    if (is_known) return true;
-    answer_.cycles.push_back({level, std::move(*found.cycle), std::move(name), {}, true});
-    std::vector<VersionPair> all;
-    std::set_union(answer_.pairs.begin(), answer_.pairs.end(), pairs.begin(), pairs.end(),
-                   std::back_inserter(all));
-    answer_.pairs = std::move(all);
-    return true;
-  }
-
-  // Levels that depend on who saw whom, and not on a choice: what does not break them keeps them.
-  void keep_what_is_seen() {
-    for (const IsolationLevel level : isolation_levels()) {
-      const CycleRule rule = limits_of(level).rule;
-      if (answer_[level] != Validity::unknown) continue;
-      if (is_view(level) && !is_list_) {
-        break_by_view(level);
-      } else if (rule == CycleRule::causal && !is_list_) {
-        if (!break_by_causes()) continue;
-      } else if (rule != CycleRule::dependencies && rule != CycleRule::own &&
-                 rule != CycleRule::causal) {
-        continue;
-      }
-      if (answer_[level] == Validity::unknown) answer_.of_level[number_of(level)] = Validity::valid;
-    }
-  }
-
-  std::vector<VersionPair> with_assumed(const std::vector<VersionPair>& pairs) const {
-    std::vector<VersionPair> all;
-    std::set_union(assumed_.pairs.begin(), assumed_.pairs.end(), pairs.begin(), pairs.end(),
-                   std::back_inserter(all));
-    return all;
-  }
-
-  void break_by_view(IsolationLevel level) {
-    const std::string name(level == IsolationLevel::strong_session_read_atomic
-                               ? ""
-                               : to_string(is_monotonic_view(level)
-                                               ? PlainAnomaly::vanished
-                                               : PlainAnomaly::fractured_read));
-    // What misses the first version of a key has been found in the reads.
-    const auto pairs = pairs_seen_together(history_, view_of(level));
-    if (pairs) break_by_pairs(level, with_assumed(*pairs), name);
-  }
-
-  // False when the budget does not allow to say.
-  bool break_by_causes() {
-    const InferredOrder order = infer_causes(history_, most_bytes_, steps_);
-    if (order.kind == InferredOrder::Kind::too_much) return false;
-    break_by_pairs(IsolationLevel::causal, with_assumed(order.pairs), "");
-    return true;
-  }
-
-  void keep_what_is_contained() {
-    for (const IsolationLevel kept : isolation_levels()) {
-      if (answer_[kept] != Validity::valid) continue;
-      for (const IsolationLevel level : isolation_levels()) {
-        if (implies(kept, level)) answer_.of_level[number_of(level)] = Validity::valid;
-      }
-    }
-  }
-
-  void keep_where_no_cycle(const Tangle& tangle) {
-    for (const IsolationLevel level : isolation_levels()) {
-      if (answer_[level] != Validity::unknown) continue;
-      // What was missed of causes has been looked for, what was seen in part, and dirty writes.
-      const CycleRule rule = limits_of(level).rule;
-      const bool needs_pairs = rule == CycleRule::causal || is_view(level);
-      if ((needs_pairs && !is_list_) || rule == CycleRule::writes) continue;
-      const CycleAnswer found = find_cycle(tangle, limits_of(level), only_reads_, steps_);
-      if (found.is_decided && !found.cycle) answer_.of_level[number_of(level)] = Validity::valid;
-    }
-  }
-
-  const TransactionHistory& history_;
-  const bool is_list_;
-  std::uint64_t steps_;
-  const std::size_t most_bytes_;
-  const AssumedOrder assumed_;
-  std::vector<bool> only_reads_;
-  bool has_dirty_writes_ = false;
-  bool has_read_uncommitted_ = true;  // the search for dirty writes came to an end
-  std::size_t open_ = 0;              // pairs of versions that a search left without an order
-  IsolationAnswer answer_;
-};
+}
 
 }  // namespace
 
 IsolationAnswer judge_isolation(const TransactionHistory& history, const CheckBudget& budget,
                                 const Assumptions& assumptions,
                                 std::optional<IsolationLevel> asked) {
-  IsolationAnswer answer = IsolationJudge(history, budget, assumptions).judge(asked);
+  IsolationAnswer answer = judge_known_reads(history, budget, assumptions, asked);
+  if (!history.open_reads.empty()) close_open_reads(history, budget, assumptions, asked, answer);
   if (!history.has_real_time) leave_real_time_open(answer);
   return answer;
 }

@@ -5,6 +5,7 @@
 // for (order_search.hpp) and then checked like any other. Where that search ends
 // without an order, the level is broken; a cycle shows it where the order of versions that is
 // certain at this level closes one.
+// Reads of repeated values are left out at first, and then searched (writer_search.hpp).
 // Cost: linear when there is no cycle; else what the search for the shortest cycles takes.
 #pragma once
 

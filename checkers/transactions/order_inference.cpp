@@ -212,9 +212,9 @@ InferredOrder infer_order(const TransactionHistory& history, const VersionReader
 }
 
 InferredOrder infer_causes(const TransactionHistory& history, std::size_t most_bytes,
-                           std::uint64_t& steps) {
+                           std::uint64_t& steps, bool has_sessions) {
   const VersionReaders readers(history, transaction_effects(history, nullptr));
-  const CycleLimits limits{CycleRule::causes, true, false};
+  const CycleLimits limits{CycleRule::causes, has_sessions, false};
   return infer_order(history, readers, {}, {limits, true, most_bytes}, steps);
 }
 

@@ -39,6 +39,6 @@ InferredOrder infer_order(const TransactionHistory& history, const VersionReader
                           std::uint64_t& steps);
 // The same for causal consistency of registers.
 InferredOrder infer_causes(const TransactionHistory& history, std::size_t most_bytes,
-                           std::uint64_t& steps);
+                           std::uint64_t& steps, bool has_sessions = true);
 
 }  // namespace faultrig

@@ -13,9 +13,10 @@ namespace faultrig {
 OrderAnswer find_order(const TransactionHistory& history, const std::vector<VersionPair>& known,
                        const CycleLimits& limits, std::size_t most_bytes, std::uint64_t& steps) {
   const VersionOrders orders(history, {});
-  const TransactionEffects effects = limits.rule == CycleRule::changes
-                                         ? reads_before_changes(history, orders)
-                                         : transaction_effects(history, &orders);
+  const TransactionEffects effects =
+      limits.rule == CycleRule::changes
+          ? reads_before_changes(history, orders)
+          : transaction_effects(history, &orders, limits.rule != CycleRule::items);
   OrderAnswer answer;
   if (effects.is_contradictory) {
     answer.kind = OrderAnswer::Kind::impossible;

@@ -28,7 +28,7 @@ std::vector<OutsideRead> outside_reads(const TransactionHistory& history,
     ++order;
     if (access.is_write) {
       written[access.key] = true;
-    } else if (access.version != none && !written.contains(access.key) &&
+    } else if (access.version != none && !access.is_unmatched && !written.contains(access.key) &&
                history.has_order(access.key)) {
       reads.push_back({access, order, false});
     }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "checkers/transactions/access_text.hpp"
+
 namespace faultrig {
 namespace {
 
@@ -125,12 +127,16 @@ class ReadScan {
     compare_length(reader, read);
     const bool is_own = own_of_[read.key] == reader;
     const bool is_again = !is_own && first_of_[read.key] == reader;
-    const std::uint32_t expected = is_own ? own_[read.key] : is_again ? first_[read.key] : unseen;
+    // What a predicate did not match may change within a transaction: a phantom, which is a cycle.
+    const std::uint32_t expected = read.is_unmatched ? unseen
+                                   : is_own          ? own_[read.key]
+                                   : is_again        ? first_[read.key]
+                                                     : unseen;
     if (expected == read.version) return;
     if (expected == at_start || (expected != unseen && !history_.versions[expected].is_ambiguous)) {
       add(PlainAnomaly::internal, reader, read, is_own ? expected : read.version);
     }
-    if (!is_own && !is_again) {
+    if (!is_own && !is_again && !read.is_unmatched) {
       first_of_[read.key] = reader;
       first_[read.key] = read.version;
     }
@@ -147,7 +153,7 @@ class ReadScan {
       return add(PlainAnomaly::unwritten_read, reader, read, read.version);
     }
     if (!is_told && is_aborted(history_, version)) {
-      aborted_of_[read.key] = reader;
+      if (!read.is_unmatched) aborted_of_[read.key] = reader;
       return add(PlainAnomaly::aborted_read, reader, read, read.version);
     }
     const bool is_committed =
@@ -269,6 +275,24 @@ bool is_plainly_broken(const PlainFindings& findings, IsolationLevel level) {
   return std::any_of(findings.first.begin(), findings.first.end(), [&](const auto& finding) {
     return implies(level, forbidden_from(finding.anomaly));
   });
+}
+
+void find_in_assumptions(const TransactionHistory& history,
+                         const std::vector<std::uint32_t>& contradictions,
+                         PlainFindings& findings) {
+  for (const std::uint32_t version : contradictions) {
+    const TransactionHistory::Version& known = history.versions[version];
+    const std::uint32_t writer = known.writer < history.size() ? known.writer : 0;
+    findings.add({PlainAnomaly::cyclic_versions, known.key, version, writer});
+  }
+  for (const TransactionHistory::Miss& miss : history.misses) {
+    const auto key = std::find_if(history.keys.begin(), history.keys.end(),
+                                  [&](const auto& one) { return key_name(*one.name) == miss.key; });
+    if (key == history.keys.end()) continue;
+    findings.add({PlainAnomaly::predicate_miss,
+                  static_cast<std::uint32_t>(key - history.keys.begin()), TransactionHistory::none,
+                  miss.transaction});
+  }
 }
 
 void find_in_reads(const TransactionHistory& history, PlainFindings& findings) {

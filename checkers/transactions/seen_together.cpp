@@ -52,7 +52,8 @@ class ViewScan {
     std::uint32_t order = 0;
     for (const TransactionHistory::Access& access : history_.accesses_of(transaction)) {
       ++order;
-      if (access.is_write || access.version == TransactionHistory::none) continue;
+      if (access.is_write || access.is_unmatched || access.version == TransactionHistory::none)
+        continue;
       const bool is_initial = access.version == TransactionHistory::initial;
       const std::uint32_t writer =
           is_initial ? access.version : history_.versions[access.version].writer;

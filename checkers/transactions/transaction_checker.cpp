@@ -26,8 +26,9 @@ class TransactionChecker : public Checker {
   std::string name() const override { return std::string(to_string(level_)); }
 
   Verdict check(const History& history, const CheckBudget& budget) const override {
-    const TransactionHistory transactions = transaction_history(
-        history.operations(), initial_, assumptions_.has_initial_state, assumptions_.has_real_time);
+    const TransactionHistory transactions =
+        transaction_history(history.operations(), initial_, assumptions_.has_initial_state,
+                            assumptions_.has_real_time, assumptions_.is_excerpt);
     const IsolationAnswer answer = judge_isolation(transactions, budget, assumptions_, level_);
     const bool is_list = transactions.kind == TransactionHistory::Kind::lists;
     Verdict verdict;

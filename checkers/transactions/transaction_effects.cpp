@@ -22,9 +22,10 @@ std::uint32_t version_read(const TransactionHistory& history, const VersionOrder
 
 class EffectReader {
  public:
-  EffectReader(const TransactionHistory& history, const VersionOrders* orders)
+  EffectReader(const TransactionHistory& history, const VersionOrders* orders, bool has_predicates)
       : history_(history),
         orders_(orders),
+        has_predicates_(has_predicates),
         read_by_(history.keys.size(), none),
         written_by_(history.keys.size(), none),
         place_(history.keys.size(), 0) {}
@@ -57,7 +58,7 @@ class EffectReader {
       effects_.writes[place_[key]].version = access.version;
       return;
     }
-    if (access.version == none) return;
+    if (access.version == none || (access.is_unmatched && !has_predicates_)) return;
     const std::uint32_t version = version_read(history_, orders_, access);
     if (written_by_[key] == transaction) {
       if (effects_.writes[place_[key]].version != version) effects_.is_contradictory = true;
@@ -74,6 +75,7 @@ class EffectReader {
 
   const TransactionHistory& history_;
   const VersionOrders* orders_;
+  bool has_predicates_;
   TransactionEffects effects_;
   std::vector<std::uint32_t> read_by_, written_by_;  // of a key: the last transaction that did
   std::vector<std::uint32_t> place_;                 // of a key: in `reads`, then in `writes`
@@ -100,8 +102,8 @@ bool are_writers_known(const TransactionHistory& history, const TransactionEffec
 }
 
 TransactionEffects transaction_effects(const TransactionHistory& history,
-                                       const VersionOrders* orders) {
-  return EffectReader(history, orders).read();
+                                       const VersionOrders* orders, bool has_predicates) {
+  return EffectReader(history, orders, has_predicates).read();
 }
 
 TransactionEffects reads_before_changes(const TransactionHistory& history,
@@ -117,7 +119,7 @@ TransactionEffects reads_before_changes(const TransactionHistory& history,
       const TransactionHistory::Access& access = accesses[at];
       if (access.is_write) {
         written[access.key] = i;
-      } else if (access.version != none && written[access.key] == i) {
+      } else if (access.version != none && !access.is_unmatched && written[access.key] == i) {
         effects.reads.push_back({access.key, version_read(history, &orders, access)});
       }
     }

@@ -49,9 +49,10 @@ class VersionReaders {
 // Whether somebody who took effect wrote each version that was read, where it is not the first.
 bool are_writers_known(const TransactionHistory& history, const TransactionEffects& effects);
 
-// `orders` may be nullptr for registers.
+// `orders` may be nullptr for registers. Without `has_predicates`, what a predicate did not match
+// does not count as read.
 TransactionEffects transaction_effects(const TransactionHistory& history,
-                                       const VersionOrders* orders);
+                                       const VersionOrders* orders, bool has_predicates = true);
 
 // Only reads, and of these all after which the transaction wrote the key itself: what cursor
 // stability protects.

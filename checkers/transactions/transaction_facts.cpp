@@ -1,5 +1,7 @@
 #include "checkers/transactions/transaction_facts.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <numeric>
 
@@ -41,6 +43,15 @@ bool has_all_orders(const TransactionHistory& history) {
   return std::ranges::all_of(history.keys, [](const TransactionHistory::Key& key) {
     return key.other_reader == TransactionHistory::none;
   });
+}
+
+std::string first_complaint(const TransactionHistory& history) {
+  const TransactionHistory::Complaint& first = history.complaints.front();
+  const std::uint64_t more = history.complaints.size() + history.more_complaints - 1;
+  return fmt::format("the transaction of process {} ({}) cannot be judged: {}{}",
+                     process_name(history.operations[first.transaction]),
+                     invocation_place(history.operations[first.transaction]), first.words,
+                     more > 0 ? fmt::format("; and {} more like it", more) : "");
 }
 
 }  // namespace faultrig

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <vector>
 
 #include "checkers/transactions/transaction_history.hpp"
@@ -16,5 +17,8 @@ std::vector<std::uint32_t> order_of_ends(const TransactionHistory& history);
 bool has_all_orders(const TransactionHistory& history);
 // Whether there are two writers of one key whose order no read tells.
 bool leaves_order_open(const TransactionHistory& history);
+
+// The first of its complaints as a sentence, with the number of the others. Requires one.
+std::string first_complaint(const TransactionHistory& history);
 
 }  // namespace faultrig

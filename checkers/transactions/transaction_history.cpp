@@ -8,8 +8,10 @@
 
 #include "checkers/history/micro_operation.hpp"
 #include "checkers/transactions/access_text.hpp"
+#include "checkers/transactions/excerpts.hpp"
 #include "checkers/transactions/large_pages.hpp"
 #include "checkers/transactions/predicate_reads.hpp"
+#include "checkers/transactions/repeated_values.hpp"
 #include "checkers/transactions/start_value.hpp"
 #include "checkers/transactions/values_ahead.hpp"
 #include "checkers/transactions/version_table.hpp"
@@ -26,8 +28,8 @@ using Kind = TransactionHistory::Kind;
 class TransactionReader {
  public:
   TransactionReader(std::span<const Operation> operations, const Value& initial, bool starts_as_nil,
-                    bool has_real_time)
-      : initial_(initial), starts_as_nil_(starts_as_nil) {
+                    bool has_real_time, bool is_excerpt)
+      : initial_(initial), starts_as_nil_(starts_as_nil), is_excerpt_(is_excerpt) {
     result_.operations = operations;
     result_.has_real_time = has_real_time;
     if (!initial.is_nil() && !initial.is_map()) {
@@ -56,6 +58,8 @@ class TransactionReader {
     result_.accesses_begin.push_back(static_cast<std::uint32_t>(result_.accesses.size()));
     settle_orders();
     settle_reads();
+    split_repeated_values(result_, seen_, starts_as_nil_);
+    if (is_excerpt_) excuse_missing_writers(result_);
     settle_commits();
     result_.has_other_operations = has_met_others_ && has_others_between(plain);
     return std::move(result_);
@@ -87,14 +91,6 @@ class TransactionReader {
     reserve_large(result_.versions, expected(writes));
     versions_.reserve(expected(writes));
     if (result_.kind == Kind::lists) reserve_large(told_, expected(accesses));
-  }
-
-  void complain(std::uint32_t transaction, std::string words) {
-    if (result_.complaints.size() < kept_complaints) {
-      result_.complaints.push_back({transaction, std::move(words)});
-    } else {
-      ++result_.more_complaints;
-    }
   }
 
   std::uint32_t key_number(const Value& key) {
@@ -141,7 +137,8 @@ class TransactionReader {
       result_.has_unknown_writes = true;
       if (!request.is_nil()) has_met_others_ = true;
       if (operation.outcome == Outcome::ok || !request.is_nil()) {
-        complain(number, fmt::format("it was asked for {}, which is no list of reads and writes",
+        result_.complain(number,
+                         fmt::format("it was asked for {}, which is no list of reads and writes",
                                      shown_value(request)));
       }
       return;
@@ -151,7 +148,7 @@ class TransactionReader {
     const bool is_told = is_ok && understand(asked, operation.output);
     if (is_ok && !is_told) {
       const std::string wrong = why_not_answered(request, operation.output);
-      if (!wrong.empty()) complain(number, "its answer fits no request: " + wrong);
+      if (!wrong.empty()) result_.complain(number, "its answer fits no request: " + wrong);
     }
     for (std::size_t i = 0; i < asked.size(); ++i) {
       if (is_told) {
@@ -161,7 +158,7 @@ class TransactionReader {
       } else if (is_about_predicates(asked[i]) && plain_.data() == result_.operations.data()) {
         has_met_predicates_ = true;
       } else {
-        complain(number, fmt::format("{} is no read and no write", shown_value(asked[i])));
+        result_.complain(number, fmt::format("{} is no read and no write", shown_value(asked[i])));
       }
     }
   }
@@ -191,10 +188,11 @@ class TransactionReader {
     const bool appends = asked.kind == AccessText::Kind::append;
     const Value* value = asked.value->is_nil() && told != nullptr ? told : asked.value;
     if (appends != (result_.kind == Kind::lists)) {
-      return complain(transaction,
-                      fmt::format("{} {} to key {}, among {}", appends ? "it appended" : "it wrote",
-                                  shown_value(*value), shown_value(*asked.key),
-                                  appends ? "writes of registers" : "appends to lists"));
+      return result_.complain(
+          transaction,
+          fmt::format("{} {} to key {}, among {}", appends ? "it appended" : "it wrote",
+                      shown_value(*value), shown_value(*asked.key),
+                      appends ? "writes of registers" : "appends to lists"));
     }
     add_write(transaction, key_number(*asked.key), *value);
   }
@@ -204,12 +202,7 @@ class TransactionReader {
     const std::uint32_t number = version_of(key, value, transaction);
     TransactionHistory::Version& version = result_.versions[number];
     if (number < known) settle_repeated(transaction, version);
-    if (value.is_nil() && !version.is_ambiguous) {
-      version.is_ambiguous = true;
-      complain(transaction, fmt::format("it wrote nil to key {}, which is also what a key is "
-                                        "before its first write",
-                                        shown_value(*result_.keys[key].name)));
-    }
+    if (value.is_nil() && result_.kind == Kind::registers) version.is_ambiguous = true;
     result_.accesses.push_back({key, number, 0, true});
     if (result_.kind == Kind::lists) told_.push_back(nullptr);
   }
@@ -228,12 +221,7 @@ class TransactionReader {
         return;
       }
     }
-    if (result_.has_failed(transaction) || version.is_ambiguous) return;
-    version.is_ambiguous = true;
-    complain(transaction,
-             fmt::format("it wrote {} to key {}, which {}; only distinct values tell what was read",
-                         shown_value(*version.value), shown_value(*result_.keys[version.key].name),
-                         was_there ? "held it from the start" : "was written before"));
+    if (!result_.has_failed(transaction)) version.is_ambiguous = true;
   }
 
   void add_read(std::uint32_t transaction, std::uint32_t key, const Value& told) {
@@ -251,9 +239,9 @@ class TransactionReader {
 
   void add_list(std::uint32_t transaction, const Value& told, Access& read) {
     if (!told.is_nil() && !told.is_list()) {
-      return complain(transaction,
-                      fmt::format("it read {} from key {}, which holds a list", shown_value(told),
-                                  shown_value(*result_.keys[read.key].name)));
+      return result_.complain(
+          transaction, fmt::format("it read {} from key {}, which holds a list", shown_value(told),
+                                   shown_value(*result_.keys[read.key].name)));
     }
     read.length = told.is_list() ? static_cast<std::uint32_t>(told.as_list().size()) : 0;
     if (read.length == 0) read.version = TransactionHistory::initial;
@@ -314,8 +302,9 @@ class TransactionReader {
     for (Access& access : result_.accesses) {
       if (access.is_write || access.version >= TransactionHistory::initial) continue;
       const TransactionHistory::Version& version = result_.versions[access.version];
-      if (version.writer == TransactionHistory::initial) access.version = version.writer;
-      if (version.is_ambiguous) access.version = none;
+      if (version.writer == TransactionHistory::initial && !version.is_ambiguous) {
+        access.version = version.writer;
+      }
     }
   }
 
@@ -365,7 +354,7 @@ class TransactionReader {
   static inline const Value no_value{};
 
   const Value& initial_;
-  const bool starts_as_nil_;
+  const bool starts_as_nil_, is_excerpt_;
   bool has_met_others_ = false;
   bool has_met_predicates_ = false;
   std::span<const Operation> plain_;
@@ -383,17 +372,27 @@ class TransactionReader {
 
 }  // namespace
 
+void TransactionHistory::complain(std::uint32_t transaction, std::string words) {
+  if (complaints.size() < kept_complaints) {
+    complaints.push_back({transaction, std::move(words)});
+  } else {
+    ++more_complaints;
+  }
+}
+
 TransactionHistory transaction_history(std::span<const Operation> operations, const Value& initial,
-                                       bool starts_as_nil, bool has_real_time) {
-  TransactionReader reader(operations, initial, starts_as_nil, has_real_time);
+                                       bool starts_as_nil, bool has_real_time, bool is_excerpt) {
+  is_excerpt = is_excerpt || begins_in_the_middle(operations);
+  TransactionReader reader(operations, initial, starts_as_nil, has_real_time, is_excerpt);
   TransactionHistory as_it_is = reader.read(operations);
   if (!reader.has_met_predicates()) return as_it_is;
   PlainTransactions plain = without_predicates(operations);
   TransactionHistory history =
-      TransactionReader(operations, initial, starts_as_nil, has_real_time).read(plain.operations);
+      TransactionReader(operations, initial, starts_as_nil, has_real_time, is_excerpt)
+          .read(plain.operations);
   put_init_first(history);
   history.plain_operations = std::move(plain.operations);
-  history.misses = std::move(plain.misses);
+  if (!is_excerpt) history.misses = std::move(plain.misses);
   return history;
 }
 

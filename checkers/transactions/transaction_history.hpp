@@ -9,10 +9,10 @@
 //   registers  ["w", k, v], ["r", k, v]: a read shows its version alone. Reads by a predicate are
 //              reads of registers (predicate_reads.hpp)
 //
-// Written values are distinct per key, or nobody could tell who wrote what was read; where they are
-// not, or an answer does not fit its request, a complaint says so and what depends on it is left
-// out. Transactions have the numbers of their operations. Cost: linear in all that was read; a read
-// takes 16 bytes here, however long its list is.
+// A value that is written twice to a key is two versions (repeated_values.hpp). Where an answer
+// does not fit its request, a complaint says so and what depends on it is left out. Transactions
+// have the numbers of their operations. Cost: linear in all that was read; a read takes 16 bytes
+// here, however long its list is.
 #pragma once
 
 #include <cstdint>
@@ -109,6 +109,17 @@ struct TransactionHistory {
     std::uint32_t version;  // stands for the whole list
   };
   std::vector<ForeignList> foreign_lists;
+  // A read of a register whose value has several possible writers. Its version is `none`.
+  struct OpenRead {
+    std::uint32_t transaction;
+    std::uint32_t access;
+    std::uint32_t candidates;  // index into `equal_versions`
+  };
+  std::vector<OpenRead> open_reads;
+  std::vector<std::vector<std::uint32_t>> equal_versions;  // each may include `initial`
+
+  // Adds a complaint, or counts it if there are enough.
+  void complain(std::uint32_t transaction, std::string words);
 
   std::uint32_t size() const { return static_cast<std::uint32_t>(operations.size()); }
   std::span<const Access> accesses_of(std::uint32_t transaction) const {
@@ -143,8 +154,9 @@ bool has_others_between(std::span<const Operation> operations);
 // The operations must outlive the result, and so must `initial`: nil, or a map of what keys held
 // before the first transaction. Throws std::invalid_argument for another one. Without
 // `starts_as_nil` a register that reads as nil tells nothing; without `has_real_time` only the
-// order of each process does.
+// order of each process does. In an excerpt, the writer of a value may be missing.
 TransactionHistory transaction_history(std::span<const Operation> operations, const Value& initial,
-                                       bool starts_as_nil = true, bool has_real_time = true);
+                                       bool starts_as_nil = true, bool has_real_time = true,
+                                       bool is_excerpt = false);
 
 }  // namespace faultrig

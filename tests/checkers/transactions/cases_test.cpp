@@ -101,6 +101,18 @@ TEST(TransactionEvidence, shows_what_a_key_held_from_the_start) {
   EXPECT_EQ(missed->key, Value(3));
 }
 
+TEST(TransactionExcerpt, elles_explanation_need_not_show_every_writer) {
+  const AnyHistory read = read_any_history(R"(Let:
+  T1 = {:index 5, :type :ok, :process 1, :f :txn, :value [[:r 1 9] [:r 2 nil] [:w 3 1]]}
+  T2 = {:index 7, :type :ok, :process 2, :f :txn, :value [[:r 3 nil] [:w 2 1]]}
+)",
+                                           "G2-item.txt");
+  const IsolationAnswer answer = judge_isolation(
+      transaction_history(read.history.operations(), {}, true, true, read.is_excerpt), {});
+  EXPECT_EQ(answer[IsolationLevel::serializable], Validity::invalid);
+  EXPECT_EQ(answer[IsolationLevel::snapshot_isolation], Validity::unknown);
+}
+
 INSTANTIATE_TEST_SUITE_P(Transactions, TransactionCase, ::testing::ValuesIn(case_names()),
                          [](const auto& tested) { return tested.param; });
 

@@ -29,7 +29,7 @@ bool allows(IsolationLevel level, const std::vector<Transaction>& all, const Ord
   const CycleLimits limits = limits_of(level);
   const bool is_prefix = level == IsolationLevel::prefix || limits.rule == CycleRule::apart;
   const bool is_parallel = level == IsolationLevel::parallel_snapshot_isolation;
-  const bool is_transitive = is_parallel || level == IsolationLevel::causal;
+  const bool is_transitive = is_parallel || limits.rule == CycleRule::causal;
   for (std::size_t b = 0; b < order.size(); ++b) {
     for (std::size_t a = 0; a < order.size(); ++a) {
       const std::size_t one = order[a], other = order[b];
@@ -251,7 +251,8 @@ bool could_be_of(IsolationLevel level, const std::vector<Transaction>& all, cons
 // Adya's PL-1: dirty reads show what unknown transactions wrote, whether these took effect or not.
 // So only the others have an order, into which reads fit that are left without the rest. A list
 // never shows an append of an unknown transaction without that transaction's earlier ones.
-bool is_read_uncommitted(std::vector<Transaction> all, const Order& told, bool are_lists) {
+bool is_read_uncommitted(std::vector<Transaction> all, const Order& told, bool are_lists,
+                         const CycleLimits& limits) {
   std::map<std::pair<std::int64_t, Value>, const Step*> before;  // of what is unknown, by version
   std::map<std::pair<std::int64_t, Value>, bool> is_unknown;
   const std::vector<Transaction> whole = all;
@@ -286,8 +287,9 @@ bool is_read_uncommitted(std::vector<Transaction> all, const Order& told, bool a
   }
   return any_order(told, [&](const Order& order) {
     const Execution execution(all, order, are_lists);
-    return begins_with_init(all, order) && explains_single_reads(IsolationLevel::read_uncommitted,
-                                                                 all, order, execution, are_lists);
+    return begins_with_init(all, order) && keeps_order(all, order, limits) &&
+           explains_single_reads(IsolationLevel::read_uncommitted, all, order, execution,
+                                 are_lists);
   });
 }
 
@@ -307,8 +309,12 @@ bool could_be(IsolationLevel level, std::span<const Operation> operations) {
     }
     for (const Step& step : all.back().steps) are_lists = are_lists || step.value.is_list();
   }
-  if (level == IsolationLevel::read_uncommitted) {
-    return is_read_uncommitted(std::move(all), told, are_lists);
+  if (limits_of(level).rule == CycleRule::writes) {
+    return is_read_uncommitted(std::move(all), told, are_lists, limits_of(level));
+  }
+  if (level == IsolationLevel::update_atomic) {
+    return could_be(IsolationLevel::read_atomic, operations) &&
+           could_be(IsolationLevel::cursor_stability, operations);
   }
   // An unknown transaction took effect or did not.
   for (std::size_t chosen = 0; chosen < std::size_t{1} << unknown.size(); ++chosen) {

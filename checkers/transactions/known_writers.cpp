@@ -1,0 +1,382 @@
+#include "checkers/transactions/known_writers.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <iterator>
+#include <map>
+#include <optional>
+#include <utility>
+
+#include "checkers/transactions/contradictory_lists.hpp"
+#include "checkers/transactions/cycle_kinds.hpp"
+#include "checkers/transactions/dirty_writes.hpp"
+#include "checkers/transactions/first_sight.hpp"
+#include "checkers/transactions/order_inference.hpp"
+#include "checkers/transactions/order_search.hpp"
+#include "checkers/transactions/seen_together.hpp"
+#include "checkers/transactions/transaction_facts.hpp"
+
+namespace faultrig {
+namespace {
+
+std::size_t number_of(IsolationLevel level) { return static_cast<std::size_t>(level); }
+
+// Levels that an order of events decides, strong before weak.
+constexpr std::array<IsolationLevel, 9> levels_of_orders = {
+    IsolationLevel::strict_serializable,
+    IsolationLevel::strong_session_serializable,
+    IsolationLevel::serializable,
+    IsolationLevel::repeatable_read,
+    IsolationLevel::strong_snapshot_isolation,
+    IsolationLevel::strong_session_snapshot_isolation,
+    IsolationLevel::snapshot_isolation,
+    IsolationLevel::prefix,
+    IsolationLevel::cursor_stability};
+
+class IsolationJudge {
+ public:
+  IsolationJudge(const TransactionHistory& history, const CheckBudget& budget,
+                 const Assumptions& assumptions)
+      : history_(history),
+        is_list_(history.kind == TransactionHistory::Kind::lists),
+        steps_(budget.steps),
+        most_bytes_(budget.bytes / 4),
+        assumed_(assumed_order(history, assumptions)) {
+    answer_.of_level.assign(isolation_levels().size(), Validity::unknown);
+    answer_.transactions = static_cast<std::size_t>(
+        std::count(history.is_committed.begin(), history.is_committed.end(), true));
+  }
+
+  IsolationAnswer judge(std::optional<IsolationLevel> asked) {
+    if (history_.has_other_operations) {
+      answer_.why_unknown = first_complaint(history_);
+      return std::move(answer_);
+    }
+    const bool may_be_quick = !is_list_ && history_.order.empty() && history_.complaints.empty() &&
+                              history_.misses.empty() && assumed_.pairs.empty() &&
+                              assumed_.contradictions.empty();
+    if (may_be_quick && asked && holds_at_first_sight(history_, *asked, most_bytes_, steps_)) {
+      answer_.of_level[number_of(*asked)] = Validity::valid;
+      keep_what_is_contained();
+      return std::move(answer_);
+    }
+    only_reads_ = transactions_that_only_read(history_);
+    find_in_reads(history_, answer_.plain);
+    find_in_contradictions(history_, answer_.plain);
+    find_in_assumptions(history_, assumed_.contradictions, answer_.plain);
+    answer_.pairs = assumed_.pairs;
+    const DependencyGraph graph = dependency_graph(history_, {true, true, {}, assumed_.pairs});
+    answer_.edges = graph.edges();
+    const Tangle certain = tangle_of(graph);
+    find_between(history_, certain.transaction_of, answer_.plain);
+    if (asked && holds_alone(*asked, certain)) {
+      answer_.of_level[number_of(*asked)] = Validity::valid;
+      keep_what_is_contained();
+      return std::move(answer_);
+    }
+    look_for_dirty_writes(certain);
+    for (Cycle& cycle : cycles_of_each_kind(certain, steps_)) add_cycle(std::move(cycle));
+    for (const IsolationLevel level : isolation_levels()) {
+      if (is_broken(level, certain)) answer_.of_level[number_of(level)] = Validity::invalid;
+    }
+    show_what_holds(certain);
+    std::ranges::stable_sort(answer_.cycles, {}, [](const auto& found) {
+      return std::ranges::find(isolation_levels(), found.forbidden_from);
+    });
+    return std::move(answer_);
+  }
+
+  Validity decide(IsolationLevel level) {
+    const CycleLimits limits = limits_of(level);
+    if (std::ranges::count(levels_of_orders, level) == 0) return judge(level)[level];
+    find_in_reads(history_, answer_.plain);
+    find_in_assumptions(history_, assumed_.contradictions, answer_.plain);
+    const Tangle certain = tangle_of(dependency_graph(history_, {true, true, {}, assumed_.pairs}));
+    find_between(history_, certain.transaction_of, answer_.plain);
+    if (is_plainly_broken(answer_.plain, level) || has_cycle(certain, limits)) {
+      return Validity::invalid;
+    }
+    const OrderAnswer found = find_order(history_, assumed_.pairs, limits, most_bytes_, steps_);
+    if (found.kind == OrderAnswer::Kind::impossible) return Validity::invalid;
+    const bool holds =
+        found.kind == OrderAnswer::Kind::found && !has_cycle(tangle_with(found.order), limits);
+    return holds ? Validity::valid : Validity::unknown;
+  }
+
+  std::uint64_t steps_left() const { return steps_; }
+
+ private:
+  // The levels that allow dirty reads are judged by these alone.
+  void look_for_dirty_writes(const Tangle& certain) {
+    bool is_weaker_broken = false;
+    for (const IsolationLevel level : isolation_levels()) {
+      const CycleLimits limits = limits_of(level);
+      if (limits.rule != CycleRule::writes) continue;
+      Validity& validity = of_writes_[level];
+      validity = is_weaker_broken ? Validity::invalid : Validity::valid;
+      if (is_weaker_broken || (has_all_orders(history_) && !has_cycle(certain, limits))) continue;
+      // Hardly anybody asks for that level, and everybody waits: half a second at most.
+      constexpr std::uint64_t most = 500'000;
+      std::uint64_t share = std::min(steps_ / 10, most);
+      steps_ -= share;
+      DirtyWrites found = find_dirty_writes(history_, assumed_.pairs, share, limits);
+      steps_ += share;
+      if (!found.is_decided) validity = Validity::unknown;
+      if (!found.cycle) continue;
+      validity = Validity::invalid;
+      is_weaker_broken = true;
+      answer_.cycles.push_back({level, std::move(*found.cycle), {}, std::move(found.versions)});
+    }
+  }
+
+  void add_cycle(Cycle cycle) {
+    for (const IsolationLevel level : isolation_levels()) {
+      if (!forbids(limits_of(level), cycle, only_reads_)) continue;
+      if (of_writes_.contains(level)) {
+        // Some of these need not have taken effect, unless such a cycle is known.
+        if (of_writes_[level] == Validity::invalid) return;
+        continue;
+      }
+      answer_.cycles.push_back({level, std::move(cycle), {}, {}});
+      return;
+    }
+  }
+
+  bool is_explained(IsolationLevel level) const {
+    return std::any_of(answer_.cycles.begin(), answer_.cycles.end(), [&](const auto& found) {
+      return implies(level, found.forbidden_from) ||
+             (found.name.empty() && forbids(limits_of(level), found.cycle, only_reads_));
+    });
+  }
+
+  // A cycle is looked for unless one is known that the level forbids.
+  bool is_broken(IsolationLevel level, const Tangle& tangle) {
+    const bool is_plain = is_plainly_broken(answer_.plain, level);
+    if (of_writes_.contains(level)) return is_plain || of_writes_[level] == Validity::invalid;
+    if (is_explained(level)) return true;
+    const bool is_causal = is_list_ && limits_of(level).rule == CycleRule::causal;
+    CycleAnswer found = is_causal && tangle.graph.nodes() > 0
+                            ? find_missed_cause(limits_of(level))
+                            : find_cycle(tangle, limits_of(level), only_reads_, steps_);
+    if (found.cycle) answer_.cycles.push_back({level, std::move(*found.cycle), {}, {}});
+    return is_plain || found.cycle.has_value();
+  }
+
+  // In lists a read may miss a version that caused it, and the one before that which did not.
+  CycleAnswer find_missed_cause(const CycleLimits& limits) {
+    const GraphOptions options{limits.has_sessions, false, {}, {}, true, true};
+    return find_cycle(tangle_of(dependency_graph(history_, options)), limits, only_reads_, steps_);
+  }
+
+  // Whether reads tell all that matters. Any order that has no cycle with what is certain can be
+  // taken for open appends too.
+  bool is_certain(const Tangle& certain) const {
+    return is_list_ && (certain.graph.nodes() == 0 || !leaves_order_open(history_));
+  }
+
+  // Shown without a look at the other levels; false where it takes that.
+  bool holds_alone(IsolationLevel level, const Tangle& certain) {
+    const CycleLimits limits = limits_of(level);
+    if (!history_.complaints.empty() || is_plainly_broken(answer_.plain, level)) return false;
+    if (!EventGraph::decides(limits.rule) || has_cycle(certain, limits)) return false;
+    if (is_certain(certain)) return true;
+    // More is known at a stronger level, so that an order is found sooner.
+    for (const IsolationLevel stronger : levels_of_orders) {
+      const CycleLimits stricter = limits_of(stronger);
+      if (!implies(stronger, level) || is_plainly_broken(answer_.plain, stronger)) continue;
+      if (has_cycle(certain, stricter)) continue;
+      const OrderAnswer found = find_order(history_, assumed_.pairs, stricter, most_bytes_, steps_);
+      if (found.kind == OrderAnswer::Kind::found) {
+        return !has_cycle(tangle_with(found.order), limits);
+      }
+    }
+    return false;
+  }
+
+  void show_what_holds(const Tangle& certain) {
+    if (!history_.complaints.empty()) {
+      answer_.why_unknown = first_complaint(history_);
+      return;
+    }
+    for (const auto& [level, validity] : of_writes_) {
+      if (answer_[level] == Validity::unknown) answer_.of_level[number_of(level)] = validity;
+    }
+    if (is_certain(certain)) {
+      keep_where_no_cycle(certain);
+    } else {
+      look_for_orders();
+      keep_what_is_seen();
+      keep_where_no_cycle(tangle_with(order_of_ends(history_)));
+      keep_what_is_contained();
+    }
+    answer_.of_level[number_of(IsolationLevel::update_atomic)] =
+        worst(answer_[IsolationLevel::read_atomic], answer_[IsolationLevel::cursor_stability]);
+    const bool is_decided = std::find(answer_.of_level.begin(), answer_.of_level.end(),
+                                      Validity::unknown) == answer_.of_level.end();
+    if (is_decided) return;
+    answer_.why_unknown =
+        open_ > 0
+            ? fmt::format("the budget ended, and {} pairs of writes to one key have no order yet",
+                          open_)
+        : steps_ == 0
+            ? "the budget ended before all orders of the writes were tried"
+            : "reads do not tell the order of all writes, and none was found that explains them";
+    answer_.why_unknown +=
+        "; what helps: fewer clients on one key, reading a key before writing it, appending to "
+        "lists, a known order (--assume, --transaction-order)";
+    if (open_ > 0 || steps_ == 0) answer_.why_unknown += ", or a larger budget";
+  }
+
+  Tangle tangle_with(const std::vector<std::uint32_t>& order) const {
+    const std::vector<std::uint32_t> ranks = ranks_of(history_, order);
+    return tangle_of(dependency_graph(history_, {true, true, ranks, assumed_.pairs}));
+  }
+
+  void look_for_orders() {
+    std::vector<std::pair<IsolationLevel, std::vector<VersionPair>>> impossible;
+    for (const IsolationLevel level : levels_of_orders) {
+      if (answer_[level] != Validity::unknown) continue;
+      std::uint64_t share = steps_ / 5;
+      steps_ -= share;
+      OrderAnswer found =
+          find_order(history_, assumed_.pairs, limits_of(level), most_bytes_, share);
+      steps_ += share;
+      if (found.kind == OrderAnswer::Kind::found) {
+        keep_where_no_cycle(tangle_with(found.order));
+        keep_what_is_contained();
+      } else if (found.kind == OrderAnswer::Kind::impossible) {
+        break_level(level);
+        std::erase_if(impossible, [&](const auto& other) { return implies(other.first, level); });
+        impossible.emplace_back(level, std::move(found.pairs));
+      } else {
+        open_ = std::max(open_, found.open);
+      }
+    }
+    for (const auto& [level, pairs] : impossible) {
+      if (!break_by_pairs(level, pairs, "")) answer_.without_order.push_back(level);
+    }
+  }
+
+  void break_level(IsolationLevel level) {
+    for (const IsolationLevel other : isolation_levels()) {
+      if (implies(other, level)) answer_.of_level[number_of(other)] = Validity::invalid;
+    }
+  }
+
+  // False when no cycle shows it.
+  bool break_by_pairs(IsolationLevel level, const std::vector<VersionPair>& pairs,
+                      std::string name) {
+    const CycleLimits limits = limits_of(level);
+    const Tangle tangle = tangle_of(
+        dependency_graph(history_, {limits.has_sessions, limits.has_real_time, {}, pairs}));
+    CycleAnswer found = find_cycle(tangle, limits, only_reads_, steps_);
+    if (!found.cycle) return false;
+    break_level(level);
+    const bool is_known = std::ranges::any_of(answer_.cycles, [&](const auto& known) {
+      return implies(level, known.forbidden_from) && known.cycle.steps == found.cycle->steps;
+    });
+    if (is_known) return true;
+    answer_.cycles.push_back({level, std::move(*found.cycle), std::move(name), {}, true});
+    std::vector<VersionPair> all;
+    std::set_union(answer_.pairs.begin(), answer_.pairs.end(), pairs.begin(), pairs.end(),
+                   std::back_inserter(all));
+    answer_.pairs = std::move(all);
+    return true;
+  }
+
+  // Levels that depend on who saw whom, and not on a choice: what does not break them keeps them.
+  void keep_what_is_seen() {
+    for (const IsolationLevel level : isolation_levels()) {
+      const CycleRule rule = limits_of(level).rule;
+      if (answer_[level] != Validity::unknown) continue;
+      if (is_view(level) && !is_list_) {
+        break_by_view(level);
+      } else if (rule == CycleRule::causal && !is_list_) {
+        if (!break_by_causes(level)) continue;
+      } else if (rule != CycleRule::dependencies && rule != CycleRule::own &&
+                 rule != CycleRule::causal) {
+        continue;
+      }
+      if (answer_[level] == Validity::unknown) answer_.of_level[number_of(level)] = Validity::valid;
+    }
+  }
+
+  std::vector<VersionPair> with_assumed(const std::vector<VersionPair>& pairs) const {
+    std::vector<VersionPair> all;
+    std::set_union(assumed_.pairs.begin(), assumed_.pairs.end(), pairs.begin(), pairs.end(),
+                   std::back_inserter(all));
+    return all;
+  }
+
+  void break_by_view(IsolationLevel level) {
+    const std::string name(level == IsolationLevel::strong_session_read_atomic
+                               ? ""
+                               : to_string(is_monotonic_view(level)
+                                               ? PlainAnomaly::vanished
+                                               : PlainAnomaly::fractured_read));
+    // What misses the first version of a key has been found in the reads.
+    const auto pairs = pairs_seen_together(history_, view_of(level));
+    if (pairs) break_by_pairs(level, with_assumed(*pairs), name);
+  }
+
+  // False when the budget does not allow to say.
+  bool break_by_causes(IsolationLevel level) {
+    const InferredOrder order =
+        infer_causes(history_, most_bytes_, steps_, limits_of(level).has_sessions);
+    if (order.kind == InferredOrder::Kind::too_much) return false;
+    break_by_pairs(level, with_assumed(order.pairs), "");
+    return true;
+  }
+
+  void keep_what_is_contained() {
+    for (const IsolationLevel kept : isolation_levels()) {
+      if (answer_[kept] != Validity::valid) continue;
+      for (const IsolationLevel level : isolation_levels()) {
+        if (implies(kept, level)) answer_.of_level[number_of(level)] = Validity::valid;
+      }
+    }
+  }
+
+  void keep_where_no_cycle(const Tangle& tangle) {
+    for (const IsolationLevel level : isolation_levels()) {
+      if (answer_[level] != Validity::unknown) continue;
+      // What was missed of causes has been looked for, what was seen in part, and dirty writes.
+      const CycleRule rule = limits_of(level).rule;
+      const bool needs_pairs =
+          rule == CycleRule::causal || is_view(level) || level == IsolationLevel::update_atomic;
+      if ((needs_pairs && !is_list_) || rule == CycleRule::writes) continue;
+      const CycleAnswer found = find_cycle(tangle, limits_of(level), only_reads_, steps_);
+      if (found.is_decided && !found.cycle) answer_.of_level[number_of(level)] = Validity::valid;
+    }
+  }
+
+  const TransactionHistory& history_;
+  const bool is_list_;
+  std::uint64_t steps_;
+  const std::size_t most_bytes_;
+  const AssumedOrder assumed_;
+  std::vector<bool> only_reads_;
+  std::map<IsolationLevel, Validity> of_writes_;  // by the search for dirty writes
+  std::size_t open_ = 0;  // pairs of versions that a search left without an order
+  IsolationAnswer answer_;
+};
+
+}  // namespace
+
+IsolationAnswer judge_known_reads(const TransactionHistory& history, const CheckBudget& budget,
+                                  const Assumptions& assumptions,
+                                  std::optional<IsolationLevel> asked) {
+  return IsolationJudge(history, budget, assumptions).judge(asked);
+}
+
+Validity decide_level(const TransactionHistory& history, IsolationLevel level,
+                      const Assumptions& assumptions, CheckBudget& budget) {
+  IsolationJudge judge(history, budget, assumptions);
+  const Validity validity = judge.decide(level);
+  budget.steps = judge.steps_left();
+  return validity;
+}
+
+}  // namespace faultrig
