@@ -64,7 +64,7 @@ WorkloadMaker read_queue_workload(const RunPlan& plan) {
     drain.quiet = queue.quiet;
     drain.patience = settings.settle;
     if (queue.is_drained) workload.final = final_operations(std::move(drain));
-    workload.sieve = queue_sieve();
+    workload.sieve = queue_sieve(queue.at_least_once);
     workload.checkers.push_back(
         make_total_queue_checker({.at_least_once = queue.at_least_once, .is_sifted = is_sifted}));
     workload.checkers.push_back(

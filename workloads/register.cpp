@@ -68,7 +68,8 @@ Completion RegisterCodec::reply(const Invocation& invocation, const Value& body)
 }
 
 WorkloadMaker read_register_workload(const RunPlan& plan) {
-  const RegisterLoadOptions load = read_register_options(plan.workload_options, plan.clients);
+  RegisterLoadOptions load = read_register_options(plan.workload_options, plan.clients);
+  load.reread_after = plan.keep_last;
   return [load, kept = KeptKeys(plan, load.operations_per_key),
           has_final_reads = read_final_reads(plan.workload_options),
           is_sifted = plan.keep_last.count() > 0,

@@ -1,6 +1,8 @@
 #include "workloads/register_load.hpp"
 
 #include <algorithm>
+#include <deque>
+#include <map>
 #include <optional>
 
 #include "harness/generators/pace.hpp"
@@ -28,6 +30,12 @@ class RegisterLoad : public Generator {
   Offer offer(const GeneratorContext& context) override {
     const Workers workers = context.free.clients();
     if (workers.empty()) return Pending{};
+    offered_at_ = context.now;
+    offers_reread_ = !idle_.empty() && context.now >= idle_.front().due;
+    if (offers_reread_) {
+      rereader_ = context.random->pick(workers);
+      return OfferedOperation{rereader_, context.now, "read", Value(idle_.front().key), {}};
+    }
     place_ = context.random->below(live_.size());
     after_ = live_[place_];
     OfferedOperation operation;
@@ -39,8 +47,14 @@ class RegisterLoad : public Generator {
     return operation;
   }
   void take() override {
+    if (offers_reread_) {
+      rereading_[rereader_] = idle_.front().key;
+      idle_.pop_front();
+      return;
+    }
     live_[place_] = after_;
     if (after_.issued >= options_.operations_per_key) {
+      if (options_.reread_after > Duration{}) reread_later(after_.key, offered_at_);
       live_[place_] = LiveKey{next_key_++, 0, 1, std::nullopt};
     }
   }
@@ -48,6 +62,7 @@ class RegisterLoad : public Generator {
   void update(const GeneratorContext&, const GeneratorEvent& happened) override {
     const Event& event = happened.event;
     if (event.type == EventType::invoke) remember_keys();
+    if (event.type != EventType::invoke) end_reread(happened);
     if (event.type != EventType::ok || !event.key || !event.key->is_integer()) return;
     const Value& seen = event.f == "cas" && event.value.is_list() && !event.value.as_list().empty()
                             ? event.value.as_list().back()
@@ -61,6 +76,25 @@ class RegisterLoad : public Generator {
   }
 
  private:
+  struct IdleKey {
+    std::int64_t key;
+    Time due;
+  };
+
+  void reread_later(std::int64_t key, Time now) {
+    idle_.push_back({key, now + options_.reread_after});
+    ledger_->unread.insert(key);
+  }
+
+  void end_reread(const GeneratorEvent& happened) {
+    const auto reread = rereading_.extract(happened.worker);
+    if (!reread) return;
+    if (happened.event.type != EventType::ok) {
+      return reread_later(reread.mapped(), happened.event.time);
+    }
+    ledger_->unread.erase(reread.mapped());
+  }
+
   void fill(OfferedOperation& operation, LiveKey& at, Random& random, bool only_reads) const {
     if (only_reads) {
       operation.f = "read";
@@ -100,6 +134,11 @@ class RegisterLoad : public Generator {
   // The operation on offer: the place of its key, and what that is once it is taken.
   std::size_t place_ = 0;
   LiveKey after_;
+  Time offered_at_{};
+  bool offers_reread_ = false;  // instead, of the first idle key
+  WorkerId rereader_ = 0;
+  std::deque<IdleKey> idle_;  // retired keys of a long run, until they are read again
+  std::map<WorkerId, std::int64_t> rereading_;
 };
 
 // The live keys, then its share of the retired ones.
@@ -108,7 +147,7 @@ std::vector<OperationSpec> final_reads_of(const UsedKeys& used, std::size_t plac
   std::vector<std::int64_t> keys = used.live;
   for (auto key = static_cast<std::int64_t>(place); key < used.begun;
        key += static_cast<std::int64_t>(workers)) {
-    if (used.kept && !used.kept->has(key, used.begun)) continue;
+    if (used.kept && !used.kept->has(key, used.begun) && !used.unread.contains(key)) continue;
     if (!std::binary_search(used.live.begin(), used.live.end(), key)) keys.push_back(key);
   }
   if (keys.empty()) keys = {0};  // nothing was invoked: does anyone answer?

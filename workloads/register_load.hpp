@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "harness/generators/generator.hpp"
@@ -21,6 +22,8 @@ struct RegisterLoadOptions {
   std::int64_t values = 5;  // when not distinct: drawn from 1 ... values
   std::uint64_t read_weight = 1, write_weight = 2, cas_weight = 1;  // of who does not only read
   int readers = 0;  // workers 0 ... readers - 1 only read
+  // In a long run, a retired key is read once more after this long, before it may be dropped.
+  Duration reread_after{};
 };
 
 // The keys there were when the last operation of the main phase was invoked. The one thing that
@@ -28,8 +31,9 @@ struct RegisterLoadOptions {
 // events that happened, so a repeated run sees the same.
 struct UsedKeys {
   std::vector<std::int64_t> live;
-  std::int64_t begun = 0;             // keys 0 ... begun - 1 were live at some time
-  std::optional<KeptKeys> kept = {};  // of a long run: other retired keys may have been dropped
+  std::int64_t begun = 0;              // keys 0 ... begun - 1 were live at some time
+  std::optional<KeptKeys> kept = {};   // of a long run: other retired keys may have been dropped
+  std::set<std::int64_t> unread = {};  // of a long run: retired, and not read again yet
 };
 
 // Endless; by any client worker, as fast as asked.

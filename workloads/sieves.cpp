@@ -1,6 +1,7 @@
 #include "workloads/sieves.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <optional>
 #include <unordered_map>
 #include <unordered_set>
@@ -39,15 +40,17 @@ std::vector<bool> retired_keys(const KeptKeys& kept, std::span<const Operation> 
   std::unordered_map<std::int64_t, Bundle> keys;
   std::int64_t begun = 0;
   for (std::size_t i = 0; i < operations.size(); ++i) {
-    keys[key_of(operations[i])].add(old[i]);
+    Bundle& bundle = keys[key_of(operations[i])];
+    bundle.add(old[i]);
+    const bool is_reread = bundle.operations > kept.operations_per_key();
+    bundle.is_over = bundle.is_over || (is_reread && operations[i].outcome == Outcome::ok);
     begun = std::max(begun, key_of(operations[i]) + 1);
   }
   std::vector<bool> goes(operations.size());
   for (std::size_t i = 0; i < operations.size(); ++i) {
     const std::int64_t key = key_of(operations[i]);
     const Bundle& bundle = keys[key];
-    goes[i] =
-        bundle.is_old && bundle.operations >= kept.operations_per_key() && !kept.has(key, begun);
+    goes[i] = bundle.is_old && bundle.is_over && !kept.has(key, begun);
   }
   return goes;
 }
@@ -59,7 +62,7 @@ const Value* value_passing(const Operation& operation) {
 }
 
 std::vector<bool> values_that_passed(std::span<const Operation> operations,
-                                     const std::vector<bool>& old) {
+                                     const std::vector<bool>& old, bool keeps_failed) {
   std::unordered_map<Value, Bundle, HashOfValue> values;
   const Operation *last_enqueue = nullptr, *last_empty = nullptr;
   for (std::size_t i = 0; i < operations.size(); ++i) {
@@ -73,7 +76,8 @@ std::vector<bool> values_that_passed(std::span<const Operation> operations,
     if (is_enqueue) last_enqueue = &operation;
     Bundle& bundle = values[*value];
     bundle.add(old[i]);
-    bundle.is_over = bundle.is_over || !is_enqueue || operation.outcome == Outcome::fail;
+    const bool has_failed = operation.outcome == Outcome::fail;
+    bundle.is_over = bundle.is_over || !is_enqueue || (has_failed && !keeps_failed);
   }
   if (last_enqueue != nullptr) values[last_enqueue->input].is_over = false;
   std::vector<bool> goes(operations.size());
@@ -118,7 +122,8 @@ KeptKeys::KeptKeys(const RunPlan& plan, int operations_per_key)
       newest_(1 + operations_of_newest_keys(plan) / operations_per_key) {}
 
 bool KeptKeys::has(std::int64_t key, std::int64_t begun) const {
-  return key % one_key_in == 0 || key >= begun - newest_;
+  return key % one_key_in == 0 || std::has_single_bit(static_cast<std::uint64_t>(key)) ||
+         key >= begun - newest_;
 }
 
 Sieve register_sieve(const KeptKeys& kept) {
@@ -131,7 +136,11 @@ Sieve bank_sieve() {
   return [](std::span<const Operation>, const std::vector<bool>& old) { return old; };
 }
 
-Sieve queue_sieve() { return values_that_passed; }
+Sieve queue_sieve(bool at_least_once) {
+  return [at_least_once](std::span<const Operation> operations, const std::vector<bool>& old) {
+    return values_that_passed(operations, old, at_least_once);
+  };
+}
 
 Sieve set_sieve() { return covered_reads; }
 

@@ -23,7 +23,7 @@ using Sieve = std::function<std::vector<bool>(std::span<const Operation> operati
                                               const std::vector<bool>& old)>;
 
 // The retired keys of workload `register` that a long run keeps and reads at its end: the newest
-// ones, and one in a thousand, by which the loss of old data shows.
+// ones, and a sample by which the loss of old data shows: the powers of two and one in a thousand.
 class KeptKeys {
  public:
   // The newest ones are those of the plan's `keep_last`, and of 50,000 operations at most.
@@ -39,13 +39,14 @@ class KeptKeys {
   std::int64_t newest_;
 };
 
-// Retired keys, each as a whole.
+// Retired keys, each as a whole, once they have been read again (register_load.hpp).
 Sieve register_sieve(const KeptKeys& kept);
 // Everything: each read is judged alone.
 Sieve bank_sieve();
 // Values that came out or whose enqueue failed, and dequeues that took nothing. The last value that
-// was put in stays, and so does the last dequeue that found the queue empty.
-Sieve queue_sieve();
+// was put in stays, and so does the last dequeue that found the queue empty. If values may be
+// delivered again, failed enqueues stay too: without them such a value would pass for a redelivery.
+Sieve queue_sieve(bool at_least_once);
 // Reads, but for the last one and those that show an element which it lacks. Every add stays.
 Sieve set_sieve();
 

@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include <map>
+
 #include "checkers/history/jsonl.hpp"
 #include "checkers/invariants/activity.hpp"
 #include "experiment/simulated_run.hpp"
@@ -117,8 +119,9 @@ INSTANTIATE_TEST_SUITE_P(
 // One client, one operation after the other, a second each.
 class QueueText {
  public:
-  QueueText& add(const std::string& f, const Value& input, const Value& output) {
-    for (const EventType type : {EventType::invoke, EventType::ok}) {
+  QueueText& add(const std::string& f, const Value& input, const Value& output,
+                 EventType end = EventType::ok) {
+    for (const EventType type : {EventType::invoke, end}) {
       Event event;
       event.time = now_ += std::chrono::milliseconds(500);
       event.type = type;
@@ -151,6 +154,38 @@ TEST(SiftedQueue, knows_a_dropped_value_that_comes_out_again) {
     if (!may_come_again) continue;
     EXPECT_EQ(again, "");
     EXPECT_NE(queue.take(3).sift_by(workload).anomaly.find("nobody put in"), std::string::npos);
+  }
+}
+
+TEST(SiftedQueue, tells_a_refused_value_from_a_redelivery) {
+  RunPlan plan = long_plan("raft_kv", "queue");
+  plan.workload_options.set("at_least_once", true);
+  const Workload workload = make_workload(plan);
+  QueueText queue;
+  queue.add("enqueue", 1, 1, EventType::fail).put(2).take(2).put(3).take(3);
+  ASSERT_EQ(queue.sift_by(workload).dropped, 2);
+  EXPECT_NE(queue.take(1).sift_by(workload).anomaly.find("its enqueue failed"), std::string::npos);
+}
+
+TEST(SiftedRegister, drops_a_key_only_after_a_late_read) {
+  RunPlan plan = long_plan("raft_kv", "register");
+  plan.seed = 1;
+  const JudgedRun run = simulate(
+      plan, read_manifest_file(std::string(FAULTRIG_SOURCE_DIR) + "/targets/raft_kv/target.toml"));
+  const auto operations = run.history.operations();
+  const std::vector<bool> goes =
+      make_workload(plan).sieve(operations, std::vector<bool>(operations.size(), true));
+  std::map<Value, std::vector<const Operation*>> dropped;
+  for (std::size_t i = 0; i < operations.size(); ++i) {
+    if (goes[i]) dropped[*operations[i].key].push_back(&operations[i]);
+  }
+  ASSERT_GT(dropped.size(), 5U);
+  for (const auto& [key, of_key] : dropped) {
+    ASSERT_GT(of_key.size(), 20U) << key.to_string();
+    const Operation& last = *of_key.back();
+    EXPECT_TRUE(last.f == "read" && last.outcome == Outcome::ok) << key.to_string();
+    const bool is_final = last.invoke_time >= *run.record.main_ended;
+    EXPECT_TRUE(is_final || last.invoke_time - of_key[19]->invoke_time > kept_time / 2);
   }
 }
 
