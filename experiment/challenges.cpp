@@ -70,6 +70,13 @@ const Challenge& challenge_called(const std::string& name, const SourcePlace& pl
                     fmt::format("there are {}", fmt::join(known, ", ")));
 }
 
+void wait_before_final_reads(RunPlan& plan) {
+  const bool reads_at_end =
+      plan.workload == "set" || plan.workload == "counter" || plan.workload == "kafka";
+  if (plan.challenge.empty() || !reads_at_end || plan.workload_options.has("quiet_ms")) return;
+  plan.workload_options.set("quiet_ms", 10'000);
+}
+
 Verdict judge_challenge(const JudgedRun& run, const Challenge& challenge) {
   Verdict verdict{fmt::format("challenge-{}", challenge.name), Validity::valid, "", {}, {}, {}};
   std::optional<double> messages;

@@ -30,6 +30,11 @@ struct Challenge {
 // Throws UsageError, at that place, for an unknown one.
 const Challenge& challenge_called(const std::string& name, const SourcePlace& place);
 
+// Maelstrom sends nothing for ten seconds and then reads once. Polling until the nodes agree would
+// refresh a node that reads stale data or gossips only when it gets a request. Does nothing
+// without a challenge, or if the plan sets `quiet_ms`.
+void wait_before_final_reads(RunPlan& plan);
+
 // Messages and latencies against the targets. `run` has the verdicts of its workload already.
 Verdict judge_challenge(const JudgedRun& run, const Challenge& challenge);
 

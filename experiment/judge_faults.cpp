@@ -61,6 +61,11 @@ void judge_swarm(const RunRecord& record, Verdict& verdict) {
   }
 }
 
+// The partitions of a challenge cut only links between nodes, which some solutions never use.
+bool cannot_be_partitioned(const RunRecord& record) {
+  return !record.plan.challenge.empty() && record.messages && record.messages->nodes == 0;
+}
+
 void judge_families(const RunRecord& record, Verdict& verdict) {
   for (const std::string& family : families_asked_for(record)) {
     const FaultRecord* last = nullptr;
@@ -77,7 +82,7 @@ void judge_families(const RunRecord& record, Verdict& verdict) {
           verdict, {UnknownCause::fault_missed, family},
           fmt::format("faults of family {} were asked for, but the run was over before one struck",
                       family));
-    } else if (!took_effect) {
+    } else if (!took_effect && !(family == "partition" && cannot_be_partitioned(record))) {
       add_doubt(verdict, {UnknownCause::fault_without_effect, family},
                 fmt::format("no {} fault took effect: {} struck, the last was {} ({}): {}", family,
                             struck, last->kind, last->detail, last_evidence(*last)));

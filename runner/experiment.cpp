@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "experiment/challenges.hpp"
 #include "harness/backend_traits.hpp"
 #include "harness/errors.hpp"
 #include "harness/node/runner_wire.hpp"
@@ -67,16 +68,22 @@ void add_latency(Experiment& experiment) {
              "--faults packet-delay makes links of any system slow");
 }
 
-// The programs of some challenges never talk to each other, and a cut between them shows nothing.
-// So where a program without a manifest is to see partitions, some cut off clients in any case,
-// beside those between nodes.
-void cut_clients_as_well(const RunPlan& plan, FaultChoice& faults) {
+// Some programs never talk to each other, and a partition between them shows nothing. So some
+// partitions of a program without a manifest cut off clients. A challenge has none of these, as
+// Maelstrom never cuts a node off from its clients or from the services.
+void plan_client_partitions(const RunPlan& plan, FaultChoice& faults) {
   constexpr std::string_view of_clients = "partition-clients";
-  if (!names_program(plan.target)) return;
+  if (!names_program(plan.target) && plan.challenge.empty()) return;
   const auto cuts = std::ranges::find(faults.streams, "partition", &FaultStreamOptions::family);
   if (cuts == faults.streams.end() || cuts->choices.size() < 2) return;
   const auto clients = std::ranges::find(cuts->choices, of_clients, &FaultOrder::kind);
   if (clients == cuts->choices.end()) return;
+  if (!plan.challenge.empty()) {
+    if (std::ranges::count(plan.faults, of_clients) == 0) cuts->choices.erase(clients);
+    // Otherwise the nemesis turns to the clients after a partition that dropped no packet.
+    for (FaultOrder& order : cuts->choices) order.keeps_majority = false;
+    return;
+  }
   FaultStreamOptions own = *cuts;
   own.slot = of_clients;
   own.choices = {*clients};
@@ -141,8 +148,9 @@ Experiment resolve_plan(RunPlan plan, PlanSource source, std::uint64_t fresh_see
   name_nodes(experiment.plan);
   wait_for_init(experiment.plan, experiment.manifest);
   add_latency(experiment);
+  wait_before_final_reads(experiment.plan);
   understand(experiment);
-  cut_clients_as_well(experiment.plan, experiment.faults);
+  plan_client_partitions(experiment.plan, experiment.faults);
   return experiment;
 }
 

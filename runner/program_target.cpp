@@ -83,6 +83,17 @@ std::string in_manifest(const std::string& word) {
   return text + "\"";
 }
 
+// Whether a line of a script imports a kit, or is part of one. A comment is neither.
+bool loads_kit(std::string_view line) {
+  const std::size_t name = line.find("faultrig");
+  if (name == std::string_view::npos) return false;
+  const std::string_view before = line.substr(0, name);
+  const auto has = [&](std::string_view word) { return before.find(word) != before.npos; };
+  if (has("#") || has("//")) return false;
+  return has("import") || before.starts_with("from ") || has("require") || has("is run by ") ||
+         line.substr(name).starts_with("faultrig.run");
+}
+
 }  // namespace
 
 std::string shell_words(const std::vector<std::string>& words) {
@@ -117,7 +128,14 @@ bool names_program(const std::string& target) { return !command_of(target).empty
 
 bool is_written_with_kit(const std::string& target) {
   const std::vector<std::string> command = command_of(target);
-  return !command.empty() && read_file(main_file(command)).find("faultrig") != std::string::npos;
+  if (command.empty()) return false;
+  const std::string text = read_file(main_file(command));
+  if (text.find('\0') != std::string::npos) return text.find("faultrig") != std::string::npos;
+  std::istringstream lines(text);
+  for (std::string line; std::getline(lines, line);) {
+    if (loads_kit(line)) return true;
+  }
+  return false;
 }
 
 TargetManifest manifest_of_program(const std::string& target) {

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -58,20 +59,70 @@ struct Look {
   Trace trace = Trace::none;
 };
 
+// The accesses of a transaction; nullptr for any other operation.
+const Value::List* accesses_in(const Operation& operation) {
+  const Value& told = operation.output.is_nil() ? request_of(operation) : operation.output;
+  const bool are_accesses =
+      told.is_list() && !told.as_list().empty() && access_text_from(told.as_list().front());
+  return are_accesses ? &told.as_list() : nullptr;
+}
+
+// Calls `take` with the key and each value that a transaction read, except those that it wrote
+// itself: a store that keeps nothing can return these too.
+template <typename Take>
+void each_foreign_value(const Value::List& accesses, const Take& take) {
+  std::set<std::pair<Value, Value>> own;
+  for (const Value& text : accesses) {
+    const auto access = access_text_from(text);
+    if (!access) continue;
+    const Value key = key_name(*access->key);
+    if (access->kind != AccessText::Kind::read) {
+      own.emplace(key, *access->value);
+      continue;
+    }
+    const Value& read = *access->value;
+    if (own.contains({key, read})) continue;
+    for (const Value& value : read.is_list() ? std::span(read.as_list()) : std::span(&read, 1)) {
+      if (own.contains({key, value})) continue;
+      take(key, value, read.is_list() ? Trace::some : trace_in(value));
+      break;
+    }
+  }
+}
+
 // Nothing for what is no transaction.
 std::optional<Look> look_at_transaction(const Operation& operation) {
-  const Value& told = operation.output.is_nil() ? request_of(operation) : operation.output;
-  if (!told.is_list() || told.as_list().empty() || !access_text_from(told.as_list().front())) {
-    return std::nullopt;
-  }
+  const Value::List* const accesses = accesses_in(operation);
+  if (accesses == nullptr) return std::nullopt;
   Look look{{false, false}};
-  for (const Value& text : told.as_list()) {
+  for (const Value& text : *accesses) {
     const auto access = access_text_from(text);
     const bool reads = access && access->kind == AccessText::Kind::read;
     (reads ? look.role.tells : look.role.changes) = true;
-    if (reads && trace_in(*access->value) != Trace::none) look.trace = Trace::some;
   }
+  each_foreign_value(*accesses, [&](const Value&, const Value&, Trace trace) {
+    if (trace == Trace::some) look.trace = trace;
+  });
   return look;
+}
+
+// Whether a transaction read a value such as 0 that another one wrote.
+bool has_read_from_another(std::span<const Operation> operations) {
+  std::set<std::pair<Value, Value>> written, read;
+  for (const Operation& operation : operations) {
+    const Value::List* const accesses = accesses_in(operation);
+    if (accesses == nullptr || operation.outcome == Outcome::fail) continue;
+    for (const Value& text : *accesses) {
+      const auto access = access_text_from(text);
+      if (!access || access->kind == AccessText::Kind::read) continue;
+      written.emplace(key_name(*access->key), *access->value);
+    }
+    if (operation.outcome != Outcome::ok) continue;
+    each_foreign_value(*accesses, [&](const Value& key, const Value& value, Trace trace) {
+      if (trace != Trace::none) read.emplace(key, value);
+    });
+  }
+  return std::ranges::any_of(read, [&](const auto& version) { return written.contains(version); });
 }
 
 Look look_at(const Operation& operation) {
@@ -90,7 +141,7 @@ bool has_hidden_trace(std::span<const Operation> operations) {
   std::map<Value, std::vector<const Value*>> written;  // by key
   for (const Operation& operation : operations) {
     const Value key = operation.key.value_or(Value());
-    if (operation.outcome == Outcome::fail || look_at_transaction(operation)) continue;
+    if (operation.outcome == Outcome::fail || accesses_in(operation) != nullptr) continue;
     if (role_of(operation.f).changes) {
       written[key].push_back(&request_of(operation));
       continue;
@@ -138,6 +189,7 @@ std::string what_was_not_shown(std::span<const Operation> operations) {
                        answers == 1 ? "one answer" : fmt::format("{} answers", answers));
   }
   if (answers < few_answers || is_seen || has_hidden_trace(operations)) return "";
+  if (has_read_from_another(operations)) return "";
   return fmt::format("none of {} answers showed anything that was written", answers);
 }
 

@@ -4,6 +4,7 @@
 //   write 1, write 2                   nobody looked
 //   read -> nil, read -> nil           there was nothing to see
 //   write 1, read -> nil, ...          many answers, and no trace of any write
+//   [w 1 5] [r 1 5], [r 1 0], ...      the same: a transaction's own write does not count
 //   acquire, release                   who gets a lock is told that it was free: that is an answer
 //
 // One operation alone, beside those that failed, keeps every promise about order, so it is taken

@@ -81,7 +81,8 @@ TEST_F(Maelstrom, a_challenge_has_its_load_and_judges_its_targets) {
   const Result passed = easy.wait();
   EXPECT_EQ(passed.exit_code, 0) << passed.output;
   // Every message crosses all edges of the grid: more than 20 an operation.
-  ProgramRun wasteful("flood.py", {"--challenge", "3e", "--duration", "15s", "--rate", "20"});
+  ProgramRun wasteful("flood.py", {"--challenge", "3e", "--duration", "15s", "--rate", "20",
+                                   "--set", "workload.quiet_ms=2000"});
   const Result missed = wasteful.wait();
   EXPECT_EQ(missed.exit_code, 1) << missed.output;
   expect_said(missed, "challenge-3e");

@@ -91,5 +91,20 @@ TEST(Shown, ManyAnswersWithoutATraceOfAWriteShowNothing) {
   EXPECT_EQ(after("write [[\"w\",1,1]] => [[\"w\",1,1]]", reads), nothing);
 }
 
+TEST(Shown, ATransactionMustSeeTheWriteOfAnother) {
+  const auto repeated = [](const std::string& write, const std::string& read) {
+    return missing_in_turn(
+        many("txn [" + write + R"(,["r",1,null]] => [)" + write + R"(,["r",1,)" + read + "]]"));
+  };
+  const std::string nothing = "none of 10 answers showed anything that was written";
+  EXPECT_EQ(repeated(R"(["w",1,5])", "0"), nothing);
+  EXPECT_EQ(repeated(R"(["w",1,5])", "5"), nothing);
+  EXPECT_EQ(repeated(R"(["append",1,5])", "[5]"), nothing);
+  EXPECT_EQ(repeated(R"(["append",1,5])", "[4,5]"), "");
+  std::vector<std::string> zeros = many(R"(txn [["r",1,null]] => [["r",1,0]])");
+  zeros.emplace_back(R"(txn [["w",1,0]] => [["w",1,0]])");
+  EXPECT_EQ(missing_in_turn(zeros), "");
+}
+
 }  // namespace
 }  // namespace faultrig
