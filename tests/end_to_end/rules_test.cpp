@@ -166,7 +166,7 @@ TEST(RulesOverLogs, search_long_lines_and_name_what_they_cannot_read) {
   EXPECT_EQ(check(std::string(100'000, '.') + " leader at term 1", "./target.toml").exit_code, 1);
   const Result unread = check(R"({"event":"led","term":1,"load":NaN})", "led: one node per term");
   EXPECT_EQ(unread.exit_code, 2) << unread.output;
-  expect_words(unread, "line 1 (n2)");
+  expect_words(unread, "skipped 1 event");
 }
 
 }  // namespace
