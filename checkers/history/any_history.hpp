@@ -45,6 +45,7 @@ struct AnyHistory {
   // Which of several histories in one text: "second run, from line 12". Empty where it is alone.
   std::string part = {};
   bool time_goes_back = false;  // in the lines of JSON, EDN or a table; a warning says where
+  bool is_excerpt = false;      // Elle's explanation, which shows only some transactions
   SkippedInput skipped = {};
   std::vector<std::int64_t> final_reads = {};  // invocations marked `:final? true`, ascending
   // An order that real time cannot express: for each operation, the indices of earlier ones. Empty
