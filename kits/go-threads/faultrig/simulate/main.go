@@ -1,0 +1,69 @@
+// Command simulate builds a node with goroutines so that faultrig can simulate it:
+//
+//	go run ./faultrig/simulate -o node.bin .
+//
+// The arguments are those of `go build`, with the package last. The node gets a runtime with a
+// virtual clock and a seeded scheduler (overlay.go). Go compiles its library for that once and
+// caches it. With -unchecked first, the program is not checked for sockets and files (check.go).
+//
+// The exit code is 1 if the program does not compile, and 4 if it cannot be simulated.
+package main
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"runtime"
+	"strings"
+)
+
+const doesNotCompile, cannotSimulate = 1, 4
+
+func main() {
+	code, err := build(os.Args[1:])
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+	}
+	os.Exit(code)
+}
+
+func build(arguments []string) (exitCode int, _ error) {
+	if len(arguments) == 0 {
+		return 2, fmt.Errorf("usage: go run ./faultrig/simulate -o node.bin PACKAGE")
+	}
+	if runtime.GOOS != "linux" || runtime.GOARCH != "amd64" && runtime.GOARCH != "arm64" {
+		return cannotSimulate, fmt.Errorf("goroutines can be simulated only on Linux, on amd64 or arm64")
+	}
+	os.Setenv("CGO_ENABLED", "0")
+	settings, err := exec.Command("go", "env", "GOVERSION", "GOROOT").Output()
+	if err != nil {
+		return cannotSimulate, fmt.Errorf("`go env` failed: %w", err)
+	}
+	version, goroot, _ := strings.Cut(strings.TrimSpace(string(settings)), "\n")
+	var minor int
+	if fmt.Sscanf(version, "go1.%d", &minor); minor < oldestGo || minor > newestGo {
+		return cannotSimulate, fmt.Errorf("goroutines can be simulated with Go 1.%d to 1.%d, and this is %s",
+			oldestGo, newestGo, version)
+	}
+	if arguments[0] == "-unchecked" {
+		arguments = arguments[1:]
+	} else if err := checkProgram(arguments[len(arguments)-1]); err != nil {
+		return cannotSimulate, err
+	}
+	folder, err := os.MkdirTemp("", "faultrig-overlay-")
+	if err != nil {
+		return cannotSimulate, err
+	}
+	defer os.RemoveAll(folder)
+	overlay, err := writeOverlay(goroot, minor, folder)
+	if err != nil {
+		return cannotSimulate, fmt.Errorf("the runtime of %s cannot be patched: %w", version, err)
+	}
+	flags := []string{"build", "-trimpath", "-buildvcs=false", "-ldflags=-w", "-tags=faketime", "-overlay=" + overlay}
+	compiler := exec.Command("go", append(flags, arguments...)...)
+	compiler.Stdout, compiler.Stderr = os.Stdout, os.Stderr
+	if compiler.Run() != nil {
+		return doesNotCompile, nil
+	}
+	return 0, nil
+}

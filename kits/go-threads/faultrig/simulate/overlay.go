@@ -1,0 +1,108 @@
+package main
+
+import (
+	_ "embed"
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+)
+
+// The releases Go 1.N whose runtime the patches have been tested with.
+const oldestGo, newestGo = 18, 26
+
+//go:embed runtime.go.txt
+var simulatedRuntime string
+
+// patch replaces the first match of a regular expression in a file of Go's library.
+type patch struct{ file, pattern, replacement string }
+
+// prepend adds a statement at the start of a function.
+func prepend(file, function, statement string) patch {
+	return patch{file, `(?m)^func ` + regexp.QuoteMeta(function) + `\(.*\{$`, "$0 " + statement + ";"}
+}
+
+// hook declares a function variable and calls it at the start of a function.
+func hook(file, function, declaration, call string) []patch {
+	return []patch{prepend(file, function, call), {file, `\z`, "\nvar " + declaration + "\n"}}
+}
+
+func patchesFor(minor int) []patch {
+	const random = "faultrigRandom(&faultrigMaps)"
+	patches := []patch{
+		// One processor, no sysmon to preempt a goroutine, and the seed picks the next one.
+		{"runtime/proc.go", `if procresize\(procs\) != nil`, "if procs = 1; procresize(procs) != nil"},
+		{"runtime/proc.go", `(?m)^func runqget\((\w+) \*p\).*\{$`, "$0 faultrigPickNext($1);"},
+		prepend("runtime/proc.go", "runqput", "next = false"),
+		{"runtime/proc.go", `newm\(sysmon, nil, -1\)`, ""},
+		{"runtime/select.go", `(fast|cheap)randn\(uint32\(norder \+ 1\)\)`,
+			"uint32(faultrigRandom(&faultrigSelects) % uint64(norder+1))"},
+		prepend("runtime/signal_unix.go", "sighandler",
+			"if sig == _SIGVTALRM { if !faultrigWatchdog(gp) { return }; sig = sigPreempt }"),
+
+		prepend("sync/rwmutex.go", "(rw *RWMutex) Lock", "FaultrigBeforeLock()"),
+		prepend("sync/rwmutex.go", "(rw *RWMutex) RLock", "FaultrigBeforeLock()"),
+		{"math/rand/rand.go", `(?m)^func Seed\(seed int64\) \{`, "var FaultrigSalt int64; $0 seed ^= FaultrigSalt;"},
+	}
+	patches = append(patches, hook("sync/mutex.go", "(m *Mutex) Lock", "FaultrigBeforeLock = func() {}", "FaultrigBeforeLock()")...)
+	patches = append(patches, hook("os/proc.go", "Exit", "FaultrigBeforeExit = func(int) {}", "FaultrigBeforeExit(code)")...)
+	if minor >= 22 {
+		return append(patches,
+			prepend("runtime/rand.go", "bootstrapRand", "if true { return "+random+" }"),
+			prepend("runtime/rand.go", "rand", "if true { return "+random+" }"))
+	}
+	patches = append(patches,
+		prepend("runtime/stubs.go", "fastrand", "if true { return uint32("+random+") }"),
+		prepend("runtime/os_linux.go", "getRandomData", "if true { for i := range r { r[i] = byte("+random+") }; return }"))
+	if minor == 18 {
+		return append(patches, patch{"runtime/time_fake.go", `next := timeSleepUntil`, "next, _ := timeSleepUntil"})
+	}
+	return append(patches, prepend("runtime/stubs.go", "fastrand64", "if true { return "+random+" }"))
+}
+
+// writeOverlay writes patched copies of a few files of the installed Go into the folder, and
+// returns the file for `go build -overlay`. The installation itself is not changed.
+func writeOverlay(goroot string, minor int, folder string) (string, error) {
+	source := func(file string) string { return filepath.Join(goroot, "src", file) }
+	// The tag `faketime` would otherwise put a header before everything that is printed.
+	plainWrites, err := os.ReadFile(source("syscall/time_nofake.go"))
+	if err != nil {
+		return "", err
+	}
+	texts := map[string]string{
+		"runtime/time_fake.go": simulatedRuntime,
+		"syscall/time_fake.go": strings.ReplaceAll(string(plainWrites), "!faketime", "faketime"),
+	}
+	for _, change := range patchesFor(minor) {
+		text, isRead := texts[change.file]
+		if !isRead {
+			original, err := os.ReadFile(source(change.file))
+			if err != nil {
+				return "", err
+			}
+			text = string(original)
+		}
+		pattern := regexp.MustCompile(change.pattern)
+		match := pattern.FindStringSubmatchIndex(text)
+		if match == nil {
+			return "", fmt.Errorf("%s has no match for %s", source(change.file), change.pattern)
+		}
+		replacement := pattern.ExpandString(nil, change.replacement, text, match)
+		texts[change.file] = text[:match[0]] + string(replacement) + text[match[1]:]
+	}
+	copies := map[string]string{}
+	for file, text := range texts {
+		copies[source(file)] = filepath.Join(folder, strings.ReplaceAll(file, "/", "_"))
+		if err := os.WriteFile(copies[source(file)], []byte(text), 0o644); err != nil {
+			return "", err
+		}
+	}
+	index, err := json.Marshal(map[string]any{"Replace": copies})
+	if err != nil {
+		return "", err
+	}
+	overlay := filepath.Join(folder, "overlay.json")
+	return overlay, os.WriteFile(overlay, index, 0o644)
+}
