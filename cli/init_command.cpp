@@ -46,7 +46,8 @@ std::vector<std::string> kit_languages() {
   std::vector<std::string> languages;
   std::error_code missing;
   for (const auto& entry : fs::directory_iterator(kits_folder(), missing)) {
-    languages.push_back(entry.path().filename());
+    // The kit `mit` is for grading only, and has no example.
+    if (fs::exists(entry.path() / "target.toml")) languages.push_back(entry.path().filename());
   }
   std::sort(languages.begin(), languages.end());
   return languages;
@@ -77,7 +78,7 @@ ExitCode init_command(const InitFlags& flags) {
   if (const std::string build = build_command(kit / "target.toml"); !build.empty()) {
     fmt::print("  {}\n", build);
   }
-  const bool is_stepped = !flags.language.ends_with("-threads");
+  const bool is_stepped = flags.language != "python-threads";
   fmt::print("  faultrig run ./target.toml{}\n", is_stepped ? " --backend sim" : "");
   return ExitCode::valid;
 }

@@ -19,6 +19,7 @@
 #include "harness/generators/workers.hpp"
 #include "harness/run/supervisor.hpp"
 #include "nemesis/nemesis.hpp"
+#include "nemesis/waits.hpp"
 #include "workloads/lua/named_script.hpp"
 #include "workloads/stop_on_anomaly.hpp"
 
@@ -36,6 +37,21 @@ std::set<NodeName> liars_among(const RunPlan& plan, const TargetManifest& manife
     liars.insert(text.substr(at + 1));
   }
   return std::ssize(liars) < plan.nodes ? liars : std::set<NodeName>();
+}
+
+std::chrono::milliseconds length_of(const std::vector<ScriptedFault>& script) {
+  std::chrono::milliseconds length{};
+  for (const ScriptedFault& fault : script) length = std::max(length, fault.at + fault.length);
+  return length;
+}
+
+void note_unmet_wait(const UnmetWait& unmet, const RunParts& parts, RunRecord& record) {
+  if (!unmet.violates.empty()) {
+    record.broken_invariants.push_back({unmet.violates, unmet.what, {}, unmet.at, "", 0});
+    return;
+  }
+  record.warnings.push_back("the scenario did not come about: " + unmet.what);
+  parts.on_trace({"", unmet_wait_event, Value::map({{"what", unmet.what}}), record.main_ended});
 }
 
 }  // namespace
@@ -57,19 +73,32 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
   };
   const Nemesis nemesis =
       make_nemesis(script.faults, plan.seed.value(), cluster, roles, note, ground.chance);
-  const GeneratorPtr faults =
+  GeneratorPtr faults =
       ground.faults_ahead ? ground.faults_ahead(nemesis.schedule) : nemesis.schedule;
   Workload& workload = script.workload;
+  GeneratorPtr load = workload.main;
+  std::optional<ScriptClock> clock;
+  if (has_waits(plan)) {
+    clock.emplace(read_waits(plan, scene_of(cluster)), length_of(script.faults.script), cluster,
+                  manifest.leader_event);
+    faults = clock->paced(faults);
+    load = plan.workload_script.empty() ? clock->limited(load) : clock->paced(load);
+  }
   RunParts parts{cluster,
                  ground.driver,
                  *nemesis.injector,
                  *workload.codec,
-                 clients_and_nemesis(workload.main, faults),
+                 clients_and_nemesis(load, faults),
                  workload.final,
                  ground.folder,
                  [&](const TraceEvent& event) { roles.observe(event); }};
   parts.on_trace.join(
       [&](const TraceEvent& event) { nemesis.triggers->observe(event, manifest.leader_event); });
+  if (clock) {
+    parts.on_trace.join(
+        [&](const TraceEvent& event) { clock->observe(event, ground.driver.now()); });
+    parts.on_event.join([&](const Event& event) { clock->observe(event); });
+  }
   parts.probe = workload.probe;
   parts.liars = liars_among(plan, manifest);
   parts.chance = ground.chance;
@@ -114,6 +143,9 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
   logs.look(ground.driver.now());  // the last lines
   for (RunObserver* observer : observers) observer->note_in(record);
   rules.note_in(record);
+  if (const auto unmet = clock ? clock->unmet() : std::nullopt; unmet && record.main_ended) {
+    note_unmet_wait(*unmet, parts, record);
+  }
   elections.note_in(record);
   catch_up.note_in(record);
   if (record.catch_up) record.catch_up->missed_lines = logs.has_fallen_behind();

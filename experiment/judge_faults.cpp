@@ -31,7 +31,7 @@ std::set<std::string> families_asked_for(const RunRecord& record) {
   for (const Options& step : plan.fault_script) {
     // Stored branches of release 0.3 have such a step in place of `scripted = true`.
     const bool is_never = step.integer("at_ms", 0, 0, day_in_ms) == day_in_ms;
-    if (!is_never) ask_for(step.text("fault", ""));
+    if (!is_never && step.has("fault")) ask_for(step.text("fault", ""));
   }
   return families;
 }

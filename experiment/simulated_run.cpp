@@ -160,6 +160,11 @@ ReadySimulation ready_simulation(const RunPlan& plan, const TargetManifest& mani
   for (std::string& event : events_of(read_rules(manifest, plan))) {
     settings.common.kept_trace_events.insert(std::move(event));
   }
+  for (const Options& step : plan.fault_script) {
+    for (const char* key : {"wait", "trigger"}) {
+      if (step.has(key)) settings.common.kept_trace_events.insert(step.text(key, ""));
+    }
+  }
   return {plan, manifest, std::move(settings), std::move(faults), std::move(workload)};
 }
 

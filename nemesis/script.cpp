@@ -8,6 +8,7 @@
 #include "nemesis/orders.hpp"
 #include "nemesis/parameters.hpp"
 #include "nemesis/schedule.hpp"
+#include "nemesis/waits.hpp"
 
 namespace faultrig {
 namespace {
@@ -49,8 +50,10 @@ void expect_known(const std::string& kind, const Options& step) {
 }  // namespace
 
 std::vector<ScriptedFault> read_script(const RunPlan& plan, const FaultScene& scene) {
+  read_waits(plan, scene);  // refuses mistakes before anything runs
   std::vector<ScriptedFault> script;
   for (const Options& step : plan.fault_script) {
+    if (is_wait(step)) continue;
     const std::string kind = scripted_kind(step);
     expect_known(kind, step);
     refuse_impossible(kind, kind, scene, step.place("fault"));

@@ -11,6 +11,7 @@
 #include <functional>
 #include <sstream>
 
+#include "campaign/grade/go_toolbox.hpp"
 #include "campaign/grade/lab_files.hpp"
 #include "campaign/grade/node_ends.hpp"
 #include "campaign/grade/work_manifest.hpp"
@@ -111,7 +112,7 @@ std::string copy_given(const Lab& lab, const fs::path& given, const fs::path& to
 
 // The first program of the machine that the work takes and that is not here. A program with a path
 // is the work's own.
-std::string missing_program(const LabProgram& work, const Lab& lab) {
+std::string missing_for_own_build(const LabProgram& work, const Lab& lab) {
   for (const auto* command : {&work.build, &work.command}) {
     if (command->empty() || command->front().find('/') != std::string::npos) continue;
     std::istringstream folders(confined_path);
@@ -123,6 +124,12 @@ std::string missing_program(const LabProgram& work, const Lab& lab) {
   }
   const bool needs_machines = work.has_threads && !lab.is_live;
   return needs_machines && !what_machines_lack().empty() ? missing_machines : "";
+}
+
+// Whether goroutines need a VM is known only after their build.
+std::string missing_program(const LabProgram& work, const Lab& lab) {
+  if (!simulates_goroutines(work, lab)) return missing_for_own_build(work, lab);
+  return find_go().empty() ? "go" : "";
 }
 
 bool is_blank(const fs::path& file) {
@@ -205,13 +212,15 @@ struct ConfinedRun {
 
 // Without a program of its own: only how it would be confined is told.
 ConfinedRun run_confined(const Confinement& limits, const std::vector<std::string>& own,
-                         const fs::path& output, const GradingTools& tools) {
+                         const fs::path& output, const GradingTools& tools,
+                         const fs::path& shown = {}) {
   ConfinedRun tried;
   {
     ChildProcesses processes;
     std::vector<std::string> command =
         confined_command((tools.programs / confining_program).string(), limits, own);
     if (own.empty()) command.insert(command.begin() + 1, "--tell");
+    if (!shown.empty()) command.insert(command.begin() + 1, {"--show", shown.string()});
     processes.start(0, command, output);
     const std::chrono::nanoseconds deadline = tools.clock() + longest_build;
     // Time in which a busy machine lets the compiler wait is not the student's.
@@ -255,12 +264,68 @@ std::vector<std::string> build_of_all_files(const LabProgram& program, const fs:
   return command;
 }
 
-void build(const LabProgram& program, Confinement limits, const fs::path& folder, HandedIn& in,
-           const GradingTools& tools) {
-  if (program.build.empty()) return;
+Confinement limits_of_build(Confinement limits) {
   limits.may_write = true;
   limits.disk_mb = std::max(limits.disk_mb, 1'024);  // compilers keep what they make
   limits.memory_mb = std::max(limits.memory_mb, 2'048);
+  return limits;
+}
+
+void note_build(const std::string& name, const ConfinedRun& tried, HandedIn& in) {
+  in.trouble = refusal_of_machine(tried.output);
+  if (!in.trouble.empty() || (tried.why_stopped.empty() && tried.exit_code == 0)) return;
+  in.refusal = fmt::format("Your work does not build: `{}` {}.\n\n{}\n", name,
+                           tried.why_stopped.empty()
+                               ? fmt::format("ended with exit code {}", tried.exit_code)
+                               : "was stopped, since " + tried.why_stopped,
+                           tried.output);
+}
+
+// Returns false if the program has to be built as it is and run in a VM.
+bool build_for_simulator(const LabProgram& program, const Confinement& limits,
+                         const fs::path& folder, HandedIn& in, const GradingTools& tools) {
+  GoBuild go;
+  try {
+    go = prepare_go_build(program, limits.folder, folder, tools);
+  } catch (const EnvironmentError& error) {
+    in.trouble = error.what();
+    return true;
+  }
+  give_to(limits.user, limits.folder);
+  const ConfinedRun tried =
+      run_confined(limits, go.command, folder / "build.txt", tools, go.goroot);
+  tools.end_programs();
+  fs::remove_all(go.toolbox);
+  give_to(0, limits.folder);
+  if (tried.exit_code == needs_newer_go) {
+    in.missing = tried.output;
+  } else if (tried.exit_code != cannot_be_simulated) {
+    note_build(
+        program.kit == mit_kit ? "go build" : fmt::format("{}", fmt::join(program.build, " ")),
+        tried, in);
+  } else if (program.has_threads) {
+    in.for_staff.push_back("the work runs in a VM, with few seeds: " + tried.output);
+    return false;
+  } else {
+    in.trouble = tried.output;
+  }
+  return true;
+}
+
+void write_manifests(const Lab& lab, const LabProgram& program, const Confinement& limits,
+                     const std::string& manifest, const GradingTools& tools) {
+  write_file(manifest, manifest_of_work(lab, program, limits, tools));
+  for (const LabItem& item : lab.items) {
+    if (item.arguments.empty()) continue;
+    LabProgram own = program;
+    own.command.insert(own.command.end(), item.arguments.begin(), item.arguments.end());
+    write_file(manifest_of_item(item, manifest), manifest_of_work(lab, own, limits, tools));
+  }
+}
+
+void build(const LabProgram& program, const Confinement& limits, const fs::path& folder,
+           HandedIn& in, const GradingTools& tools) {
+  if (program.build.empty()) return;
   give_to(limits.user, limits.folder);
   ConfinedRun tried = run_confined(limits, program.build, folder / "build.txt", tools);
   const std::vector<std::string> all = build_of_all_files(program, limits.folder);
@@ -270,15 +335,7 @@ void build(const LabProgram& program, Confinement limits, const fs::path& folder
   }
   tools.end_programs();
   give_to(0, limits.folder);
-  in.trouble = refusal_of_machine(tried.output);
-  if (!in.trouble.empty()) return;
-  if (!tried.why_stopped.empty() || tried.exit_code != 0) {
-    in.refusal = fmt::format(
-        "Your work does not build: `{}` {}.\n\n{}\n", fmt::join(program.build, " "),
-        tried.why_stopped.empty() ? fmt::format("ended with exit code {}", tried.exit_code)
-                                  : "was stopped, since " + tried.why_stopped,
-        tried.output);
-  }
+  note_build(fmt::format("{}", fmt::join(program.build, " ")), tried, in);
 }
 
 // Chooses among the programs whose file is there. The kit of one with threads tells it from a
@@ -287,7 +344,7 @@ const LabProgram* program_in(const Lab& lab, const std::function<bool(const fs::
                              const GradingTools& tools) {
   const LabProgram* first = nullptr;
   for (const LabProgram& program : lab.programs) {
-    if (!is_there(program.file)) continue;
+    if (program.kit != mit_kit && !is_there(program.file)) continue;  // that kit searches itself
     const bool may_go_first = program.has_threads && !program.kit.empty();
     if (may_go_first && std::ranges::any_of(files_of_kit(program.kit, tools), is_there)) {
       return &program;
@@ -354,15 +411,15 @@ HandedIn take_in(const Lab& lab, const fs::path& given, const fs::path& folder,
     in.refusal = what_is_missing(lab, work);
     return in;
   }
-  if (is_blank(work / program->file)) {
+  const bool is_mit = program->kit == mit_kit;
+  if (!is_mit && is_blank(work / program->file)) {
     in.refusal =
         fmt::format("{} is empty: did you save it before you handed it in?\n", program->file);
     return in;
   }
-  in.has_threads = program->has_threads;
   in.missing = missing_program(*program, lab);
   if (!in.missing.empty()) return in;
-  if (!program->kit.empty()) add_kit(program->kit, work, tools);
+  if (!is_mit && !program->kit.empty()) add_kit(program->kit, work, tools);
   Confinement limits = lab.limits;
   limits.folder = fs::absolute(work).lexically_normal().string();
   limits.user = first_stranger + ::getpid();
@@ -378,9 +435,18 @@ HandedIn take_in(const Lab& lab, const fs::path& given, const fs::path& folder,
   if (!told.output.starts_with(confined_in_namespaces)) {
     in.for_staff.push_back("the work ran " + told.output);
   }
-  build(*program, limits, folder, in, tools);
+  LabProgram built = *program;
+  if (simulates_goroutines(built, lab) &&
+      build_for_simulator(built, limits_of_build(limits), folder, in, tools)) {
+    built.has_threads = false;
+  } else {
+    in.missing = missing_for_own_build(built, lab);
+    if (!in.missing.empty()) return in;
+    build(built, limits_of_build(limits), folder, in, tools);
+  }
+  in.has_threads = built.has_threads;
   in.manifest = (folder / "target.toml").string();
-  write_file(in.manifest, manifest_of_work(lab, *program, limits, tools));
+  write_manifests(lab, built, limits, in.manifest, tools);
   return in;
 }
 

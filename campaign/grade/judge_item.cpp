@@ -11,6 +11,7 @@
 #include "campaign/failure_rate.hpp"
 #include "campaign/grade/seed_look.hpp"
 #include "checkers/parallel.hpp"
+#include "nemesis/waits.hpp"
 #include "reports/words.hpp"
 
 namespace faultrig {
@@ -50,6 +51,12 @@ const char* finding_with(const NodeEnds& ends, const char* finding) {
 bool is_always_declined(const Answers& answers) {
   return answers.answered >= enough_declined && answers.done == 0;
 }
+
+struct ScenarioRuns {
+  std::uint64_t runs = 0;
+  std::uint64_t conclusive = 0;
+  std::string unmet_wait;  // of the last run that had one
+};
 
 class OneItem {
  public:
@@ -95,8 +102,12 @@ class OneItem {
     std::map<std::string, std::set<std::string>> logged;
     for (const std::string& event : item_.logs) logged[event];
     RunRequest request{seed};
-    if (!logged.empty()) {
-      request.on_trace = [&logged](const TraceEvent& event) {
+    std::string unmet_wait;
+    if (!logged.empty() || has_waits(item_.plan_at(seed % item_.plan_count()))) {
+      request.on_trace = [&](const TraceEvent& event) {
+        if (event.node.empty() && event.event == unmet_wait_event) {
+          unmet_wait = event.fields.string_or("what", "");
+        }
         const auto asked = logged.find(event.event);
         if (asked != logged.end()) asked->second.insert(event.node);
       };
@@ -110,6 +121,8 @@ class OneItem {
       if (trial.run.record.messages) look.messages = trial.run.record.messages->nodes;
     }
     look.logged = std::move(logged);
+    look.is_unknown = look.is_unknown || (look.failure.empty() && !unmet_wait.empty());
+    look.unmet_wait = std::move(unmet_wait);
     return look;
   }
 
@@ -124,6 +137,7 @@ class OneItem {
     if (!judge_disk(look)) return;
     ++grade_.seeds;
     if (look.is_unknown) ++grade_.unknown;
+    note_scenario(look);
     if (look.is_unknown && !look.ends.first.empty()) {
       ++ended_;
       first_end_ = first_end_.value_or(look.seed);
@@ -145,6 +159,26 @@ class OneItem {
       return (item_.answered > 0 && is_silent) || is_always_declined(kind.second);
     };
     if (std::any_of(answers_.begin(), answers_.end(), is_hopeless)) judge_answers();
+  }
+
+  void note_scenario(const SeedLook& look) {
+    const std::size_t turn = look.seed % item_.plan_count();
+    if (turn >= item_.schedule_names.size() || item_.schedule_names[turn].empty()) return;
+    ScenarioRuns& scenario = scenarios_[item_.schedule_names[turn]];
+    ++scenario.runs;
+    const bool is_by_verdict = item_.guarantee != Guarantee::recovers;
+    if (look.unmet_wait.empty() && !(look.is_unknown && is_by_verdict)) ++scenario.conclusive;
+    if (!look.unmet_wait.empty()) scenario.unmet_wait = look.unmet_wait;
+  }
+
+  // The item is earned without what these would have tested.
+  void report_missed_scenarios() {
+    for (const auto& [name, scenario] : scenarios_) {
+      if (scenario.conclusive > 0) continue;
+      grade_.for_staff.push_back(fmt::format(
+          "scenario `{}` never came about in {}: {}", name, counted(scenario.runs, "run"),
+          scenario.unmet_wait.empty() ? "the verdict was unknown" : scenario.unmet_wait));
+    }
   }
 
   // The same seed once more, told in full.
@@ -326,6 +360,7 @@ class OneItem {
                              !judge_logs() || !judge_messages())) {
       return;
     }
+    report_missed_scenarios();
     const std::uint64_t telling = telling_seeds();
     if (telling == 0 || telling * fewest_judged < asked_for) return leave_open(telling);
     grade_.standing = ItemStanding::earned;
@@ -365,6 +400,7 @@ class OneItem {
   std::map<std::string, Answers> answers_;
   std::map<std::string, std::set<std::string>> logged_;  // by event: the nodes
   std::string untried_rule_;                             // empty: some run has tried all rules
+  std::map<std::string, ScenarioRuns> scenarios_;        // by name
   std::uint64_t messages_ = 0;
   std::optional<std::uint64_t> first_seed_;  // that did not fail
   std::uint64_t ended_ = 0;                  // unknown since a node ended by itself

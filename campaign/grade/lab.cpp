@@ -12,6 +12,7 @@
 #include "harness/errors.hpp"
 #include "harness/plan/plan_fields.hpp"
 #include "harness/plan/toml_reader.hpp"
+#include "harness/store.hpp"
 
 namespace faultrig {
 namespace {
@@ -59,7 +60,20 @@ std::string read_name(const Options& options, const char* key, const char* examp
                       "use up to 64 letters, digits, - and _");
 }
 
+// The kit finds the student's code in the tree, and builds it together with its own.
+LabProgram read_mit_program(const Options& options) {
+  options.expect_only({"kit", "service"});
+  const std::vector<std::string> services = {"raft", "kv", "shardkv"};
+  const std::string service = required(options, "service", "\"raft\"");
+  if (std::ranges::count(services, service) == 0) {
+    throw options.error("service", fmt::format("the kit `mit` has no service `{}`", service),
+                        did_you_mean(service, services));
+  }
+  return {"raft.go", mit_kit, {"go", "build", service}, {"./node.bin"}, false};
+}
+
 LabProgram read_program(const Options& options) {
+  if (options.text("kit", "") == mit_kit) return read_mit_program(options);
   options.expect_only({"file", "kit", "build", "command", "threads"});
   LabProgram program{required(options, "file", "\"register.py\""), options.text("kit", ""),
                      options.texts("build", {}), options.texts("command", {}),
@@ -141,9 +155,9 @@ LabItem read_item(const TomlTable& table, const TomlTable& root, const std::stri
                   bool is_of_tests) {
   const Options& options = table.options;
   const std::vector<std::string>& plans = plan_tables_of_labs();
-  std::vector<std::string> keys = {"id",    "title",      "guarantee", "points",
-                                   "hint",  "visibility", "answered",  "messages",
-                                   "needs", "logs",       "succeeded", "disk_kb"};
+  std::vector<std::string> keys = {"id",         "title",    "guarantee", "points", "hint",
+                                   "visibility", "answered", "messages",  "needs",  "logs",
+                                   "succeeded",  "disk_kb",  "arguments"};
   if (is_of_tests) keys = {"id", "title", "points", "hint", "visibility", "bug"};
   keys.insert(keys.end(), plans.begin(), plans.end());
   keys.insert(keys.end(), {"schedule", "schedules"});
@@ -165,19 +179,22 @@ LabItem read_item(const TomlTable& table, const TomlTable& root, const std::stri
   item.disk_kb = static_cast<int>(options.integer("disk_kb", 0, 0, 1'000'000));
   item.needs = options.texts("needs", {});
   item.logs = options.texts("logs", {});
+  item.arguments = options.texts("arguments", {});
+  item.crashes_fail = root.table("lab").options.boolean("crashes_fail", false);
   if (is_of_tests) item.bug = required(options, "bug", "\"raft-no-fsync\"");
   if (item.guarantee == Guarantee::efficient && item.messages == 0) {
     throw options.error("messages",
                         fmt::format("item `{}` does not say what is efficient", item.id),
                         "give messages = N, the most for an answered request");
   }
-  item.judged_by = what_judges(table, root);
+  item.judged_by = what_judges(table, root) + (item.crashes_fail ? "crashes_fail" : "");
   const std::string rules_of_all = root.table("check").options.text("rules", "");
   for (LabSchedule& schedule : schedules_of_item(root, table, file)) {
     // Other items are lost by these already.
     if (item.guarantee == Guarantee::recovers && schedule.plan.rules == rules_of_all)
       schedule.plan.rules.clear();
     item.more_plans.push_back(std::move(schedule.plan));
+    item.schedule_names.push_back(std::move(schedule.name));
     item.tells.push_back(std::move(schedule.tells));
   }
   item.plan = item.more_plans.front();
@@ -246,7 +263,8 @@ std::vector<std::uint64_t> hidden_seeds(std::string_view toml, const std::string
 }
 
 void read_lab_head(const Options& head, Lab& lab) {
-  head.expect_only({"name", "title", "seeds", "time_limit", "packages", "leader", "machine_seeds"});
+  head.expect_only({"name", "title", "seeds", "time_limit", "packages", "leader", "machine_seeds",
+                    "include", "crashes_fail"});
   lab.name = read_name(head, "name", "\"register\"");
   lab.title = head.text("title", lab.name);
   lab.seeds = read_lab_seeds(head);
@@ -255,6 +273,31 @@ void read_lab_head(const Options& head, Lab& lab) {
   lab.time_limit = read_time(head, "time_limit", "8m");
   lab.packages = head.texts("packages", {});
   lab.leader = head.text("leader", "");
+}
+
+// Adds the schedules of the file that `lab.include` names. The lab's own ones win.
+void include_schedules(TomlTable& root, const std::string& folder) {
+  const Options& head = root.table("lab").options;
+  if (!head.has("include")) return;
+  const std::filesystem::path name = head.text("include", "");
+  if (name.has_parent_path() || !std::filesystem::is_regular_file(folder / name)) {
+    throw head.error("include", fmt::format("the lab's folder has no file `{}`", name.string()),
+                     "to share a file between labs, link to it");
+  }
+  const TomlTable shared = read_toml(read_file(folder / name), (folder / name).string());
+  shared.expect_only_tables({"schedule"});
+  shared.options.expect_only({"schedule"});
+  const auto& schedules = shared.table("schedule").tables;
+  root.tables["schedule"].tables.insert(schedules.begin(), schedules.end());
+}
+
+// A VM runs all items with the same command.
+void check_arguments(const Lab& lab, const TomlTable& root) {
+  if (std::ranges::none_of(lab.programs, &LabProgram::has_threads)) return;
+  for (const TomlTable& item : root.list("item")) {
+    if (!item.options.has("arguments")) continue;
+    throw item.options.error("arguments", "`item.arguments` cannot be used with `threads = true`");
+  }
 }
 
 }  // namespace
@@ -270,7 +313,7 @@ std::string LabItem::told_of(std::uint64_t seed) const {
 
 Lab read_lab(std::string_view toml, const std::string& folder, std::string_view hidden) {
   const std::string file = (std::filesystem::path(folder) / "lab.toml").string();
-  const TomlTable root = read_toml(toml, file);
+  TomlTable root = read_toml(toml, file);
   std::vector<std::string> tables = plan_tables_of_labs();
   tables.insert(tables.end(), {"lab", "limits", "program", "tests", "item", "schedule", "mistake"});
   root.expect_only_tables(tables);
@@ -281,6 +324,7 @@ Lab read_lab(std::string_view toml, const std::string& folder, std::string_view 
   Lab lab;
   lab.folder = folder;
   read_lab_head(root.table("lab").plain(), lab);
+  include_schedules(root, folder);
   const std::vector<std::uint64_t> more = hidden_seeds(hidden, folder);
   lab.seeds.insert(lab.seeds.end(), more.begin(), more.end());
   lab.limits = read_limits(root.table("limits").plain());
@@ -294,6 +338,7 @@ Lab read_lab(std::string_view toml, const std::string& folder, std::string_view 
   for (const TomlTable& item : root.list("item")) {
     lab.items.push_back(read_item(item, root, file, lab.tests.has_value()));
   }
+  check_arguments(lab, root);
   check_needs(lab.items, root);
   add_needed(lab.items);
   for (const TomlTable& mistake : root.list("mistake")) {

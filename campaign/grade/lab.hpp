@@ -1,13 +1,14 @@
 // A lab: what students are to build, by which items it is graded, and what each is worth. A folder
 // with lab.toml:
 //
-//   [lab]       name title seeds time_limit packages leader machine_seeds
+//   [lab]       name title seeds time_limit packages leader machine_seeds include crashes_fail
 //   [[program]] file kit build command threads   the first whose file is among the work is how it
 //               runs; one with threads goes first when its kit is there, too
+//               kit = "mit" and service, for a tree of MIT's labs
 //   [limits]    processes memory_mb cpu_s disk_mb sent_mb
 //   [run] [workload] [nemesis] [sim] [check]   as in a plan, for all items
 //   [[item]]    id title guarantee points hint visibility answered succeeded messages disk_kb needs
-//               logs schedules, and the same tables as [item.run] ...: their keys win
+//               logs arguments schedules, and the same tables as [item.run] ...: their keys win
 //   [[item.schedule]]   tells, and the same tables once more: seeds take turns among the schedules
 //   [schedule.NAME]     the same, for all items that name it in `schedules`
 //   [[mistake]] finding items says       in plain words for who loses an item so
@@ -32,6 +33,9 @@
 #include "harness/plan/plan.hpp"
 
 namespace faultrig {
+
+inline constexpr const char* goroutines_kit = "go-threads";
+inline constexpr const char* mit_kit = "mit";  // which builds on that one
 
 struct LabProgram {
   std::string file;                // by which it is known: "register.py"
@@ -69,7 +73,10 @@ struct LabItem {
   std::string judged_by;               // all that lab.toml says and a judgement depends on
   RunPlan plan;                        // without target and seed
   std::vector<RunPlan> more_plans;     // seeds take turns among `plan` and these
-  std::vector<std::string> tells;      // what happens in each, for students; may be empty
+  std::vector<std::string> schedule_names;  // of each; empty for the item's own
+  std::vector<std::string> arguments;       // added to the command of every node
+  bool crashes_fail = false;                // a node that ends by itself in any run loses the item
+  std::vector<std::string> tells;           // what happens in each, for students; may be empty
 
   std::size_t plan_count() const { return more_plans.size() + 1; }
   const RunPlan& plan_at(std::size_t turn) const { return turn == 0 ? plan : more_plans[turn - 1]; }

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "campaign/grade/work_manifest.hpp"
 #include "checkers/models/catalog.hpp"
 #include "checkers/rules/rule.hpp"
 #include "experiment/rule_watch.hpp"
@@ -97,11 +98,10 @@ std::vector<fs::path> files_of_kit(const std::string& kit, const GradingTools& t
   std::vector<fs::path> files;
   for (const auto& entry : fs::recursive_directory_iterator(kits / kit)) {
     const std::string name = entry.path().filename().string();
-    const bool is_kit = name.starts_with("faultrig") || name.starts_with("Faultrig.");
+    const fs::path file = entry.path().lexically_relative(kits / kit);
+    const bool is_kit = file.string().starts_with("faultrig") || name.starts_with("Faultrig.");
     // A program has turns.go only if it uses it.
-    if (entry.is_regular_file() && (is_kit || name == "turns.go")) {
-      files.push_back(entry.path().lexically_relative(kits / kit));
-    }
+    if (entry.is_regular_file() && (is_kit || name == "turns.go")) files.push_back(file);
   }
   return files;
 }
@@ -128,7 +128,7 @@ ReadyItem ready_item(const LabItem& item, const std::string& manifest_file) {
   ReadyItem ready;
   for (std::size_t i = 0; i < item.plan_count(); ++i) {
     RunPlan plan = item.plan_at(i);
-    plan.target = manifest_file;
+    plan.target = manifest_of_item(item, manifest_file);
     plan.check_threads = 1;
     ready.turns.push_back(make_simulation_runner(experiment_of(simulation_of(std::move(plan)))));
   }

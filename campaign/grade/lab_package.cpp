@@ -74,6 +74,7 @@ void add_kits(ArchiveBuilder& zip, const Lab& lab, const GradingTools& tools) {
   std::set<std::string> kits;
   for (const LabProgram& program : lab.programs) {
     if (!program.kit.empty()) kits.insert(program.kit);
+    if (program.kit == mit_kit) kits.insert(goroutines_kit);
   }
   for (const std::string& kit : kits) {
     for (const fs::path& file : files_of_kit(kit, tools)) {

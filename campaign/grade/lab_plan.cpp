@@ -16,9 +16,7 @@ TomlTable moved_to(const std::string& path, const TomlTable& from, const std::st
   table.line = from.line;
   table.column = from.column;
   table.options = Options(file, path, from.line, from.column);
-  for (const auto& [key, entry] : from.options.entries()) {
-    table.options.set(key, entry.value, entry.line, entry.column);
-  }
+  table.options.take(from.options);
   const auto below = [&](const std::string& name) {
     return path.empty() ? name : path + "." + name;
   };
@@ -35,8 +33,8 @@ TomlTable moved_to(const std::string& path, const TomlTable& from, const std::st
 
 // Key by key; a list of tables takes the place of another one.
 void lay_over(TomlTable& below, const TomlTable& above) {
+  below.options.take(above.options);
   for (const auto& [key, entry] : above.options.entries()) {
-    below.options.set(key, entry.value, entry.line, entry.column);
     below.tables.erase(key);
     below.lists.erase(key);
   }
@@ -105,15 +103,17 @@ std::vector<LabSchedule> schedules_of_item(const TomlTable& lab, const TomlTable
   std::vector<std::string> keys = plan_tables_of_labs();
   keys.emplace_back("tells");
   std::vector<LabSchedule> schedules;
-  const auto add = [&](const TomlTable& schedule) {
+  const auto add = [&](const TomlTable& schedule, const std::string& name) {
     schedule.options.expect_only(keys);
     schedule.expect_only_tables(plan_tables_of_labs());
     schedules.push_back(
-        {plan_of({&lab, &item, &schedule}, file), schedule.options.text("tells", "")});
+        {plan_of({&lab, &item, &schedule}, file), schedule.options.text("tells", ""), name});
   };
-  for (const TomlTable& own : item.list("schedule")) add(own);
-  for (const TomlTable* named : named_schedules(lab, item)) add(*named);
-  if (schedules.empty()) schedules.push_back({plan_of({&lab, &item}, file), ""});
+  for (const TomlTable& own : item.list("schedule")) add(own, "");
+  const std::vector<std::string> names = item.options.texts("schedules", {});
+  const std::vector<const TomlTable*> named = named_schedules(lab, item);
+  for (std::size_t i = 0; i < named.size(); ++i) add(*named[i], names[i]);
+  if (schedules.empty()) schedules.push_back({plan_of({&lab, &item}, file), "", ""});
   return schedules;
 }
 

@@ -16,6 +16,7 @@ const std::vector<std::string>& plan_tables_of_labs();
 struct LabSchedule {
   RunPlan plan;       // simulated, without target and seed
   std::string tells;  // what happens in it, for students; may be empty
+  std::string name;   // empty for an [[item.schedule]]
 };
 
 // The tables [schedule.NAME] that the item names in `schedules`; they belong to `lab`. Throws

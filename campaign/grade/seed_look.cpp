@@ -5,6 +5,7 @@
 #include "checkers/built_in_checks.hpp"
 #include "experiment/findings.hpp"
 #include "harness/run/service.hpp"
+#include "nemesis/waits.hpp"
 #include "reports/story.hpp"
 
 namespace faultrig {
@@ -43,11 +44,12 @@ std::string failure_for(const JudgedRun& run, const LabItem& item, const NodeEnd
   if (ends.causes.contains(EndCause::endless_forks)) return forks_endlessly;
   if (record.stopped_by == StopCause::flood) return floods;
   if (!record.interrupted.empty() || ends.causes.contains(EndCause::too_slow)) return too_slow;
-  const bool asks_for_life =
-      item.guarantee == Guarantee::works || item.guarantee == Guarantee::recovers;
+  const bool asks_for_life = item.crashes_fail || item.guarantee == Guarantee::works ||
+                             item.guarantee == Guarantee::recovers;
   if (!record.ready || (asks_for_life && ends.any)) return node_ended;
   if (item.guarantee != Guarantee::recovers) return "";
-  if (!record.plan.rules.empty() && !record.broken_invariants.empty()) return first_anomaly(run);
+  const bool has_own_rules = !record.plan.rules.empty() || has_waits(record.plan);
+  if (has_own_rules && !record.broken_invariants.empty()) return first_anomaly(run);
   for (const Verdict& verdict : run.judgement.verdicts) {
     if (verdict.validity == Validity::invalid && checks::is_about_liveness(verdict.checker))
       return verdict.checker;

@@ -37,6 +37,7 @@ struct SeedLook {
   std::string failure;          // by name; empty: none
   bool may_be_machine = false;  // it took too long, or was killed: a busy machine does that as well
   bool is_unknown = false;
+  std::string unmet_wait;    // why its scenario did not come about; filled in by who ran it
   std::string untried_rule;  // why one met nothing: "rule ... was not tried: no `voted` had term"
   NodeEnds ends;             // where the machine refused something, the run says nothing
   std::map<std::string, Answers> answers;  // by kind of operation

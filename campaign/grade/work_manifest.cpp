@@ -1,10 +1,12 @@
 #include "campaign/grade/work_manifest.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <filesystem>
 #include <set>
 
+#include "campaign/grade/kept_grades.hpp"
 #include "harness/plan/toml_reader.hpp"
 
 namespace faultrig {
@@ -71,6 +73,13 @@ std::string manifest_of_work(const Lab& lab, const LabProgram& program, const Co
   }
   // The items of a lab say what is checked, and have their own tests of recovery.
   return text + "\n[crashes]\nrestart = false\nbacktrace = false\n\n[recovery]\ncheck = false\n";
+}
+
+// Items with the same arguments share a manifest, and so a pool of processes.
+std::string manifest_of_item(const LabItem& item, const std::string& manifest) {
+  if (item.arguments.empty()) return manifest;
+  const std::uint64_t digest = digest_of(fmt::format("{}", fmt::join(item.arguments, "\n")));
+  return fs::path(manifest).replace_filename(fmt::format("target-{:016x}.toml", digest)).string();
 }
 
 }  // namespace faultrig

@@ -13,4 +13,7 @@ namespace faultrig {
 std::string manifest_of_work(const Lab& lab, const LabProgram& program, const Confinement& limits,
                              const GradingTools& tools);
 
+// The file that has the item's `arguments` in its command; without any, `manifest` itself.
+std::string manifest_of_item(const LabItem& item, const std::string& manifest);
+
 }  // namespace faultrig

@@ -27,7 +27,9 @@ ExitCode lab_package_command(const LabFlags& flags) {
                work.program);
   }
   if (std::ranges::any_of(lab.programs, &LabProgram::has_threads)) {
-    fmt::print("  work with threads will not be graded there: the autograder has no machines\n");
+    fmt::print(
+        "  work that needs a VM will not be graded there: Python threads, and Go with sockets of "
+        "its own\n");
   }
   return ExitCode::valid;
 }

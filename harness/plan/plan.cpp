@@ -220,7 +220,9 @@ bool is_scripted(const RunPlan& plan) {
 
 std::vector<std::string> fault_words(const RunPlan& plan) {
   std::vector<std::string> words = plan.faults;
-  for (const Options& step : plan.fault_script) words.push_back(step.text("fault", ""));
+  for (const Options& step : plan.fault_script) {
+    if (step.has("fault")) words.push_back(step.text("fault", ""));
+  }
   for (const Options& options : plan.fault_options) {
     // A plan with a script draws no faults, and may hold anything here.
     if (options.table() != "nemesis.swarm" || is_scripted(plan)) continue;

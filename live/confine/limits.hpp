@@ -11,6 +11,7 @@ struct ConfineOptions {
   std::string folder;
   bool may_write = false;
   std::vector<std::string> hidden;
+  std::string shown;  // one more folder that it may read, such as a compiler's
   std::string group;
   unsigned long processes = 512;
   unsigned long memory_mb = 512;

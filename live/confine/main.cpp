@@ -1,8 +1,8 @@
 // faultrig_confine: takes away from a program what it does not need, and becomes it.
 //
-//   faultrig_confine --folder FOLDER [--may-write] [--hide PATH]... [--group FOLDER]
-//                    [--processes N] [--memory-mb N] [--cpu-s N] [--disk-mb N] [--user N]
-//                    -- PROGRAM [ARGUMENT]...
+//   faultrig_confine --folder FOLDER [--may-write] [--hide PATH]... [--show FOLDER]
+//                    [--group FOLDER] [--processes N] [--memory-mb N] [--cpu-s N]
+//                    [--disk-mb N] [--user N] -- PROGRAM [ARGUMENT]...
 //   faultrig_confine --folder FOLDER --tell     says how it would do that on this machine
 //
 // Where the kernel allows it, root or not, the program lives in namespaces of its own (view.hpp).
@@ -58,6 +58,8 @@ ConfineOptions read_arguments(int count, char** words) {
       options.tells = true;
     } else if (word == "--hide") {
       options.hidden.push_back(next(i));
+    } else if (word == "--show") {
+      options.shown = next(i);
     } else if (word == "--group") {
       options.group = next(i);
     } else {

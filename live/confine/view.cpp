@@ -84,6 +84,17 @@ std::string show_devices() {
   return "";
 }
 
+// At the path that it has outside, unless it is part of the system and there already.
+std::string show_folder(const std::string& path) {
+  const std::string inside = new_root + path;
+  if (::access(inside.c_str(), F_OK) == 0) return "";
+  for (std::size_t end = new_root.size(); end != std::string::npos;) {
+    end = inside.find('/', end + 1);
+    (void)::mkdir(inside.substr(0, end).c_str(), 0755);
+  }
+  return bind_at(path, inside, false) ? "" : because("show " + path);
+}
+
 // Whatever lies below a folder that is shown.
 std::string hide(const std::string& path) {
   const std::string inside = new_root + path;
@@ -102,6 +113,7 @@ std::string fill_root(const ConfineOptions& options) {
   // Opened before /tmp was covered, under which it may lie.
   if (!bind_at("/proc/self/fd/3", work, options.may_write)) return because("show its folder");
   if (std::string why = show_system(); !why.empty()) return why;
+  if (std::string why = show_folder(options.shown); !why.empty()) return why;
   if (std::string why = show_devices(); !why.empty()) return why;
   for (const std::string& path : options.hidden) {
     if (std::string why = hide(path); !why.empty()) return why;

@@ -2,12 +2,14 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <map>
 #include <memory>
 #include <mutex>
 #include <utility>
 
+#include "checkers/history/shown_text.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/stdio_command.hpp"
 #include "live/node_commands.hpp"
@@ -17,6 +19,16 @@ namespace faultrig::live {
 namespace {
 
 namespace fs = std::filesystem;
+
+// The last line of a traceback, which the error quotes, seldom says what went wrong.
+std::string with_traceback(const std::runtime_error& error) {
+  constexpr std::size_t max_length = 2'000;
+  const auto* const failure = dynamic_cast<const NodeFailure*>(&error);
+  const std::size_t stack = failure == nullptr ? 0 : failure->output.find("\ngoroutine ");
+  if (failure == nullptr || stack == std::string::npos) return error.what();
+  const std::size_t from = stack - std::min(stack, max_length / 4);
+  return fmt::format("{}\n\n{}", error.what(), visible(failure->output.substr(from, max_length)));
+}
 
 class SteppedTarget {
  public:
@@ -44,7 +56,7 @@ class SteppedTarget {
     } catch (const std::runtime_error& error) {
       throw EnvironmentError("cannot run",
                              fmt::format("{}, the program of target {}", command_.front(), name_),
-                             0, error.what());
+                             0, with_traceback(error));
     }
     was_tried_ = true;
   }

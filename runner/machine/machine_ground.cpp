@@ -83,6 +83,7 @@ RunPlan common_plan(RunPlan plan) {
   plan.expected_attempts = 1;
   std::map<std::string, Options> by_kind;
   for (const Options& step : plan.fault_script) {
+    if (!step.has("fault")) continue;
     Options& later = by_kind.try_emplace(step.text("fault", ""), step).first->second;
     later.set("at_ms", day_in_ms);  // when no run is left
   }

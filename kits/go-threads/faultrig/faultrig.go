@@ -69,11 +69,16 @@ func (node *Node) Serve(kind string, handler func(request Body) Body) {
 
 // Handle names the function that other nodes Call. Only fields with a capital letter travel.
 func Handle[Args, Reply any](node *Node, method string, handler func(args *Args, reply *Reply)) {
-	node.on(method, func(_ message, about head) any {
+	HandleFrom(node, method, func(_ string, args *Args, reply *Reply) { handler(args, reply) })
+}
+
+// HandleFrom is Handle for a function that needs the name of the calling node.
+func HandleFrom[Args, Reply any](node *Node, method string, handler func(caller string, args *Args, reply *Reply)) {
+	node.on(method, func(given message, about head) any {
 		var args Args
 		var reply Reply
 		must(json.Unmarshal(about.Value, &args))
-		handler(&args, &reply)
+		handler(given.Src, &args, &reply)
 		return head{Type: method + "Reply", InReplyTo: about.ID, Value: encode(&reply)}
 	})
 }

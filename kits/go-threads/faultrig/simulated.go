@@ -112,6 +112,9 @@ func (node *Node) Load(file string) []byte {
 	return content
 }
 
+// IsSaving reports whether a Save waits for the disk. Only a simulated node has it.
+func (node *Node) IsSaving() bool { return len(writes) > 0 }
+
 // AwaitIdle returns the next time that the node has handled an input and all goroutines are
 // blocked. It lets one goroutine observe every state without a timer. Only a simulated node has it.
 func (node *Node) AwaitIdle() { <-idle }

@@ -1,0 +1,75 @@
+// Command assemble builds node.bin from a tree of MIT's 6.824 or 6.5840 labs, 2020 to 2025:
+//
+//	assemble raft|kv|shardkv
+//
+// `faultrig grade` runs it in a copy of the submission, with the kits in .faultrig/module. It adds
+// the student's packages to that module, with their imports rewritten and without the course's test
+// harness, and then calls `simulate`. Line numbers stay as they are.
+//
+// The exit code is 1 for a mistake in the submission, and 3 if it needs a newer Go.
+package main
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+)
+
+const (
+	moduleFolder = ".faultrig/module"
+	kitPath      = "faultrig/mit/"
+)
+
+var nodePackages = map[string]string{"raft": "raftnode", "kv": "kvnode", "shardkv": "shardnode"}
+
+func main() {
+	tree := findTree()
+	var installed int
+	fmt.Sscanf(runtime.Version(), "go1.%d", &installed)
+	// Go 1.22 changed the meaning of loop variables, so an older one may not compile such code.
+	if tree.language >= 22 && installed < 22 {
+		fmt.Println("go 1.22 or later")
+		os.Exit(3)
+	}
+	// The kits need 1.18. Up to 1.21, versions only add to the language.
+	language := tree.language
+	if language < 21 {
+		language = 21
+	}
+	if language > installed {
+		language = installed
+	}
+	write("go.mod", []byte(fmt.Sprintf("module lab\n\ngo 1.%d\n", language)))
+
+	node := kitPath + nodePackages[os.Args[1]]
+	if tree.is2025() && os.Args[1] != "raft" {
+		node += "2025"
+	}
+	assembleModule(tree, node)
+	fmt.Printf("This is a tree of %s, with Raft in %s.\n", tree.years(), tree.raft)
+	simulate := exec.Command("simulate", "-unchecked", "-o", "../../node.bin", "./"+node)
+	simulate.Dir, simulate.Stdout, simulate.Stderr = moduleFolder, os.Stdout, os.Stderr
+	if err := simulate.Run(); simulate.ProcessState == nil {
+		check(err)
+	}
+	os.Exit(simulate.ProcessState.ExitCode())
+}
+
+func write(name string, content []byte) {
+	file := filepath.Join(moduleFolder, name)
+	check(os.MkdirAll(filepath.Dir(file), 0o755))
+	check(os.WriteFile(file, content, 0o644))
+}
+
+func check(err error) {
+	if err != nil {
+		refuse("%v", err)
+	}
+}
+
+func refuse(format string, values ...any) {
+	fmt.Printf(format+"\n", values...)
+	os.Exit(1)
+}

@@ -1,0 +1,149 @@
+package main
+
+import (
+	"bytes"
+	"go/parser"
+	"go/token"
+	"os"
+	"path"
+	"path/filepath"
+	"strconv"
+	"strings"
+)
+
+// The course's packages that the kit replaces, by the last element of their import path.
+var replacedPackages = map[string]string{"labrpc": "labrpc", "labgob": "labgob", "tester1": "tester", "kvtest1": "kvtest"}
+
+// The kit's nodes use the names of 2021 to 2024. These are the same packages in other years.
+var otherNames = map[string]string{"raft": "raft1", "shardctrler": "shardmaster"}
+
+type assembler struct {
+	tree
+	done map[string]bool // by folder
+}
+
+// assembleModule adds all of the student's packages that the kit's node imports, directly or not.
+func assembleModule(t tree, node string) {
+	a := assembler{t, map[string]bool{}}
+	a.addKitPackage(node)
+	home, name := "raft", packageName(t.raft)
+	if t.is2025() {
+		home, name = kitPath+"tester", "tester"
+	}
+	persister, err := os.ReadFile(filepath.Join(moduleFolder, kitPath, "persister/persister.go"))
+	check(err)
+	persister = bytes.Replace(persister, []byte("package persister"), []byte("package "+name), 1)
+	// Solutions may use this helper of the original file. In other years they may define their own.
+	if original, _ := os.ReadFile(filepath.Join(t.raft, "persister.go")); bytes.Contains(original, []byte("func clone(")) {
+		persister = append(persister, "\nfunc clone(b []byte) []byte { return append([]byte{}, b...) }\n"...)
+	}
+	write(home+"/persister.go", persister)
+}
+
+func packageName(folder string) string {
+	file, err := parser.ParseFile(token.NewFileSet(), goFiles(folder)[0], nil, parser.PackageClauseOnly)
+	check(err)
+	return file.Name.Name
+}
+
+func (a assembler) addKitPackage(name string) {
+	if a.done[name] {
+		return
+	}
+	a.done[name] = true
+	for _, file := range goFiles(filepath.Join(moduleFolder, name)) {
+		write(name+"/"+filepath.Base(file), rewriteImports(file, func(imported string, _ token.Position) string {
+			wanted := strings.TrimPrefix(imported, "lab/")
+			if wanted == imported || strings.HasPrefix(wanted, "faultrig") {
+				return imported
+			}
+			folder := filepath.Join(a.source, wanted)
+			if other := otherNames[wanted]; other != "" && (wanted == "raft" && a.is2025() || goFiles(folder) == nil) {
+				folder = filepath.Join(a.source, other)
+			}
+			if goFiles(folder) == nil {
+				refuse("This lab needs the folder %s, which was not handed in.", filepath.Join(a.source, wanted))
+			}
+			return a.addPackage(folder)
+		}))
+	}
+}
+
+// addPackage copies a student's package, and returns its new import path.
+func (a assembler) addPackage(folder string) string {
+	name, err := filepath.Rel(a.source, folder)
+	check(err)
+	// Go gives these two a meaning of their own in an import path.
+	name = strings.NewReplacer("..", "parent", "vendor/", "vendored/").Replace(name)
+	if !a.done[folder] {
+		a.done[folder] = true
+		for _, file := range goFiles(folder) {
+			if !a.belongsToTests(file) {
+				write(name+"/"+filepath.Base(file), rewriteImports(file, a.resolve))
+			}
+		}
+	}
+	return "lab/" + name
+}
+
+// belongsToTests is true for the course's harness, which is not in files named *_test.go.
+func (a assembler) belongsToTests(file string) bool {
+	folder := filepath.Dir(file)
+	switch filepath.Base(file) {
+	case "persister.go":
+		return folder == a.raft && !a.is2025()
+	case "server.go":
+		return a.is2025() && (folder == a.raft || filepath.Base(folder) == "rsm")
+	case "config.go", "test.go":
+		content, _ := os.ReadFile(file)
+		return bytes.Contains(content, []byte(`"testing"`))
+	}
+	return false
+}
+
+// resolve returns the new path for an import in a student's file.
+func (a assembler) resolve(imported string, at token.Position) string {
+	if own := replacedPackages[path.Base(imported)]; own != "" {
+		a.addKitPackage(kitPath + own)
+		return "lab/" + kitPath + own
+	}
+	first, rest, _ := strings.Cut(imported, "/")
+	var folder string
+	switch {
+	case first == "." || first == "..":
+		folder = filepath.Join(filepath.Dir(at.Filename), imported)
+	case a.module != "" && strings.HasPrefix(imported, a.module+"/"):
+		folder = filepath.Join(a.moduleRoot, strings.TrimPrefix(imported, a.module))
+	case a.module == "" && (first == "6.824" || first == "6.5840"): // handed in without go.mod
+		folder = filepath.Join(a.source, rest)
+	case a.module == "": // GOPATH
+		folder = filepath.Join(a.source, imported)
+	default:
+		folder = filepath.Join(a.moduleRoot, "vendor", imported)
+	}
+	if goFiles(folder) != nil && !strings.HasPrefix(folder, "..") {
+		return a.addPackage(folder)
+	}
+	if strings.Contains(first, ".") {
+		refuse("%s: the package %s is missing. The build has no network: hand in your own packages, and run "+
+			"`go mod vendor` for those of others.", at, imported)
+	}
+	return imported // of Go's library
+}
+
+func rewriteImports(file string, rename func(imported string, at token.Position) string) []byte {
+	content, err := os.ReadFile(file)
+	check(err)
+	positions := token.NewFileSet()
+	parsed, err := parser.ParseFile(positions, file, content, parser.ImportsOnly)
+	check(err)
+	var result []byte
+	copied := 0
+	for _, declaration := range parsed.Imports {
+		imported, _ := strconv.Unquote(declaration.Path.Value)
+		at := positions.Position(declaration.Path.Pos())
+		result = append(append(result, content[copied:at.Offset]...), strconv.Quote(rename(imported, at))...)
+		copied = at.Offset + len(declaration.Path.Value)
+	}
+	return append(result, content[copied:]...)
+}

@@ -1,0 +1,107 @@
+package main
+
+import (
+	"bytes"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+)
+
+// tree says where things are in a submission. Paths are relative to it.
+type tree struct {
+	raft       string // the folder raft, or raft1 in 2025
+	source     string // its parent, usually src
+	module     string // the module's name; empty without go.mod, as in 2020
+	moduleRoot string
+	language   int // N of the directive `go 1.N`; 0 without one
+}
+
+func (t tree) is2025() bool { return filepath.Base(t.raft) == "raft1" }
+
+// years goes by the Persister and by Raft's methods, because students rename the module.
+func (t tree) years() string {
+	switch {
+	case t.is2025():
+		return "2025"
+	case mentions(t.raft, "CondInstallSnapshot("):
+		return "2021 or 2022"
+	case mentions(t.raft, "SaveRaftState("):
+		return "2020"
+	}
+	return "2023 or 2024"
+}
+
+func goFiles(folder string) (files []string) {
+	entries, _ := os.ReadDir(folder)
+	for _, entry := range entries {
+		name := entry.Name()
+		isIgnored := entry.IsDir() || name[0] == '.' || name[0] == '_' || strings.HasSuffix(name, "_test.go")
+		if !isIgnored && strings.HasSuffix(name, ".go") {
+			files = append(files, filepath.Join(folder, name))
+		}
+	}
+	return files
+}
+
+func mentions(folder, text string) bool {
+	for _, file := range goFiles(folder) {
+		if content, _ := os.ReadFile(file); bytes.Contains(content, []byte(text)) {
+			return true
+		}
+	}
+	return false
+}
+
+func findTree() tree {
+	found := tree{raft: findRaft()}
+	found.source = filepath.Dir(found.raft)
+	for folder := found.source; ; folder = filepath.Dir(folder) {
+		if text, err := os.ReadFile(filepath.Join(folder, "go.mod")); err == nil {
+			found.moduleRoot = folder
+			if match := regexp.MustCompile(`(?m)^module\s+"?([^\s"]+)`).FindSubmatch(text); match != nil {
+				found.module = string(match[1])
+			}
+			if match := regexp.MustCompile(`(?m)^go\s+1\.(\d+)`).FindSubmatch(text); match != nil {
+				found.language, _ = strconv.Atoi(string(match[1]))
+			}
+			return found
+		}
+		if folder == "." {
+			return found
+		}
+	}
+}
+
+// findRaft takes the least deeply nested one, so that a backup in a subfolder does no harm.
+func findRaft() string {
+	var folders []string
+	depth := func(path string) int { return strings.Count(path, "/") }
+	check(filepath.WalkDir(".", func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || !entry.IsDir() || path == "." {
+			return err
+		}
+		name := entry.Name()
+		if name[0] == '.' || name == "vendor" || name == "__MACOSX" {
+			return filepath.SkipDir
+		}
+		if name != "raft" && name != "raft1" || !mentions(path, "func Make(") {
+			return nil
+		}
+		if len(folders) == 0 || depth(path) < depth(folders[0]) {
+			folders = []string{path}
+		} else if depth(path) == depth(folders[0]) {
+			folders = append(folders, path)
+		}
+		return nil
+	}))
+	if len(folders) == 0 {
+		refuse("There is no folder raft or raft1 with a function Make. Hand in the lab's whole tree, or its folder src.")
+	}
+	if len(folders) > 1 {
+		refuse("There are several Rafts: %s. Hand in only one tree.", strings.Join(folders, ", "))
+	}
+	return folders[0]
+}

@@ -1,0 +1,43 @@
+// Command shardnode runs a student's sharded service of the years up to 2024. The replicated
+// controller is group 0.
+package main
+
+import (
+	"lab/faultrig/mit/clerks"
+	"lab/faultrig/mit/host"
+	"lab/faultrig/mit/labrpc"
+	"lab/raft"
+	shardctrler "lab/shardctrler"
+	"lab/shardkv"
+)
+
+func controllers() []*labrpc.ClientEnd { return host.Ends(0, host.Replicas()) }
+
+func main() {
+	maxRaftState := host.BeginService()
+	if host.IsAdministrator() {
+		administer()
+	} else {
+		host.ServeWithRaft(0, shardctrler.StartServer(controllers(), host.Me, host.OpenPersister[raft.Persister](0)))
+		host.StartGroups(func(group int) {
+			host.ServeWithRaft(group, shardkv.StartServer(host.Ends(group, host.Replicas()), host.Me,
+				host.OpenPersister[raft.Persister](group), maxRaftState, group, controllers(), labrpc.EndByName))
+		})
+	}
+	clerks.Serve(func() clerks.Store {
+		host.AwaitSetup()
+		return clerks.Retrying{Clerk: shardkv.MakeClerk(controllers(), labrpc.EndByName)}
+	})
+	host.Node.Run()
+}
+
+func administer() {
+	clerk := shardctrler.MakeClerk(controllers())
+	host.Reconfigure(func(change host.Change) {
+		if change.Joins {
+			clerk.Join(map[int][]string{change.Group: host.Names(change.Group, host.Replicas())})
+		} else {
+			clerk.Leave([]int{change.Group})
+		}
+	})
+}

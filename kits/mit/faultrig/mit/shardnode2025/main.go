@@ -1,0 +1,57 @@
+// Command shardnode2025 runs a student's sharded service of 2025. The controller and the single
+// server that stores its configuration run on the last node.
+package main
+
+import (
+	"lab/faultrig/mit/clerks"
+	"lab/faultrig/mit/host"
+	"lab/faultrig/mit/labrpc"
+	"lab/faultrig/mit/tester"
+	kvsrv "lab/kvsrv1"
+	"lab/kvsrv1/rpc"
+	shardkv "lab/shardkv1"
+	"lab/shardkv1/shardcfg"
+	"lab/shardkv1/shardctrler"
+	"lab/shardkv1/shardgrp"
+)
+
+func main() {
+	maxRaftState := host.BeginService()
+	labrpc.PlaceGroupZero(host.Replicas())
+	if host.IsAdministrator() {
+		host.ServeAll(0, kvsrv.StartKVServer(host.Ends(0, 1), 0, 0, host.OpenPersister[tester.Persister](0)))
+		administer()
+	} else {
+		host.StartGroups(func(group int) {
+			host.ServeAll(group, shardgrp.StartServerShardGrp(host.Ends(group, host.Replicas()), tester.Tgid(group),
+				host.Me, host.OpenPersister[tester.Persister](group), maxRaftState))
+		})
+	}
+	clerks.Serve(func() clerks.Store {
+		host.AwaitSetup()
+		clerk := shardkv.MakeClerk(&tester.Clnt{}, shardctrler.MakeShardCtrler(&tester.Clnt{}))
+		return clerks.Versioned[rpc.Tversion, rpc.Err]{Clerk: clerk}
+	})
+	host.Node.Run()
+}
+
+func administer() {
+	controller := shardctrler.MakeShardCtrler(&tester.Clnt{})
+	host.Reconfigure(func(change host.Change) {
+		group := tester.Tgid(change.Group)
+		servers := map[tester.Tgid][]string{group: host.Names(change.Group, host.Replicas())}
+		if group == shardcfg.Gid1 && change.Joins {
+			first := shardcfg.MakeShardConfig()
+			first.JoinBalance(servers)
+			controller.InitConfig(first)
+			return
+		}
+		next := controller.Query().Copy()
+		if change.Joins {
+			next.JoinBalance(servers)
+		} else {
+			next.LeaveBalance([]tester.Tgid{group})
+		}
+		controller.ChangeConfigTo(next)
+	})
+}

@@ -1,0 +1,34 @@
+// Package tester stands in for the parts of the course's package tester1 (2025) that solutions use.
+// The assembler adds the Persister.
+package tester
+
+import (
+	"fmt"
+
+	"lab/faultrig/mit/labrpc"
+)
+
+type Tgid int
+
+const GRP0 = 0
+
+type IService interface{ Kill() }
+
+func ServerName(group Tgid, replica int) string { return labrpc.ServerName(int(group), replica) }
+
+// Clnt is a clerk's connection to all servers.
+type Clnt struct{}
+
+func (*Clnt) Call(server, method string, args, reply any) bool {
+	return labrpc.EndByName(server).Call(method, args, reply)
+}
+
+// Annotations decorate the course's timeline. Here they are printed.
+
+func Annotate(tag, summary, details string)                         { fmt.Println(tag, summary, details) }
+func AnnotateInfo(summary, details string)                          { Annotate("", summary, details) }
+func AnnotateContinuous(tag, summary, details string)               { Annotate(tag, summary, details) }
+func AnnotatePointColor(tag, summary, details, _ string)            { Annotate(tag, summary, details) }
+func AnnotateInterval(tag string, _ int64, summary, details string) { Annotate(tag, summary, details) }
+func AnnotateContinuousEnd(string)                                  {}
+func GetAnnotateTimestamp() int64                                   { return 0 }

@@ -1,0 +1,104 @@
+// Script steps that wait for the system, so that a scenario works whatever timeouts the nodes use.
+//
+// A script has its own clock, which all its faults and scripted operations follow. A `wait` step
+// stops that clock until something has happened: an event, messages on a link, or a successful
+// operation. Whatever the script has at that millisecond or later is postponed, including the ends
+// of active faults. A wait that times out ends the script: the scenario did not come about.
+//
+// Cost: the condition is polled every millisecond while the clock is stopped.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/faults/link.hpp"
+#include "harness/generators/generator.hpp"
+#include "harness/node/trace_event.hpp"
+#include "harness/plan/plan.hpp"
+#include "nemesis/scene.hpp"
+
+namespace faultrig {
+
+// The run traces this event, with the field `what`, if a script ended at one of its waits.
+inline constexpr const char* unmet_wait_event = "faultrig.unmet_wait";
+
+struct ScriptWait {
+  std::chrono::milliseconds at{};
+  std::chrono::milliseconds since{};  // the script's time from which it counts; below `at`
+  std::chrono::milliseconds timeout{};
+  std::string condition;        // "leader", "messages", "success" or the name of an event
+  std::vector<NodeName> nodes;  // on any of which it must happen; empty: all
+  std::vector<Link> links;      // for "messages"
+  std::uint64_t count = 1;
+  std::string required_by;  // the property that a timeout violates; empty: none
+};
+
+bool is_wait(const Options& step);
+bool has_waits(const RunPlan& plan);
+// Ordered by time. Throws UsageError.
+std::vector<ScriptWait> read_waits(const RunPlan& plan, const FaultScene& scene);
+
+struct UnmetWait {
+  std::string what;      // "the script waited 10.0 s at 1.500 s for a new leader on n1"
+  std::string violates;  // the wait's property if it timed out; else empty
+  Time at{};
+};
+
+class ScriptClock {
+ public:
+  // `length`: the script's time at which its last fault ends. `cluster` is borrowed.
+  ScriptClock(std::vector<ScriptWait> waits, std::chrono::milliseconds length,
+              const Cluster& cluster, std::string leader_event);
+
+  // The generators borrow this clock, and end when a wait times out. `paced` runs on the script's
+  // time. `limited` runs on the run's time, and ends with the script.
+  GeneratorPtr paced(GeneratorPtr generator);
+  GeneratorPtr limited(GeneratorPtr generator);
+
+  void observe(const TraceEvent& event, Time now);
+  void observe(const Event& event);
+
+  // After the run: the first wait that was not satisfied.
+  std::optional<UnmetWait> unmet() const;
+
+ private:
+  class Follower;
+  struct Sighting {
+    std::string condition;
+    NodeName node;
+    Time at{};
+  };
+  // Where a wait starts to count, or where it stops the clock.
+  struct Checkpoint {
+    std::chrono::milliseconds at{};
+    bool starts_count = false;
+    std::size_t wait = 0;
+  };
+  struct Baseline {
+    Time at{};
+    std::uint64_t messages = 0;
+  };
+
+  void advance(Time now);
+  // On the run's clock. Time::max() after the last checkpoint.
+  Time next_checkpoint() const;
+  bool is_satisfied(std::size_t wait) const;
+  std::uint64_t messages_on(const std::vector<Link>& links) const;
+
+  std::vector<ScriptWait> waits_;
+  std::chrono::milliseconds length_;
+  const Cluster& cluster_;
+  std::string leader_event_;
+  std::vector<Checkpoint> checkpoints_;  // ascending
+  std::vector<Baseline> baselines_;      // by wait
+  std::vector<Sighting> sightings_;
+  std::size_t next_ = 0;      // checkpoint
+  std::optional<Time> base_;  // when the script began
+  Duration delay_{};          // how long the clock has been stopped by finished waits
+  std::optional<Time> timed_out_;
+};
+
+}  // namespace faultrig
