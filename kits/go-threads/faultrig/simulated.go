@@ -179,7 +179,7 @@ func settle() int64 {
 	default:
 	}
 	if !blocked {
-		abort("busy loop: a goroutine computed for a second without blocking or sleeping", isRunnable)
+		abort("busy loop: a goroutine computed for a second without blocking or sleeping", isRunnable, false)
 	}
 	return due
 }

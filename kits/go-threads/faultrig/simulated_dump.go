@@ -31,7 +31,7 @@ func watchProgram() {
 	setWatchdog(250 * time.Millisecond)
 	os.FaultrigBeforeExit = func(code int) {
 		if code != 0 {
-			abort(fmt.Sprintf("log.Fatal or os.Exit(%d) was called", code), isRunning)
+			abort(fmt.Sprintf("log.Fatal or os.Exit(%d) was called", code), isRunning, false)
 		}
 	}
 }
@@ -45,7 +45,7 @@ func setWatchdog(interval time.Duration) {
 }
 
 // Abort ends the node with the stacks of the program's goroutines. Only a simulated node has it.
-func (node *Node) Abort(reason string) { abort(reason, waitsForChannel) }
+func (node *Node) Abort(reason string) { abort(reason, waitsForChannel, true) }
 
 func isRunning(state string) bool  { return strings.Contains(state, "[running") }
 func isRunnable(state string) bool { return strings.Contains(state, "[runnable") }
@@ -54,7 +54,7 @@ func isRunnable(state string) bool { return strings.Contains(state, "[runnable")
 func waitsForChannel(state string) bool { return strings.Contains(state, "[chan send") }
 
 // abort prints in the format of Go's own fatal errors, with the suspects first.
-func abort(reason string, isSuspect func(state string) bool) {
+func abort(reason string, isSuspect func(state string) bool, listsOthers bool) {
 	buffer := make([]byte, 4<<20)
 	var suspects, others []string
 	seen := map[string]bool{}
@@ -73,15 +73,27 @@ func abort(reason string, isSuspect func(state string) bool) {
 		}
 	}
 	if len(suspects) > 0 {
-		reason += " at " + strings.TrimSpace(strings.Split(suspects[0], "\n")[2])
+		reason += " at " + location(suspects[0])
 	}
 	stacks := append(suspects, others...)
 	if len(stacks) > maxDumpedStacks {
 		stacks = stacks[:maxDumpedStacks]
 	}
+	if listsOthers {
+		var places []string
+		for _, stack := range stacks {
+			places = append(places, location(stack))
+		}
+		reason += "; goroutines wait at " + strings.Join(places, ", ")
+	}
 	// A report's headline quotes the last line.
 	fmt.Fprintf(os.Stderr, "fatal error: %s\n\n%s\n%s\n", reason, strings.Join(stacks, "\n"), reason)
 	syscall.Exit(2)
+}
+
+// location is that of a stack's innermost frame.
+func location(stack string) string {
+	return strings.TrimPrefix(strings.TrimSpace(strings.Split(stack, "\n")[2]), modulePath)
 }
 
 // programFrames returns a stack's first line and the program's own frames, without addresses.

@@ -14,7 +14,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 )
 
 const (
@@ -27,7 +26,11 @@ var nodePackages = map[string]string{"raft": "raftnode", "kv": "kvnode", "shardk
 func main() {
 	tree := findTree()
 	var installed int
-	fmt.Sscanf(runtime.Version(), "go1.%d", &installed)
+	version := exec.Command("go", "env", "GOVERSION")
+	version.Dir = "/" // away from the submission's go.mod
+	name, err := version.Output()
+	check(err)
+	fmt.Sscanf(string(name), "go1.%d", &installed)
 	// Go 1.22 changed the meaning of loop variables, so an older one may not compile such code.
 	if tree.language >= 22 && installed < 22 {
 		fmt.Println("go 1.22 or later")

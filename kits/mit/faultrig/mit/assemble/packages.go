@@ -34,8 +34,11 @@ func assembleModule(t tree, node string) {
 	check(err)
 	persister = bytes.Replace(persister, []byte("package persister"), []byte("package "+name), 1)
 	// Solutions may use this helper of the original file. In other years they may define their own.
-	if original, _ := os.ReadFile(filepath.Join(t.raft, "persister.go")); bytes.Contains(original, []byte("func clone(")) {
+	original, _ := os.ReadFile(filepath.Join(t.raft, "persister.go"))
+	if bytes.Contains(original, []byte("func clone(")) {
 		persister = append(persister, "\nfunc clone(b []byte) []byte { return append([]byte{}, b...) }\n"...)
+	} else if bytes.Contains(original, []byte("return ps.snapshot")) {
+		persister = bytes.Replace(persister, []byte("emptyIsNil = false"), []byte("emptyIsNil = true"), 1)
 	}
 	write(home+"/persister.go", persister)
 }

@@ -42,10 +42,19 @@ func (p *Persister) SaveRaftState(state []byte) {
 	p.write(state, p.snapshot)
 }
 
-func (p *Persister) ReadRaftState() []byte { return append([]byte(nil), p.read(&p.raftstate)...) }
-func (p *Persister) ReadSnapshot() []byte  { return append([]byte(nil), p.read(&p.snapshot)...) }
+func (p *Persister) ReadRaftState() []byte { return p.copyOf(&p.raftstate) }
+func (p *Persister) ReadSnapshot() []byte  { return p.copyOf(&p.snapshot) }
 func (p *Persister) RaftStateSize() int    { return len(p.read(&p.raftstate)) }
 func (p *Persister) SnapshotSize() int     { return len(p.read(&p.snapshot)) }
+
+func (p *Persister) copyOf(field *[]byte) []byte {
+	// Solutions depend on it: the original returns nil for no data in 2020, and an empty slice later.
+	const emptyIsNil = false
+	if content := p.read(field); len(content) > 0 || !emptyIsNil {
+		return append([]byte{}, content...)
+	}
+	return nil
+}
 
 func (p *Persister) read(field *[]byte) []byte {
 	p.mu.Lock()

@@ -1,0 +1,133 @@
+// MIT's labs as students hand them in. The trees are variants of the labs' own solution.
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "harness/store.hpp"
+#include "tests/end_to_end/program_support.hpp"
+
+namespace faultrig {
+namespace {
+
+namespace fs = std::filesystem;
+
+class MitLabs : public ::testing::Test {
+ protected:
+  void SetUp() override {
+    if (end_to_end::run({"sh", "-c", "command -v go"}, folder_.path()).exit_code != 0) {
+      GTEST_SKIP() << "NOT TESTED, it needs go";
+    }
+    reset();
+  }
+
+  void reset() const {
+    fs::remove_all(folder_.path() / "work");
+    fs::copy(source_ / "labs/mit-raft/solutions/right", folder_.path() / "work",
+             fs::copy_options::recursive);
+  }
+
+  fs::path in_tree(const std::string& name) const { return folder_.path() / "work/src" / name; }
+
+  void replace(const std::string& file, const std::string& old, const std::string& by) const {
+    std::string text = read_file(in_tree(file));
+    ASSERT_NE(text.find(old), std::string::npos) << old;
+    for (std::size_t at = 0; (at = text.find(old, at)) != std::string::npos; at += by.size()) {
+      text.replace(at, old.size(), by);
+    }
+    write_file(in_tree(file), text);
+  }
+
+  // "raft/raft.go:12", for the first line of that file that has the text.
+  std::string line_of(const std::string& text) const {
+    const std::string code = read_file(in_tree("raft/raft.go"));
+    const auto line = std::ranges::count(code.substr(0, code.find(text)), '\n') + 1;
+    return "raft/raft.go:" + std::to_string(line);
+  }
+
+  void expect_grade(const std::string& lab, const std::string& item,
+                    const std::vector<std::string>& parts, const std::string& seeds = "1..1") {
+    const auto result = end_to_end::faultrig(
+        {"grade", lab, "work", "--item", item, "--seeds", seeds, "--jobs", "1"}, folder_.path());
+    EXPECT_EQ(result.exit_code, 0) << result.output;
+    for (const std::string& part : parts) {
+      EXPECT_NE(result.output.find(part), std::string::npos) << part << " in\n" << result.output;
+    }
+  }
+
+  void expect_lab_check(const std::string& lab, const std::string& seeds,
+                        const std::vector<std::string>& solutions) {
+    std::vector<std::string> command = {"lab", "check", lab, "--seeds", seeds};
+    for (const std::string& name : solutions) command.insert(command.end(), {"--solution", name});
+    const auto result = end_to_end::faultrig(command, folder_.path());
+    EXPECT_EQ(result.exit_code, 0) << result.output;
+  }
+
+  const fs::path source_ = FAULTRIG_SOURCE_DIR;
+  const end_to_end::ScratchFolder folder_;
+};
+
+TEST_F(MitLabs, pass_a_right_raft_and_catch_wrong_ones) {
+  expect_lab_check("mit-raft", "1..2",
+                   {"right", "counts-old-votes", "figure-8", "vote-not-persisted",
+                    "old-leader-resets-timer", "snapshot-has-old-term"});
+}
+
+TEST_F(MitLabs, grade_the_key_value_services) {
+  expect_grade("mit-kv", "unreliable", {"20 of 20 points"});
+  expect_grade("mit-shardkv", "moves", {"40 of 40 points"});
+  expect_lab_check("mit-kv", "1..1", {"applies-retries"});
+}
+
+TEST_F(MitLabs, take_a_tree_of_2020_and_ignore_its_copies_of_the_harness) {
+  fs::remove(in_tree("go.mod"));
+  replace("raft/raft.go", "\"6.5840/", "\"../");
+  replace("raft/raft.go", "Save(state.Bytes(), rf.snapshot)", "SaveRaftState(state.Bytes())");
+  fs::create_directory(in_tree("labrpc"));
+  write_file(in_tree("labrpc/labrpc.go"), "not Go");
+  write_file(in_tree("raft/persister.go"), "not Go");
+  write_file(in_tree("raft/config.go"), "package raft\nimport \"testing\"\n");
+  expect_grade("mit-raft", "c-log", {"10 of 10 points"}, "4..4");
+}
+
+TEST_F(MitLabs, take_a_tree_of_2025_and_check_what_its_clerk_promises) {
+  fs::copy(source_ / "tests/grading/mit2025/src", in_tree(""), fs::copy_options::recursive);
+  replace("raft/raft.go", "*Persister", "*tester.Persister");
+  replace("raft/raft.go", "\"6.5840/labrpc\"", "\"6.5840/labrpc\"; tester \"6.5840/tester1\"");
+  replace("replica/replica.go", "*raft.Persister", "*tester.Persister");
+  replace("replica/replica.go", "\"6.5840/raft\"", "\"6.5840/raft1\"; tester \"6.5840/tester1\"");
+  fs::rename(in_tree("raft"), in_tree("raft1"));
+  expect_grade("mit-raft", "b-agree", {"10 of 10 points"});
+  expect_grade("mit-kv", "unreliable", {"20 of 20 points"}, "1..2");
+  replace("kvraft1/kvraft.go", "return \"ErrMaybe\"", "return \"ErrVersion\"");
+  expect_grade("mit-kv", "unreliable", {"0 of 20 points, 1 item lost", "INVALID"}, "1..8");
+}
+
+TEST_F(MitLabs, name_the_line_that_does_not_build) {
+  replace("raft/raft.go", "go rf.tick()", "go rf.tock()");
+  expect_grade("mit-raft", "a-elect", {"does not build", line_of("rf.tock")});
+  replace("raft/raft.go", "\"sync\"", "\"example.com/logging\"");
+  expect_grade("mit-raft", "a-elect", {line_of("example.com"), "example.com/logging is missing"});
+  fs::remove_all(in_tree("raft"));
+  expect_grade("mit-raft", "a-elect", {"There is no folder raft"});
+}
+
+TEST_F(MitLabs, name_the_line_at_which_a_node_fails) {
+  const std::vector<std::pair<std::string, std::string>> failures = {
+      {"rf.next[99]++", "index out of range"},
+      {"for rf.isLeader {}", "busy loop"},
+      {"make(chan int) <- 1", "deadlock"},
+      {R"(if _, err := os.Create("raft.log"); err != nil { log.Fatal(err) })", "open raft.log"}};
+  for (const auto& [statement, cause] : failures) {
+    reset();
+    replace("raft/raft.go", "\tfor peer := range rf.next {",
+            "\t" + statement + "\n\tfor peer := range rf.next {");
+    if (statement.find("os.") != std::string::npos) {
+      replace("raft/raft.go", "\"sync\"", R"("sync"; "log"; "os")");
+    }
+    expect_grade("mit-raft", "a-elect", {"0 of 10 points", cause, line_of(statement)});
+  }
+}
+
+}  // namespace
+}  // namespace faultrig
