@@ -3,4 +3,5 @@
 local function explanation(event) return event.fields.what end
 
 rule("entries are applied in order", {"applied", "apply_gap"}, explanation)
+rule("snapshots are implemented", {"applied", "no_snapshots"}, explanation)
 rule("snapshots are intact", {"applied", "bad_snapshot"}, explanation)

@@ -77,8 +77,8 @@ TEST_F(SimulatedGoroutines, pass_without_the_race) {
 
 TEST_F(SimulatedGoroutines, are_refused_for_other_releases_of_go_and_for_own_sockets) {
   const fs::path work = folder_.path() / "work";
-  ASSERT_EQ(end_to_end::run({"sh", "-c", "go build -buildvcs=false -o simulate ./faultrig/simulate"},
-                            work)
+  ASSERT_EQ(end_to_end::run(
+                {"sh", "-c", "go build -buildvcs=false -o simulate ./faultrig/simulate"}, work)
                 .exit_code,
             0);
   folder_.write("work/wire.go", "package main\n\nimport _ \"net\"\n");
@@ -86,7 +86,8 @@ TEST_F(SimulatedGoroutines, are_refused_for_other_releases_of_go_and_for_own_soc
   EXPECT_EQ(sockets.exit_code, 4);
   EXPECT_NE(sockets.output.find("wire.go:3 uses net"), std::string::npos) << sockets.output;
 
-  fs::permissions(folder_.write("go", "#!/bin/sh\necho go1.99.0\necho /nowhere\n"), fs::perms(0755));
+  fs::permissions(folder_.write("go", "#!/bin/sh\necho go1.99.0\necho /nowhere\n"),
+                  fs::perms(0755));
   const auto newer =
       end_to_end::run({"env", "PATH=" + folder_.path().string(), "./simulate", "."}, work);
   EXPECT_EQ(newer.exit_code, 4);

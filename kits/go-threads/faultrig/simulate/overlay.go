@@ -37,6 +37,8 @@ func patchesFor(minor int) []patch {
 		{"runtime/proc.go", `(?m)^func runqget\((\w+) \*p\).*\{$`, "$0 faultrigPickNext($1);"},
 		prepend("runtime/proc.go", "runqput", "next = false"),
 		{"runtime/proc.go", `newm\(sysmon, nil, -1\)`, ""},
+		// The scavenger sleeps for times that depend on the heap, and would join the run queue.
+		prepend("runtime/mgcscavenge.go", "bgscavenge", "if true { c <- 1; return }"),
 		{"runtime/select.go", `(fast|cheap)randn\(uint32\(norder \+ 1\)\)`,
 			"uint32(faultrigRandom(&faultrigSelects) % uint64(norder+1))"},
 		prepend("runtime/signal_unix.go", "sighandler",

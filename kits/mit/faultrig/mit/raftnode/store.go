@@ -137,6 +137,8 @@ func (s *store) takeSnapshot() {
 		snapshot, _ := json.Marshal(s.state)
 		raft.Snapshot(s.Applied, snapshot)
 		host.Node.Log("snapshot", faultrig.Body{"index": s.Applied})
+	} else {
+		violation("no_snapshots", "Raft has no method Snapshot(int, []byte); the lab of 2020 has no part D")
 	}
 }
 
