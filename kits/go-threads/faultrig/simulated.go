@@ -126,7 +126,8 @@ func drive(input *bufio.Reader, current step) {
 	for {
 		if due := settle(); due != 0 && due != timerDue {
 			timerDue = due
-			late := 1000 + rng.Int63n(50_000) // a real timer never fires exactly on time
+			// Real timers are late too. It also lets timers that are close together share a step.
+			late := 1000 + rng.Int63n(500_000)
 			emit(struct {
 				Timer int   `json:"timer"`
 				After int64 `json:"after"`
