@@ -15,7 +15,8 @@ TomlTable moved_to(const std::string& path, const TomlTable& from, const std::st
   TomlTable table;
   table.line = from.line;
   table.column = from.column;
-  table.options = Options(file, path, from.line, from.column);
+  const std::string own_file = from.options.place().file;  // it may have been included
+  table.options = Options(own_file.empty() ? file : own_file, path, from.line, from.column);
   table.options.take(from.options);
   const auto below = [&](const std::string& name) {
     return path.empty() ? name : path + "." + name;

@@ -114,27 +114,42 @@ func write(store Store, request faultrig.Body) faultrig.Body {
 	return faultrig.Body{"type": "write_ok"}
 }
 
-// A list is stored as its elements, each followed by a space.
+// A list is stored as its elements, each followed by a space. A transaction is one append, or any
+// number of reads, as the final reads are.
 func transaction(store Store, request faultrig.Body) faultrig.Body {
 	steps := request["txn"].([]any)
-	if len(steps) != 1 {
-		return host.Error(host.Aborted, "the store has no transactions: set workload.max_length = 1")
+	if first := steps[0].([]any); len(steps) == 1 && first[0] == "append" {
+		if failure := store.Write(keyName(first[1]), text(first[2])+" ", true); failure != nil {
+			return failure
+		}
+		return faultrig.Body{"type": "txn_ok", "txn": steps}
 	}
-	step := steps[0].([]any)
-	var failure faultrig.Body
-	if key := keyName(step[1]); step[0] == "append" {
-		failure = store.Write(key, text(step[2])+" ", true)
-	} else {
-		var value string
-		value, failure = store.Read(key)
+	// Lists only grow. So if two rounds of reads agree, all lists had those values at one moment.
+	for previous := ""; ; previous = text(steps) {
+		if failure := readLists(store, steps); failure != nil {
+			return failure
+		}
+		if len(steps) == 1 || text(steps) == previous {
+			return faultrig.Body{"type": "txn_ok", "txn": steps}
+		}
+	}
+}
+
+func readLists(store Store, steps []any) (failure faultrig.Body) {
+	for _, item := range steps {
+		step := item.([]any)
+		if step[0] != "r" {
+			return host.Error(host.Aborted, "the store has no transactions: set workload.max_length = 1")
+		}
+		value, failure := store.Read(keyName(step[1]))
+		if failure != nil {
+			return failure
+		}
 		elements := []int{}
 		for _, word := range strings.Fields(value) {
 			elements = append(elements, parse(word))
 		}
 		step[2] = elements
 	}
-	if failure != nil {
-		return failure
-	}
-	return faultrig.Body{"type": "txn_ok", "txn": steps}
+	return nil
 }
