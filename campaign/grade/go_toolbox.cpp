@@ -38,8 +38,10 @@ status=$?
 )sh";
 
 // The path of the work differs inside and outside of its confinement.
-constexpr const char* build_script =
-    R"sh(export GOCACHE="$PWD/.faultrig/cache" PATH="$0/bin:$PWD/.faultrig/bin:$PATH"; exec "$@")sh";
+constexpr const char* build_script = R"sh(
+export GOCACHE="$PWD/.faultrig/cache" PATH="$0/bin:$PWD/.faultrig/bin:$PATH"
+exec "$@"
+)sh";
 
 // Without the user's settings for Go, which the confined builds do not have either.
 std::string run_with_go(const fs::path& go_folder, const std::vector<std::string>& words,
