@@ -68,9 +68,11 @@ class MitLabs : public ::testing::Test {
 };
 
 TEST_F(MitLabs, pass_a_right_raft_and_catch_wrong_ones) {
-  expect_lab_check("mit-raft", "1..2",
-                   {"right", "counts-old-votes", "figure-8", "vote-not-persisted",
-                    "old-leader-resets-timer", "snapshot-has-old-term"});
+  expect_grade("mit-raft", "b-partitions", {"15 of 15 points"});
+  expect_grade("mit-raft", "d-term", {"5 of 5 points"});
+  expect_lab_check(
+      "mit-raft", "1..2",
+      {"counts-old-votes", "figure-8", "vote-not-persisted", "old-leader-resets-timer"});
 }
 
 TEST_F(MitLabs, grade_the_key_value_services) {

@@ -253,7 +253,9 @@ func (rf *Raft) AppendEntries(args *AppendArgs, reply *AppendReply) {
 	rf.resetTimer() // the current leader is alive
 	if !rf.has(args.PrevIndex, args.PrevTerm) {
 		if args.Snapshot == nil {
-			reply.Next = rf.commit + 1
+			if reply.Next = rf.commit + 1; reply.Next > args.PrevIndex {
+				reply.Next = args.PrevIndex
+			}
 			return
 		}
 		rf.First, rf.Log, rf.snapshot = args.PrevIndex, []Entry{{Term: args.PrevTerm}}, args.Snapshot
