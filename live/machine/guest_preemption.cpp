@@ -97,8 +97,10 @@ bool is_of_tested_program(pid_t thread) {
   std::error_code gone;
   const std::string program =
       std::filesystem::read_symlink(fmt::format("/proc/{}/exe", thread), gone);
-  const std::string ours = std::string(guest_programs) + "/faultrig";
-  return !gone && thread != 1 && (!program.starts_with(ours) || program == ours + "_nodes");
+  // From the relocatable archive, faultrig runs under the name of its loader.
+  const bool is_ours = program.starts_with(fmt::format("{}/faultrig", guest_programs)) ||
+                       program == fmt::format("{}/ld-linux.so", guest_programs);
+  return !gone && thread != 1 && (!is_ours || program.ends_with("/faultrig_nodes"));
 }
 
 class Preemption {
