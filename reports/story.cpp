@@ -196,6 +196,7 @@ int rank_of(const Verdict& verdict) {
 void lead_with_earlier_rule(const Report& report, std::vector<Chapter>& chapters) {
   const RunRecord* record = report.record;
   if (record == nullptr || !record->rules || record->broken_invariants.empty()) return;
+  if (!record->plan.has_own_manifest() && record->plan.rules.empty()) return;
   const auto rule = std::ranges::find(chapters, checks::invariants, &Chapter::checker);
   if (rule == chapters.end() || chapters.front().operations.empty()) return;
   if (record->broken_invariants.front().at >= ended_at(chapters.front().operations.back())) return;
