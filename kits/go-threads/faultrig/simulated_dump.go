@@ -6,6 +6,8 @@ package faultrig
 
 import (
 	"fmt"
+	"io"
+	"log"
 	"os"
 	"runtime"
 	"runtime/debug"
@@ -29,11 +31,29 @@ func isProgramFile(path string) bool {
 
 func watchProgram() {
 	setWatchdog(250 * time.Millisecond)
+	logged := &lastLine{}
+	log.SetOutput(io.MultiWriter(os.Stderr, logged))
 	os.FaultrigBeforeExit = func(code int) {
-		if code != 0 {
-			abort(fmt.Sprintf("log.Fatal or os.Exit(%d) was called", code), isRunning, false)
+		if code == 0 {
+			return
 		}
+		reason := fmt.Sprintf("log.Fatal or os.Exit(%d) was called", code)
+		if time.Since(logged.at) == 0 { // in this step
+			reason = fmt.Sprintf("%.200s; %s", logged.text, reason)
+		}
+		abort(reason, isRunning, false)
 	}
+}
+
+// lastLine keeps what was logged last, since the message of log.Fatal is the cause of the exit.
+type lastLine struct {
+	text string
+	at   time.Time
+}
+
+func (last *lastLine) Write(line []byte) (int, error) {
+	last.text, last.at = strings.ReplaceAll(strings.TrimSpace(string(line)), "\n", " "), time.Now()
+	return len(line), nil
 }
 
 // setWatchdog sends SIGVTALRM after each interval of CPU time. The runtime counts those in a step.
