@@ -98,11 +98,11 @@ std::string in_lower_case(std::string text) {
   return text;
 }
 
-// The numbers, booleans and strings of a body at any depth, without the protocol's own fields.
+// The numbers, booleans and strings of a body at any depth, without the kits' own fields.
 void collect_fields(const Value& body, Value::Map& fields) {
   if (!body.is_map()) return;
   for (const auto& [name, field] : body.as_map()) {
-    if (name == "type" || name == "msg_id" || name == "in_reply_to") continue;
+    if (name == "type" || name == "msg_id" || name == "in_reply_to" || name == "gob") continue;
     collect_fields(field, fields);
     if (!field.is_map() && !field.is_list() && !field.is_nil()) fields.emplace_back(name, field);
   }

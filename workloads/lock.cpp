@@ -89,7 +89,7 @@ Completion LockCodec::reply(const Invocation& invocation, const Value& body) con
 
 WorkloadMaker read_lock_workload(const RunPlan& plan) {
   const Options& options = plan.workload_options;
-  expect_workload_options(options, {"locks"});
+  expect_workload_options(options, {"locks", "final_reads"});  // `shrink` sets the latter
   return [locks = static_cast<int>(options.integer("locks", 3, 1, 1'000)),
           settings = read_workload_settings(plan, {"acquire", "release"})] {
     Workload workload;

@@ -17,11 +17,11 @@ struct QueueOptions {
 };
 
 QueueOptions read_queue_options(const Options& options) {
-  expect_workload_options(
-      options, {"at_least_once", "enqueue_weight", "dequeue_weight", "quiet_ms", "drain"});
+  expect_workload_options(options, {"at_least_once", "enqueue_weight", "dequeue_weight", "quiet_ms",
+                                    "drain", "final_reads"});
   return {read_weights(options, {{"enqueue", 1}, {"dequeue", 1}}),
           options.boolean("at_least_once", false), read_quiet(options),
-          options.boolean("drain", true)};
+          options.boolean("drain", true) && read_final_reads(options)};
 }
 
 GeneratorPtr queue_load(const std::vector<KindWeight>& kinds) {

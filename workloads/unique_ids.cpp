@@ -11,8 +11,8 @@ namespace {
 
 // How many ids each client asks for in the end.
 std::int64_t read_final_ids(const Options& options) {
-  expect_workload_options(options, {"final_ids"});
-  return options.integer("final_ids", 10, 0, 10'000);
+  expect_workload_options(options, {"final_ids", "final_reads"});
+  return read_final_reads(options) ? options.integer("final_ids", 10, 0, 10'000) : 0;
 }
 
 }  // namespace
