@@ -1,6 +1,7 @@
 #include "reports/grade_class.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <functional>

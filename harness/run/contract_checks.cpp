@@ -1,6 +1,7 @@
 #include "harness/run/contract_checks.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <stdexcept>

@@ -1,6 +1,7 @@
 #include "harness/run/readiness.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <filesystem>

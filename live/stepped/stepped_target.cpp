@@ -1,6 +1,7 @@
 #include "live/stepped/stepped_target.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <filesystem>
