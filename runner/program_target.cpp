@@ -83,7 +83,8 @@ std::string in_manifest(const std::string& word) {
   return text + "\"";
 }
 
-// Whether a line of a script imports a kit, or is part of one. A comment is neither.
+// Whether a line of a script imports a kit, is part of one, or addresses faultrig as a kit does.
+// A comment does none of these.
 bool loads_kit(std::string_view line) {
   const std::size_t name = line.find("faultrig");
   if (name == std::string_view::npos) return false;
@@ -91,7 +92,8 @@ bool loads_kit(std::string_view line) {
   const auto has = [&](std::string_view word) { return before.find(word) != before.npos; };
   if (has("#") || has("//")) return false;
   return has("import") || before.starts_with("from ") || has("require") || has("is run by ") ||
-         line.substr(name).starts_with("faultrig.run");
+         line.substr(name).starts_with("faultrig.run") || before.ends_with('"') ||
+         before.ends_with('\'');
 }
 
 }  // namespace

@@ -2,8 +2,10 @@
 
 #include <fcntl.h>
 #include <linux/random.h>
-#include <sys/io.h>
 #include <sys/ioctl.h>
+#ifdef __x86_64__
+#include <sys/io.h>
+#endif
 
 #include <array>
 #include <cerrno>
@@ -15,6 +17,8 @@
 #include "live/switch/descriptor.hpp"
 
 namespace faultrig::live {
+
+#ifdef __x86_64__
 namespace {
 
 class PortRights {
@@ -66,6 +70,11 @@ std::string read_request() {
   }
   throw EnvironmentError("cannot find", "what is to run", 0);
 }
+
+#else  // only x86-64 has I/O ports, and --backend machine is refused elsewhere
+void stop_for_snapshot() { throw EnvironmentError("cannot use", "I/O ports", ENOSYS); }
+std::string read_request() { throw EnvironmentError("cannot use", "I/O ports", ENOSYS); }
+#endif
 
 void seed_kernel(const std::string& seed) {
   constexpr int size = 64;

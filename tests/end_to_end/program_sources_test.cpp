@@ -23,7 +23,9 @@ class ProgramSourcesTest : public testing::Test {
 workloads = ["register"]
 nodes = 1
 packages = ["store"]
-programs = { names = ["store|fork-of-store"], conda = ["store"], version = ["{store}", "--version"] }
+programs.names = ["store|fork-of-store"]
+programs.conda = ["store"]
+programs.version = ["{store}", "--version"]
 options.store = "{packages}/programs/store"
 node.command = ["{store}", "--node", "{node}", "--peers", "{peers}", "--data", "{data}"]
 )");

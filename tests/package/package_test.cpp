@@ -28,14 +28,16 @@ fs::path made_folder() { return fs::path(FAULTRIG_BINARY_DIR) / "package_test"; 
 
 // No image can be fetched here, so the empty root stands for Debian's.
 TEST(PackageImage, judges_a_history) {
-  const std::string root = made_folder() / "bookworm/root.tar", packages = made_folder() / "packages";
+  const std::string root = made_folder() / "bookworm/root.tar",
+                    packages = made_folder() / "packages";
   if (!fs::exists(root)) GTEST_SKIP() << "NOT TESTED: " << root << " was not made before";
   FAULTRIG_NEED_ENGINE(engine);
   const ScratchFolder scratch;
   MUST_RUN(run({"docker", "import", root, "debian:12-slim"}, "/"));
   fs::copy_file(fs::path(FAULTRIG_SOURCE_DIR) / "Dockerfile", packages + "/Dockerfile",
                 fs::copy_options::overwrite_existing);
-  MUST_RUN(run({"docker", "build", "-q", "--build-arg=EXTRA_PACKAGES=", "-t", "faultrig", packages}, "/"));
+  MUST_RUN(run({"docker", "build", "-q", "--build-arg=EXTRA_PACKAGES=", "-t", "faultrig", packages},
+               "/"));
   scratch.write("history.txt",
                 "check linearizable model=register initial=0\n"
                 "p0  |--write 1--|\n"
