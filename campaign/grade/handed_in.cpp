@@ -418,7 +418,8 @@ HandedIn take_in(const Lab& lab, const fs::path& given, const fs::path& folder,
     return in;
   }
   const fs::path example = tools.shared / "kits" / program->kit / program->file;
-  if (!program->has_threads && fs::is_regular_file(example) &&
+  // A lab without a starter may well have the example as its solution.
+  if (!lab.requests.empty() && !program->has_threads && fs::is_regular_file(example) &&
       fs::file_size(example) == fs::file_size(work / program->file) &&
       read_file(example) == read_file(work / program->file)) {
     in.refusal = fmt::format(

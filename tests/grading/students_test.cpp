@@ -45,6 +45,16 @@ TEST(Starters, are_not_replaced_by_the_example_of_a_kit) {
   EXPECT_NE(graded.output.find("--secret FILE"), std::string::npos) << graded.output;
 }
 
+TEST(Starters, are_optional_and_a_lab_without_one_accepts_the_example) {
+  const end_to_end::ScratchFolder folder;
+  ASSERT_EQ(end_to_end::faultrig({"init", "python", "work"}, folder.path()).exit_code, 0);
+  std::string lab = read_file(fs::path(FAULTRIG_SOURCE_DIR) / "labs/register/lab.toml");
+  folder.write("lab.toml", lab.insert(lab.find("\nrequests =") + 1, "# "));
+  const auto graded = end_to_end::faultrig(
+      {"grade", ".", "work", "--item", "partition", "--seeds", "1..2"}, folder.path());
+  EXPECT_NE(graded.output.find("15 of 15 points"), std::string::npos) << graded.output;
+}
+
 TEST(Sheets, list_each_item_with_its_points) {
   for (const auto& entry : fs::directory_iterator(fs::path(FAULTRIG_SOURCE_DIR) / "labs")) {
     if (!entry.is_directory()) continue;
