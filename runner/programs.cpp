@@ -217,7 +217,11 @@ void provide_programs(const RunPlan& plan, TargetManifest& manifest) {
                         Dependencies::fetched);
     }
   }
-  if (manifest.programs.version.empty()) return;
+  // Remote hosts and images have programs of their own, whose version may not be this host's.
+  const BackendTraits traits = traits_of(plan.backend);
+  const bool runs_other_programs =
+      traits.uses_remote_hosts || (traits.runs_in_containers && !needs_packages(plan, manifest));
+  if (manifest.programs.version.empty() || runs_other_programs) return;
   manifest.programs.tested_version = ask_for_version(plan, manifest);
 }
 

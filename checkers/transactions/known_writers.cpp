@@ -42,7 +42,7 @@ class IsolationJudge {
       : history_(history),
         is_list_(history.kind == TransactionHistory::Kind::lists),
         steps_(budget.steps),
-        most_bytes_(budget.bytes / 4),
+        max_bytes_(budget.bytes / 4),
         assumed_(assumed_order(history, assumptions)) {
     answer_.of_level.assign(isolation_levels().size(), Validity::unknown);
     answer_.transactions = static_cast<std::size_t>(
@@ -57,7 +57,7 @@ class IsolationJudge {
     const bool may_be_quick = !is_list_ && history_.order.empty() && history_.complaints.empty() &&
                               history_.misses.empty() && assumed_.pairs.empty() &&
                               assumed_.contradictions.empty();
-    if (may_be_quick && asked && holds_at_first_sight(history_, *asked, most_bytes_, steps_)) {
+    if (may_be_quick && asked && holds_at_first_sight(history_, *asked, max_bytes_, steps_)) {
       answer_.of_level[number_of(*asked)] = Validity::valid;
       keep_what_is_contained();
       return std::move(answer_);
@@ -98,7 +98,7 @@ class IsolationJudge {
     if (is_plainly_broken(answer_.plain, level) || has_cycle(certain, limits)) {
       return Validity::invalid;
     }
-    const OrderAnswer found = find_order(history_, assumed_.pairs, limits, most_bytes_, steps_);
+    const OrderAnswer found = find_order(history_, assumed_.pairs, limits, max_bytes_, steps_);
     if (found.kind == OrderAnswer::Kind::impossible) return Validity::invalid;
     const bool holds =
         found.kind == OrderAnswer::Kind::found && !has_cycle(tangle_with(found.order), limits);
@@ -187,7 +187,7 @@ class IsolationJudge {
       const CycleLimits stricter = limits_of(stronger);
       if (!implies(stronger, level) || is_plainly_broken(answer_.plain, stronger)) continue;
       if (has_cycle(certain, stricter)) continue;
-      const OrderAnswer found = find_order(history_, assumed_.pairs, stricter, most_bytes_, steps_);
+      const OrderAnswer found = find_order(history_, assumed_.pairs, stricter, max_bytes_, steps_);
       if (found.kind == OrderAnswer::Kind::found) {
         return !has_cycle(tangle_with(found.order), limits);
       }
@@ -240,8 +240,7 @@ class IsolationJudge {
       if (answer_[level] != Validity::unknown) continue;
       std::uint64_t share = steps_ / 5;
       steps_ -= share;
-      OrderAnswer found =
-          find_order(history_, assumed_.pairs, limits_of(level), most_bytes_, share);
+      OrderAnswer found = find_order(history_, assumed_.pairs, limits_of(level), max_bytes_, share);
       steps_ += share;
       if (found.kind == OrderAnswer::Kind::found) {
         keep_where_no_cycle(tangle_with(found.order));
@@ -324,7 +323,7 @@ class IsolationJudge {
   // False when the budget does not allow to say.
   bool break_by_causes(IsolationLevel level) {
     const InferredOrder order =
-        infer_causes(history_, most_bytes_, steps_, limits_of(level).has_sessions);
+        infer_causes(history_, max_bytes_, steps_, limits_of(level).has_sessions);
     if (order.kind == InferredOrder::Kind::too_much) return false;
     break_by_pairs(level, with_assumed(order.pairs), "");
     return true;
@@ -355,7 +354,7 @@ class IsolationJudge {
   const TransactionHistory& history_;
   const bool is_list_;
   std::uint64_t steps_;
-  const std::size_t most_bytes_;
+  const std::size_t max_bytes_;
   const AssumedOrder assumed_;
   std::vector<bool> only_reads_;
   std::map<IsolationLevel, Validity> of_writes_;  // by the search for dirty writes
