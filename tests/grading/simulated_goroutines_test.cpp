@@ -54,6 +54,14 @@ class SimulatedGoroutines : public ::testing::Test {
   const end_to_end::ScratchFolder folder_;
 };
 
+// That Raft forwards writes with Call, and would apply a duplicate twice.
+TEST_F(SimulatedGoroutines, handle_a_call_once_when_packets_are_duplicated) {
+  const fs::path raft = fs::path(FAULTRIG_SOURCE_DIR) / "labs/raft-snapshots/solutions/goroutines";
+  const std::string graded =
+      faultrig({"grade", "raft-log", raft, "--item", "network", "--seeds", "501..502"}).output;
+  EXPECT_NE(graded.find("15 of 15 points"), std::string::npos) << graded;
+}
+
 TEST_F(SimulatedGoroutines, show_a_race_between_critical_sections_and_replay_it) {
   const std::string graded = faultrig({"grade", "lab", "work"}).output;
   std::smatch seed;

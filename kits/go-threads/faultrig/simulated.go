@@ -154,6 +154,7 @@ func drive(input *bufio.Reader, current step) {
 			delete(writes, *current.Written)
 		case about.InReplyTo != 0:
 			self.deliverReply(about)
+		case about.Value != nil && isDuplicate(call{current.Src, about.ID}):
 		default:
 			go func(request message) {
 				<-running
@@ -161,6 +162,21 @@ func drive(input *bufio.Reader, current step) {
 			}(current.message)
 		}
 	}
+}
+
+type call struct {
+	caller string
+	id     int64
+}
+
+var received = map[call]bool{}
+
+// isDuplicate records a call, and reports whether it has arrived before. Outside the simulator
+// calls travel over TCP, so programs rely on a handler running at most once for each Call.
+func isDuplicate(arrived call) bool {
+	seen := received[arrived]
+	received[arrived] = true
+	return seen
 }
 
 func beginStep(current step) {
