@@ -92,8 +92,7 @@ bool loads_kit(std::string_view line) {
   const auto has = [&](std::string_view word) { return before.find(word) != before.npos; };
   if (has("#") || has("//")) return false;
   return has("import") || before.starts_with("from ") || has("require") || has("is run by ") ||
-         line.substr(name).starts_with("faultrig.run") || before.ends_with('"') ||
-         before.ends_with('\'');
+         line.substr(name).starts_with("faultrig.run") || has("dest");
 }
 
 }  // namespace
