@@ -17,8 +17,9 @@ namespace {
 std::unordered_map<std::int64_t, std::int64_t> order_in(const std::string& file) {
   const std::string text = read_file(file);
   const auto refuse = [&](const std::string& why) {
-    return UsageError(fmt::format("--transaction-order {}: {}", file, why),
-                      "write a map from the index of a transaction to its place: {1 0, 3 1}");
+    return UsageError(
+        fmt::format("--transaction-order {}: {}", file, why),
+        "write a map from each transaction's index to its position in the order: {1 0, 3 1}");
   };
   Value map;
   try {
@@ -30,12 +31,12 @@ std::unordered_map<std::int64_t, std::int64_t> order_in(const std::string& file)
       throw refuse(error.what());
     }
   }
-  if (!map.is_map()) throw refuse("it is no map");
+  if (!map.is_map()) throw refuse("the file does not contain a map");
   std::unordered_map<std::int64_t, std::int64_t> order;
   for (const auto& [index, place] : map.as_map()) {
     const auto number = whole<std::int64_t>(index);
     if (!number || !place.is_integer()) {
-      throw refuse(fmt::format("{} {} are not two whole numbers", index, place.to_string()));
+      throw refuse(fmt::format("{} {} is not a pair of integers", index, place.to_string()));
     }
     order.emplace(*number, place.as_integer());
   }
@@ -50,7 +51,7 @@ Assumptions assumptions_of(const CheckFlags& flags) {
     assumptions = assumptions_from(flags.assume);
   } catch (const std::invalid_argument& error) {
     throw UsageError(fmt::format("--assume: {}", error.what()),
-                     "docs/transactions.md says what each of them means");
+                     "see docs/transactions.md for what each assumption means");
   }
   if (!flags.transaction_order.empty()) assumptions.order = order_in(flags.transaction_order);
   return assumptions;

@@ -70,8 +70,8 @@ std::map<fs::path, fs::path> target_files(const StoredRun& stored, const fs::pat
     if (fs::is_regular_file(fs::symlink_status(source))) bytes += fs::file_size(source);
   }
   if (bytes <= max_target_bytes) return files;
-  throw EnvironmentError("cannot bundle", "the target's folder, which has more than 1 GB", 0,
-                         "give the target a folder of its own");
+  throw EnvironmentError("cannot bundle", "the target's folder, which is larger than 1 GB", 0,
+                         "move the target into a folder of its own");
 }
 
 ExitCode pack(const BundleFlags& flags) {
@@ -96,8 +96,9 @@ ExitCode pack(const BundleFlags& flags) {
   if (was_in_machine(stored)) {
     const live::MachineParts parts = machine_of(stored);
     if (parts.image.digest != stored_value(run / "machine.json").string_or("image", "")) {
-      throw EnvironmentError("cannot bundle", "the run's VM image, which is no longer in the cache",
-                             0, "its programs have changed since; repeat the run and bundle that");
+      throw EnvironmentError(
+          "cannot bundle", "the run's VM image, which is no longer in the cache", 0,
+          "its programs have changed since the run; run it again and bundle the new run");
     }
     archive.add_file({image_name, S_IFREG | 0644, 0}, parts.image.file);
     archive.add_file({kernel_name, S_IFREG | 0644, 0}, parts.kernel.image);
@@ -108,7 +109,7 @@ ExitCode pack(const BundleFlags& flags) {
   if (error) throw EnvironmentError("cannot write", file.string(), error.value());
 
   const std::string shown_file = visible_line(file.string());
-  fmt::print("{}: {} MB; on another computer: faultrig bundle {}\n", shown_file,
+  fmt::print("{}: {} MB; unpack it on another computer with: faultrig bundle {}\n", shown_file,
              (fs::file_size(file) + (1 << 20) - 1) >> 20, shown_file);
   if (!files.empty()) {
     fmt::print("it includes the target and its folder: {}\n", visible_line(stored.manifest.file));
@@ -119,8 +120,8 @@ ExitCode pack(const BundleFlags& flags) {
 // Only a complete file with the right digest gets its name in the cache.
 void move_to_cache(const fs::path& part, const std::string& digest, const fs::path& place) {
   if (!fs::is_regular_file(part) || live::sha256_of_file(part) != digest) {
-    throw UsageError("the bundle is damaged: a part of its machine is not what its run names",
-                     "copy it once more");
+    throw UsageError("the bundle is damaged: a file of its VM does not match what the run recorded",
+                     "copy the bundle again");
   }
   if (!live::is_intact(place, digest)) {
     const live::WorkFolder beside(place.parent_path());
@@ -139,8 +140,9 @@ ExitCode open_bundle(const BundleFlags& flags) {
     if (entry.is_symlink()) fs::remove(entry);
   }
   if (!is_whole || !fs::is_regular_file(work.path() / "plan.toml")) {
-    throw UsageError(fmt::format("`{}` is neither a run folder nor a whole bundle", name),
-                     "`faultrig bundle RUN` makes one of a simulated run or a run in a VM");
+    throw UsageError(
+        fmt::format("`{}` is neither a run folder nor a complete bundle", name),
+        "create a bundle from a simulated run or a run in a VM with `faultrig bundle RUN`");
   }
   const RunPlan plan = read_plan_file((work.path() / "plan.toml").string());
   if (const Value machine = stored_value(work.path() / "machine.json"); machine.is_map()) {
@@ -154,7 +156,7 @@ ExitCode open_bundle(const BundleFlags& flags) {
   work.keep_as(folder.path());
   fmt::print("{}: faultrig replay {}\n", name, folder.path().string());
   if (fs::exists(folder.path() / bundled_target_folder)) {
-    fmt::print("replay runs the programs that came in this bundle\n");
+    fmt::print("note that replay executes the programs in this bundle\n");
   }
   return ExitCode::valid;
 }

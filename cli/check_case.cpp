@@ -64,7 +64,7 @@ void expect_script(const std::string& model, const Value& initial) {
     make_object_judge(model, initial);
   } catch (const std::exception& error) {
     throw UsageError(fmt::format("--model {}: {}", model, error.what()),
-                     "docs/models.md shows how to write one");
+                     "see docs/models.md for how to write a model");
   }
 }
 
@@ -79,7 +79,7 @@ std::optional<HistoryFormat> known_format(const std::string& name) {
   const auto format = history_format_from(name);
   if (!format) {
     throw UsageError(fmt::format("unknown format `{}`", name),
-                     "known are " + history_format_names());
+                     "the supported formats are " + history_format_names());
   }
   return format;
 }
@@ -113,11 +113,11 @@ std::string all_of_standard_input() {
 [[noreturn]] void refuse_size(std::size_t bytes, bool is_said) {
   const std::string why = memory_limited_outside();
   if (!is_said && !why.empty()) {
-    throw HistoryTooLarge(fmt::format("reading it takes more memory than {}", why));
+    throw HistoryTooLarge(fmt::format("reading it needs more memory than {}", why));
   }
   throw HistoryTooLarge(fmt::format(
-      "reading it takes more than the {} MiB that {}", bytes >> 20,
-      is_said ? "--check-limit grants; a larger one may do" : "this machine has to give"));
+      "reading it needs more than the {} MiB that {}", bytes >> 20,
+      is_said ? "--check-limit allows; try a higher limit" : "this host has available"));
 }
 
 std::vector<AnyHistory> read_all(const std::string& source, const CheckFlags& flags, Keyed keyed) {
@@ -147,9 +147,9 @@ std::vector<AnyHistory> read_all(const std::string& source, const CheckFlags& fl
 AnyHistory read_one(const std::string& source, const CheckFlags& flags, Keyed keyed) {
   std::vector<AnyHistory> histories = read_all(source, flags, keyed);
   if (histories.size() == 1) return std::move(histories.front());
-  throw HistoryError(
-      source, 1,
-      fmt::format("{} histories stand in this file, and one is wanted", histories.size()));
+  throw HistoryError(source, 1,
+                     fmt::format("this file contains {} histories, but only one is allowed here",
+                                 histories.size()));
 }
 
 // The file, or else its gzipped copy; empty if there is neither.
@@ -241,7 +241,7 @@ void take_what_the_test_implies(const CheckFlags& flags, CheckCase& loaded) {
     loaded.checker = implied.name;
     loaded.promise = implied.promise;
     if (!implied.name.empty()) loaded.implied_flags = "--checker " + implied.name;
-    if (implied.promise == Promise::eventual) loaded.implied_flags += " --promise eventual";
+    if (implied.promise == Promise::eventual) loaded.implied_flags += " --consistency eventual";
     const bool is_log = fs::path(loaded.source).filename().string().starts_with("jepsen.log");
     if (implied.name == "set-full" && is_log && !test.is_complete) {
       read.history.add_reading({"the test was interrupted before its final reads", {}, true});
@@ -306,25 +306,26 @@ void take_isolation(const CheckFlags& flags, CheckCase& loaded) {
                            has_transactions(operations);
   if (is_level && !is_possible) {
     throw UsageError(
-        fmt::format("--consistency {} is about transactions, and {}", flags.consistency,
+        fmt::format("--consistency {} applies only to transactions, and {}", flags.consistency,
                     flags.model.empty() ? "there are none in " + loaded.source
-                                        : "--model " + flags.model + " is not"),
-        "transactions are lists of reads and writes: docs/transactions.md");
+                                        : "--model " + flags.model + " is not transactional"),
+        "a transaction is a list of reads and writes; see docs/transactions.md");
   }
   if (!is_possible || (!flags.model.empty() && !is_level && !has_appends(operations))) {
     if (loaded.read.has_real_time || operations.empty()) return;
     throw UsageError(loaded.source +
-                         " tells the order of each session and nothing of real time, "
-                         "so only levels of isolation can be judged",
-                     "leave out --model, --checker and --order; docs/transactions.md");
+                         " records session order but not real time, so it can only be checked "
+                         "against isolation levels",
+                     "remove --model, --checker and --order; see docs/transactions.md");
   }
   if (loaded.isolation) return;  // the test names it
   loaded.isolation =
       isolation_from(flags.consistency.empty() ? default_level(loaded.read) : flags.consistency);
   if (!loaded.isolation) {
-    throw UsageError(fmt::format("--consistency {} is not about transactions, as {} has them",
-                                 flags.consistency, loaded.source),
-                     "for example --consistency serializable; docs/transactions.md has all levels");
+    throw UsageError(
+        fmt::format("--consistency {} does not apply to transactions, and {} contains transactions",
+                    flags.consistency, loaded.source),
+        "try --consistency serializable; docs/transactions.md lists all isolation levels");
   }
 }
 
@@ -339,7 +340,8 @@ CheckCase case_of(std::string source, AnyHistory read, const CheckFlags& flags) 
   take_what_the_test_implies(flags, loaded);
   take_isolation(flags, loaded);
   if (!loaded.read.predecessors.empty() && flags.ladder) {
-    throw UsageError("--ladder needs real time, and a table of Lincheck has none", "leave it out");
+    throw UsageError("--ladder needs real-time order, which a Lincheck table does not record",
+                     "remove the flag");
   }
   if (!loaded.read.predecessors.empty() &&
       (!loaded.checker.empty() || loaded.consistency != "linearizable")) {
@@ -358,7 +360,7 @@ CheckCase for_model(CheckCase loaded) {
     loaded.read.history = in_words_of_checker(loaded.checker, std::move(loaded.read.history));
     for (const Operation& operation : loaded.read.history.operations()) {
       if (!is_ignored_by_checker(loaded.checker, operation)) continue;
-      loaded.read.skipped.add(fmt::format("results of {}, which the checker {} does not know",
+      loaded.read.skipped.add(fmt::format("results of {}, which the {} checker does not support",
                                           shown(operation.f, 40), loaded.checker),
                               0);
     }
@@ -387,12 +389,14 @@ void refuse_check_flags(const CheckFlags& flags) {
                               !flags.consistency.empty() || !flags.order_file.empty() ||
                               flags.merge;
   if (!flags.rules.empty() && judges_history) {
-    throw UsageError("--rules is about what nodes logged, and the other flags about the history",
-                     "check one after the other");
+    throw UsageError(
+        "--rules checks node logs and cannot be combined with flags that check the history",
+        "run the two checks as separate commands");
   }
   if (flags.checker.empty()) {
     if (flags.promise.empty()) return;
-    throw UsageError("--promise is for --checker", "a model is held against --consistency");
+    throw UsageError("--consistency eventual and --promise can only be used with --checker",
+                     "add --checker NAME, or choose another consistency model with --consistency");
   }
   if (make_invariant_checker(flags.checker) == nullptr) {
     std::vector<std::string> checkers;
@@ -401,8 +405,8 @@ void refuse_check_flags(const CheckFlags& flags) {
                      did_you_mean(flags.checker, checkers));
   }
   if (!flags.model.empty() || flags.ladder || !flags.order_file.empty()) {
-    throw UsageError("--checker asks for no order, and --model, --ladder and --order do",
-                     "leave one of them out");
+    throw UsageError("--checker cannot be combined with --model, --ladder or --order",
+                     "remove one of these flags");
   }
 }
 
@@ -437,12 +441,12 @@ CheckCase load_folder(const fs::path& source, const CheckFlags& flags) {
     if (!below.empty()) {
       throw EnvironmentError(
           "cannot find a history in", source.string(), 0,
-          fmt::format("histories lie in folders below it: faultrig check {}", below.back()));
+          fmt::format("its subfolders contain histories; try faultrig check {}", below.back()));
     }
     if (!is_run_folder(source)) {
       throw EnvironmentError(
           "cannot find a history in", source.string(), 0,
-          "a test's folder has history.jsonl, history.edn, history.txt or jepsen.log");
+          "the folder must contain history.jsonl, history.edn, history.txt or jepsen.log");
     }
   }
   CheckCase loaded =

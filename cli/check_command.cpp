@@ -54,7 +54,8 @@ struct CheckProgress {
 // Reports a history that could not be read or judged to its end.
 ExitCode leave_open(const std::string& name, const std::string& why, CheckProgress& progress) {
   const bool is_open = progress.refuted.empty();
-  const std::string text = is_open ? why : progress.refuted + "; no more is told: " + why;
+  const std::string text =
+      is_open ? why : progress.refuted + "; no further details are available: " + why;
   progress.suites.push_back(junit_suite(name, text));
   fmt::print("{}: {} ({})\n", visible_line(name), is_open ? "unknown" : "invalid",
              visible_line(text));
@@ -177,8 +178,8 @@ std::string open_by(const OtherReading& reading, const CheckCase& loaded, Validi
     const History other = reading.read(loaded.read.history);
     const Validity then = judge_history(loaded, other, flags, budget).verdicts.front().validity;
     if (then == found) return "";
-    return fmt::format("{} (then the verdict is {}, and else {})", reading.supposition,
-                       to_string(then), to_string(found));
+    return fmt::format("{} (in that case the verdict is {}; otherwise it is {})",
+                       reading.supposition, to_string(then), to_string(found));
   } catch (const HistoryError&) {
     return "";  // it cannot be meant so
   }
@@ -223,7 +224,8 @@ void warn(const CheckCase& loaded) {
                visible_line(loaded.source), loaded.implied_flags);
   }
   if (loaded.is_model_found && loaded.checker.empty() && !loaded.isolation) {
-    fmt::print(stderr, "note: {}: judged as {}, by its operations; --model says otherwise\n",
+    fmt::print(stderr,
+               "note: {}: checked as {}, based on its operations; use --model to override this\n",
                visible_line(loaded.source), with_article(loaded.model));
   }
 }
@@ -234,8 +236,8 @@ void warn_of_gaps(const CheckCase& loaded, Validity found) {
   if (must_have_succeeded(loaded) || loaded.read.format == HistoryFormat::drawing) return;
   if (!what_was_not_shown(loaded.read.history.operations()).empty()) return;  // the verdict says so
   for (const std::string& gap : ActivityChecker().check(loaded.read.history, {}).reasons) {
-    fmt::print(stderr, "warning: {}: {}, so the verdict says little\n", visible_line(loaded.source),
-               gap);
+    fmt::print(stderr, "warning: {}: {}, so the verdict is weak evidence\n",
+               visible_line(loaded.source), gap);
   }
 }
 
@@ -245,15 +247,15 @@ ExitCode check_one(const CheckCase& loaded, const CheckFlags& flags, CheckProgre
   Judgement judgement;
   const auto work = [&] { judgement = judge_case(loaded, flags, budget); };
   const std::string late =
-      "the time was up while it was judged; what helps: fewer clients on one key, values that are "
-      "written only once, answers that tell the order, or a larger --check-limit";
+      "the check timed out; raise --check-limit, or record a history with fewer clients per key, "
+      "unique values, or responses that reveal the order";
   if (!loaded.run_folder.empty()) {
     work();  // as when the run ended, by steps
   } else if (!ends_in_time(loaded.source, loaded.reading_took, late, flags, progress, work)) {
     return progress.code;
   }
   if (!progress.refuted.empty() && judgement.validity == Validity::unknown) {
-    return leave_open(loaded.source, "the budget of --check-limit was spent", progress);
+    return leave_open(loaded.source, "the check reached --check-limit", progress);
   }
   warn_of_gaps(loaded, judgement.validity);
   const ExitCode code = exit_code_of(judgement.validity);
@@ -301,14 +303,14 @@ void write_page_of_newer(const std::string& name, const CheckFlags& flags) {
   try {
     if (const auto page = page_of_newer_run(name)) write_file(*flags.html, *page);
   } catch (const std::exception& error) {
-    fmt::print(stderr, "warning: no page was written: {}\n", error.what());
+    fmt::print(stderr, "warning: no report was written: {}\n", error.what());
   }
 }
 
 // What is written about one history.
 void refuse_files_of_one(const std::string& name, const CheckFlags& flags) {
   if (flags.order_file.empty() && !flags.html) return;
-  throw UsageError(fmt::format("--{} is about one history, and {} holds several",
+  throw UsageError(fmt::format("--{} needs a single history, but {} contains several",
                                flags.html ? "html" : "order", name),
                    "put each history into a file of its own");
 }
@@ -328,7 +330,7 @@ ExitCode load_and_check(const std::string& name, const CheckFlags& flags,
   const auto begin = std::chrono::steady_clock::now();
   const auto spent = [&] { return std::chrono::steady_clock::now() - begin; };
   const auto in_time = [&](const std::function<void()>& work) {
-    const std::string late = "the time was up while it was read; a larger --check-limit may do";
+    const std::string late = "reading the history timed out; try a higher --check-limit";
     return ends_in_time(name == "-" ? standard_input : name, spent(), late, flags, progress, work);
   };
   std::optional<LongCase> judged;
@@ -399,10 +401,10 @@ ExitCode check_command(const CheckFlags& flags) {
   budget_of(flags);
   const bool is_one = flags.files.size() == 1 || flags.merge;
   if (!flags.order_file.empty() && !is_one) {
-    throw UsageError("--order writes the order of one history", "check the files one by one");
+    throw UsageError("--order needs a single history", "check the files one by one");
   }
   if (flags.html && !is_one) {
-    throw UsageError("--html writes a page on one history", "check the files one by one");
+    throw UsageError("--html needs a single history", "check the files one by one");
   }
   CheckProgress progress;
   check_all(flags, progress);

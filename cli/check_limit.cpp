@@ -44,8 +44,9 @@ struct Amount {
 };
 
 [[noreturn]] void refuse(std::string_view part) {
-  throw UsageError(fmt::format("--check-limit: `{}` is no limit", part),
-                   "write a number with s, m, h or steps, and one with KiB, MiB or GiB: 60s,4GiB");
+  throw UsageError(fmt::format("--check-limit: `{}` is not a valid limit", part),
+                   "give a time (s, m, h) or a number of steps, a memory size (KiB, MiB, GiB), or "
+                   "both, as in 60s,4GiB");
 }
 
 Amount amount_from(std::string_view part) {
@@ -135,7 +136,7 @@ std::string memory_limited_outside() {
     rlimit limit{};
     const bool is_set = getrlimit(resource, &limit) == 0 && limit.rlim_cur != RLIM_INFINITY;
     if (!is_set) continue;
-    return fmt::format("the {} MiB that `ulimit {}` leaves this process", limit.rlim_cur >> 20,
+    return fmt::format("the {} MiB that `ulimit {}` allows this process", limit.rlim_cur >> 20,
                        flag);
   }
   return "";

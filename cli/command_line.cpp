@@ -77,40 +77,45 @@ void add_fields(CLI::App* run, std::map<std::string, std::string>& given) {
 
 void add_run(CLI::App& app, Selected& selected) {
   RunFlags& flags = selected.run;
-  CLI::App* run = app.add_subcommand("run", "Deploy a target, break it, judge what clients saw");
+  CLI::App* run = app.add_subcommand("run", "Start a cluster, inject faults and check the history");
   add(run, "target", flags.target, "TARGET",
-      "Bundled target (faultrig list targets), target.toml, compose.yaml, or a program written for "
-      "Maelstrom");
+      "A target.toml, a compose.yaml, a bundled target (see faultrig list targets) or a Maelstrom "
+      "program");
   add(run, "arguments", flags.arguments, "ARGUMENT",
-      "Arguments of the program, as in run python3 echo.py; after -- if they begin with a dash");
-  add(run, "--plan", flags.plan, "PLAN", "Plan file, or a shipped one (faultrig list plans)");
+      "Arguments for the program, as in run python3 echo.py; put them after -- if they start with "
+      "a dash");
+  add(run, "--plan", flags.plan, "PLAN",
+      "Read the settings from a plan file or a bundled plan (see faultrig list plans)");
   add(run, "--faults", flags.faults, "LIST",
-      "Families or kinds, comma-separated, or none; else those that suit the workload");
-  add(run, "--bug", flags.bugs, "NAME", "Planted bug, NAME or NAME@node; may be repeated");
+      "Faults to inject, comma-separated, or none (see faultrig list faults; the default depends "
+      "on the workload)");
+  add(run, "--bug", flags.bugs, "NAME",
+      "Enable a planted bug, as NAME or NAME@node; may be repeated");
   add_fields(run, flags.fields);
   add(run, "--topology", flags.topology, "NAME",
-      "Neighbours that a program is told with -w broadcast: line, total, tree2 to tree4", "grid");
-  add(run, "--seed", flags.seed, "N", "Repeat the random choices of the run that had this seed");
-  add(run, "--hosts", flags.hosts, "FILE", "With --backend ssh: the file that names the hosts");
+      "Topology for -w broadcast: grid, line, total, or tree2 to tree4", "grid");
+  add(run, "--seed", flags.seed, "N", "Seed for all random choices");
+  add(run, "--hosts", flags.hosts, "FILE", "With --backend ssh: the file that lists the hosts");
   add(run, "--seeds", flags.seeds, "FIRST..LAST",
-      "With --backend sim or machine: every seed of the range");
+      "Run every seed in the range (--backend sim or vm)");
   run->add_flag("--until-anomaly", flags.until_anomaly,
-                "With --backend sim or machine: seed after seed, to the first that fails");
+                "Try seeds until one fails (--backend sim or vm)");
   add_search_flags(*run, flags);
   add(run, "--check-limit", flags.check_limit, "LIMIT",
-      "Budget of the checkers like 60s,4GiB; past it the verdict is unknown");
-  run->add_flag("--ladder", flags.ladder, "Also the strongest promises that the history keeps");
-  add(run, "--threads", flags.threads, "N", "Runs at a time; a live search: as many as fit", "2");
+      "Time and memory limit for checking, such as 60s,4GiB; beyond it the verdict is unknown");
+  run->add_flag("--ladder", flags.ladder, "Also report the strongest consistency models that hold");
+  add(run, "--threads", flags.threads, "N", "Parallel runs; a live search uses as many as fit",
+      "2");
   add(run, "--set", flags.settings, "TABLE.KEY=VALUE",
-      "An option of the target, client, workload, nemesis or backend; may be repeated");
-  add(run, "--name", flags.name, "NAME", "Name of the run folder; else the target's");
-  add(run, "--runs", flags.runs_folder, "FOLDER", "Where run folders are made", "runs");
-  add(run, "--junit", flags.junit, "FILE", "Write a JUnit report to this file as well");
-  add(run, "--html", flags.html, "FILE", "Write the page of the run to this file as well");
-  run->add_flag("--live", selected.follows, "A page on 127.0.0.1 follows the run while it goes on");
-  run->add_flag("--quiet", flags.quiet, "Only the verdict line");
-  run->add_flag("--verbose", flags.verbose, "All tables and the whole story before the verdict");
-  run->add_flag("--no-color", flags.no_color, "Plain text on a terminal as well");
+      "Set an option of the target, client, workload, nemesis or backend; may be repeated");
+  add(run, "--name", flags.name, "NAME", "Name of the run folder (default: the target's name)");
+  add(run, "--runs", flags.runs_folder, "FOLDER", "Folder in which runs are stored", "runs");
+  add(run, "--junit", flags.junit, "FILE", "Also write a JUnit report to this file");
+  add(run, "--html", flags.html, "FILE", "Also write the HTML report to this file");
+  run->add_flag("--live", selected.follows, "Follow the run in a browser, on 127.0.0.1");
+  run->add_flag("--quiet", flags.quiet, "Print only the verdict line");
+  run->add_flag("--verbose", flags.verbose, "Print all tables and the full explanation");
+  run->add_flag("--no-color", flags.no_color, "Do not use colors");
   run->callback([&] {
     selected.command = [&] {
       understand_maelstrom(selected.run);
@@ -123,128 +128,139 @@ void add_run(CLI::App& app, Selected& selected) {
 
 void add_check(CLI::App& app, Selected& selected) {
   CheckFlags& flags = selected.check;
-  CLI::App* check = app.add_subcommand("check", "Judge histories without running anything");
+  CLI::App* check = app.add_subcommand("check", "Check recorded histories");
   add(check, "files", flags.files, "FILE",
-      "Histories of any tool (history.jsonl, Jepsen's history.edn, logs), drawings, run folders; "
-      "- for standard input")
+      "History files (history.jsonl, Jepsen's history.edn, logs, drawings) or run folders; - reads "
+      "standard input")
       ->required();
   add(check, "--model", flags.model, "NAME",
-      "What the object is (faultrig list models); else what the file says", "cas-register");
+      "Data type to check against (see faultrig list models), unless the file implies one",
+      "cas-register");
   add(check, "--checker", flags.checker, "NAME",
-      "Instead of a model: single properties (faultrig list checkers)");
+      "Use a property checker instead of a model (see faultrig list checkers)");
   check->add_option("--promise", flags.promise, "With --checker: what reads must show, and when")
       ->check(CLI::IsMember({"linearizable", "eventual"}));
   add(check, "--rules", flags.rules, "RULES",
-      "Judge what the nodes of a run logged, or other logs: as `run --rules`, or a target.toml");
-  add(check, "--initial", flags.initial, "JSON", "Its initial value", "null");
+      "Check node logs against rules, given as for `run --rules` or as a target.toml");
+  add(check, "--initial", flags.initial, "JSON", "Initial value of the model", "null");
   add(check, "--format", flags.format, "NAME",
-      "One of " + history_format_names() + "; else found by the content");
+      "One of " + history_format_names() + " (default: detect it)");
   check
-      ->add_option("--keyed", flags.keyed,
-                   "Are values pairs [key, value]? no: no other field names the object either")
+      ->add_option(
+          "--keyed", flags.keyed,
+          "Whether values are [key, value] pairs; no treats the whole history as one object")
       ->check(CLI::IsMember({"yes", "no", "auto"}))
       ->default_str("auto");
-  check->add_flag("--merge", flags.merge,
-                  "The files are parts of one history, put together by their times");
+  check->add_flag("--merge", flags.merge, "Merge the files into one history, ordered by time");
   check
       ->add_option("--consistency", flags.consistency,
-                   "The promise to hold it against; else that of the run's workload")
+                   "Consistency model to check; the default is that of the run, otherwise "
+                   "linearizable, or strict-serializable for transactions")
       ->check(CLI::IsMember(consistency_names()))
       ->default_str("linearizable, of transactions strict-serializable");
-  check->add_flag("--ladder", flags.ladder, "The strongest promises that hold");
+  check->add_flag("--ladder", flags.ladder, "Report the strongest consistency models that hold");
   add(check, "--assume", flags.assume, "LIST",
-      "What registers in transactions promise: sequential-keys, linearizable-keys ...");
+      "Guarantees to assume for transactional registers, such as sequential-keys or "
+      "linearizable-keys");
   add(check, "--transaction-order", flags.transaction_order, "FILE",
-      "In which order the database carried transactions out: a map by index");
+      "The order in which the database executed the transactions, as a map from index to position");
   add(check, "--order", flags.order_file, "FILE",
-      "Writes the order that shows a valid history linearizable, as JSON lines");
+      "Write the linearization of a valid history as JSON lines");
   add(check, "--check-limit", flags.limit, "LIMIT",
-      "Budget like 60s,4GiB; past it the verdict is unknown");
-  add(check, "--threads", flags.threads, "N", "Keys judged at a time", "2")
+      "Time and memory limit for checking, such as 60s,4GiB; beyond it the verdict is unknown");
+  add(check, "--threads", flags.threads, "N", "Keys to check in parallel", "2")
       ->check(CLI::Range(1, 256));
-  add(check, "--junit", flags.junit, "FILE", "Write a JUnit report, a suite for each history");
-  add(check, "--html", flags.html, "FILE", "Write a page on the history, of which there is one");
-  check->add_flag("--quiet", flags.quiet, "Only the verdict lines");
+  add(check, "--junit", flags.junit, "FILE",
+      "Write a JUnit report with one test suite per history");
+  add(check, "--html", flags.html, "FILE", "Write an HTML report (one history only)");
+  check->add_flag("--quiet", flags.quiet, "Print only the verdict lines");
   check->callback([&] { selected.command = [&] { return check_command(selected.check); }; });
 }
 
 void add_selftest(CLI::App& app, Selected& selected) {
   SelftestFlags& flags = selected.selftest;
   CLI::App* selftest = app.add_subcommand(
-      "selftest", "Find every planted bug of a target, and nothing in the clean one");
+      "selftest", "Verify that faultrig finds a reference system's planted bugs");
   add(selftest, "--target", flags.target, "NAME", "Bundled target", flags.target);
-  add(selftest, "--bug", flags.bug, "NAME", "Only this planted bug");
-  add(selftest, "--budget", flags.budget, "TIME", "Time for all; what is not tried is unknown",
-      flags.budget);
-  add(selftest, "--finds", flags.finds, "N", "Finds after which a bug counts as well known", "5")
+  add(selftest, "--bug", flags.bug, "NAME", "Look only for this planted bug");
+  add(selftest, "--budget", flags.budget, "TIME",
+      "Total time limit; bugs that were not tried are reported as unknown", flags.budget);
+  add(selftest, "--finds", flags.finds, "N",
+      "Move on to the next bug after finding one this many times", "5")
       ->check(CLI::Range(1, 1000));
-  add(selftest, "--threads", flags.threads, "N", "Runs at a time", "2")->check(CLI::Range(1, 256));
-  add(selftest, "--json", flags.json, "FILE", "Where the table goes as JSON; else the runs folder");
-  add(selftest, "--record", flags.record, "FILE", "Where the signatures for hints go");
-  selftest->add_flag("--markdown", flags.markdown, "Print the table as it stands in the manual");
-  add(selftest, "--runs", flags.runs_folder, "FOLDER", "Where run folders are made", "runs");
+  add(selftest, "--threads", flags.threads, "N", "Parallel runs", "2")->check(CLI::Range(1, 256));
+  add(selftest, "--json", flags.json, "FILE",
+      "Write the results as JSON to this file (default: in the runs folder)");
+  add(selftest, "--record", flags.record, "FILE",
+      "Write the bug signatures that hints use to this file");
+  selftest->add_flag("--markdown", flags.markdown, "Print the table as Markdown");
+  add(selftest, "--runs", flags.runs_folder, "FOLDER", "Folder in which runs are stored", "runs");
   selftest->callback(
       [&] { selected.command = [&] { return selftest_command(selected.selftest); }; });
 }
 
 void add_again(CLI::App& app, Selected& selected) {
   ReplayFlags& replay_flags = selected.replay;
-  CLI::App* replay = app.add_subcommand("replay", "Repeat a stored simulated run, exactly");
+  CLI::App* replay = app.add_subcommand("replay", "Reproduce a stored deterministic run exactly");
   add(replay, "run", replay_flags.run, "RUN", "Run folder")->required();
-  add(replay, "--target", replay_flags.target, "TARGET", "Where the target is, if it has moved");
+  add(replay, "--target", replay_flags.target, "TARGET", "Location of the target, if it has moved");
   replay->add_flag("--compare", replay_flags.compare,
-                   "Run twice and name the first step and the first draw that differ");
-  add(replay, "--junit", replay_flags.junit, "FILE", "Write a JUnit report of the repeated run");
-  add(replay, "--html", replay_flags.html, "FILE", "Write the page of the repeated run");
-  replay->add_flag("--quiet", replay_flags.quiet, "Only whether it was the same");
+                   "Replay twice and report the first step or random choice that differs");
+  add(replay, "--junit", replay_flags.junit, "FILE", "Write a JUnit report of the replay");
+  add(replay, "--html", replay_flags.html, "FILE", "Write the HTML report of the replay");
+  replay->add_flag("--quiet", replay_flags.quiet, "Print only whether the replay matched");
   replay->callback([&] { selected.command = [&] { return replay_command(selected.replay); }; });
 
   ShrinkFlags& flags = selected.shrink;
   CLI::App* shrink =
-      app.add_subcommand("shrink", "Find the fewest faults and operations that still fail");
-  add(shrink, "run", flags.run, "RUN", "Run folder of a simulated run that failed")->required();
-  add(shrink, "--budget", flags.budget, "TIME", "Time for all of it; 30m with --backend machine",
-      "60s");
-  add(shrink, "--threads", flags.threads, "N", "Runs at a time", "2")->check(CLI::Range(1, 256));
-  add(shrink, "--runs", flags.runs_folder, "FOLDER", "Where run folders are made", "runs");
-  shrink->add_flag("--quiet", flags.quiet, "Only the result");
+      app.add_subcommand("shrink", "Minimize the faults and operations of a failing run");
+  add(shrink, "run", flags.run, "RUN", "Folder of an invalid run")->required();
+  add(shrink, "--budget", flags.budget, "TIME", "Total time limit; 30m with --backend vm", "60s");
+  add(shrink, "--threads", flags.threads, "N", "Parallel runs", "2")->check(CLI::Range(1, 256));
+  add(shrink, "--runs", flags.runs_folder, "FOLDER", "Folder in which runs are stored", "runs");
+  shrink->add_flag("--quiet", flags.quiet, "Print only the result");
   shrink->callback([&] { selected.command = [&] { return shrink_command(selected.shrink); }; });
 }
 
 void add_others(CLI::App& app, Selected& selected) {
-  CLI::App* list = app.add_subcommand("list", "Show what there is");
+  CLI::App* list =
+      app.add_subcommand("list", "List targets, workloads, faults, backends, models and more");
   add(list, "what", selected.list.what, "WHAT",
       "targets, workloads, faults, backends, models, checkers, plans, runs")
       ->required();
-  add(list, "name", selected.list.name, "NAME", "With targets: only this one, with its bugs");
+  add(list, "name", selected.list.name, "NAME",
+      "With targets: show this target and its planted bugs");
   add(list, "--backend", selected.list.backend, "NAME",
-      "With faults: which work there, and why not");
-  add(list, "--runs", selected.list.runs_folder, "FOLDER", "Folder of run folders", "runs");
+      "With faults: show which ones this backend supports");
+  add(list, "--runs", selected.list.runs_folder, "FOLDER", "Folder in which runs are stored",
+      "runs");
   list->callback([&] { selected.command = [&] { return list_command(selected.list); }; });
 
-  CLI::App* show = app.add_subcommand("show", "Open the page of a run in the browser");
+  CLI::App* show = app.add_subcommand("show", "Open a run's report in the browser");
   add(show, "run", selected.show.run, "RUN", "Run folder", "runs/latest");
-  add(show, "--runs", selected.show.runs_folder, "FOLDER", "Folder of run folders", "runs");
+  add(show, "--runs", selected.show.runs_folder, "FOLDER", "Folder in which runs are stored",
+      "runs");
   show->callback([&] { selected.command = [&] { return show_command(selected.show); }; });
 
-  CLI::App* serve =
-      app.add_subcommand("serve", "Show past runs in a browser: search, filter, compare two");
-  add(serve, "--runs", selected.serve.runs_folder, "FOLDER", "Folder of run folders", "runs");
-  add(serve, "--port", selected.serve.port, "N", "On 127.0.0.1; 0 takes any that is free", "8321");
+  CLI::App* serve = app.add_subcommand("serve", "Browse, search and compare stored runs");
+  add(serve, "--runs", selected.serve.runs_folder, "FOLDER", "Folder in which runs are stored",
+      "runs");
+  add(serve, "--port", selected.serve.port, "N", "Port on 127.0.0.1; 0 picks a free one", "8321");
   serve->callback([&] { selected.command = [&] { return serve_command(selected.serve); }; });
 
-  CLI::App* doctor = app.add_subcommand("doctor", "Try what a run needs from this machine");
-  add(doctor, "--runs", selected.doctor.runs_folder, "FOLDER", "Folder of run folders", "runs");
+  CLI::App* doctor = app.add_subcommand("doctor", "Check that this host can run tests");
+  add(doctor, "--runs", selected.doctor.runs_folder, "FOLDER", "Folder in which runs are stored",
+      "runs");
   doctor->callback([&] { selected.command = [&] { return doctor_command(selected.doctor); }; });
 
-  CLI::App* clean = app.add_subcommand("clean", "Undo what killed runs left behind");
-  add(clean, "--runs", selected.clean.runs_folder, "FOLDER", "Folder of run folders", "runs");
+  CLI::App* clean = app.add_subcommand("clean", "Remove what killed runs left behind");
+  add(clean, "--runs", selected.clean.runs_folder, "FOLDER", "Folder in which runs are stored",
+      "runs");
   clean->callback([&] { selected.command = [&] { return clean_command(selected.clean); }; });
 }
 
 void add_init(CLI::App& app, Selected& selected) {
-  CLI::App* init =
-      app.add_subcommand("init", "Write suite.toml and a workflow for CI; or a node in a language");
+  CLI::App* init = app.add_subcommand("init", "Create a manifest, a CI suite or an example node");
   add(init, "language", selected.init.language, "LANGUAGE",
       "Write an example node with this kit, such as python or go; without one, write a suite");
   add(init, "--lab", selected.init.lab, "LAB", "Write this lab's starter instead of the example");
@@ -254,19 +270,20 @@ void add_init(CLI::App& app, Selected& selected) {
 
 void add_client(CLI::App& app, Selected& selected) {
   ClientTestFlags& flags = selected.client_test;
-  CLI::App* client = app.add_subcommand("client", "Try client programs");
+  CLI::App* client = app.add_subcommand("client", "Test a client program of your own");
   client->require_subcommand(1);
   CLI::App* test =
-      client->add_subcommand("test", "Try a client program against a server that misbehaves");
+      client->add_subcommand("test", "Test a client program against a misbehaving server");
   test->prefix_command();  // from the program on all words are its own
   add(test, "--server", flags.server, "ADDRESS:PORT",
-      "A server that is running; else a built-in store for HTTP, Redis and JSON lines");
-  add(test, "--workload", flags.workload, "NAME", "Whose requests are sent; else what it answers");
-  add(test, "--patience", flags.patience, "TIME", "How long an answer is held back",
+      "Use this running server (default: a built-in store for HTTP, Redis and JSON lines)");
+  add(test, "--workload", flags.workload, "NAME",
+      "Workload whose requests are sent (default: detect it)");
+  add(test, "--patience", flags.patience, "TIME", "How long to withhold a response",
       flags.patience);
   test->footer(
-      "Then the program and its arguments, with {node} and {address}:{port}; or a target.toml:\n"
-      "  faultrig client test python3 client.py {node} {address}:{port}");
+      "After the options, give a target.toml or the program and its arguments:\n  faultrig client "
+      "test python3 client.py {node} {address}:{port}");
   test->callback([&flags, &selected, test] {
     flags.command = test->remaining();
     selected.command = [&flags] { return client_test_command(flags); };
@@ -309,20 +326,20 @@ void refuse_unknown_words(const CLI::App& app) {
     throw UsageError("unknown flag `" + flag + "`",
                      ours.empty() ? did_you_mean(flag, flags, help) : ours);
   }
-  if (!words.empty()) throw UsageError("one word too many: `" + words.front() + "`", help);
+  if (!words.empty()) throw UsageError("unexpected argument `" + words.front() + "`", help);
 }
 
 // At the end of each command's help.
 void show_examples(CLI::App& app) {
   app.footer(
-      "Exit codes: 0 valid, 1 anomaly, 2 unknown, 3 environment, 4 nothing selected,\n"
-      "130 interrupted, 254 usage, 255 internal error.\n"
-      "Start with: faultrig run raft_kv --bug raft-double-vote --backend sim --until-anomaly");
+      "Exit codes: 0 valid, 1 invalid, 2 unknown, 3 setup error, 4 nothing selected,\n130 "
+      "interrupted, 254 usage error, 255 internal error.\n\nTo see it find a bug:\n  faultrig run "
+      "raft_kv --bug raft-double-vote --backend sim --until-anomaly");
   for (CLI::App* command : app.get_subcommands([](const CLI::App*) { return true; })) {
     std::string footer;
     for (const Example& example : examples) {
       if (example.command != command->get_name()) continue;
-      footer += fmt::format("{}  {}", footer.empty() ? "For example\n" : "\n", example.line);
+      footer += fmt::format("{}  {}", footer.empty() ? "Examples:\n" : "\n", example.line);
     }
     command->footer(footer);
   }
@@ -340,7 +357,7 @@ std::optional<std::string> text_for_tools(const CLI::App& app, int argc, char** 
 }  // namespace
 
 int run_command_line(int argc, char** argv) {
-  CLI::App app{"faultrig finds the moments when a distributed system breaks its promises",
+  CLI::App app{"faultrig tests distributed systems by injecting faults and checking histories",
                "faultrig"};
   app.set_version_flag("--version", std::string("faultrig ") + version_text);
   constexpr std::size_t usual_width = 98;

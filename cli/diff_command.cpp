@@ -37,7 +37,7 @@ Facts facts_of_plan(const fs::path& folder) {
 Facts facts_of_verdict(const fs::path& folder) {
   const StoredResult stored = read_run_result(folder);
   if (stored.state == StoredResult::State::no_verdict) {
-    return {{"verdict", "none: the run ended before it was judged"}};
+    return {{"verdict", "none: the run ended before it was checked"}};
   }
   Facts facts = {{"verdict", std::string(stored.label())}};
   if (stored.state != StoredResult::State::judged) return facts;
@@ -50,7 +50,7 @@ Facts facts_of_verdict(const fs::path& folder) {
         fmt::format("{} ok, {} failed, {} unknown", counts.ok, counts.fail, counts.info);
   }
   facts["faults"] =
-      fmt::format("{} struck, {} took effect", result.faults, result.effective_faults);
+      fmt::format("{} injected, {} took effect", result.faults, result.effective_faults);
   return facts;
 }
 
@@ -89,7 +89,7 @@ ExitCode diff_command(const DiffFlags& flags) {
   if (are_runs) return diff_runs(flags.before, flags.after);
   const auto results = [](const fs::path& path) {
     if (is_run_folder(path)) {
-      throw UsageError(fmt::format("{} is a run, and the other is not", path.string()),
+      throw UsageError(fmt::format("{} is a run, but the other argument is not", path.string()),
                        "compare two run folders, or two suites");
     }
     return results_in_file(path);

@@ -24,8 +24,8 @@ ExitCode doctor_command(const DoctorFlags& flags) {
     if (!probe.lost.empty()) fmt::print("         lost: {}\n", probe.lost);
     all_well = all_well && !probe.is_required;
   }
-  fmt::print("{}\n", all_well ? "this machine can run `faultrig run raft_kv`"
-                              : "this machine cannot run the local backend yet");
+  fmt::print("{}\n", all_well ? "this host is ready; try `faultrig run raft_kv`"
+                              : "this host cannot use the local backend yet");
   return all_well ? ExitCode::valid : ExitCode::environment;
 }
 

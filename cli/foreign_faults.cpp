@@ -63,7 +63,7 @@ bool only_undoes(std::string_view f) {
 
 std::string detail_of(const NemesisEvent& first, const NemesisEvent& second) {
   const Value& value = second.value.is_nil() ? first.value : second.value;
-  if (value.is_nil()) return fmt::format("as line {} says", first.line);
+  if (value.is_nil()) return fmt::format("according to line {}", first.line);
   return value.is_string() ? value.as_string() : value.to_string();
 }
 

@@ -72,7 +72,7 @@ class Writer {
       return;
     }
     fs::create_directories((folder_ / path).parent_path(), problem);
-    if (problem) throw EnvironmentError("cannot make the folder of", path, problem.value());
+    if (problem) throw EnvironmentError("cannot create the folder for", path, problem.value());
     write_file(folder_ / path, text);
     result_.written.push_back(path);
   }
@@ -114,7 +114,8 @@ void write_workflow(CiSystem system, Writer& files, InitializedSuite& result) {
       result.advice.emplace_back(
           "Add to .gitlab-ci.yml: include: [{ local: .gitlab/faultrig.yml }]");
     }
-    result.advice.emplace_back("Set the variable FAULTRIG_IMAGE to an image with faultrig inside.");
+    result.advice.emplace_back(
+        "Set the variable FAULTRIG_IMAGE to a container image that includes faultrig.");
   } else {
     result.advice.emplace_back(
         "In CI, run `faultrig suite --junit faultrig.xml`; its exit code is the verdict.");
@@ -130,15 +131,15 @@ InitializedSuite init_suite(const fs::path& folder, std::string target) {
     if (!found.empty()) target = found.front();
     if (found.size() > 1) {
       result.advice.push_back(fmt::format(
-          "There are {} manifests here, and suite.toml tests {}; its [matrix] can name others: {}.",
+          "Found {} manifests. suite.toml tests {}; you can add the others to its [matrix]: {}.",
           found.size(), target, fmt::join(found.begin() + 1, found.end(), ", ")));
     }
   }
   if (target.empty()) {
     target = "raft_kv";
     result.advice.emplace_back(
-        "There is no target.toml here, so suite.toml tests the bundled raft_kv; name your own "
-        "system in its [matrix].");
+        "There is no target.toml here, so suite.toml tests the bundled raft_kv. Run `faultrig init "
+        "http` to write a manifest for your service, and add it to the [matrix].");
   }
   Writer files(folder, result);
   std::string suite = Writer::shipped("suite.toml");

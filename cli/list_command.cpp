@@ -130,8 +130,8 @@ const std::vector<std::string>& listable() {
 
 ExitCode list_command(const ListFlags& flags) {
   if (!flags.name.empty() && flags.what != "targets") {
-    throw UsageError(fmt::format("one word too many: `{}`", flags.name),
-                     "only a list of targets takes a name");
+    throw UsageError(fmt::format("unexpected argument `{}`", flags.name),
+                     "only `faultrig list targets` takes a name");
   }
   if (flags.what == "targets") {
     list_targets(flags.name);
@@ -155,7 +155,7 @@ ExitCode list_command(const ListFlags& flags) {
   } else if (flags.what == "runs") {
     return list_runs(flags.runs_folder);
   } else {
-    throw UsageError(fmt::format("nothing called `{}` to list", flags.what),
+    throw UsageError(fmt::format("cannot list `{}`", flags.what),
                      did_you_mean(flags.what, listable()));
   }
   return ExitCode::valid;

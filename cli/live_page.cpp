@@ -29,7 +29,7 @@ constexpr auto page_is_gone_after = std::chrono::seconds(30);
 std::array<int, 2> make_pipe() {
   std::array<int, 2> ends{};
   if (::pipe2(ends.data(), O_CLOEXEC) != 0) {
-    throw EnvironmentError("cannot follow the run", "a pipe", errno, "leave --live out");
+    throw EnvironmentError("cannot follow the run", "a pipe", errno, "run without --live");
   }
   return ends;
 }
@@ -50,7 +50,7 @@ fs::path newest_in(const fs::path& runs) {
 
 live::WebAnswer page_of_beginning() {
   live::WebAnswer answer;
-  answer.body = waiting_page("The run begins", "Its nodes are being started.");
+  answer.body = waiting_page("The run is starting", "Its nodes are being started.");
   return answer;
 }
 
@@ -65,12 +65,12 @@ class Follower {
     // Its folder comes first, then what is planned.
     if (run == before_ || !fs::exists(run / "plan.toml")) {
       has_told_all_ = has_hung_up(lifeline_);
-      return has_told_all_ ? not_found("The run ended before it began. The terminal says why.")
+      return has_told_all_ ? not_found("The run failed to start. See the terminal for the error.")
                            : page_of_beginning();
     }
     const bool is_running = !fs::exists(run / "report.html") && !has_hung_up(lifeline_);
     if (target.path == "/payload") return news_of(run, is_running);
-    if (target.path != "/") return not_found("There is one page here: /");
+    if (target.path != "/") return not_found("Not found. The live report is at /");
     has_told_all_ = !is_running;  // the page of a run that has ended needs nobody any more
     return page_of(run, is_running);
   }
@@ -133,12 +133,13 @@ LivePage::LivePage(const fs::path& runs) {
   ::close(told[0]);
   if (size > 0) {
     const std::string address(text.data(), static_cast<std::size_t>(size));
-    fmt::print("{} follows the run\n", address);
+    fmt::print("{} shows the run as it happens\n", address);
     std::fflush(stdout);
     return;
   }
   ::close(lifeline_);
-  throw EnvironmentError("cannot follow the run", "a page on 127.0.0.1", 0, "leave --live out");
+  throw EnvironmentError("cannot follow the run", "in a browser on 127.0.0.1", 0,
+                         "run without --live");
 }
 
 LivePage::~LivePage() { ::close(lifeline_); }

@@ -67,7 +67,7 @@ void take_arguments(RunFlags& flags) {
     return;
   }
   if (is_other) {
-    throw UsageError(fmt::format("one word too many: `{}`", flags.arguments.front()),
+    throw UsageError(fmt::format("unexpected argument `{}`", flags.arguments.front()),
                      "see `faultrig run --help`");
   }
   flags.target = target_of_program(flags.target, std::exchange(flags.arguments, {}));
@@ -126,14 +126,15 @@ std::string flag_for(const std::string& maelstrom_flag) {
       {"--nemesis", "did you mean `--faults`? As in --faults partition"},
       {"--nemesis-interval",
        "did you mean `--set nemesis.interval_ms`? As in --set nemesis.interval_ms=10000"},
-      {"--bin", "name the program without a flag: faultrig run ./solution"},
-      {"--concurrency", "did you mean `--clients`? It takes the number of all clients"},
-      {"--consistency-models", "did you mean `--promise`?"},
+      {"--bin", "give the program as an argument: faultrig run ./solution"},
+      {"--concurrency", "did you mean `--clients`? It takes the total number of clients"},
+      {"--consistency-models", "did you mean `--consistency`?"},
       {"--max-writes-per-key",
        "did you mean `--set workload.writes_per_log`? As in --set workload.writes_per_log=16"},
       {"--key-count", "did you mean `--set workload.keys`? As in --set workload.keys=10"},
-      {"--latency-dist", "--latency is the same for all messages"},
-      {"--log-stderr", "what nodes print on standard error is in runs/latest/nodes/NAME/log.txt"},
+      {"--latency-dist", "only a constant latency is supported; set it with --latency"},
+      {"--log-stderr",
+       "each node's standard error is always saved in runs/latest/nodes/NAME/log.txt"},
       {"--log-net-send", "runs/latest/report.html shows the messages behind an anomaly"},
       {"--log-net-recv", "runs/latest/report.html shows the messages behind an anomaly"},
   };

@@ -81,18 +81,17 @@ class Reading {
   std::string page(const std::string& source) const {
     std::vector<std::string> reasons = newer_;
     reasons.push_back(
-        fmt::format("{}; this is {}. Use the one that wrote it, or a newer one",
-                    version_.empty() ? "which faultrig wrote it is not known"
+        fmt::format("{}; this is {}. Use the version that wrote it, or a newer one",
+                    version_.empty() ? "the version of faultrig that wrote it is unknown"
                                      : "faultrig " + shown(version_, longest_version) + " wrote it",
                     version_text));
-    reasons.emplace_back(history_.empty() ? "nothing of it can be shown with certainty"
-                                          : "what clients asked and were told is in a format that "
-                                            "is known, so it is shown below. "
-                                            "Nobody has judged it here");
+    reasons.emplace_back(history_.empty() ? "none of it can be shown reliably"
+                                          : "its history is in a known format, so it is shown "
+                                            "below, but this version has not checked it");
     const std::vector<Verdict> verdicts = {
         {"format", Validity::unknown, "", std::move(reasons), {}, {}}};
     Report report{nullptr, history_.operations(), verdicts, Validity::unknown, 0, source};
-    report.not_read = "It was written by a newer faultrig, which this one cannot read";
+    report.not_read = "This run was written by a newer faultrig and cannot be read by this version";
     return html_report(report);
   }
 

@@ -75,7 +75,7 @@ std::string difference_of_histories(std::string_view stored, std::string_view re
                          now.empty() ? "missing" : now);
     }
   }
-  return repeated.empty() ? "" : "history.jsonl ends before the history does";
+  return repeated.empty() ? "" : "the stored history.jsonl is shorter than the replayed history";
 }
 
 // Two runs of this very program, step by step.
@@ -95,19 +95,17 @@ ExitCode explain_difference(const StoredRun& stored, const std::string& what) {
     return ExitCode::unknown;
   }
   if (stored.digest.empty() || !stored.interrupted.empty()) {
-    fmt::print("{}: the stored run was cut short ({}), and when it is repeated it goes on\n",
-               folder,
-               stored.interrupted.empty() ? "it left no record of its end"
-                                          : visible_line(stored.interrupted));
+    fmt::print(
+        "{}: the stored run was cut short ({}), and the replay continues past that point\n", folder,
+        stored.interrupted.empty() ? "its end was not recorded" : visible_line(stored.interrupted));
     return ExitCode::unknown;
   }
-  fmt::print("{}: another run: {}\n", folder, visible(what));
+  fmt::print("{}: the replay differs from the stored run: {}\n", folder, visible(what));
   const std::string difference = difference_between_two(stored);
   if (difference.empty()) {
     fmt::print(
-        "two runs of this program agree with each other, in every step and every draw: the stored "
-        "run was made by another build of faultrig {} or of the target, or its folder was "
-        "changed\n",
+        "two fresh replays are identical, so the program is deterministic; the stored run came "
+        "from a different build of faultrig {} or of the target, or its folder was modified\n",
         version_text);
   } else {
     fmt::print("{}\n", visible(difference));
@@ -118,11 +116,11 @@ ExitCode explain_difference(const StoredRun& stored, const std::string& what) {
 ExitCode compare_two(const StoredRun& stored) {
   const std::string difference = difference_between_two(stored);
   if (difference.empty()) {
-    fmt::print("{}: two runs agree in every step and every draw\n",
+    fmt::print("{}: two replays are identical in every step and every random choice\n",
                visible_line(stored.folder.string()));
     return ExitCode::valid;
   }
-  fmt::print("{}: two runs of one seed differ\n{}\n", visible_line(stored.folder.string()),
+  fmt::print("{}: two runs with the same seed differ\n{}\n", visible_line(stored.folder.string()),
              visible(difference));
   return ExitCode::anomaly;
 }

@@ -47,8 +47,9 @@ ExitCode run_command(const RunFlags& flags) {
   }
   if (!traits_of(experiment.plan.backend).is_deterministic) {
     if (flags.search) return run_hunt(std::move(experiment), flags);
-    throw UsageError("--seeds and --until-anomaly are for runs that repeat",
-                     "add --backend sim or machine; live runs have --attempts and --search");
+    throw UsageError(
+        "--seeds and --until-anomaly need a deterministic backend",
+        "add --backend sim or --backend vm, or use --attempts or --search for live runs");
   }
   const auto runner = make_runner(std::move(experiment), output, flags.threads.value_or(1));
   return runner->host(

@@ -90,7 +90,7 @@ struct Running {
 }  // namespace
 
 live::WebAnswer not_found(const std::string& words) {
-  live::WebAnswer answer = html(message_page("Nothing here", words));
+  live::WebAnswer answer = html(message_page("Not found", words));
   answer.status = 404;
   return answer;
 }
@@ -115,7 +115,7 @@ live::WebAnswer RunsSite::compare(const live::UrlTarget& target) {
   const fs::path b = summaries_.folder_of(value_of(target, "b"));
   if (a.empty() || b.empty()) {
     return html(
-        message_page("Which two?", "Choose a run in each of the two columns, then compare."));
+        message_page("Select two runs", "Choose a run in each of the two columns, then compare."));
   }
   return html(comparison_page(summaries_.one(a), summaries_.one(b)));
 }
@@ -155,11 +155,11 @@ live::WebAnswer page_of(const fs::path& run, bool is_running) {
     return answer;
   }
   if (!has_page) {
-    return html(message_page(
-        run.filename().string(),
-        fmt::format("This run has no page: it was cut short. `faultrig check --html page.html {}` "
-                    "judges what it recorded.",
-                    run.string())));
+    return html(
+        message_page(run.filename().string(),
+                     fmt::format("This run has no report because it was cut short. To check what "
+                                 "it recorded, run `faultrig check --html report.html {}`.",
+                                 run.string())));
   }
   live::WebAnswer answer = html(read_file(run / "report.html"));
   answer.policy = policy_of(answer.body);

@@ -139,8 +139,8 @@ void summarise(const std::vector<SelftestRow>& rows, Clock::duration took) {
     unknown += row.control_unknown;
   }
   fmt::print(
-      "\n{} of {} planted bugs found in {:.1f} s; the clean target: {} runs valid, {} false "
-      "alarms, {} that tested too little\n",
+      "\n{} of {} planted bugs found in {:.1f} s; without planted bugs: {} runs valid, {} false "
+      "alarms, {} unknown\n",
       found, rows.size(), std::chrono::duration<double>(took).count(), control, alarms, unknown);
 }
 

@@ -15,13 +15,14 @@ namespace faultrig {
 ExitCode serve_command(const ServeFlags& flags) {
   if (!std::filesystem::is_directory(flags.runs_folder)) {
     throw UsageError(fmt::format("there is no folder `{}`", flags.runs_folder),
-                     "name the folder of the runs by --runs");
+                     "use --runs to give the folder that contains the runs");
   }
   RunsSite site(flags.runs_folder);
   live::WebServer server(flags.port,
                          [&](const live::UrlTarget& target) { return site.answer(target); });
   const Interruption interruption;
-  fmt::print("{} shows the runs in {}; Ctrl-C ends it\n", server.address(), flags.runs_folder);
+  fmt::print("{} shows the runs in {}; press Ctrl-C to stop\n", server.address(),
+             flags.runs_folder);
   std::fflush(stdout);
   server.serve([&] { return interruption.cancellation().is_requested(); });
   return ExitCode::valid;

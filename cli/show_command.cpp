@@ -44,8 +44,8 @@ fs::path page_of(const ShowFlags& flags) {
   if (page.extension() == ".html" && fs::exists(page, missing)) {
     return fs::canonical(page, missing);
   }
-  throw UsageError(fmt::format("{} has no page", run.string()),
-                   "name a run folder, as `faultrig list runs` shows them");
+  throw UsageError(fmt::format("{} has no report", run.string()),
+                   "give a run folder; `faultrig list runs` lists them");
 }
 
 }  // namespace
@@ -57,12 +57,13 @@ ExitCode show_command(const ShowFlags& flags) {
   const std::string program = browser();
   if (program.empty()) {
     fmt::print(stderr,
-               "there is no display here to open it on; `faultrig serve` shows runs on 127.0.0.1, "
-               "which ssh -L brings to your machine\n");
+               "there is no display to open it on; run `faultrig serve` and forward its port to "
+               "your computer with ssh -L\n");
     return ExitCode::valid;
   }
   if (opens(program, page)) return ExitCode::valid;
-  throw EnvironmentError("cannot open the page with", program, 0, "BROWSER names another program");
+  throw EnvironmentError("cannot open the report with", program, 0,
+                         "set BROWSER to another program");
 }
 
 }  // namespace faultrig

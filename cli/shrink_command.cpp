@@ -31,7 +31,7 @@ void store_core(const Trial& kept) {
   std::string lines;
   for (const Event& event : events_of(proof->core)) lines += to_json_line(event) + "\n";
   write_file(kept.folder / "core.jsonl", lines);
-  fmt::print("  the {} operations that prove it: {}/core.jsonl, drawn in core.txt\n",
+  fmt::print("  minimal counterexample of {} operations: {}/core.jsonl, drawn in core.txt\n",
              proof->core.size(), visible_line(kept.folder.string()));
 }
 
@@ -41,8 +41,8 @@ ExitCode refuse_to_shrink(const StoredRun& stored) {
     return ExitCode::unknown;
   }
   throw UsageError(
-      fmt::format("`{}` does not fail, so there is nothing to shrink", stored.folder.string()),
-      "name the folder of a run whose verdict is invalid");
+      fmt::format("`{}` did not fail, so there is nothing to shrink", stored.folder.string()),
+      "give the folder of an invalid run");
 }
 
 // Simulations find smaller runs so often that only a terminal shows them, in one line.
@@ -82,7 +82,7 @@ ExitCode shrink_command(const ShrinkFlags& flags) {
 
   const Trial original = runner->restore(stored, false, cancellation);
   if (original.was_cancelled) {
-    fmt::print("{}: {} before the run had failed once more, which comes first\n", name,
+    fmt::print("{}: {} before the failure was reproduced, so shrinking did not start\n", name,
                cancellation.reason().why);
     return unfinished();
   }
@@ -91,7 +91,7 @@ ExitCode shrink_command(const ShrinkFlags& flags) {
   const Shrunk shrunk = shrink_with_progress(*runner, original, *failure, flags, cancellation);
   const std::string why = shrunk.was_cancelled ? cancellation.reason().why : "the seeds ran out";
   if (!shrunk.best) {
-    fmt::print("{}: {} before anything could be left out of {} ({} runs)\n", name, why,
+    fmt::print("{}: {} before anything could be removed from {} ({} runs)\n", name, why,
                failure->name(), shrunk.runs);
     return is_simulated ? ExitCode::anomaly : unfinished();  // a simulation has just failed again
   }
@@ -106,7 +106,7 @@ ExitCode shrink_command(const ShrinkFlags& flags) {
              is_simulated ? operations : "",
              shrunk.was_cancelled ? fmt::format(" ({}: smaller ones may exist)", why) : "");
   for (const FaultRecord& fault : shrunk.replaced) {
-    fmt::print("  a partition that cuts off {} does the work of {}\n",
+    fmt::print("  a partition that isolates {} has the same effect as {}\n",
                visible_line(fmt::format("{}", fmt::join(fault.targets, " "))), fault.kind);
   }
   store_core(kept);

@@ -49,12 +49,13 @@ const std::vector<host::Flag>& flags() {
   static const std::vector<host::Flag> all = {
       {"node", "NAME", "this node's name", true},
       {"peers", "NAME=ADDRESS:PORT,...", "all nodes, this one included", true},
-      {"data", "DIR", "folder for what must survive; made when missing", true},
+      {"data", "DIR", "folder for persistent data; created if it does not exist", true},
       {"trace", "FILE", "append trace lines to this file", false},
-      {"seed", "N", "what `init` says of chance (0)", false},
+      {"seed", "N", "random seed passed in `init` (0)", false},
       {"bugs", "NAME,...", "planted bugs to switch on", false},
-      {"workload", "NAME", "what clients do", false},
-      {"init", "FORM", "which `init` it gets first: documented, or stepped (the default)", false},
+      {"workload", "NAME", "name of the workload", false},
+      {"init", "FORM", "which `init` message to send first: documented, or stepped (the default)",
+       false},
   };
   return all;
 }
@@ -62,7 +63,8 @@ const std::vector<host::Flag>& flags() {
 // Options may be many, and their values are JSON or plain text.
 void add_option(const std::string& text, std::map<std::string, Value>& options) {
   const auto equals = text.find('=');
-  if (equals == std::string::npos) throw UsageError(fmt::format("`--option {}` has no =", text));
+  if (equals == std::string::npos)
+    throw UsageError(fmt::format("`--option {}` must have the form NAME=VALUE", text));
   Value& value = options[text.substr(0, equals)];
   try {
     value = parse_json(text.substr(equals + 1));
@@ -83,8 +85,7 @@ Arguments read_arguments(const std::vector<std::string>& words) {
     }
   }
   const host::Flags given(flags(), own);
-  if (at + 1 >= words.size())
-    throw UsageError("the program is missing", "it comes last, behind --");
+  if (at + 1 >= words.size()) throw UsageError("the program is missing", "put it last, after --");
   arguments.command.assign(words.begin() + static_cast<std::ptrdiff_t>(at) + 1, words.end());
   arguments.host.self = given.text("node");
   arguments.host.peers = given.peers("peers");
@@ -146,7 +147,7 @@ Message first_message(const std::string& line, const NodeName& self) {
     const auto* effect = std::get_if<Effect>(&said);
     const auto* send = effect == nullptr ? nullptr : std::get_if<SendEffect>(effect);
     if (send != nullptr) return send->message;
-    throw live::ProtocolBreach("the first that it says is not init_ok");
+    throw live::ProtocolBreach("its first message is not init_ok");
   }
 }
 
@@ -163,8 +164,8 @@ Met meet(live::ProgramPool& pool, const Arguments& arguments, InitForm form) {
   process->ask(init_line(form, arguments), {time_to_start, time_to_start});
   if (!process->speaks_by(live::ProgramProcess::Clock::now() + time_without_remark)) {
     host::log_line(arguments.host.self,
-                   fmt::format("the program has said nothing for {} s: it answers `init` with "
-                               "init_ok, and flushes its output after every line",
+                   fmt::format("the program has printed nothing for {} s; it must reply to `init` "
+                               "with init_ok and flush its output after every line",
                                time_without_remark.count()));
   }
   return hear_first_line(std::move(process), arguments.host.self);
@@ -184,7 +185,7 @@ Met meet(live::ProgramPool& pool, const Arguments& arguments) {
   } catch (const std::exception& failure) {
     if (!may_like_the_other_form(failure)) throw;
     host::log_line(arguments.host.self,
-                   fmt::format("upon `init`: {}; it is started again and gets one {} `stepped`",
+                   fmt::format("after `init`: {}; restarting it with an `init` {} `stepped`",
                                failure.what(), begins_documented ? "with" : "without"));
     try {
       return meet(pool, arguments, begins_documented ? InitForm::stepped : InitForm::documented);

@@ -41,7 +41,7 @@ Asked read_asked(const std::string& texts, const RunPlan& plan) {
     std::ranges::move(more, std::back_inserter(asked.rules));
   }
   if (asked.rules.empty()) {
-    throw UsageError("--rules names no rule", "for example --rules raft; docs/rules.md has more");
+    throw UsageError("--rules does not contain any rule", "try --rules raft, or see docs/rules.md");
   }
   if (has_manifest) return asked;
   try {
@@ -136,7 +136,7 @@ Verdict judge_logs(const std::vector<std::string>& files, const std::string& rul
   for (const std::string& file : sorted) {
     if (!fs::is_regular_file(file)) {
       throw UsageError(fmt::format("--rules: there is no log {}", file),
-                       "name a run folder, or the log of each node");
+                       "give a run folder, or one log file per node");
     }
     take_log(file, asked.manifest, patterns, judge, line_number);
   }

@@ -48,7 +48,7 @@ std::string text_of_suite(const SuiteFlags& flags) {
   try {
     return read_file(flags.file);
   } catch (const EnvironmentError& error) {
-    throw UsageError(error.what(), "name the file of a suite; `faultrig init` writes one");
+    throw UsageError(error.what(), "give a suite file, or create one with `faultrig init`");
   }
 }
 
@@ -117,7 +117,7 @@ std::vector<Cell> cells_of_shard(const SuiteFlags& flags, std::vector<Cell> cell
   SuiteResults times;
   if (shard.way == Shard::Way::balanced) {
     if (flags.earlier.empty()) {
-      throw UsageError("balanced shards need the times of an earlier suite",
+      throw UsageError("balanced shards need the timings of an earlier suite",
                        "add --times suite.json, the same file for all shards");
     }
     times = results_in_file(flags.earlier);
@@ -127,11 +127,10 @@ std::vector<Cell> cells_of_shard(const SuiteFlags& flags, std::vector<Cell> cell
 
 std::string why_nothing(const SuiteFlags& flags, const Suite& suite) {
   if (suite.cells.empty() && suite.skipped.empty()) {
-    return fmt::format("an axis of the matrix of {} is empty", flags.file);
+    return fmt::format("the matrix in {} has an empty axis", flags.file);
   }
   if (suite.cells.empty()) {
-    return fmt::format("the exceptions of {} leave out all {} cells", flags.file,
-                       suite.skipped.size());
+    return fmt::format("the exceptions in {} skip all {} cells", flags.file, suite.skipped.size());
   }
   const std::string which =
       fmt::format("none of the {} cells of {}", suite.cells.size(), flags.file);
@@ -148,7 +147,7 @@ SuiteFolder folder_for(const SuiteFlags& flags, const Suite& suite) {
   const std::string name = folder_name(suite);
   if (flags.resume) {
     if (auto folder = SuiteFolder::resume(flags.results_folder, name, head, live::lock_folder)) {
-      fmt::print(stderr, "going on in {}; finished before: {}\n", folder->path().string(),
+      fmt::print(stderr, "resuming in {}; already finished: {}\n", folder->path().string(),
                  counted(folder->finished().size(), "cell"));
       return std::move(*folder);
     }
@@ -220,7 +219,7 @@ ExitCode suite_command(const SuiteFlags& flags) {
   const bool is_whole = interruption.empty() && written == ExitCode::valid;
   if (is_whole) folder.close();
   say_suite(results, folder.path(), flags.quiet);
-  if (!is_whole) fmt::print(stderr, "the same command with --resume goes on from here\n");
+  if (!is_whole) fmt::print(stderr, "to continue, run the same command with --resume\n");
   return worse(static_cast<ExitCode>(results.exit_code), written);
 }
 

@@ -112,11 +112,10 @@ std::vector<PlannedCell> plan_cells(const Suite& suite, const std::vector<Cell>&
     refusals.resize(shown_refusals);
     refusals.push_back(fmt::format("... and {} more", count - shown_refusals));
   }
-  throw UsageError(
-      fmt::format("{} of the suite's combinations cannot run. Correct them, or leave them out by "
-                  "[[matrix.except]] with skip = \"the reason\".\n  {}",
-                  count, fmt::join(refusals, "\n  ")),
-      "", suite.file, 1, 1);
+  throw UsageError(fmt::format("{} of the suite's combinations cannot run. Fix them, or skip them "
+                               "in [[matrix.except]] with skip = \"the reason\".\n  {}",
+                               count, fmt::join(refusals, "\n  ")),
+                   "", suite.file, 1, 1);
 }
 
 void give_seed(PlannedCell& cell, std::uint64_t suite_seed) {

@@ -107,13 +107,13 @@ SuiteResults results_in_file(const std::filesystem::path& path) {
   const std::filesystem::path file = results_file(path);
   if (file.filename() == "suite.json" && is_unfinished(file.parent_path())) {
     throw UsageError(
-        fmt::format("the suite in {} was killed before its end", file.parent_path().string()),
-        "the command that began it goes on with --resume");
+        fmt::format("the suite in {} was killed before it finished", file.parent_path().string()),
+        "to continue it, run the same command with --resume");
   }
   try {
     return read_suite_json(read_file(file), file.string());
   } catch (const EnvironmentError& error) {
-    throw UsageError(error.what(), "name the suite.json that a suite wrote, or its folder");
+    throw UsageError(error.what(), "give a suite.json, or the folder that contains it");
   }
 }
 
@@ -155,7 +155,7 @@ void say_suite(const SuiteResults& results, const std::filesystem::path& folder,
   if (problems.size() > told_problems) {
     fmt::print("  ... and {} other problems\n", problems.size() - told_problems);
   }
-  if (!bad.empty()) fmt::print("\nThe page of all cells: {}\n", (folder / "index.html").string());
+  if (!bad.empty()) fmt::print("\nFull report: {}\n", (folder / "index.html").string());
   std::fflush(stdout);
 }
 

@@ -68,26 +68,30 @@ Expectation read_expectation(const Options& options, Expectation expectation) {
     const std::size_t name = text.find_first_not_of(": ", word.size());
     expectation.anomaly = name == std::string::npos ? "" : text.substr(name);
     if (!expectation.is_anomaly && !expectation.anomaly.empty()) {
-      throw options.error("expect", "a valid run has no anomaly to name", "write \"valid\"");
+      throw options.error("expect", "an expected verdict of valid cannot name an anomaly",
+                          "write \"valid\"");
     }
   }
   expectation.attempts = static_cast<std::uint64_t>(options.integer(
       "attempts", static_cast<std::int64_t>(expectation.attempts), 1, most_attempts));
   if (options.has("attempts") && !expectation.is_anomaly) {
-    throw options.error("attempts", "only an expected anomaly can take several seeds",
+    throw options.error("attempts",
+                        "`attempts` only applies to cells that are expected to be invalid",
                         "add expect = \"invalid\"");
   }
   expectation.quarantine = options.text("quarantine", expectation.quarantine);
   expectation.until = options.text("until", expectation.until);
   if (options.has("quarantine") && expectation.quarantine.empty()) {
-    throw options.error("quarantine", "a quarantine needs a reason", "say what is waited for");
+    throw options.error("quarantine", "a quarantine needs a reason",
+                        "describe the problem that is waiting for a fix");
   }
   if (options.has("until") && !is_day(expectation.until)) {
-    throw options.error("until", fmt::format("`until` is \"{}\", no day", expectation.until),
-                        "write it like 2027-03-01");
+    throw options.error(
+        "until", fmt::format("`until` is \"{}\", which is not a valid date", expectation.until),
+        "use the form 2027-03-01");
   }
   if (!expectation.until.empty() && expectation.quarantine.empty()) {
-    throw options.error("until", "`until` ends a quarantine, and there is none",
+    throw options.error("until", "`until` can only be used with `quarantine`",
                         "add quarantine = \"the reason\"");
   }
   expectation.floors = read_floors(options, expectation.floors);
@@ -190,8 +194,7 @@ class Exception {
       seed_ = seed.is_string() ? seed.as_string() : seed.to_string();
     }
     if (options_.has("skip") && options_.text("skip", "").empty()) {
-      throw options_.error("skip", "a cell that is left out needs a reason",
-                           "write skip = \"the reason\"");
+      throw options_.error("skip", "a skipped cell needs a reason", "write skip = \"the reason\"");
     }
     read_expectation(options_, {true, "", "any", "", {}});  // refuses what it cannot read
   }
@@ -218,7 +221,7 @@ class Exception {
                  fmt::format("did you mean `{}`?", nearest))
           .what();
     }
-    return has_profiles ? "" : options_.error("", "this exception is about no cell").what();
+    return has_profiles ? "" : options_.error("", "this exception does not match any cell").what();
   }
   std::string skip() const { return options_.text("skip", ""); }
   Expectation apply(const Expectation& before) const { return read_expectation(options_, before); }
@@ -294,7 +297,7 @@ void add_cells(const TomlTable& matrix, const Options& run, const Floors& floors
             axis(plain, "faults"),  axis(plain, "backends"), options_axis(matrix, suite.file),
             seeds_axis(plain)};
   if (!plain.has("targets") && !plain.has("plans")) {
-    throw UsageError("the matrix names no target", "add targets = [\"./target.toml\"]", suite.file,
+    throw UsageError("the matrix has no targets", "add targets = [\"./target.toml\"]", suite.file,
                      std::max(1, matrix.line), std::max(1, matrix.column));
   }
   if (axes.combinations() > most_cells - std::min(most_cells, suite.cells.size())) {

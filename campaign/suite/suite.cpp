@@ -91,8 +91,9 @@ void read_head(const TomlTable& root, Suite& suite) {
     suite.name.resize(std::min<std::size_t>(suite.name.size(), 40));
   }
   if (suite.name.empty() || suite.name.size() > 40 || !is_run_name(suite.name)) {
-    throw head.error("name", fmt::format("`suite.name` is \"{}\", but names a folder", suite.name),
-                     "use up to 40 letters, digits, - and _");
+    throw head.error(
+        "name", fmt::format("`suite.name` is \"{}\", which is not a valid folder name", suite.name),
+        "use up to 40 letters, digits, - and _");
   }
 }
 
@@ -100,8 +101,8 @@ void refuse_twins(const Suite& suite) {
   std::set<std::string_view> ids;
   for (const Cell& cell : suite.cells) {
     if (ids.insert(cell.id).second) continue;
-    throw UsageError(fmt::format("two cells are called {}", cell.id),
-                     "take one of them out, or tell them apart by an axis", suite.file, 1, 1);
+    throw UsageError(fmt::format("two cells have the id {}", cell.id),
+                     "remove one of them, or make them differ on an axis", suite.file, 1, 1);
   }
 }
 

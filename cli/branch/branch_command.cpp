@@ -35,8 +35,8 @@ class Branching {
         original_(runner_->restore(stored, true, {})),
         failure_(failure_of(original_.result.findings)) {
     if (!original_.run.record.ready || !original_.run.record.main_ended) {
-      throw UsageError(fmt::format("`{}` ended before clients had been served", name_),
-                       "name a run that came to its end");
+      throw UsageError(fmt::format("`{}` ended before any client request was served", name_),
+                       "choose a run that finished");
     }
     past_ = past_of(*runner_, original_);
     const bool is_simulated = runner_->traits().is_simulated;
@@ -51,8 +51,8 @@ class Branching {
   // The moment that decided the run, and the faults; told here, in its story and on its page.
   ExitCode find_turning_point() {
     if (!failure_) {
-      throw UsageError(fmt::format("`{}` does not fail, so nothing decided it", name_),
-                       "--at TIME tries what else could have become of it");
+      throw UsageError(fmt::format("`{}` did not fail, so there is no failure to locate", name_),
+                       "use --at TIME to explore other outcomes from a given moment");
     }
     const TryFuture try_future = [this](const Future& future) -> std::optional<bool> {
       const Trial trial = run(future);
@@ -62,8 +62,8 @@ class Branching {
     const TurningPoint point = turning_point(past_, try_future, options_);
     clear_line();
     if (point.was_stopped) {
-      fmt::print("{}: {} after {} futures; --budget gives it more time\n", name_, why_stopped(),
-                 point.futures);
+      fmt::print("{}: {} after {} branches; raise --budget to give it more time\n", name_,
+                 why_stopped(), point.futures);
       return options_.cancellation.is_by_signal() ? ExitCode::interrupted : ExitCode::unknown;
     }
     const std::vector<std::string> words = sentences(point, past_, failure_->name());
@@ -71,7 +71,7 @@ class Branching {
     for (const std::string& sentence : words) fmt::print("{}", wrapped(sentence, "  "));
     if (!point.at_end.is_all()) return ExitCode::unknown;
     tell_in_reports(folder_, words);
-    if (!flags_.quiet) fmt::print("  The same stands in its story.txt and on its page.\n");
+    if (!flags_.quiet) fmt::print("  This is also in the run's story.txt and in its report.\n");
     return ExitCode::anomaly;
   }
 
@@ -101,14 +101,14 @@ class Branching {
       other_seed = future.seed;
     });
     clear_line();
-    fmt::print("{} from {} on{}: {} futures fail\n", name_, seconds(first.at), change_words(),
-               to_string(Share{failed, tried}));
+    fmt::print("{}, branching at {}{}: {} branches fail\n", name_, seconds(first.at),
+               change_words(), to_string(Share{failed, tried}));
     for (const auto& [anomaly, count] : anomalies) fmt::print("  {} x {}\n", count, shown(anomaly));
-    if (unknown > 0) fmt::print("  {} x nobody knows\n", unknown);
-    if (!why_stopped().empty()) fmt::print("  {}: not all were tried\n", why_stopped());
+    if (unknown > 0) fmt::print("  {} x unknown\n", unknown);
+    if (!why_stopped().empty()) fmt::print("  {}: some branches were not run\n", why_stopped());
     if (options_.cancellation.is_by_signal()) return ExitCode::interrupted;
     if (other) {
-      fmt::print("one that {}:\n", failure_ ? "does not fail" : "fails");
+      fmt::print("a branch that {}:\n", failure_ ? "does not fail" : "fails");
       std::fflush(stdout);
       runner_->keep(*other);
     }
@@ -150,8 +150,8 @@ class Branching {
     if (fault != past_.faults.end()) {
       return static_cast<std::size_t>(fault - past_.faults.begin());
     }
-    throw UsageError(fmt::format("--without {}: `{}` has no fault of that number", id, name_),
-                     fmt::format("it has {}, numbered from 1 in their order",
+    throw UsageError(fmt::format("--without {}: `{}` has no fault with that number", id, name_),
+                     fmt::format("it has {}, numbered from 1 in the order they were injected",
                                  counted(past_.faults.size(), "fault")));
   }
 
@@ -162,13 +162,14 @@ class Branching {
     const Time at = parse_duration(*flags_.at, "--at");
     if (at < past_.begun || at > past_.ended) {
       throw UsageError(
-          fmt::format("--at {} is outside the time in which clients asked", *flags_.at),
-          fmt::format("that was from {} to {}", seconds(past_.begun), seconds(past_.ended)));
+          fmt::format("--at {} is outside the period in which clients sent requests", *flags_.at),
+          fmt::format("choose a time between {} and {}", seconds(past_.begun),
+                      seconds(past_.ended)));
     }
     if (flags_.without && at > start) {
-      throw UsageError(
-          fmt::format("--without {}: that fault had struck by {}", *flags_.without, *flags_.at),
-          fmt::format("it started at {}", seconds(start)));
+      throw UsageError(fmt::format("--without {}: that fault had already been injected at {}",
+                                   *flags_.without, *flags_.at),
+                       fmt::format("it started at {}", seconds(start)));
     }
     return at;
   }

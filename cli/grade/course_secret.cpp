@@ -24,8 +24,9 @@ void derive_hidden_seeds(Lab& lab, const std::string& secret_file) {
         "make one with `head -c 24 /dev/urandom | base64 >FILE`");
   }
   if (lab.seeds.size() == lab.public_seeds) {
-    throw UsageError(fmt::format("the lab `{}` has no hidden seeds to replace", lab.name),
-                     "its hidden.toml says how many there are; the student edition has none");
+    throw UsageError(
+        fmt::format("the lab `{}` has no hidden seeds to replace", lab.name),
+        "hidden seeds are set in hidden.toml, which the student edition does not include");
   }
   // A seed selects a schedule by its remainder. It stays below 2^53, which JSON readers can hold.
   constexpr std::uint64_t max_seed = std::uint64_t{1} << 53, max_period = std::uint64_t{1} << 30;
@@ -52,7 +53,7 @@ void warn_of_public_seeds(const Lab& lab, const GradingTools& tools) {
   }
   fmt::print(stderr,
              "warning: anybody can read this lab's hidden seeds, because they ship with faultrig; "
-             "--secret FILE derives others for your course\n");
+             "use --secret FILE to derive different ones for your course\n");
 }
 
 }  // namespace faultrig

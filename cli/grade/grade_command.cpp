@@ -35,7 +35,7 @@ namespace fs = std::filesystem;
 void make_results_folder(const fs::path& folder) {
   std::error_code error;
   fs::create_directories(folder, error);
-  if (error) throw EnvironmentError("cannot make the folder", folder.string(), error.value());
+  if (error) throw EnvironmentError("cannot create the folder", folder.string(), error.value());
 }
 
 // There is a whole file at every moment, for those who look.
@@ -74,7 +74,7 @@ void say_items(const Grade& grade) {
 std::uint64_t seed_of(const std::string& text) {
   const SeedRange seeds = read_seed_range(text, "--seed", most_lab_seeds);
   if (seeds.count() == 1) return seeds.first;
-  throw UsageError("--seed names one seed", "without it all seeds of the lab are run");
+  throw UsageError("--seed takes a single seed", "omit it to run all of the lab's seeds");
 }
 
 ExitCode code_of_grades(const std::vector<Grade>& grades) {
@@ -138,8 +138,9 @@ ExitCode show_program(const Lab& lab, const LabItem& item, const ClassWork& work
 // One run, stored like any other: to be looked at, replayed and shrunk.
 ExitCode show_run(const Lab& lab, const GradeFlags& flags, const GradingTools& tools) {
   if (flags.items.size() != 1 || flags.work.size() != 1) {
-    throw UsageError("--seed shows one run of one item",
-                     "name one folder and one --item, as the grade of a lost item does");
+    throw UsageError(
+        "--seed needs exactly one submission and one item",
+        "give one folder and one --item, as in the command printed for an invalid item");
   }
   const auto item = std::find_if(lab.items.begin(), lab.items.end(),
                                  [&](const LabItem& one) { return one.id == flags.items[0]; });
@@ -177,7 +178,7 @@ class ClassProgress {
     if (!was_judged || done_ == all_) return;
     const auto spent = std::chrono::duration<double>(machine_time() - began_).count();
     const double left = spent / static_cast<double>(judged_) * static_cast<double>(all_ - done_);
-    fmt::print(stderr, "{} of {} graded, some {:.0f} min left\n", done_, all_,
+    fmt::print(stderr, "{} of {} graded, about {:.0f} min left\n", done_, all_,
                std::ceil(left / 60));
   }
 
@@ -217,17 +218,17 @@ ExitCode grade_command(const GradeFlags& flags) {
   if (flags.seeds) lab.seeds = read_seed_range(*flags.seeds, "--seeds", most_lab_seeds).all();
   const std::vector<ClassWork> works = name_work(flags.work);
   if (!flags.gradescope.empty() && works.size() != 1) {
-    throw UsageError("--gradescope is for one submission",
-                     "each has its results.json in the results folder");
+    throw UsageError("--gradescope needs a single submission",
+                     "each submission already gets its own results.json in the results folder");
   }
   if (!flags.control_group.empty() && lab.tests) {
-    throw UsageError("--control-group is for submissions that are programs",
-                     "this lab grades tests: leave it out");
+    throw UsageError("--control-group only applies to submissions that are programs",
+                     "this lab grades students' tests, so remove the flag");
   }
   if (flags.control_group.empty() && !flags.quiet && !lab.tests) {
     fmt::print(stderr,
-               "memory is limited for each process of a submission, not for all of them together; "
-               "--control-group does that\n");
+               "the memory limit applies to each process separately; use --control-group to limit "
+               "a submission's total memory\n");
   }
   // Gradescope shows its results to the student, who has to hear why there are none.
   if (!lab.tests && flags.gradescope.empty()) refuse_without_tools(lab, works, tools);

@@ -41,8 +41,8 @@ std::vector<ClassWork> write_solutions(const Lab& lab, const std::vector<LabSolu
     const fs::path from = (fs::path(lab.folder) / "solutions" / solution.folder).lexically_normal();
     if (!fs::is_directory(from)) {
       throw UsageError(
-          fmt::format("the solution `{}` is not there: {}", solution.name, from.string()), "", file,
-          solution.line, 1);
+          fmt::format("the solution `{}` was not found: {}", solution.name, from.string()), "",
+          file, solution.line, 1);
     }
     const fs::path folder = to / solution.name;
     fs::remove_all(folder);
@@ -106,7 +106,7 @@ class LabCheck {
       for (const ItemGrade& item : grades_[i].items) {
         if (!is_right(i) || item.standing == ItemStanding::lost || item.seeds >= item.asked)
           continue;
-        lines.push_back(fmt::format("item `{}` was judged with {} of {} seeds for `{}`: {}",
+        lines.push_back(fmt::format("item `{}` was checked with {} of {} seeds for `{}`: {}",
                                     item.id, item.seeds, item.asked, solutions_[i].name,
                                     fmt::join(item.for_staff, "; ")));
       }
@@ -199,8 +199,8 @@ ExitCode lab_check_command(const LabFlags& flags) {
   for (const LabItem& item : lab.items) items.push_back(item.id);
   const fs::path file = fs::path(lab.folder) / "solutions.toml";
   if (!fs::exists(file)) {
-    throw UsageError("the lab has no solutions.toml, by which it could be tried",
-                     "docs/grading.md says what belongs there", file.string());
+    throw UsageError("the lab cannot be validated because it has no solutions.toml",
+                     "see docs/grading.md for the format of that file", file.string());
   }
   auto solutions = read_solutions(read_file(file), file.string(), items);
   keep_named(flags.solutions, solutions);
@@ -219,7 +219,7 @@ ExitCode lab_check_command(const LabFlags& flags) {
   std::error_code ignored;
   fs::remove_all(folder, ignored);
   if (!not_tried.empty()) return ExitCode::unknown;
-  fmt::print("\nthe lab is fair to its {} solutions\n", solutions.size());
+  fmt::print("\nthe lab grades its {} solutions as expected\n", solutions.size());
   return ExitCode::valid;
 }
 

@@ -94,7 +94,7 @@ void refuse_without_tools(const Lab& lab, const std::vector<ClassWork>& works,
   const fs::path helper = tools.programs / confining_program;
   if (::access(helper.c_str(), X_OK) != 0) {
     throw EnvironmentError("cannot grade without", helper.string(), errno,
-                           "it belongs to faultrig: install or build all of its programs");
+                           "it is part of faultrig; install or build all of faultrig's programs");
   }
   std::map<std::string, std::vector<std::string>> needed_by;
   for (const ClassWork& work : works) {
@@ -112,9 +112,9 @@ void refuse_without_tools(const Lab& lab, const std::vector<ClassWork>& works,
   }
   const std::string remedy =
       needed_by.contains(missing_machines) ? what_machines_lack() : "install it";
-  throw EnvironmentError("cannot grade: this machine lacks",
+  throw EnvironmentError("cannot grade, because this host is missing",
                          fmt::format("{}", fmt::join(lines, "; ")), 0,
-                         remedy + ", then grade again; nobody was graded");
+                         remedy + ", then grade again; no submission was graded");
 }
 
 GroupFolder control_group_for(const Lab& lab, const std::string& above, unsigned at_once) {

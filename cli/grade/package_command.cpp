@@ -26,13 +26,13 @@ ExitCode lab_package_command(const LabFlags& flags) {
   fmt::print("{} ({:.1f} MB)\n", file, static_cast<double>(content.size()) / 1e6);
   if (flags.for_students) return ExitCode::valid;
   for (const UngradedWork& work : work_without_language(lab)) {
-    fmt::print("  {} will not be graded there: no package of the lab has `{}`\n", work.file,
-               work.program);
+    fmt::print("  {} will not be graded on Gradescope: none of the lab's packages provides `{}`\n",
+               work.file, work.program);
   }
   if (std::ranges::any_of(lab.programs, &LabProgram::has_threads)) {
     fmt::print(
-        "  work that needs a VM will not be graded there: Python threads, and Go with sockets of "
-        "its own\n");
+        "  submissions that need a VM (Python threads, or Go with its own sockets) will not be "
+        "graded on Gradescope\n");
   }
   return ExitCode::valid;
 }

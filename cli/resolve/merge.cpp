@@ -39,7 +39,7 @@ std::vector<std::string> split(std::string_view text, char separator) {
 
 std::uint64_t parse_seed(const std::string& text) {
   if (const auto seed = whole<std::uint64_t>(text)) return *seed;
-  throw UsageError(fmt::format("--seed `{}` is no whole number from 0 to {}", text, UINT64_MAX));
+  throw UsageError(fmt::format("--seed `{}` is not an integer between 0 and {}", text, UINT64_MAX));
 }
 
 // JSON where it is JSON, else plain text: 5, true, ["a"], word.
@@ -66,18 +66,17 @@ Options& options_of_table(RunPlan& plan, const std::string& table) {
   if (std::find(backends.begin(), backends.end(), table) != backends.end()) {
     return plan.backend_options.try_emplace(table, "--set", table).first->second;
   }
-  throw UsageError(
-      fmt::format("--set: unknown table `{}`", table),
-      fmt::format("tables are target, client, workload, nemesis, nemesis.FAMILY and {}; "
-                  "everything else has a flag of its own",
-                  fmt::join(backends, ", ")));
+  throw UsageError(fmt::format("--set: unknown table `{}`", table),
+                   fmt::format("the tables are target, client, workload, nemesis, nemesis.FAMILY, "
+                               "{}; all other settings have their own flags",
+                               fmt::join(backends, ", ")));
 }
 
 void apply_setting(RunPlan& plan, const std::string& setting) {
   const auto equals = setting.find('=');
   const auto dot = setting.rfind('.', equals);
   if (equals == std::string::npos || dot == std::string::npos || dot == 0) {
-    throw UsageError(fmt::format("--set {}: not of the form TABLE.KEY=VALUE", setting),
+    throw UsageError(fmt::format("--set {}: expected TABLE.KEY=VALUE", setting),
                      "for example --set nemesis.partition.duration_ms=5000");
   }
   options_of_table(plan, setting.substr(0, dot))
@@ -109,8 +108,8 @@ void apply_faults(RunPlan& plan, const std::string& faults) {
   if (plan.nemesis_options.has("scripted")) plan.nemesis_options.set("scripted", false);
   plan.faults = split(faults, ',');
   if (plan.faults.empty()) {
-    throw UsageError(fmt::format("--faults `{}` names no fault", faults),
-                     "`faultrig list faults` shows them; --faults none asks for none");
+    throw UsageError(fmt::format("--faults `{}` does not contain any fault", faults),
+                     "see `faultrig list faults`, or use --faults none to run without faults");
   }
   if (faults == "none") plan.faults.clear();
 }
@@ -130,7 +129,7 @@ void apply_flags(RunPlan& plan, const RunFlags& flags) {
   }
   if (flags.name) {
     if (!is_run_name(*flags.name)) {
-      throw UsageError(fmt::format("--name `{}` cannot name a folder", *flags.name),
+      throw UsageError(fmt::format("--name `{}` is not a valid folder name", *flags.name),
                        "use letters, digits, - and _");
     }
     plan.name = *flags.name;
@@ -155,7 +154,7 @@ void apply_flags(RunPlan& plan, const RunFlags& flags) {
   for (const std::string& setting : flags.settings) apply_setting(plan, setting);
   if (!flags.hosts) return;
   if (!traits_of(plan.backend).uses_remote_hosts)
-    throw UsageError("--hosts is for hosts that are reached by ssh", "add --backend ssh");
+    throw UsageError("--hosts only applies to the ssh backend", "add --backend ssh");
   // The stored plan repeats the run from anywhere.
   options_of_table(plan, "ssh").set("hosts_file", std::filesystem::absolute(*flags.hosts).string());
 }
@@ -189,7 +188,8 @@ std::string command_without_seed(const RunFlags& flags) {
 
 RunPlan merged_plan(const RunFlags& flags) {
   if (flags.target.empty() && flags.plan.empty()) {
-    throw UsageError("nothing to run", "name a target (faultrig run raft_kv) or a plan (--plan)");
+    throw UsageError("nothing to run",
+                     "give a target (faultrig run raft_kv) or a plan (--plan FILE)");
   }
   RunPlan plan;
   const auto backend = flags.fields.find("--backend");
@@ -203,7 +203,7 @@ RunPlan merged_plan(const RunFlags& flags) {
     plan.rate = 200;
   }
   apply_flags(plan, flags);
-  if (plan.target.empty()) throw UsageError("the plan names no target", "add target = \"...\"");
+  if (plan.target.empty()) throw UsageError("the plan has no target", "add target = \"...\"");
   understand_workload(plan);
   check_goals(plan);
   return plan;

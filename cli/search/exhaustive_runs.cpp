@@ -36,9 +36,9 @@ void refuse_wrong_bounds(const RunFlags& flags) {
   refuse_bound("--operations", bounds.operations, 1, sim::OrderSettings::most_operations);
   refuse_bound("--crashes", bounds.crashes.value_or(0), 0, most_crashes_and_timers);
   refuse_bound("--timers", bounds.timers, 0, most_crashes_and_timers);
-  refuse_bound("--most-runs", bounds.most_runs, 1, INT32_MAX);
+  refuse_bound("--max-runs", bounds.most_runs, 1, INT32_MAX);
   if (traits_of(flags.fields.at("--backend")).is_simulated) return;
-  throw UsageError("--exhaustive is for simulations", "leave --backend out");
+  throw UsageError("--exhaustive only works in simulations", "remove --backend");
 }
 
 // Three nodes and two clients, or the fewest above that which the system and the workload take.
@@ -84,8 +84,8 @@ std::string why_unfinished(const OrdersCovered& covered, const ExhaustiveStrateg
                            const Tally& tally) {
   if (tally.first_failure) return "the last one failed";
   if (tally.was_cancelled) return "it was interrupted";
-  if (!orders.difference().empty()) return "the program does not repeat";
-  if (covered.too_long == 0) return "--most-runs allows no more";
+  if (!orders.difference().empty()) return "the program is not deterministic";
+  if (covered.too_long == 0) return "--max-runs was reached";
   return fmt::format("{} had more than {} steps", counted(covered.too_long, "other"),
                      OrderTree::most_steps);
 }
@@ -100,18 +100,18 @@ void say_covered(const OrdersCovered& covered, const ExhaustiveStrategy& strateg
 
 // What `finished` does not mean.
 void say_left_out(const SmallRun& small, OrderBounds bounds) {
-  const char* title = "left out";
+  const char* title = "not tried";
   const auto say = [&](const std::string& what, const std::string& flags) {
     fmt::print("  {:<10} {}  (try {})\n", std::exchange(title, ""), what, flags);
   };
-  say("other operations, and other luck of the nodes", "--operations, --seed");
+  say("other operations, and other random choices by the nodes", "--operations, --seed");
   if (!small.ready.settings.with(0).network.reorders) {
-    say("messages that overtake others on their link", "--set sim.reorder=true");
+    say("messages reordered on a link", "--set sim.reorder=true");
   }
-  say(bounds.timers == 0 ? "timers that fire while messages are under way"
-                         : "more timers that fire while messages are under way",
+  say(bounds.timers == 0 ? "timers that fire while messages are in flight"
+                         : "more timers that fire while messages are in flight",
       fmt::format("--timers {}", bounds.timers + 1));
-  say("nodes that stay down, messages that are lost or come twice, wrong clocks", "--search");
+  say("nodes that stay down, lost or duplicated messages, clock skew", "--search");
 }
 
 }  // namespace
@@ -153,7 +153,7 @@ ExitCode run_exhaustive(const RunFlags& asked) {
     fmt::print("  {:<10} {}\n", "differs", shown(strategy.difference()));
   }
   if (validity == Validity::valid) say_left_out(small, bounds);
-  return end_campaign(*runner, tally, "the order that failed");
+  return end_campaign(*runner, tally, "the interleaving that failed");
 }
 
 }  // namespace faultrig

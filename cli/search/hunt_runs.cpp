@@ -105,14 +105,14 @@ ExitCode run_hunt(Experiment experiment, const RunFlags& flags) {
   Tally tally = run_campaign(*runner, hunt, {threads, exploring});
   if (!flags.quiet && on_terminal(stderr)) fmt::print(stderr, "\r\033[K");
   if (const std::optional<Trial>& failed = hunt.failed_smoke_test()) {
-    fmt::print("The search has stopped, because a first run without faults did not start:\n\n{}",
+    fmt::print("The search stopped because its first run, without faults, did not start:\n\n{}",
                output_of(runner->keep(*failed)));
     tally.doubt = failed->result.reason();
     tally.first_failure.reset();
     return worse(failed->result.exit_code, end_campaign(*runner, tally, ""));
   }
   if (!flags.quiet && hunt.has_findings() && !whole.is_requested()) {
-    fmt::print(stderr, "shrinking the findings; Ctrl-C prints them now\n");
+    fmt::print(stderr, "shrinking the findings; press Ctrl-C to print them now\n");
   }
   hunt.shrink_findings({threads, whole.with_budget(budget / 5)});
 

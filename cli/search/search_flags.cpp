@@ -6,22 +6,24 @@ namespace faultrig {
 
 void add_search_flags(CLI::App& run, RunFlags& flags) {
   CLI::Option* const search = run.add_flag(
-      "--search", flags.search, "Hunt for bugs in many runs that vary faults, load and options");
-  run.add_option("--budget", flags.budget, "How long --search goes on; live backends: 10m")
+      "--search", flags.search, "Search for bugs over many runs, varying faults, load and options");
+  run.add_option("--budget", flags.budget, "Time limit for --search (10m on live backends)")
       ->type_name("TIME")
       ->needs(search);
   ExhaustiveFlags& all = flags.exhaustive;
   CLI::Option* const exhaustive =
       run.add_flag("--exhaustive", all.is_asked,
-                   "Simulate a few operations with their messages in every order")
+                   "Simulate every message interleaving of a few operations")
           ->excludes("--search", "--seeds", "--until-anomaly");
   const auto add_bound = [&](const char* name, auto& bound, const char* help, const char* usual) {
     run.add_option(name, bound, help)->type_name("N")->default_str(usual)->needs(exhaustive);
   };
-  add_bound("--operations", all.operations, "Operations of all clients together", "3");
-  add_bound("--crashes", all.crashes, "Crashes at most; 0 where --faults kills nobody", "1");
-  add_bound("--timers", all.timers, "Timers at most that fire while messages are under way", "0");
-  add_bound("--most-runs", all.most_runs, "Give up after so many runs", "1000000");
+  add_bound("--operations", all.operations, "With --exhaustive: total number of operations", "3");
+  add_bound("--crashes", all.crashes, "With --exhaustive: max crashes (0 if --faults has no kills)",
+            "1");
+  add_bound("--timers", all.timers,
+            "With --exhaustive: max timers that fire while messages are in flight", "0");
+  add_bound("--max-runs", all.most_runs, "With --exhaustive: stop after this many runs", "1000000");
 }
 
 }  // namespace faultrig

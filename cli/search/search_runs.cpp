@@ -76,9 +76,10 @@ void print_coverage(const SearchStrategy& search) {
   // Good's estimate: what one run alone has shown stands for what none has shown yet.
   const double fresh = static_cast<double>(search.seen_once()) / static_cast<double>(runs);
   if (fresh >= 1) {
-    fmt::print("  {:<10} the next run would show about {:.0f} new ones: go on\n", "", fresh);
+    fmt::print("  {:<10} the next run would reach about {:.0f} new ones, so keep searching\n", "",
+               fresh);
   } else {
-    fmt::print("  {:<10} about {:.0f} of the next 100 runs would show a new one\n", "",
+    fmt::print("  {:<10} about {:.0f} of the next 100 runs would reach a new one\n", "",
                fresh * 100);
   }
   const char* title = "never";
@@ -92,7 +93,7 @@ void print_coverage(const SearchStrategy& search) {
 
 SeedRange seeds_of(const RunFlags& flags, std::uint64_t first, std::uint64_t count) {
   if (!flags.seeds) return {first, first + count - 1};
-  if (flags.seed) throw UsageError("--seed and --seeds contradict each other", "give one of them");
+  if (flags.seed) throw UsageError("--seed and --seeds cannot be combined", "use only one of them");
   return read_seed_range(*flags.seeds, "--seeds", max_seeds);
 }
 
@@ -112,12 +113,12 @@ ExitCode run_seeds(Runner& runner, const RunFlags& flags) {
   // If many seeds do not show a planted bug, the flags ask for other settings than it needs.
   if (!tally.first_failure && !plan.bugs.empty() && !plan.has_own_manifest()) {
     fmt::print(
-        "  {:<10} the planted bug did not show; `faultrig selftest --target {} --bug {}` finds "
-        "it\n",
+        "  {:<10} the planted bug was not triggered; `faultrig selftest --target {} --bug {}` "
+        "finds it\n",
         "hint", plan.target, plan.bugs.front().substr(0, plan.bugs.front().find('@')));
   }
   const std::uint64_t seed = tally.first_failure ? tally.first_failure->request.seed : 0;
-  return end_campaign(runner, tally, fmt::format("the first that failed, seed {}", seed));
+  return end_campaign(runner, tally, fmt::format("first failure, seed {}", seed));
 }
 
 ExitCode run_search(Runner& runner, const RunFlags& flags) {
@@ -141,13 +142,13 @@ ExitCode run_search(Runner& runner, const RunFlags& flags) {
       tally.unknown);
   print_tally(tally);
   if (!tally.doubt.empty()) {
-    fmt::print("  {:<10} the program does not repeat, so it cannot be searched: {}\n", "differs",
-               shown(tally.doubt, longest_difference));
+    fmt::print("  {:<10} the program is not deterministic, so it cannot be searched: {}\n",
+               "differs", shown(tally.doubt, longest_difference));
   } else if (tally.invalid == 0) {
     print_coverage(strategy);
   }
   return end_campaign(runner, tally,
-                      fmt::format("the first that failed, run {}", tally.first_failure_number));
+                      fmt::format("first failure, run {}", tally.first_failure_number));
 }
 
 }  // namespace faultrig

@@ -25,9 +25,7 @@ void read_node(const TomlTable& table, TargetManifest& manifest) {
   read_files(table, manifest);
   read_units(node, manifest);
   if (manifest.command.empty() || manifest.command.front().empty()) {
-    throw node.error("command",
-                     "`node.command` is missing: the program of one node, and its "
-                     "arguments",
+    throw node.error("command", "`node.command` is missing: the command that starts one node",
                      "for example command = [\"{bin}/my_server\", \"--listen\", "
                      "\"{address}:{port}\"]");
   }
@@ -58,12 +56,12 @@ void read_container(const Options& docker, TargetManifest& manifest) {
   recipe.dockerfile = docker.text("dockerfile", "");
   recipe.command = docker.texts("command", {});
   if (!recipe.image.empty() && !recipe.dockerfile.empty()) {
-    throw docker.error("dockerfile", "`docker.image` and `docker.dockerfile` exclude each other",
-                       "name the image that is there, or the file to build one from");
+    throw docker.error("dockerfile", "`docker.image` and `docker.dockerfile` cannot be combined",
+                       "give either an existing image or a Dockerfile to build");
   }
   if (recipe.image.empty() && recipe.dockerfile.empty() && !recipe.command.empty()) {
-    throw docker.error("command", "`docker.command` is for an image of the target's own",
-                       "name it with docker.image or docker.dockerfile");
+    throw docker.error("command", "`docker.command` needs an image",
+                       "set docker.image or docker.dockerfile");
   }
   const auto known = known_placeholders(manifest);
   for (const std::string& part : recipe.command) {
@@ -85,16 +83,16 @@ void read_options(const Options& options, TargetManifest& manifest) {
 PlantedBug read_bug(const Options& options) {
   options.expect_only({"name", "summary", "breaks", "shows", "source", "teaches", "lies"});
   PlantedBug bug;
-  bug.name = required_text(options, "name", "what `--bug` calls it");
+  bug.name = required_text(options, "name", "the name to use with `--bug`");
   bug.summary = required_text(options, "summary", "what the code does wrong, in a sentence");
-  bug.breaks = required_text(options, "breaks", "the guarantee that is lost");
+  bug.breaks = required_text(options, "breaks", "the guarantee that the bug violates");
   bug.shows = options.text("shows", "");
   bug.source = options.text("source", "");
   bug.teaches = options.text("teaches", "");
   bug.lies = options.boolean("lies", false);
   if (bug.name.find_first_of(",@ ") != std::string::npos) {
     throw options.error("name", fmt::format("`bugs.name` is \"{}\"", bug.name),
-                        "names have no comma, @ or space");
+                        "a name cannot contain a comma, @ or space");
   }
   return bug;
 }
@@ -107,9 +105,9 @@ TimePromise read_promise(const Options& table, const TargetManifest& manifest) {
   const auto unit = options.find(promise.unit);
   if (unit != options.end() && unit->second.value.is_integer()) return promise;
   throw table.error("unit",
-                    fmt::format("`{}.unit` is \"{}\", no length among the options of the target",
+                    fmt::format("`{}.unit` is \"{}\", which is not an integer option of the target",
                                 table.table(), promise.unit),
-                    "name an option of [options] that is a number of milliseconds");
+                    "choose an option from [options] whose value is in milliseconds");
 }
 
 }  // namespace
@@ -127,12 +125,12 @@ TargetManifest read_manifest(std::string_view toml, const std::string& file) {
   root.options.expect_only(keys);
   TargetManifest manifest;
   manifest.file = file;
-  manifest.name = required_text(root.options, "name", "what the system is called");
+  manifest.name = required_text(root.options, "name", "the name of the system");
   manifest.summary = root.options.text("summary", "");
   manifest.workloads = root.options.texts("workloads", {});
   if (manifest.workloads.empty()) {
     throw root.options.error("workloads",
-                             "`workloads` is missing: what clients can do with the system",
+                             "`workloads` is missing: the workloads that the system supports",
                              "for example workloads = [\"register\"]");
   }
   manifest.promises = root.options.texts("promises", {});
@@ -153,7 +151,7 @@ TargetManifest read_manifest(std::string_view toml, const std::string& file) {
     const bool twice = std::any_of(manifest.bugs.begin(), manifest.bugs.end() - 1,
                                    [&](const PlantedBug& other) { return other.name == name; });
     if (twice)
-      throw bug.options.error("name", fmt::format("planted bug `{}` is there twice", name));
+      throw bug.options.error("name", fmt::format("planted bug `{}` is declared twice", name));
   }
   return manifest;
 }
@@ -162,7 +160,7 @@ TargetManifest read_manifest_file(const std::string& path) {
   try {
     return read_manifest(read_file(path), path);
   } catch (const EnvironmentError& error) {
-    throw UsageError(error.what(), "name the path of a target.toml");
+    throw UsageError(error.what(), "give the path of a target.toml");
   }
 }
 

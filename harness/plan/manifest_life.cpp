@@ -31,8 +31,8 @@ void read_node_count(const Options& root, TargetManifest& manifest) {
                         std::ranges::all_of(nodes.as_list(), is_count) &&
                         nodes.as_list()[0] <= nodes.as_list()[1];
   if (!is_range) {
-    throw root.error("nodes", "`nodes` is no number of nodes from 1 to 99",
-                     "write nodes = 3, or nodes = [3, 7] for the fewest and the most");
+    throw root.error("nodes", "`nodes` must be a number or a range between 1 and 99",
+                     "write nodes = 3, or nodes = [3, 7] for a minimum and a maximum");
   }
   manifest.fewest_nodes = static_cast<int>(nodes.as_list()[0].as_integer());
   manifest.most_nodes = static_cast<int>(nodes.as_list()[1].as_integer());
@@ -64,7 +64,8 @@ void read_membership(const Options& options, TargetManifest& manifest) {
   if (membership.add.is_given() == membership.remove.is_given()) return;
   const char* const missing = membership.add.is_given() ? "remove" : "add";
   throw options.error("", fmt::format("`membership.{}` is missing", missing),
-                      "whoever leaves joins again at the end of the fault, and the reverse");
+                      "both `add` and `remove` are needed, because every membership change is "
+                      "undone when the fault ends");
 }
 
 }  // namespace
@@ -74,7 +75,7 @@ void read_processes(const TomlTable& node, TargetManifest& manifest) {
     const Options& options = process.plain();
     options.expect_only({"name", "command"});
     manifest.processes.push_back(
-        {required_text(options, "name", "what its lines in the log begin with"),
+        {required_text(options, "name", "the prefix for this process's log lines"),
          read_command(options, "command", manifest)});
     if (manifest.processes.back().command.empty()) {
       throw options.error("command", "`node.processes.command` is missing");
@@ -82,7 +83,7 @@ void read_processes(const TomlTable& node, TargetManifest& manifest) {
   }
   if (manifest.processes.empty()) return;
   if (!manifest.command.empty()) {
-    throw node.options.error("command", "`node.command` and [[node.processes]] exclude each other");
+    throw node.options.error("command", "`node.command` and [[node.processes]] cannot be combined");
   }
   manifest.command = manifest.processes.front().command;
 }
@@ -98,7 +99,7 @@ void read_files(const TomlTable& node, TargetManifest& manifest) {
       try {
         made.text = read_file(beside / options.text("from", ""));
       } catch (const EnvironmentError& error) {
-        throw options.error("from", error.what(), "the file lies beside the manifest");
+        throw options.error("from", error.what(), "the path is relative to the manifest");
       }
     }
     const auto known = known_placeholders(manifest);
@@ -111,14 +112,15 @@ void read_files(const TomlTable& node, TargetManifest& manifest) {
 void read_units(const Options& node, TargetManifest& manifest) {
   if (!node.has("units")) return;
   if (!manifest.command.empty()) {
-    throw node.error("units", "`node.units` and a command of the node exclude each other",
-                     "units run already; a command is started by the run");
+    throw node.error("units", "`node.units` and a node command cannot be combined",
+                     "use `units` for services that are already running, or `command` to have "
+                     "faultrig start the node");
   }
   manifest.command = {"journalctl", "--follow", "--lines=0", "--quiet", "--output=cat"};
   for (const std::string& text : node.texts("units", {})) {
     const std::string name = unit_name(text);
     if (name.empty()) {
-      throw node.error("units", fmt::format("`{}` is no name of a service", text),
+      throw node.error("units", fmt::format("`{}` is not a valid systemd service name", text),
                        "write it as `systemctl list-units --type=service` shows it");
     }
     if (std::ranges::count(manifest.units, name) > 0) continue;
@@ -138,8 +140,8 @@ void refuse_beside_units(const Options& node, const TargetManifest& manifest) {
       {!manifest.ready_log.empty(), "ready.log"}, {manifest.membership.is_given(), "membership"}};
   for (const auto& [is_given, name] : changes) {
     if (!is_given) continue;
-    throw node.error("units", fmt::format("`node.units` and `{}` exclude each other", name),
-                     "a cluster that runs already is not set up, started or emptied");
+    throw node.error("units", fmt::format("`node.units` and `{}` cannot be combined", name),
+                     "faultrig does not set up, start or wipe an existing cluster");
   }
 }
 
@@ -154,7 +156,7 @@ static void read_programs(const Options& table, TargetManifest& manifest) {
   }
   for (const std::string& name : programs.conda) {
     if (!name.starts_with('-') && name.find_first_of("/:") == std::string::npos) continue;
-    throw table.error("conda", fmt::format("`{}` is not a package of conda-forge", name));
+    throw table.error("conda", fmt::format("`{}` is not a valid conda-forge package name", name));
   }
   std::map<std::string, std::string> known = {{"manifest", ""}, {"packages", ""}};
   for (const auto& option : manifest.options.entries()) known[option.first] = "";
@@ -211,8 +213,8 @@ std::string read_expression(const Options& options, const char* name) {
   try {
     [[maybe_unused]] const LogExpression compiles(text);
   } catch (const std::invalid_argument& error) {
-    throw options.error(name, fmt::format("`{}.{}` is no regular expression: {}", options.table(),
-                                          name, error.what()));
+    throw options.error(name, fmt::format("`{}.{}` is not a valid regular expression: {}",
+                                          options.table(), name, error.what()));
   }
   return text;
 }

@@ -79,7 +79,7 @@ ManifestAction read_action(const Options& table, const TargetManifest& manifest)
   table.expect_only({"name", "on", "command", "request"});
   const std::string name = required_text(table, "name", "what plans and reports call the action");
   if (!is_run_name(name)) {
-    throw table.error("name", fmt::format("`{}` is not a valid name of an action", name),
+    throw table.error("name", fmt::format("`{}` is not a valid action name", name),
                       "use letters, digits, - and _");
   }
   if (std::ranges::count(manifest.actions, name, &ManifestAction::name) > 0) {

@@ -58,8 +58,9 @@ std::string unfilled_placeholder(const TargetManifest& manifest) {
       if (at == std::string::npos || end >= text.size()) continue;
       if (text[end] != '}' && text[end] != ':') continue;
       return fmt::format(
-          "`options.{}` has {{{}}}, which stays text: write it into the command itself", option,
-          name);
+          "`options.{}` contains {{{}}}, but placeholders in options are not expanded; put it in "
+          "the command itself",
+          option, name);
     }
   }
   return "";
@@ -80,7 +81,7 @@ std::chrono::milliseconds read_length(const Options& options, const char* name,
     const std::int64_t number = given->second.value.as_integer();
     throw options.error(name,
                         fmt::format("`{}.{}` is {} without a unit", options.table(), name, number),
-                        fmt::format("write for example \"{}s\"", number));
+                        fmt::format("add a unit, as in \"{}s\"", number));
   }
   const std::string text = options.text(name, "");
   if (text.empty()) return fallback;
@@ -126,8 +127,8 @@ std::string substitute(std::string_view text, const std::map<std::string, std::s
     }
     const std::size_t end = text.find('}');
     if (brace == '}' || end == std::string_view::npos) {
-      throw UsageError(fmt::format("a lone {} in \"{}\"", brace, text),
-                       fmt::format("write {}{} for the character itself", brace, brace));
+      throw UsageError(fmt::format("unmatched {} in \"{}\"", brace, text),
+                       fmt::format("write {}{} for a literal brace", brace, brace));
     }
     const std::string name(text.substr(1, end - 1));
     const std::size_t colon = name.find(':');
@@ -144,7 +145,7 @@ std::string substitute(std::string_view text, const std::map<std::string, std::s
       for (const auto& [key, unused] : values) known.push_back(key);
       const std::string nearest = nearest_word(name, known);
       throw UsageError(fmt::format("unknown placeholder {{{}}}", name),
-                       nearest.empty() ? fmt::format("known: {}", fmt::join(known, ", "))
+                       nearest.empty() ? fmt::format("expected one of: {}", fmt::join(known, ", "))
                                        : fmt::format("did you mean {{{}}}?", nearest));
     }
     result += value->second;

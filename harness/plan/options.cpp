@@ -60,7 +60,8 @@ std::int64_t Options::integer(std::string_view name, std::int64_t fallback, std:
   if (!entry->value.is_integer()) throw wrong_kind(name, "an integer", entry->value);
   const std::int64_t value = entry->value.as_integer();
   if (value < low || value > high) {
-    throw error(name, fmt::format("`{}` is {}, outside {} to {}", path_of(name), value, low, high));
+    throw error(name, fmt::format("`{}` is {}, but must be between {} and {}", path_of(name), value,
+                                  low, high));
   }
   return value;
 }
@@ -122,7 +123,7 @@ void Options::expect_only(const std::vector<std::string>& known) const {
   } else if (known.empty()) {
     hint = fmt::format("`{}` has no options", table_);
   } else {
-    hint = fmt::format("known: {}", fmt::join(known, ", "));
+    hint = fmt::format("expected one of: {}", fmt::join(known, ", "));
   }
   throw error(*first, fmt::format("unknown key `{}`", path_of(*first)), hint);
 }

@@ -21,10 +21,10 @@ struct Overloaded : Functions... {
 
 int whole_number(const PlanField& field, const std::string& text) {
   const auto value = whole<std::int64_t>(text);
-  if (!value) throw UsageError(fmt::format("{} `{}` is no whole number", field.flag, text));
+  if (!value) throw UsageError(fmt::format("{} `{}` is not an integer", field.flag, text));
   if (*value < field.low || *value > field.high) {
-    throw UsageError(
-        fmt::format("{} is {}, outside {} to {}", field.flag, *value, field.low, field.high));
+    throw UsageError(fmt::format("{} is {}, but must be between {} and {}", field.flag, *value,
+                                 field.low, field.high));
   }
   return static_cast<int>(*value);
 }
@@ -114,8 +114,9 @@ std::chrono::milliseconds parse_duration(std::string_view text, std::string_view
   const double time = number * factor;
   if (error != std::errc() || factor == 0 || !(time >= 1) ||
       time > static_cast<double>(day_in_ms)) {
-    throw UsageError(fmt::format("{} `{}` is no duration between 1 ms and a day", flag, text),
-                     "write for example 1500ms, 30s, 2m or 1h");
+    throw UsageError(
+        fmt::format("{} `{}` is not a valid duration between 1 ms and one day", flag, text),
+        "include a unit, as in 1500ms, 30s, 2m or 1h");
   }
   return milliseconds(std::llround(time));
 }

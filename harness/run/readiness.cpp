@@ -20,10 +20,10 @@ std::string advice_for(const std::vector<std::string>& lines) {
     const auto says = [&](std::string_view words) { return line.find(words) != std::string::npos; };
     if (says("root") &&
         (says("not permitted") || says("run as") || says("as root") || says("be run"))) {
-      return "it refuses root: set node.user = 1000 in the manifest";
+      return "the program refuses to run as root; set node.user = 1000 in the manifest";
     }
     if (says("/tmp/") && says("No such file")) {
-      return "a node has a /tmp of its own: put the file beside the manifest";
+      return "each node has a private /tmp, so put the file next to the manifest";
     }
   }
   return "";
@@ -57,7 +57,8 @@ bool warn_of_missing_nodes(Cluster& cluster, std::vector<std::string>& warnings)
   for (const NodeName& node : cluster.nodes()) {
     const std::string why = why_down(cluster, node);
     if (why.empty()) continue;
-    warnings.push_back(fmt::format("node {} does not run after healing: {}", node, why));
+    warnings.push_back(
+        fmt::format("node {} is not running after the faults were healed: {}", node, why));
     ++missing;
   }
   return missing < cluster.nodes().size();
@@ -78,8 +79,8 @@ void refuse_ended_nodes(Cluster& cluster, const RunFolder* folder) {
     const std::string why = why_down(cluster, node);
     if (why.empty()) continue;
     const char* const advice =
-        why == "exit 0" ? "if it goes into the background, tell it to stay in front" : "";
-    refuse(node, fmt::format("node {} ended by itself ({})", node, why), {advice}, folder,
+        why == "exit 0" ? "if the program daemonizes, configure it to stay in the foreground" : "";
+    refuse(node, fmt::format("node {} exited unexpectedly ({})", node, why), {advice}, folder,
            cluster.status(node).cause);
   }
 }
@@ -96,7 +97,7 @@ void refuse_unready(Cluster& cluster, const Connectivity& measured,
   std::set<std::string> unready;
   for (const auto& pair : measured.broken) unready.insert(pair.to);
   const std::string node = unready.empty() ? cluster.nodes().front() : *unready.begin();
-  std::string why = "no connection could be tried";
+  std::string why = "no connection could be attempted";
   for (const auto& pair : measured.broken) {
     if (pair.to == node) why = fmt::format("{} -> {}: {}", pair.from, pair.to, pair.why);
   }

@@ -32,7 +32,7 @@ bool is_setting_up(const Cluster& cluster, const RunFolder* folder);
 struct UnreadyTarget : EnvironmentError {
   UnreadyTarget(NodeName who, EndCause how, std::string why, const std::string& hint,
                 std::optional<LastLines> written)
-      : EnvironmentError("cannot get the target ready:", std::move(why), 0, hint),
+      : EnvironmentError("the cluster did not become ready:", std::move(why), 0, hint),
         node(std::move(who)),
         cause(how),
         last_lines(std::move(written)) {}
