@@ -26,7 +26,7 @@ void apply_challenge(RunFlags& flags) {
   if (!challenge.availability.empty()) {
     set("--availability", std::string(challenge.availability));
   }
-  if (!challenge.promise.empty()) set("--promise", std::string(challenge.promise));
+  if (!challenge.promise.empty()) set("--consistency", std::string(challenge.promise));
   if (!flags.faults) flags.faults = std::string(challenge.faults);
 }
 

@@ -62,7 +62,9 @@ void add_fields(CLI::App* run, std::map<std::string, std::string>& given) {
   for (const PlanField& field : plan_fields) {
     if (field.flag.empty()) continue;
     const std::string flag(field.flag), help(field.help);
-    const std::string names = flag == "--workload" ? "-w," + flag : flag;
+    const std::string names = flag == "--workload"      ? "-w," + flag
+                              : flag == "--consistency" ? flag + ",--promise"
+                                                        : flag;
     if (type_of(field).empty()) {
       run->add_flag_callback(
           flag, [&given, flag] { given[flag] = ""; }, help);
@@ -138,8 +140,9 @@ void add_check(CLI::App& app, Selected& selected) {
       "cas-register");
   add(check, "--checker", flags.checker, "NAME",
       "Use a property checker instead of a model (see faultrig list checkers)");
-  check->add_option("--promise", flags.promise, "With --checker: what reads must show, and when")
-      ->check(CLI::IsMember({"linearizable", "eventual"}));
+  check->add_option("--promise", flags.promise)  // the old name of --consistency with --checker
+      ->check(CLI::IsMember({"linearizable", "eventual"}))
+      ->group("");
   add(check, "--rules", flags.rules, "RULES",
       "Check node logs against rules, given as for `run --rules` or as a target.toml");
   add(check, "--initial", flags.initial, "JSON", "Initial value of the model", "null");
@@ -152,12 +155,13 @@ void add_check(CLI::App& app, Selected& selected) {
       ->check(CLI::IsMember({"yes", "no", "auto"}))
       ->default_str("auto");
   check->add_flag("--merge", flags.merge, "Merge the files into one history, ordered by time");
+  std::vector<std::string> models = consistency_names();
+  models.emplace_back("eventual");
   check
       ->add_option("--consistency", flags.consistency,
                    "Consistency model to check; the default is that of the run, otherwise "
                    "linearizable, or strict-serializable for transactions")
-      ->check(CLI::IsMember(consistency_names()))
-      ->default_str("linearizable, of transactions strict-serializable");
+      ->check(CLI::IsMember(models));
   check->add_flag("--ladder", flags.ladder, "Report the strongest consistency models that hold");
   add(check, "--assume", flags.assume, "LIST",
       "Guarantees to assume for transactional registers, such as sequential-keys or "
@@ -174,7 +178,13 @@ void add_check(CLI::App& app, Selected& selected) {
       "Write a JUnit report with one test suite per history");
   add(check, "--html", flags.html, "FILE", "Write an HTML report (one history only)");
   check->add_flag("--quiet", flags.quiet, "Print only the verdict lines");
-  check->callback([&] { selected.command = [&] { return check_command(selected.check); }; });
+  check->callback([&] {
+    const bool is_for_checker = flags.consistency == "eventual" ||
+                                (flags.consistency == "linearizable" && !flags.checker.empty());
+    if (is_for_checker && flags.promise.empty()) flags.promise = flags.consistency;
+    if (flags.consistency == "eventual") flags.consistency.clear();
+    selected.command = [&] { return check_command(selected.check); };
+  });
 }
 
 void add_selftest(CLI::App& app, Selected& selected) {
@@ -279,7 +289,7 @@ void add_client(CLI::App& app, Selected& selected) {
       "Use this running server (default: a built-in store for HTTP, Redis and JSON lines)");
   add(test, "--workload", flags.workload, "NAME",
       "Workload whose requests are sent (default: detect it)");
-  add(test, "--patience", flags.patience, "TIME", "How long to withhold a response",
+  add(test, "--timeout,--patience", flags.patience, "TIME", "How long to withhold a response",
       flags.patience);
   test->footer(
       "After the options, give a target.toml or the program and its arguments:\n  faultrig client "
@@ -360,8 +370,7 @@ int run_command_line(int argc, char** argv) {
   CLI::App app{"faultrig tests distributed systems by injecting faults and checking histories",
                "faultrig"};
   app.set_version_flag("--version", std::string("faultrig ") + version_text);
-  constexpr std::size_t usual_width = 98;
-  shape_help(app, terminal_columns(stdout).value_or(usual_width));
+  shape_help(app, terminal_columns(stdout).value_or(80));
   app.require_subcommand(1);
   Selected selected;
   add_run(app, selected);

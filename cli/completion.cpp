@@ -12,6 +12,7 @@
 #include "runner/backend.hpp"
 #include "runner/bundled.hpp"
 #include "workloads/workload.hpp"
+#include "harness/plan/spellings.hpp"
 
 namespace faultrig {
 namespace {
@@ -82,7 +83,7 @@ std::vector<std::string> words_of_kind(std::string_view kind, const std::string&
     words.emplace_back("none");
     return words;
   }
-  if (kind == "backends") return backend_names();
+  if (kind == "backends") return shown_backend_names();
   if (kind == "workloads") return names_in(workload_catalog(), &WorkloadDescription::name);
   if (kind == "models") return names_in(model_catalog(), &ModelDescription::name);
   if (kind == "checkers") return names_in(invariant_catalog(), &InvariantDescription::name);

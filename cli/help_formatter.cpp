@@ -2,37 +2,101 @@
 
 #include <fmt/format.h>
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <memory>
+#include <sstream>
+#include <vector>
 
+#include "cli/help_groups.hpp"
 #include "reports/words.hpp"
 
 namespace faultrig {
 namespace {
 
+// A command or a flag, with the lines that describe it.
+struct HelpEntry {
+  std::string name, text;
+};
+
+// The entries under the titles of `command`'s groups, followed by those that are in no group.
+std::string grouped(std::string_view command, std::vector<HelpEntry> entries,
+                    std::string_view kind) {
+  std::string text;
+  for (const HelpGroup& group : help_groups) {
+    if (group.command != command) continue;
+    std::string members;
+    std::istringstream names{std::string(group.members)};
+    for (std::string name; names >> name;) {
+      const auto entry = std::ranges::find(entries, name, &HelpEntry::name);
+      if (entry == entries.end()) continue;
+      members += entry->text;
+      entries.erase(entry);
+    }
+    if (!members.empty()) text += fmt::format("\n{}:\n{}", group.title, members);
+  }
+  if (entries.empty()) return text;
+  text += text.empty() ? fmt::format("\n{}:\n", kind)
+                       : fmt::format("\nOther {}:\n", CLI::detail::to_lower(std::string(kind)));
+  for (const HelpEntry& entry : entries) text += entry.text;
+  return text;
+}
+
 class HelpFormatter final : public CLI::Formatter {
  public:
-  explicit HelpFormatter(std::size_t width) : width_(width) {}
-
-  std::string make_option_opts(const CLI::Option* option) const override {
-    if (option->get_type_size() == 0) return "";
-    std::string text = " " + (has_many_words(*option) ? "NAME" : type_words(*option));
-    if (!option->get_default_str().empty()) text += " [" + option->get_default_str() + "]";
-    if (option->get_expected_max() == CLI::detail::expected_max_vector_size) text += " ...";
-    return text;
+  explicit HelpFormatter(std::size_t width) : width_(width) {
+    label("SUBCOMMAND", "COMMAND");
+    label("Positionals", "Arguments");
   }
 
+  std::string make_description(const CLI::App* app) const override {
+    return wrapped(app->get_description(), "", width_);
+  }
+
+  // Commands come before flags.
+  std::string make_groups(const CLI::App* app, CLI::AppFormatMode /*mode*/) const override {
+    std::vector<HelpEntry> commands, flags;
+    for (const CLI::App* command : app->get_subcommands({})) {
+      commands.push_back(
+          {command->get_name(), row(command->get_name(), command->get_description(), 14)});
+    }
+    for (const CLI::Option* option : app->get_options({})) {
+      if (option->get_group().empty() || !option->nonpositional()) continue;
+      flags.push_back({option->get_name(), make_option(option, false)});
+    }
+    std::ranges::stable_partition(flags, [](const auto& flag) { return flag.name != "--help"; });
+    return grouped(app->get_name(), std::move(commands), "Commands") +
+           grouped(app->get_name(), std::move(flags), "Options");
+  }
+  std::string make_subcommands(const CLI::App* /*app*/,
+                               CLI::AppFormatMode /*mode*/) const override {
+    return "";
+  }
+
+  // A flag's first long name is its usual one; further ones are old names, which stay hidden.
   std::string make_option(const CLI::Option* option, bool is_positional) const override {
-    constexpr std::size_t column = 32;
-    const std::string name =
-        "  " + make_option_name(option, is_positional) + make_option_opts(option);
+    std::string name = is_positional ? type_words(*option) : option->get_name();
+    if (!is_positional && !option->get_snames().empty() && !option->get_lnames().empty()) {
+      name = fmt::format("-{}, {}", option->get_snames().front(), name);
+    }
+    if (!is_positional && option->get_type_size() != 0) {
+      name += " " + (has_many_words(*option) ? "NAME" : type_words(*option));
+    }
+    if (is_positional && option->get_expected_max() > 1) name += "...";
     std::string about = make_option_desc(option);
     if (has_many_words(*option)) about += ". One of " + listed(type_words(*option));
-    const std::string help = wrapped(about, std::string(column, ' '), width_);
-    if (name.size() + 1 >= column) return name + "\n" + help;
-    return fmt::format("{:<{}}{}", name, column, help.substr(column));
+    if (option->get_type_size() != 0 && !option->get_default_str().empty()) {
+      about += " [" + option->get_default_str() + "]";
+    }
+    return row(name, about, 26);
   }
 
  private:
+  std::string row(const std::string& name, const std::string& about, std::size_t column) const {
+    const std::string help = wrapped(about, std::string(column, ' '), width_);
+    if (name.size() + 4 > column || help.size() < column) return "  " + name + "\n" + help;
+    return fmt::format("  {:<{}}{}", name, column - 2, help.substr(column));
+  }
+
   static bool has_many_words(const CLI::Option& option) { return type_words(option).size() > 60; }
   // "{a,b}" as text that can be wrapped.
   static std::string listed(const std::string& words) {

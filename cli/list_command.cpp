@@ -17,6 +17,7 @@
 #include "runner/bundled.hpp"
 #include "runner/output.hpp"
 #include "workloads/workload.hpp"
+#include "harness/plan/spellings.hpp"
 
 namespace faultrig {
 namespace {
@@ -36,14 +37,18 @@ void say_entry(const std::string& name, const std::string& words) {
              wrapped(words, std::string(name.size(), ' '), columns).substr(name.size()));
 }
 
-// Each with its planted bugs.
+// One line for each target, or a single target with its planted bugs.
 void list_targets(const std::string& only) {
   for (const std::string& name : only.empty() ? bundled_targets() : std::vector{only}) {
     const TargetManifest manifest = find_target(name);
-    say_entry(fmt::format("{:<12} ", name), manifest.summary);
+    say_entry(fmt::format("{:<17} ", name), manifest.summary);
+    if (only.empty()) continue;
     for (const PlantedBug& bug : manifest.bugs) {
       say_entry(fmt::format("  --bug {:<34} ", bug.name), bug.summary);
     }
+  }
+  if (only.empty() && terminal_columns(stdout)) {
+    fmt::print("\n`faultrig list targets NAME` shows the planted bugs of a target.\n");
   }
 }
 
@@ -60,14 +65,14 @@ void list_faults(const std::optional<std::string>& backend) {
       const std::string some = backend ? partial_obstacle(fault, *backend) : "";
       if (!some.empty()) say_entry(std::string(31, ' '), "but " + some);
     } else {
-      say_entry(fmt::format("  {:<28} ", fault.name), fmt::format("not on {}: {}", *backend, why));
+      say_entry(fmt::format("  {:<28} ", fault.name), fmt::format("not on {}: {}", shown_backend(*backend), why));
     }
   }
 }
 
 void list_backends() {
   for (const std::string& name : backend_names()) {
-    fmt::print("{:<8} {}\n", name, summary_of_backend(name));
+    say_entry(fmt::format("{:<11} ", shown_backend(name)), std::string(summary_of_backend(name)));
   }
 }
 
@@ -138,7 +143,7 @@ ExitCode list_command(const ListFlags& flags) {
   } else if (flags.what == "workloads") {
     list_workloads();
   } else if (flags.what == "faults") {
-    list_faults(flags.backend);
+    list_faults(flags.backend ? std::optional(stored_backend(*flags.backend)) : std::nullopt);
   } else if (flags.what == "backends") {
     list_backends();
   } else if (flags.what == "models") {

@@ -16,7 +16,9 @@ using Commands = std::vector<const CLI::App*>;
 using CommandOptions = std::vector<const CLI::Option*>;
 
 Commands commands_of(const CLI::App& app) { return app.get_subcommands({}); }
-CommandOptions options_of(const CLI::App& app) { return app.get_options({}); }
+CommandOptions options_of(const CLI::App& app) {
+  return app.get_options([](const CLI::Option* option) { return !option->get_group().empty(); });
+}
 // Those of commands below it as well: `lab check`.
 CommandOptions all_options_of(const CLI::App& app) {
   CommandOptions options = options_of(app);
@@ -67,16 +69,16 @@ void show_examples(std::string& page, std::string_view command) {
 constexpr std::string_view exit_status = R"(.SH EXIT STATUS
 .TP
 .B 0
-Valid: nothing wrong was seen, and the run showed enough.
+Valid: no anomaly was found, and enough was checked.
 .TP
 .B 1
-An anomaly, or a limit that was missed.
+Invalid: an anomaly was found, or a limit was missed.
 .TP
 .B 2
-Unknown: the run shows too little, or nobody could decide.
+Unknown: the run exercised too little, or a checker could not decide.
 .TP
 .B 3
-The machine or the network refused something.
+A setup or environment error.
 .TP
 .B 4
 Nothing was selected.
@@ -85,7 +87,7 @@ Nothing was selected.
 Interrupted.
 .TP
 .B 254
-Wrong usage.
+A usage error.
 .TP
 .B 255
 An internal error.
@@ -102,11 +104,11 @@ The manifest of a system under test.
 .SH ENVIRONMENT
 .TP
 .B BROWSER
-The program that opens pages for
+The program that opens reports for
 .BR "faultrig show" .
 .TP
 .B NO_COLOR
-Plain text on a terminal.
+Turns colors off.
 )";
 
 std::string man_page(const CLI::App& app) {

@@ -7,6 +7,8 @@
 
 #include "campaign/seed_range.hpp"
 #include "harness/plan/plan_fields.hpp"
+#include "harness/plan/spellings.hpp"
+#include "checkers/history/json.hpp"
 
 namespace faultrig {
 namespace {
@@ -119,9 +121,42 @@ std::string shown_value(const Value& value) {
   return fmt::format("{}", fmt::join(items, "+"));
 }
 
-RunOptions read_options(const Options& options, const std::string& file) {
+// The keys of a plan's table as arguments of `--set`, and as a cell's id shows them.
+void add_settings(const TomlTable& table, const std::string& path, RunOptions& result,
+                  Texts& words) {
+  if (!table.lists.empty()) {
+    throw table.lists.begin()->second.front().options.error(
+        "", "a suite cannot contain a script", "put it in a plan, and list that in matrix.plans");
+  }
+  for (const auto& [key, entry] : table.options.entries()) {
+    if (path == "nemesis" && table.tables.contains(key)) continue;
+    if (path == "nemesis" && key == "faults") {
+      throw table.options.error(key, "in a suite, the faults are an axis of the matrix",
+                                "write faults = [\"partition,kill\"] under [matrix]");
+    }
+    if (path == "target" && key == "bugs") {
+      for (const std::string& bug : one_or_more(table.options, key, {})) result.bugs.push_back(bug);
+    } else {
+      result.settings.push_back(fmt::format("{}.{}={}", path, key, to_json(entry.value)));
+    }
+    words.push_back(fmt::format("{}.{}={}", path, key, shown_value(entry.value)));
+  }
+  if (path != "nemesis") {
+    table.plain();  // refuses tables below
+    return;
+  }
+  for (const auto& [name, family] : table.tables) {
+    add_settings(family, "nemesis." + name, result, words);
+  }
+}
+
+RunOptions read_options(const TomlTable& table, const std::string& file) {
+  const Options& options = table.options;
   RunOptions result;
-  Texts known = {"bugs", "set"};
+  Texts tables = with_plan_tables({});
+  std::erase(tables, "check");
+  table.expect_only_tables(tables);
+  Texts known = joined({{"bugs", "set"}, tables});
   for (const PlanField& field : plan_fields) {
     if (can_be_option(field)) known.emplace_back(field.key);
   }
@@ -143,9 +178,11 @@ RunOptions read_options(const Options& options, const std::string& file) {
   result.settings = one_or_more(options, "set", {});
   Texts words;
   for (const auto& [key, entry] : options.entries()) {
+    if (std::ranges::count(tables, key) > 0) continue;
     const std::string value = shown_value(entry.value);
     if (!value.empty()) words.push_back(key == "set" ? value : fmt::format("{}={}", key, value));
   }
+  for (const std::string& name : tables) add_settings(table.table(name), name, result, words);
   result.text = fmt::format("{}", fmt::join(words, ","));
   return result;
 }
@@ -153,7 +190,7 @@ RunOptions read_options(const Options& options, const std::string& file) {
 std::vector<RunOptions> options_axis(const TomlTable& matrix, const std::string& file) {
   std::vector<RunOptions> all;
   for (const TomlTable& one : matrix.list("options")) {
-    all.push_back(read_options(one.plain(), file));
+    all.push_back(read_options(one, file));
   }
   if (all.empty()) all.emplace_back();
   return all;
@@ -205,7 +242,7 @@ class Exception {
     };
     return fits("target", cell.target) && fits("plan", cell.plan) &&
            fits("workload", cell.workload) && fits("faults", cell.faults) &&
-           fits("backend", cell.backend) && (seed_.empty() || seed_ == seed) &&
+           (fits("backend", stored_backend(cell.backend)) || fits("backend", shown_backend(cell.backend))) && (seed_.empty() || seed_ == seed) &&
            matches(cell.id, options_.text("cell", ""));
   }
   // For one that was about no cell: what it may have meant; empty where it may be for the cells of
@@ -274,6 +311,12 @@ struct Axes {
 
 }  // namespace
 
+std::vector<std::string> with_plan_tables(std::vector<std::string> names) {
+  names.insert(names.end(), {"target", "client", "workload", "nemesis", "check"});
+  for (std::string& backend : shown_backend_names()) names.push_back(std::move(backend));
+  return names;
+}
+
 Floors read_floors(const Options& options, Floors floors) {
   const auto read = [&](std::size_t key, std::uint64_t& value) {
     value = static_cast<std::uint64_t>(
@@ -285,7 +328,7 @@ Floors read_floors(const Options& options, Floors floors) {
   return floors;
 }
 
-void add_cells(const TomlTable& matrix, const Options& run, const Floors& floors, bool has_profiles,
+void add_cells(const TomlTable& matrix, const TomlTable& run, const Floors& floors, bool has_profiles,
                Suite& suite) {
   matrix.expect_only_tables({"options", "except"});
   const Options& plain = matrix.options;

@@ -15,18 +15,38 @@
 namespace faultrig {
 namespace {
 
+enum class Tables { replaced, merged };
+
 // What a profile says wins, key by key; several matrices take the place of all others.
-TomlTable overlaid(TomlTable below, const TomlTable& above) {
+TomlTable overlaid(TomlTable below, const TomlTable& above, Tables inner = Tables::replaced) {
   if (above.line == 0) return below;
   if (below.line == 0) return above;
   for (const auto& [key, entry] : above.options.entries()) {
     below.options.set(key, entry.value, entry.line, entry.column);
-    below.tables.erase(key);
+    if (!above.tables.contains(key)) below.tables.erase(key);
     below.lists.erase(key);
   }
-  for (const auto& [key, table] : above.tables) below.tables.insert_or_assign(key, table);
+  for (const auto& [key, table] : above.tables) {
+    below.tables[key] = inner == Tables::merged ? overlaid(below.tables[key], table, inner) : table;
+  }
   for (const auto& [key, list] : above.lists) below.lists.insert_or_assign(key, list);
   return below;
+}
+
+// [run], with the keys of [check] and with a plan's other tables, as if they were written in it.
+TomlTable run_table_of(const TomlTable& parent) {
+  TomlTable run = parent.table("run");
+  for (const std::string& name : with_plan_tables({})) {
+    const TomlTable& table = parent.table(name);
+    if (table.line == 0) continue;
+    if (run.line == 0) run.line = table.line;
+    if (name == "check") {
+      run.options.take(table.plain());
+    } else {
+      run.tables[name] = overlaid(run.table(name), table, Tables::merged);
+    }
+  }
+  return run;
 }
 
 const TomlTable& chosen_profile(const TomlTable& root, const std::string& wanted,
@@ -110,7 +130,8 @@ void refuse_twins(const Suite& suite) {
 
 Suite read_suite(std::string_view toml, const std::string& file, const std::string& profile) {
   const TomlTable root = read_toml(toml, file, Days::as_text);
-  const std::vector<std::string> tables = {"suite", "run", "matrix", "gate", "profile"};
+  const std::vector<std::string> tables =
+      with_plan_tables({"suite", "run", "matrix", "gate", "profile"});
   root.expect_only_tables(tables);
   root.options.expect_only(tables);
   Suite suite;
@@ -118,17 +139,17 @@ Suite read_suite(std::string_view toml, const std::string& file, const std::stri
   suite.profile = profile;
   read_head(root, suite);
   for (const auto& [name, table] : root.table("profile").tables) {
-    table.expect_only_tables({"run", "matrix", "gate"});
-    table.options.expect_only({"budget", "run", "matrix", "gate"});
+    table.expect_only_tables(with_plan_tables({"run", "matrix", "gate"}));
+    table.options.expect_only(with_plan_tables({"budget", "run", "matrix", "gate"}));
   }
   const TomlTable& chosen = chosen_profile(root, suite.profile, file);
   suite.budget = read_budget(chosen.options);
-  const TomlTable run = overlaid(root.table("run"), chosen.table("run"));
+  const TomlTable run = overlaid(run_table_of(root), run_table_of(chosen), Tables::merged);
   const TomlTable gate = overlaid(root.table("gate"), chosen.table("gate"));
   suite.gate = read_gate(gate.plain());
   const Floors floors = read_floors(gate.plain(), {});
   for (const TomlTable& matrix : matrices_of(root, chosen)) {
-    add_cells(matrix, run.plain(), floors, !root.table("profile").tables.empty(), suite);
+    add_cells(matrix, run, floors, !root.table("profile").tables.empty(), suite);
   }
   refuse_twins(suite);
   return suite;
@@ -141,8 +162,11 @@ std::string digest_of(const Suite& suite) {
                                    suite.gate.missing_anomaly_passes, suite.gate.not_run_passes)));
   for (const Cell& cell : suite.cells) {
     const Expectation& expected = cell.expectation;
+    // Stored digests were computed with this flag's old name.
+    std::map<std::string, std::string> fields = cell.fields;
+    if (auto renamed = fields.extract("--consistency")) fields["--promise"] = renamed.mapped();
     hash = mix64(hash + stable_hash(std::string_view(fmt::format(
-                            "{}\n{}\n{}\n{}\n{} {} {}\n{}\n{}\n{} {} {}", cell.id, cell.fields,
+                            "{}\n{}\n{}\n{}\n{} {} {}\n{}\n{}\n{} {} {}", cell.id, fields,
                             fmt::join(cell.bugs, " "), fmt::join(cell.settings, " "),
                             expected.is_anomaly, expected.attempts, expected.anomaly,
                             expected.quarantine, expected.until, expected.floors.operations,

@@ -7,6 +7,7 @@
 #include "harness/faults/fault_catalog.hpp"
 #include "runner/backend.hpp"
 #include "runner/bundled.hpp"
+#include "harness/plan/spellings.hpp"
 
 namespace faultrig {
 namespace {
@@ -71,7 +72,7 @@ std::optional<RunPlan> settings_of_bug(const RunFlags& flags) {
   const std::string workload = value_of(flags, "--workload");
   const bool is_same = workload == plan.workload || workload == fs::path(plan.workload).filename();
   if (!workload.empty() && !is_same) return std::nullopt;
-  const std::string backend = value_of(flags, "--backend");
+  const std::string backend = stored_backend(value_of(flags, "--backend"));
   if (backend != plan.backend) {
     plan = for_live_runs(plan, backend.empty() ? RunPlan().backend : backend);
   } else {

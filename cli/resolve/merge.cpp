@@ -18,6 +18,7 @@
 #include "harness/plan/plan_fields.hpp"
 #include "runner/bundled.hpp"
 #include "runner/shell_words.hpp"
+#include "harness/plan/spellings.hpp"
 
 namespace faultrig {
 namespace {
@@ -63,13 +64,14 @@ Options& options_of_table(RunPlan& plan, const std::string& table) {
     return plan.fault_options.emplace_back("--set", table);
   }
   const auto& backends = backend_names();
-  if (std::find(backends.begin(), backends.end(), table) != backends.end()) {
-    return plan.backend_options.try_emplace(table, "--set", table).first->second;
+  const std::string backend = stored_backend(table);
+  if (std::find(backends.begin(), backends.end(), backend) != backends.end()) {
+    return plan.backend_options.try_emplace(backend, "--set", table).first->second;
   }
   throw UsageError(fmt::format("--set: unknown table `{}`", table),
                    fmt::format("the tables are target, client, workload, nemesis, nemesis.FAMILY, "
                                "{}; all other settings have their own flags",
-                               fmt::join(backends, ", ")));
+                               fmt::join(shown_backend_names(), ", ")));
 }
 
 void apply_setting(RunPlan& plan, const std::string& setting) {
@@ -79,8 +81,9 @@ void apply_setting(RunPlan& plan, const std::string& setting) {
     throw UsageError(fmt::format("--set {}: expected TABLE.KEY=VALUE", setting),
                      "for example --set nemesis.partition.duration_ms=5000");
   }
-  options_of_table(plan, setting.substr(0, dot))
-      .set(setting.substr(dot + 1, equals - dot - 1),
+  const std::string table = setting.substr(0, dot);
+  options_of_table(plan, table)
+      .set(stored_key(table, setting.substr(dot + 1, equals - dot - 1)),
            setting_value(std::string_view(setting).substr(equals + 1)));
 }
 

@@ -110,6 +110,15 @@ TimePromise read_promise(const Options& table, const TargetManifest& manifest) {
                     "choose an option from [options] whose value is in milliseconds");
 }
 
+// In TOML, a key that is appended to a file ends up in its last table, which is often [client].
+void refuse_misplaced_keys(const Options& client) {
+  for (const char* key : {"unsupported", "lacks", "consistency", "workloads", "nodes"}) {
+    if (!client.has(key)) continue;
+    throw client.error(key, fmt::format("`{}` does not belong in [client]", key),
+                       "move it to the top of the file, above the first table");
+  }
+}
+
 }  // namespace
 
 TargetManifest read_manifest(std::string_view toml, const std::string& file) {
@@ -117,7 +126,7 @@ TargetManifest read_manifest(std::string_view toml, const std::string& file) {
   const std::vector<std::string> tables = {
       "node",     "docker",      "ready", "roles",   "progress", "setup",      "client",
       "logs",     "convergence", "bugs",  "options", "events",   "membership", "crashes",
-      "recovery", "catch_up",    "vary",  "upgrade", "operator", "programs"};
+      "recovery", "catch_up",    "vary",  "upgrade", "operator", "programs", "bootstrap"};
   root.expect_only_tables(tables);
   std::vector<std::string> keys = {"name",  "summary",  "workloads", "promises", "lacks",
                                    "nodes", "packages", "keep_data", "rules",    "max_value_bytes"};
@@ -139,6 +148,7 @@ TargetManifest read_manifest(std::string_view toml, const std::string& file) {
   read_node(root.table("node"), manifest);
   read_container(root.table("docker").plain(), manifest);
   read_life(root, manifest);
+  refuse_misplaced_keys(manifest.client);
   read_failure_policy(root, manifest);
   refuse_beside_units(root.table("node").options, manifest);
   manifest.progress = read_promise(root.table("progress").plain(), manifest);

@@ -9,6 +9,7 @@
 //             units = ["etcd"]   (instead of `command`: services of systemd that run already)
 //             [[node.files]] path, and text or from = FILE beside this one   (written once)
 //   [setup]   command = ["initdb", ...]   within = "60s"   (once, before the first start)
+//   [bootstrap] command = [...]   within = "60s"   (on the first node, once all nodes listen)
 //   [ready]   tcp = true   (the node's port accepts)   command = [...]   log = REGEX
 //             within = "30s"
 //   [roles]   leader = "raft.become_leader"   (trace event after which its node is leader; the
@@ -146,6 +147,7 @@ struct TargetManifest {
   int user = 0;  // the id as which programs run; 0: as they are
   std::vector<std::string> setup;
   std::chrono::milliseconds setup_within{60'000};
+  std::vector<std::string> bootstrap;  // retried until it succeeds, and then never run again
   int fewest_nodes = 1, most_nodes = 99;
   std::vector<std::string> packages;
   std::string packages_folder;  // where those are; filled in by who unpacked them

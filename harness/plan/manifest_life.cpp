@@ -12,6 +12,7 @@
 #include "harness/plan/manifest_words.hpp"
 #include "harness/plan/unit_name.hpp"
 #include "harness/store.hpp"
+#include "harness/plan/plan_values.hpp"
 
 namespace faultrig {
 namespace {
@@ -66,6 +67,18 @@ void read_membership(const Options& options, TargetManifest& manifest) {
   throw options.error("", fmt::format("`membership.{}` is missing", missing),
                       "both `add` and `remove` are needed, because every membership change is "
                       "undone when the fault ends");
+}
+
+// The time for the command is added to the time that the nodes have to get ready.
+void read_bootstrap(const Options& table, TargetManifest& manifest) {
+  table.expect_only({"command", "within"});
+  manifest.bootstrap = read_command(table, "command", manifest);
+  if (manifest.bootstrap.empty()) {
+    if (table.entries().empty()) return;
+    throw table.error("command", "`bootstrap.command` is missing or empty");
+  }
+  if (manifest.ready_within.count() == 0) manifest.ready_within = PlanValues().ready;
+  manifest.ready_within += read_length(table, "within", std::chrono::seconds(60));
 }
 
 }  // namespace
@@ -137,7 +150,7 @@ void refuse_beside_units(const Options& node, const TargetManifest& manifest) {
   const std::pair<bool, const char*> changes[] = {
       {!manifest.files.empty(), "node.files"},    {!manifest.setup.empty(), "setup"},
       {manifest.user != 0, "node.user"},          {node.has("stdio"), "node.stdio"},
-      {!manifest.ready_log.empty(), "ready.log"}, {manifest.membership.is_given(), "membership"}};
+      {!manifest.ready_log.empty(), "ready.log"}, {manifest.membership.is_given(), "membership"}, {!manifest.bootstrap.empty(), "bootstrap"}};
   for (const auto& [is_given, name] : changes) {
     if (!is_given) continue;
     throw node.error("units", fmt::format("`node.units` and `{}` cannot be combined", name),
@@ -184,6 +197,7 @@ void read_life(const TomlTable& root, TargetManifest& manifest) {
   manifest.ready_command = read_command(ready, "command", manifest);
   manifest.ready_log = read_expression(ready, "log");
   manifest.ready_within = read_length(ready, "within", manifest.ready_within);
+  read_bootstrap(root.table("bootstrap").plain(), manifest);
   const Options& roles = root.table("roles").plain();
   roles.expect_only({"leader", "leader_log", "leader_command", "one_leader_per_term"});
   manifest.has_one_leader_per_term = roles.boolean("one_leader_per_term", true);

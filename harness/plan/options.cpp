@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "harness/plan/spellings.hpp"
+
 namespace faultrig {
 
 UsageError SourcePlace::error(std::string message, std::string hint) const {
@@ -34,7 +36,8 @@ const Options::Entry* Options::find(std::string_view name) const {
 
 std::string Options::path_of(std::string_view name) const {
   if (name.empty()) return table_;
-  return table_.empty() ? std::string(name) : fmt::format("{}.{}", table_, name);
+  const std::string shown = shown_key(table_, name);
+  return table_.empty() ? shown : fmt::format("{}.{}", table_, shown);
 }
 
 SourcePlace Options::place(std::string_view name) const {
@@ -116,14 +119,16 @@ void Options::expect_only(const std::vector<std::string>& known) const {
     first = &name;
   }
   if (first == nullptr) return;
-  const std::string nearest = nearest_word(*first, known);
+  std::vector<std::string> shown;
+  for (const std::string& name : known) shown.push_back(shown_key(table_, name));
+  const std::string nearest = nearest_word(*first, shown);
   std::string hint;
   if (!nearest.empty()) {
     hint = fmt::format("did you mean `{}`?", nearest);
   } else if (known.empty()) {
     hint = fmt::format("`{}` has no options", table_);
   } else {
-    hint = fmt::format("expected one of: {}", fmt::join(known, ", "));
+    hint = fmt::format("expected one of: {}", fmt::join(shown, ", "));
   }
   throw error(*first, fmt::format("unknown key `{}`", path_of(*first)), hint);
 }

@@ -7,6 +7,7 @@
 
 #include "checkers/history/whole.hpp"
 #include "harness/errors.hpp"
+#include "harness/plan/spellings.hpp"
 
 namespace faultrig {
 namespace {
@@ -62,6 +63,7 @@ void read_fields(const Options& options, RunPlan& plan) {
             }},
         field.member);
   }
+  plan.backend = stored_backend(plan.backend);
 }
 
 void write_fields(const RunPlan& plan, Options& options) {
@@ -83,6 +85,7 @@ void set_field(const PlanField& field, const std::string& text, RunPlan& plan) {
                           plan.*time = parse_duration(text, field.flag);
                         }},
              field.member);
+  plan.backend = stored_backend(plan.backend);
 }
 
 std::string_view type_of(const PlanField& field) {

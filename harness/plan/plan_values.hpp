@@ -86,7 +86,7 @@ inline constexpr PlanField plan_fields[] = {
     {"run", "capture", "--capture", &PlanValues::capture, "Capture all packets in capture.pcapng"},
     {"run", "keep_last_ms", "--keep-last", &PlanValues::keep_last,
      "For long runs: check and discard history older than this during the run", 0, day_in_ms},
-    {"check", "promise", "--promise", &PlanValues::promise,
+    {"check", "promise", "--consistency", &PlanValues::promise,
      "Consistency model to check instead of the target's, or none"},
     {"check", "rules", "--rules", &PlanValues::rules,
      "Also check node logs against a rule set such as raft, or a rule such as \"granted: token "

@@ -1,5 +1,7 @@
 #include "harness/plan/toml_reader.hpp"
 
+#include "harness/plan/spellings.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -110,7 +112,14 @@ class Converter {
       for (const toml::node& item : *array) list.push_back(table(*item.as_table(), full, depth));
       return;
     }
-    result.options.set(name, value(node, full, depth), static_cast<int>(key.source().begin.line),
+    const std::string stored = stored_key(path, name);
+    if (result.options.has(stored)) {
+      throw result.options.error(
+          stored, fmt::format("`{}` is the old name of `{}`, and both are set", stored,
+                              shown_key(path, stored)),
+          fmt::format("remove `{}`", stored));
+    }
+    result.options.set(stored, value(node, full, depth), static_cast<int>(key.source().begin.line),
                        static_cast<int>(key.source().begin.column));
   }
 
@@ -189,12 +198,12 @@ const Options& TomlTable::plain() const {
   for (const auto& [name, inner] : tables) {
     if (options.has(name)) continue;  // inline: a value that happens to be a map
     throw inner.options.error(
-        "", fmt::format("`{}` takes no table `{}`, only plain values", options.table(), name));
+        "", fmt::format("`{}` can only contain plain values, but `{}` is a table", options.table(), name));
   }
   if (!lists.empty()) {
     const auto& [name, list] = *lists.begin();
     throw list.front().options.error(
-        "", fmt::format("`{}` takes no tables `{}`, only plain values", options.table(), name));
+        "", fmt::format("`{}` can only contain plain values, but `{}` is a list of tables", options.table(), name));
   }
   return options;
 }
@@ -204,7 +213,7 @@ void TomlTable::expect_only_tables(const std::vector<std::string>& known) const 
     if (std::find(known.begin(), known.end(), name) != known.end()) return;
     const std::string nearest = nearest_word(name, known);
     throw inner.options.error("", fmt::format("unknown table `{}`", inner.options.table()),
-                              nearest.empty() ? fmt::format("known: {}", fmt::join(known, ", "))
+                              nearest.empty() ? fmt::format("expected one of: {}", fmt::join(known, ", "))
                                               : fmt::format("did you mean `{}`?", nearest));
   };
   for (const auto& [name, inner] : tables) refuse(name, inner);
