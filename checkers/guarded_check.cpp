@@ -28,14 +28,13 @@ Verdict guarded_check(const Checker& checker, const History& history, const Chec
     }
     return verdict;
   } catch (const std::bad_alloc&) {
-    return unknown_because(
-        name, fmt::format("the {} checker ran out of memory on {} operations; a smaller memory "
-                          "budget ends it in order",
-                          name, history.operations().size()));
+    return unknown_because(name, fmt::format("the {} checker ran out of memory on {} operations; "
+                                             "set a smaller memory budget so that it stops cleanly",
+                                             name, history.operations().size()));
   } catch (const std::exception& error) {
-    return unknown_because(name, fmt::format("the {} checker broke: {}", name, error.what()));
+    return unknown_because(name, fmt::format("the {} checker failed: {}", name, error.what()));
   } catch (...) {
-    return unknown_because(name, fmt::format("the {} checker broke for no stated reason", name));
+    return unknown_because(name, fmt::format("the {} checker failed with an unknown error", name));
   }
 }
 

@@ -140,8 +140,8 @@ void doubt_partial_report(History& history) {
   }
   if (std::cmp_greater_equal(written.size(), highest)) return;
   history.add_reading(
-      {"the file lacks some revisions, which other clients may have created: check the folder of "
-       "the whole report",
+      {"the file is missing some revisions, which other clients may have created: check the folder "
+       "of the whole report",
        {},
        true});
 }

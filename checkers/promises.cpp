@@ -99,7 +99,7 @@ std::unique_ptr<Checker> make_promise_checker(std::string_view promise, std::str
     return make_consistency_checker(*consistency, model, initial);
   }
   if (const auto level = causal_level_from(promise)) return make_causal_checker(*level, initial);
-  throw std::invalid_argument(fmt::format("no promise is called \"{}\"", promise));
+  throw std::invalid_argument(fmt::format("unknown consistency model \"{}\"", promise));
 }
 
 std::vector<Rung> climb_ladder(const History& history, std::string_view model, const Value& initial,

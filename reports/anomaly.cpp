@@ -48,8 +48,8 @@ std::string difference_in_type(const Value& value, const std::vector<Value>& wri
   });
   if (twin == written.end()) return "";
   return fmt::format(
-      "Only the type differs between {} and {}, which was written: if the client turned one into "
-      "the other, that is no anomaly of the system.",
+      "Only the type differs between {} and {}, which was written. If the client converted one to "
+      "the other, this is not an anomaly in the system.",
       shown(with_type(value), longest_value), shown(with_type(*twin), longest_value));
 }
 
@@ -72,7 +72,7 @@ std::string headline(const Anomaly& anomaly, const NotLinearizable& evidence) {
   }
   std::string text = anomaly.title;
   if (anomaly.shape == Shape::unexplained && !evidence.core.empty()) {
-    text = fmt::format("No order of {} gives the answers that clients got",
+    text = fmt::format("No order of {} explains the responses that clients received",
                        counted(evidence.core.size(), "operation"));
   }
   for (std::size_t i = 0; i < where.size(); ++i) text += (i == 0 ? ": " : ", ") + where[i];

@@ -18,9 +18,9 @@ std::string title_of(const BrokenBank::BadRead& read) {
     case BrokenBank::Kind::not_balances:
       return "A read without balances";
     case BrokenBank::Kind::unknown_account:
-      return fmt::format("An account that there is not: {}", read.account);
+      return fmt::format("An unknown account: {}", read.account);
     case BrokenBank::Kind::wrong_total:
-      return fmt::format("A wrong total: {} in all, {}", read.amount, read.difference);
+      return fmt::format("A wrong total: {}, which is {}", read.amount, read.difference);
     case BrokenBank::Kind::negative_balance:
       return fmt::format("A negative balance: account {} holds {}", read.account, read.amount);
   }
@@ -32,11 +32,11 @@ std::string title_of(const BrokenBank::BadRead& read) {
 std::string bad_read_words(const BrokenBank::BadRead& read) {
   switch (read.kind) {
     case BrokenBank::Kind::not_balances:
-      return "what came back is no map of whole numbers";
+      return "the response is not a map of integers";
     case BrokenBank::Kind::unknown_account:
-      return fmt::format("account {}, which there is not, holds {}", read.account, read.amount);
+      return fmt::format("account {}, which does not exist, holds {}", read.account, read.amount);
     case BrokenBank::Kind::wrong_total:
-      return fmt::format("the accounts hold {} in all, {}", read.amount, read.difference);
+      return fmt::format("the accounts hold a total of {}, {}", read.amount, read.difference);
     case BrokenBank::Kind::negative_balance:
       return fmt::format("account {} holds {}", read.account, read.amount);
   }
@@ -47,21 +47,22 @@ void tell_of(const BrokenBank& evidence, const Verdict& /*verdict*/, const Repor
              Chapter& chapter) {
   const Operation& first = evidence.first.read;
   chapter.headline =
-      title_of(evidence.first) + (first.node.empty() ? "" : ", as told by " + first.node);
+      title_of(evidence.first) + (first.node.empty() ? "" : ", returned by " + first.node);
   chapter.pitfall = pitfall_of_totals();
   const std::array<std::pair<const char*, const BrokenBank::BadRead*>, 3> reads = {
       {{"First", &evidence.first}, {"Worst", &evidence.worst}, {"Last", &evidence.last}}};
   for (const auto& [which, bad] : reads) {
     const std::int64_t event = bad->read.invoked_at;
     if (std::ranges::count(chapter.operations, event, &Operation::invoked_at) > 0) continue;
-    chapter.steps.push_back({fmt::format("{}: {} and was told that {}.", which, asking(bad->read),
-                                         bad_read_words(*bad)),
-                             {event}});
+    chapter.steps.push_back(
+        {fmt::format("{}: {} and found that {}.", which,
+                     asking(bad->read, "read the balances", "from"), bad_read_words(*bad)),
+         {event}});
     chapter.operations.push_back(bad->read);
   }
   chapter.certain.push_back(
-      {fmt::format("All accounts hold {} in all, in whatever order transfers happen. {} of {} "
-                   "found something else.",
+      {fmt::format("The balances must add up to {}, whatever the order of the transfers. {} of {} "
+                   "returned invalid balances.",
                    evidence.total, evidence.bad,
                    counted(static_cast<std::uint64_t>(evidence.reads), "read")),
        {first.invoked_at},
@@ -70,7 +71,8 @@ void tell_of(const BrokenBank& evidence, const Verdict& /*verdict*/, const Repor
   if (report.record != nullptr) {
     chapter.in_force = faults_in_force(*report.record, std::span(&first, 1));
   }
-  chapter.chart_caption = "What all accounts held, read by read; numbers: the steps";
+  chapter.chart_caption =
+      "The total balance in each read. Numbers refer to the steps of the explanation";
   chapter.chart = [report, total = evidence.total](const StepNumbers& steps) {
     return totals_chart(report.operations, total, report.record, steps);
   };

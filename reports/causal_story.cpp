@@ -89,9 +89,9 @@ std::string missed_words(const NotCausal& evidence, const WentBack& back) {
 std::string baseless_words(const NotCausal& evidence) {
   const auto read = std::ranges::find(evidence.operations, Outcome::ok, &Operation::outcome);
   if (read == evidence.operations.end()) return "";
-  return fmt::format(
-      "A client saw {}, {}", in_brief(read->output),
-      evidence.operations.size() > 1 ? "whose write was reported as failed" : "which nobody wrote");
+  return fmt::format("A client saw {}, {}", in_brief(read->output),
+                     evidence.operations.size() > 1 ? "whose write was reported as failed"
+                                                    : "which was never written");
 }
 
 // "3.210 s: process 16 wrote 394 to key 1 on n2"
@@ -108,7 +108,7 @@ std::string did_words(const Operation& operation) {
       only_reads(operation) ? nothing_or(operation.output) : in_brief(operation.input), where);
   if (!is_known) {
     text += operation.outcome == Outcome::fail ? ", which was reported as failed"
-                                               : ", and got no answer";
+                                               : ", and got no response";
   }
   return has_times(operation) ? fmt::format("{}: {}", seconds(operation.invoke_time), text)
                               : fmt::format("{} ({})", capital(text), invocation_place(operation));
@@ -177,7 +177,7 @@ class Reasoning {
         return fmt::format("{} replaced {}, as {} shows", to, from,
                            link.read.value_or(link.to) + 1);
       case CausalReason::initial_value:
-        return fmt::format("{} found nothing yet of {}", from, to);
+        return fmt::format("{} did not yet see {}", from, to);
     }
     return "";
   }
@@ -195,12 +195,12 @@ class Reasoning {
   std::string answer_words(const NotCausal::Link& link) const {
     const std::string got = in_brief(operation(link.to).input);
     return went_back(evidence_) ? must_find(operation(link.from), got)
-                                : fmt::format("There {0} was read, so {0} replaced {1}.", got,
+                                : fmt::format("That read returned {0}, so {0} replaced {1}.", got,
                                               in_brief(operation(link.from).input));
   }
 
   static std::string must_find(const Operation& write, const std::string& found) {
-    return fmt::format("So that read must show {} or something newer, not {}.",
+    return fmt::format("So that read must return {} or a later value, not {}.",
                        in_brief(write.input), found);
   }
 
@@ -254,8 +254,9 @@ std::string causal_headline(const Verdict& verdict, const NotCausal& evidence) {
                        in_brief(other.input),
                        is_one_client ? "one order, then in the other" : "opposite orders");
   }
-  return fmt::format("No order of {} operations gives the answers that clients got: {} is broken",
-                     evidence.operations.size(), verdict.checker);
+  return fmt::format(
+      "No order of {} operations explains the responses that clients received: {} is violated",
+      evidence.operations.size(), verdict.checker);
 }
 
 // Those from the write that was missed on; what was before only says that it was the newer one.
@@ -299,7 +300,7 @@ void tell_of(const NotCausal& evidence, const Verdict& verdict, const Report& re
   if (report.record != nullptr) {
     chapter.in_force = faults_in_force(*report.record, since_missed(evidence, chapter.ties));
   }
-  Exhibit broken{"What that breaks"};
+  Exhibit broken{"Guarantees violated"};
   for (const std::string& reason : verdict.reasons) broken.items.emplace_back(reason);
   chapter.exhibits.push_back(std::move(broken));
   if (evidence.operations.size() <= most_in_a_file) {
@@ -331,12 +332,10 @@ std::string reason_words(const NotCausal& evidence, const NotCausal::Link& link)
       return fmt::format("{} returned what {} wrote", to, from);
     case CausalReason::conflict_order:
       return fmt::format(
-          "{} returned what {} wrote, although {}, another write of the key, was "
-          "before it",
+          "{} returned what {} wrote, although {}, another write to the key, preceded it",
           number_of(link.read.value_or(link.to)), to, from);
     case CausalReason::initial_value:
-      return fmt::format("{} returned the initial value, so no write of the key was before it",
-                         from);
+      return fmt::format("{} returned the initial value, so no write to the key preceded it", from);
   }
   return "";
 }

@@ -218,7 +218,7 @@ class Overview {
   void put_phases(double top) {
     if (report_.record == nullptr) return;
     put_phase("ready", report_.record->ready, top);
-    put_phase("main phase over, healing", report_.record->main_ended, top);
+    put_phase("main phase ended, healing began", report_.record->main_ended, top);
     put_phase("first success after healing", report_.record->recovered, top);
   }
 

@@ -159,10 +159,11 @@ std::string lost_chart(std::span<const Operation> operations, const RunRecord* r
   put_text(out, row_from, bottom + 14, "tick", "0 s");
   put_text(out, row_to, bottom + 14, "tick end", seconds(last));
   put_text(out, (row_from + row_to) / 2, bottom + 14, "tick middle",
-           "when it was acknowledged; red and taller: lost");
+           "time of acknowledgment; lost elements are red and taller");
   return fmt::format(
-      "<svg viewBox='0 0 {:.0f} {:.0f}' role='group' aria-label='acknowledged and lost, by who "
-      "acknowledged it'>\n{}</svg>\n",
+      "<svg viewBox='0 0 {:.0f} {:.0f}' role='group' aria-label='acknowledged and lost elements, "
+      "by who acknowledged them'>\n"
+      "{}</svg>\n",
       sheet_width, bottom + 22, out);
 }
 
@@ -201,7 +202,7 @@ std::string versions_chart(std::span<const Operation> operations) {
                answerer(*version.write) + ", " + seconds(ended_at(*version.write)));
       out += "</a>\n";
     } else {
-      put_text(out, made_at - 14, middle + 4, "note end", "what was there before");
+      put_text(out, made_at - 14, middle + 4, "note end", "earlier state");
     }
     put(out, "<circle cx='{:.1f}' cy='{:.1f}' r='5' class='mark'/>\n", made_at, middle);
     put(out, "<line x1='{:.1f}' x2='{:.1f}' y1='{:.1f}' y2='{:.1f}' class='version'/>\n",
@@ -223,8 +224,8 @@ std::string versions_chart(std::span<const Operation> operations) {
     }
   }
   return fmt::format(
-      "<svg viewBox='0 0 {:.0f} {:.0f}' role='group' aria-label='versions that never met'>\n{}"
-      "</svg>\n",
+      "<svg viewBox='0 0 {:.0f} {:.0f}' role='group' aria-label='versions that never converged'>\n"
+      "{}</svg>\n",
       sheet_width, y - step + 24, out);
 }
 

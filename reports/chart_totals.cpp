@@ -93,7 +93,7 @@ std::string totals_chart(std::span<const Operation> operations, std::int64_t tot
   if (y_of(right_total) - y_of(highest) > 12) put_level(highest, "grid");
   for (const auto& [place, mark] : marks) {
     const bool is_right = place.second == right_total;
-    const std::string words = fmt::format("{} in all at {}, {}", place.second, seconds(mark.at),
+    const std::string words = fmt::format("a total of {} at {}, {}", place.second, seconds(mark.at),
                                           counted(mark.reads, "read"));
     const std::string spot = fmt::format(
         "<title>{}</title><circle cx='{:.1f}' cy='{:.1f}' r='{}' class='{}'/>", words,
@@ -117,8 +117,8 @@ std::string totals_chart(std::span<const Operation> operations, std::int64_t tot
   put_text(out, plot_from, plot_bottom + 18, "tick", "0 s");
   put_text(out, plot_to, plot_bottom + 18, "tick end", seconds(last));
   return fmt::format(
-      "<svg viewBox='0 0 {:.0f} {:.0f}' role='group' aria-label='what all accounts held, read by "
-      "read'>\n{}</svg>\n",
+      "<svg viewBox='0 0 {:.0f} {:.0f}' role='group' aria-label='the total balance in each read'>\n"
+      "{}</svg>\n",
       wide, plot_bottom + 24, out);
 }
 

@@ -30,9 +30,14 @@ bool had_begun_by_end_of(const Operation& a, const Operation& b) {
 // "[1,3]", "299 elements"
 std::string answer_words(const Value& output) {
   constexpr std::size_t most = 12;
-  if (output.is_nil()) return "that it is empty";
+  if (output.is_nil()) return "an empty result";
   if (!output.is_list() || output.as_list().size() <= most) return value_words(output);
   return fmt::format("{} elements", output.as_list().size());
+}
+
+std::string invoking(const Operation& operation) {
+  const std::string argument = operation.input.is_nil() ? "" : " " + value_words(operation.input);
+  return asking(operation, "invoked " + operation.f + argument);
 }
 
 class CollectionRecogniser {
@@ -117,9 +122,7 @@ class CollectionRecogniser {
   }
   // "process 7 asked n2 at 4.125 s (event 8) for read and was told [1,3]"
   std::string told(const Operation& operation) const {
-    return fmt::format("{} for {}{} and was told {}", asking(operation), operation.f,
-                       operation.input.is_nil() ? "" : " " + value_words(operation.input),
-                       answer_words(whole(operation).output));
+    return fmt::format("{} and got {}", invoking(operation), answer_words(whole(operation).output));
   }
 
   Sentence answer_of(const Operation& witness) const {
@@ -154,29 +157,31 @@ class CollectionRecogniser {
                        [&](const Operation* each) { return had_begun_by_end_of(*each, witness); });
     const auto happened = [](const Operation* each) { return each->outcome != Outcome::fail; };
     if (inserters.begin() != in_time) {
-      return report(Shape::failed_write, "What was reported as failed took effect",
+      return report(Shape::failed_write, "An operation that was reported as failed took effect",
                     {fate_of(*inserters.front()), answer_of(witness)}, witness);
     }
     const auto later = std::find_if(in_time, inserters.end(), happened);
     if (later != inserters.end()) {
       return report(Shape::future_value, "An element from the future",
                     {answer_of(witness),
-                     {fmt::format("The first {} of {} was only sent after that{}.", (*later)->f,
+                     {fmt::format("The first {} of {} was not invoked until later{}.", (*later)->f,
                                   what, when_asked(**later)),
                       {(*later)->invoked_at}}},
                     witness);
     }
     std::vector<Sentence> sentences = {
         answer_of(witness),
-        fmt::format("{} put {} into {}.", inserters.empty() ? "Nobody ever" : "By then nobody had",
-                    what, object_)};
+        fmt::format("{} inserted {} into {}.",
+                    inserters.empty() ? "No client ever" : "At that point, no client had", what,
+                    object_)};
     std::vector<Value> inserted;
     for (const Operation* operation : all_) {
       if (inserts(*operation)) inserted.push_back(operation->input);
     }
     const std::string twin = difference_in_type(element, inserted);
     if (!twin.empty()) sentences.push_back(twin);
-    return report(Shape::phantom_value, "An element out of nowhere", std::move(sentences), witness);
+    return report(Shape::phantom_value, "An element that was never inserted", std::move(sentences),
+                  witness);
   }
 
   bool came_out_twice() {
@@ -187,11 +192,11 @@ class CollectionRecogniser {
         if (!takes_out(*first) || !takes_out(*second) || first->output != second->output) continue;
         if (first->output.is_nil() || second->outcome != Outcome::ok) continue;
         if (inserters_of(first->output).size() != 1 || initial_.contains(first->output)) continue;
-        return report(Shape::came_out_twice, "One element came out twice",
+        return report(Shape::came_out_twice, "One element was removed twice",
                       {answer_of(*first),
                        answer_of(*second),
-                       {fmt::format("It went in only once: {} for that.",
-                                    asking(*inserters_of(first->output).front())),
+                       {fmt::format("It was inserted only once, when {}.",
+                                    invoking(*inserters_of(first->output).front())),
                         {inserters_of(first->output).front()->invoked_at}}},
                       *second);
       }
@@ -211,8 +216,8 @@ class CollectionRecogniser {
       for (const Operation* witness : core_) {
         if (has_looked_enough()) return false;
         if (!comes_before(*removal, *witness) || !shows(*witness, removal->input)) continue;
-        return report(Shape::came_back, "A removed element came back",
-                      {fate_of(*removal), answer_of(*witness), "Nobody had put it in again."},
+        return report(Shape::came_back, "A removed element reappeared",
+                      {fate_of(*removal), answer_of(*witness), "No client had inserted it again."},
                       *witness);
       }
     }
@@ -235,11 +240,10 @@ class CollectionRecogniser {
         const bool is_seen_again = std::any_of(all_.begin(), all_.end(), [&](const Operation* op) {
           return shows(*op, element) && op->invoked_at > witness->completed_at;
         });
-        if (is_seen_again) sentences.emplace_back("Later answers show it again.");
-        return report(
-            is_seen_again ? Shape::stale_read : Shape::lost_element,
-            is_seen_again ? "An answer from the past" : "An acknowledged element is missing",
-            std::move(sentences), *witness);
+        if (is_seen_again) sentences.emplace_back("Later responses include it again.");
+        return report(is_seen_again ? Shape::stale_read : Shape::lost_element,
+                      is_seen_again ? "A stale read" : "An acknowledged element is missing",
+                      std::move(sentences), *witness);
       }
     }
     return false;
@@ -254,11 +258,11 @@ class CollectionRecogniser {
         if (has_looked_enough()) return false;
         if (!inserts(*insertion) || !comes_before(*insertion, *witness)) continue;
         if (may_be_taken(insertion->input, *witness)) continue;
-        return report(
-            Shape::said_empty, "It said it was empty, and was not",
-            {fate_of(*insertion), answer_of(*witness),
-             fmt::format("Nobody can have taken {} out before.", value_words(insertion->input))},
-            *witness);
+        return report(Shape::said_empty, "An empty result from a collection that was not empty",
+                      {fate_of(*insertion), answer_of(*witness),
+                       fmt::format("No operation can have removed {} before that.",
+                                   value_words(insertion->input))},
+                      *witness);
       }
     }
     return false;
@@ -274,13 +278,11 @@ class CollectionRecogniser {
           if (has_looked_enough()) return false;
           if (!takes_out(*removal) || !shows(*removal, second->input)) continue;
           if (may_be_taken(first->input, *removal)) continue;
-          return report(Shape::overtaken, "What went in later came out first",
+          return report(Shape::overtaken, "A later element was dequeued before an earlier one",
                         {fate_of(*first),
-                         {fmt::format("After that, {} for {} {}.", asking(*second), second->f,
-                                      value_words(second->input)),
-                          {second->invoked_at}},
-                         {fmt::format("{}, while {} was still inside.", capital(told(*removal)),
-                                      value_words(first->input)),
+                         {fmt::format("After that, {}.", invoking(*second)), {second->invoked_at}},
+                         {fmt::format("{}, while {} was still in the queue.",
+                                      capital(told(*removal)), value_words(first->input)),
                           {removal->invoked_at}}},
                         *removal);
         }
@@ -321,7 +323,7 @@ class CollectionRecogniser {
       return report(Shape::wrong_order, "Two elements in an impossible order",
                     {fate_of(*first.front()),
                      fate_of(*second.front()),
-                     {fmt::format("Yet {} stands before {}: {}.", value_words(before),
+                     {fmt::format("Yet {} comes before {}: {}.", value_words(before),
                                   value_words(after), told(witness)),
                       {witness.invoked_at}}},
                     witness);
@@ -332,7 +334,7 @@ class CollectionRecogniser {
       const auto a = std::find(shown.begin(), shown.end(), after);
       const auto b = std::find(shown.begin(), shown.end(), before);
       if (other == &witness || a == shown.end() || b == shown.end() || b < a) continue;
-      return report(Shape::wrong_order, "Two answers disagree on an order",
+      return report(Shape::wrong_order, "Two reads disagree on the order of elements",
                     {answer_of(witness), answer_of(*other),
                      fmt::format("One has {} before {}, the other after it.", value_words(before),
                                  value_words(after))},
@@ -353,7 +355,7 @@ class CollectionRecogniser {
       const auto [one, other] = std::ranges::mismatch(before, now);
       if (one == before.end()) longest = &whole(*read);
       if (one == before.end() || other == now.end()) continue;
-      return report(Shape::wrong_order, "Two answers disagree on an element",
+      return report(Shape::wrong_order, "Two reads disagree on an element",
                     {answer_of(*longest), answer_of(*read),
                      fmt::format("Element number {} is {} in the first and {} in the second.",
                                  one - before.begin() + 1, value_words(*one), value_words(*other))},

@@ -94,7 +94,7 @@ void explain_crashes(const CrashList& failures, const RunRecord& record, Chapter
           ? FalseAlarm{"A deliberate exit",
                        "if the system is meant to stop this way, allow it with "
                        "`crashes.allow_patterns` or `crashes.allow_status` in its manifest."}
-          : FalseAlarm{"The assertion", "only if it claims more than the system guarantees."}};
+          : FalseAlarm{"The assertion", "only if it asserts more than the system guarantees."}};
 }
 
 std::vector<std::string> crash_warnings(const RunRecord& record) {

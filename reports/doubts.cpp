@@ -24,7 +24,7 @@ Doubtful count_doubtful(const Report& report, const std::optional<Value>& key) {
 std::string about_failures(const Doubtful& counts, const std::string& where) {
   if (counts.failed == 0) return fmt::format("no, nothing{} was reported as failed.", where);
   return fmt::format(
-      "{}{} reported as failed. If one did happen all the same, the client is wrong.",
+      "{}{} reported as failed. If any of these took effect anyway, the client misreported it.",
       counted(counts.failed, "change"), where + (counts.failed == 1 ? " was" : " were"));
 }
 
@@ -35,24 +35,23 @@ std::vector<FalseAlarm> doubts_about(const Report& report, const std::optional<V
   const Doubtful counts = count_doubtful(report, key);
   std::vector<FalseAlarm> doubts = {{"Wrong error codes", about_failures(counts, where)}};
   if (counts.unknown > 0) {
-    doubts.push_back(
-        {"Timeouts",
-         fmt::format("no, {}{} with an unknown outcome may have happened at any time or never.",
-                     counted(counts.unknown, "change"), where)});
+    doubts.push_back({"Timeouts", fmt::format("no, {}{} with an unknown outcome may take effect at "
+                                              "any time or never, and the check allows for that.",
+                                              counted(counts.unknown, "change"), where)});
   }
   if (report.record == nullptr) {
-    doubts.push_back(
-        {"Order",
-         "the events of the file must stand in their true order. Where several recorders "
-         "were merged, their clocks must have agreed."});
+    doubts.push_back({"Order",
+                      "the events in the file must be in their true order. If several recordings "
+                      "were merged, their clocks must have been in sync."});
   } else {
-    doubts.push_back({"Clocks", "no, one recorder saw all events; clocks of nodes play no part."});
+    doubts.push_back(
+        {"Clocks", "no, one recorder saw all events, so the nodes' clocks do not matter."});
   }
   const bool is_simulated = report.record != nullptr && report.record->simulation.has_value();
   if (!is_simulated) {
-    doubts.push_back({"Repeated requests",
-                      "a client library that sends a request again by itself looks the same. "
-                      "See its settings."});
+    doubts.push_back({"Client retries",
+                      "a client library that retries requests automatically can cause the same "
+                      "result. Check its settings."});
   }
   return doubts;
 }

@@ -52,19 +52,20 @@ std::string remark_on(const FaultRecord& fault, const Operation& culprit,
   if (known == nullptr || !strikes(fault, culprit.node)) return "";
   const bool is_partition = known->family == FaultFamily::partition;
   if (is_partition && !isolates(fault, known->isolation, culprit.node, nodes)) return "";
-  const std::string who = culprit.node + ", which gave the impossible answer,";
+  const std::string who = culprit.node + ", which returned the impossible response,";
   if (fault.started > asked) return "";  // it came while the answer was made
   if (in_force(fault, asked, ended_at(culprit))) {
-    const std::string since = seconds(asked - fault.started);
+    const std::string since = seconds_between(fault.started, asked);
     // One that was down has answered, so it was up again: there is no phrase for that.
     if (known->phrases.had_been.empty()) return "";
-    return fmt::format("{} had {} for {} when it was asked.", who, known->phrases.had_been, since);
+    return fmt::format("{} had {} for {} when the request was sent.", who, known->phrases.had_been,
+                       since);
   }
   if (!fault.ended || *fault.ended > asked || known->phrases.had_ended.empty()) {
     return "";
   }
-  return fmt::format("{} had {} {} before it was asked.", who, known->phrases.had_ended,
-                     seconds(asked - *fault.ended));
+  return fmt::format("{} had {} {} before the request was sent.", who, known->phrases.had_ended,
+                     seconds_between(*fault.ended, asked));
 }
 
 // The same, but of the faults that were over by then only the last is worth a sentence.

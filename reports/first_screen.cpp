@@ -78,16 +78,16 @@ void tell_chapter(const Chapter& chapter, std::string_view lead, ScreenText& tex
   text.line("");
   if (chapter.in_force) {
     const FaultsInForce& faults = *chapter.in_force;
-    if (faults.empty()) text.entry("in force", "no fault at that time");
+    if (faults.empty()) text.entry("active fault", "none at that time");
     // As in the story: those that tell most.
     const std::size_t count = std::min(faults.size(), most_in_force);
     const std::size_t first = chapter.first_faults_tell ? 0 : faults.size() - count;
     for (std::size_t i = 0; i < count; ++i) {
-      text.entry(i == 0 ? "in force" : "", faults[first + i].words);
+      text.entry(i == 0 ? "active fault" : "", faults[first + i].words);
     }
   }
   for (std::size_t i = 0; i < chapter.helps.size(); ++i) {
-    text.entry(i == 0 ? "what helps" : "", chapter.helps[i].text);
+    text.entry(i == 0 ? "what to try" : "", chapter.helps[i].text);
   }
 }
 
@@ -138,7 +138,7 @@ std::string fault_counts(const RunRecord& record) {
     parts.push_back(fmt::format("{} {}", sorted[i].second, sorted[i].first));
   }
   if (sorted.size() > most_kinds) parts.emplace_back("others");
-  return fmt::format("{} struck, {} took effect{}{}", record.faults.size(), effective,
+  return fmt::format("{} injected, {} took effect{}{}", record.faults.size(), effective,
                      parts.empty() ? "" : ": ", parts.empty() ? "" : listed(parts));
 }
 
@@ -153,8 +153,8 @@ void tell_run(const Report& report, ScreenText& text) {
   for (std::size_t i = 0; i < figures.size() && figures.size() > 1; ++i) {
     text.entry(i == 0 ? "messages" : "", figures[i]);
   }
-  if (!record.environment_error.empty()) text.entry("machine", record.environment_error);
-  if (!record.interrupted.empty()) text.entry("cut short", record.interrupted);
+  if (!record.environment_error.empty()) text.entry("error", record.environment_error);
+  if (!record.interrupted.empty()) text.entry("interrupted", record.interrupted);
   if (!record.saw_enough.empty()) text.entry("ended early", record.saw_enough);
   const std::vector<std::string> warnings = warnings_of(record);
   for (std::size_t i = 0; i < warnings.size() && i < most_warnings; ++i) {
@@ -162,7 +162,7 @@ void tell_run(const Report& report, ScreenText& text) {
   }
   const std::string hidden = hidden_words(warnings, most_warnings);
   if (!hidden.empty()) text.entry("", hidden);
-  for (const std::string& sentence : record.decided_by) text.entry("decided", sentence);
+  for (const std::string& sentence : record.decided_by) text.entry("cause", sentence);
   const bool is_valid = report.validity == Validity::valid;
   for (const std::string& hint : is_valid ? remarks_on_valid(report) : record.hints) {
     text.entry("hint", hint);

@@ -59,7 +59,7 @@ std::string points_cell(const Grade& grade) {
   const int open = grade.not_judged();
   return open == 0
              ? fmt::format("<td class='number'>{}</td>", grade.points())
-             : fmt::format("<td class='number odd' title='{} points are not judged'>{} + ?</td>",
+             : fmt::format("<td class='number odd' title='{} points were not graded'>{} + ?</td>",
                            open, grade.points());
 }
 
@@ -76,7 +76,7 @@ std::vector<std::string> notes_on(const Grade& grade) {
   const auto waiting = std::ranges::count(grade.items, ItemStanding::waiting, &ItemGrade::standing);
   if (waiting > 0) {
     notes.insert(notes.begin(),
-                 fmt::format("not complete: {} of {} items were not judged, which count as 0 here",
+                 fmt::format("incomplete: {} of {} items were not graded and count as 0 here",
                              waiting, grade.items.size()));
   }
   return notes;
@@ -142,7 +142,7 @@ std::string common_findings(const std::vector<Grade>& grades) {
     }
   }
   if (all.empty()) return "";
-  std::string text = "<h2>Mistakes, the most frequent first</h2><ul>\n";
+  std::string text = "<h2>Mistakes, most frequent first</h2><ul>\n";
   for (const SharedMistake& one : all) {
     text += fmt::format("<li><b>{}</b> in {}: {}: {}<br>{}</li>\n", escape_markup(one.finding),
                         escape_markup(one.item), counted(one.submissions.size(), "submission"),
@@ -206,7 +206,7 @@ std::string grades_html(const std::vector<Grade>& grades) {
   const auto full = static_cast<std::uint64_t>(std::ranges::count_if(grades, has_all));
   const std::string banner = page_banner(
       "neutral", "GRADES", lab,
-      fmt::format("{}, {} with all points", counted(grades.size(), "submission"), full));
+      fmt::format("{}, {} with full points", counted(grades.size(), "submission"), full));
   std::string text =
       "<div class='scroll'><table><thead><tr><th>submission</th><th class='number'>points</th>";
   if (!grades.empty()) {

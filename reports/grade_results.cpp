@@ -60,7 +60,8 @@ ItemGrade item_from(const Value& value, const std::string& file) {
   ItemGrade item;
   const std::string standing = value.string_or("standing", "");
   const auto word = std::find(item_standing_words.begin(), item_standing_words.end(), standing);
-  if (word == item_standing_words.end()) throw UsageError("this is no grade of an item", "", file);
+  if (word == item_standing_words.end())
+    throw UsageError("this is not a valid item grade", "", file);
   item.standing = static_cast<ItemStanding>(word - item_standing_words.begin());
   item.id = value.string_or("id", "");
   item.title = value.string_or("title", item.id);
@@ -121,9 +122,9 @@ std::string summary_of(const Grade& grade) {
     return item.standing == ItemStanding::lost;
   });
   std::string text = fmt::format("{} of {} points", grade.points(), grade.most());
-  if (grade.not_judged() > 0) text += fmt::format(", {} not judged", grade.not_judged());
+  if (grade.not_judged() > 0) text += fmt::format(", {} not graded", grade.not_judged());
   if (const int share = share_of_seeds(grade); share < 100) {
-    text += fmt::format(", judged by {} % of the seeds", share);
+    text += fmt::format(", graded on {}% of the seeds", share);
   }
   if (lost > 0) {
     text += fmt::format(", {} lost", counted(static_cast<std::uint64_t>(lost), "item"));
@@ -140,8 +141,8 @@ std::string explanation_of(const ItemGrade& item) {
   if (!item.story.empty()) text += "\n" + item.story;
   if (!item.hint.empty()) text += "\nHint: " + item.hint + "\n";
   if (!item.repeat_with.empty()) {
-    text +=
-        fmt::format("\nTo see it at home, in the folder of your work:\n  {}\n", item.repeat_with);
+    text += fmt::format("\nTo reproduce this, run the following in your solution's folder:\n  {}\n",
+                        item.repeat_with);
   }
   return text;
 }
@@ -182,7 +183,8 @@ Grade read_grade_json(std::string_view text, const std::string& file) {
   refuse_newer(value, grade_format, file);
   const Value* items = value.find("items");
   if (items == nullptr || !items->is_list()) {
-    throw UsageError("this is no grade", "`faultrig grade` writes such files as grade.json", file);
+    throw UsageError("this is not a valid grade file",
+                     "use a grade.json file written by `faultrig grade`", file);
   }
   Grade grade;
   grade.lab = value.string_or("lab", "");

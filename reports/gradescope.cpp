@@ -32,7 +32,7 @@ std::string head_of_output(const Grade& grade) {
   std::erase_if(shown.items, [](const ItemGrade& item) { return item.visibility != "visible"; });
   std::string summary = summary_of(shown);
   if (shown.items.size() < grade.items.size()) summary += ", without the hidden items";
-  return grade.is_complete ? summary : "The grading is not complete: " + summary + " so far.";
+  return grade.is_complete ? summary : "Grading is incomplete: " + summary + " so far.";
 }
 
 }  // namespace

@@ -48,7 +48,7 @@ Value to_value(const Hour& hour) {
 }
 
 std::string dropped_words(const DroppedRecord& dropped) {
-  return fmt::format("{} judged and dropped; the history is whole from {} on",
+  return fmt::format("{} checked and discarded; the history is complete from {} on",
                      counted(static_cast<std::uint64_t>(dropped.operations), "earlier operation"),
                      seconds(dropped.until));
 }
@@ -56,13 +56,14 @@ std::string dropped_words(const DroppedRecord& dropped) {
 std::string hours_page(const std::string& title, const std::string& state,
                        std::span<const Hour> hours) {
   std::string body =
-      "<div class='scroll'><table class='hours'><thead><tr><th>hour</th><th>ok</th><th>failed</th>"
-      "<th>unknown</th><th>seconds with an update</th><th>faults</th><th>most memory</th>"
-      "<th>disk</th></tr></thead><tbody>\n";
+      "<div class='scroll'><table "
+      "class='hours'><thead><tr><th>hour</th><th>ok</th><th>failed</th><th>unknown</th><th>seconds "
+      "with an update</th><th>faults</th><th>peak memory</th><th>disk</th></tr></thead><tbody>\n";
   for (const Hour& hour : hours) body += row_of_hour(hour);
   body +=
-      "</tbody></table></div>\n<p>This page has no verdict. That is in "
-      "<a href='report.html'>report.html</a> once the run has ended.</p>\n";
+      "</tbody></table></div>\n"
+      "<p>This page has no verdict. The verdict will be in <a href='report.html'>report.html</a> "
+      "once the run has ended.</p>\n";
   const std::string style = std::string(list_style) + ".hours th,.hours td{text-align:right}";
   return page_head(title, style, "default-src 'none'; style-src 'unsafe-inline'") +
          page_banner("neutral", "HOURS", title, state) + body + "</main></body></html>\n";

@@ -31,8 +31,8 @@ constexpr std::size_t longest_sign = 160;
 
 // What broke, and when.
 std::string lead_words(const Report& report, const Story& told) {
-  if (report.is_running) return "The run goes on. It is judged when it has ended.";
-  if (!report.not_read.empty()) return "Not judged. " + report.not_read;
+  if (report.is_running) return "The run is still in progress. It will be checked when it ends.";
+  if (!report.not_read.empty()) return "Not checked. " + report.not_read;
   if (report.validity == Validity::unknown) return "Not decided. " + told.lead;
   const std::string when = told.chapters.empty() ? "" : told.chapters.front().when;
   return told.lead + (when.empty() ? "" : ", " + when);
@@ -100,8 +100,9 @@ std::string story_part(const Report& report, const Story& told) {
   for (const Chapter& each : chapters) text += story_card(report, each, &each == &chapters.front());
   if (!report.not_read.empty()) return text;
   return text +
-         "<details><summary>All of it in words: every operation, drawings to paste into a test, "
-         "where every order gets stuck</summary>\n<pre tabindex='0'>" +
+         "<details><summary>Full explanation as text: every operation, timelines to paste into a "
+         "test, and where the search gets stuck</summary>\n"
+         "<pre tabindex='0'>" +
          escape_markup(story(report, told)) + "</pre></details>\n";
 }
 
@@ -116,8 +117,8 @@ std::string key_of(const Report& report) {
                         escape_markup(family));
   }
   text +=
-      "<span><i class='ok'></i>answered (height: how many)</span>"
-      "<span><i class='fail'></i>failed</span><span><i class='info'></i>outcome unknown</span>";
+      "<span><i class='ok'></i>ok (height shows the count)</span><span><i "
+      "class='fail'></i>failed</span><span><i class='info'></i>outcome unknown</span>";
   const bool has_core = std::ranges::any_of(report.verdicts, [](const Verdict& verdict) {
     return std::holds_alternative<NotLinearizable>(verdict.evidence);
   });
@@ -137,14 +138,16 @@ std::string explorer_part(const Report& report) {
   std::string text = fmt::format("<section id='explorer' aria-label='The run'{}></section>\n",
                                  report.is_running ? " data-live='payload'" : "");
   if (still.empty() || report.is_running) return text;
-  return text + "<details id='still'><summary>The run as a still picture</summary><figure>" +
+  return text + "<details id='still'><summary>The run as a static chart</summary><figure>" +
          key_of(report) + still + "</figure></details>\n";
 }
 
 std::string checks_part(const Report& report) {
   std::string text =
-      "<h2>Checks</h2>\n<div class='scroll'><table><tr><th>check</th><th>verdict</th>"
-      "<th>why</th><th>figures</th></tr>\n";
+      "<h2>Checks</h2>\n"
+      "<div "
+      "class='scroll'><table><tr><th>check</th><th>verdict</th><th>reason</th><th>statistics</th></"
+      "tr>\n";
   for (const Verdict& verdict : report.verdicts) {
     std::string reasons;
     for (const std::string& reason : verdict.reasons) {
@@ -177,7 +180,7 @@ std::string operations_part(const Report& report) {
   text += "</table></div>\n";
   const std::vector<std::string> errors = frequent_errors(report.operations);
   if (errors.empty()) return text;
-  text += "<p>Why operations failed or stayed unknown:</p>\n<ul>";
+  text += "<p>Why operations failed or had an unknown outcome:</p>\n<ul>";
   for (const std::string& error : errors) text += "<li>" + escape_markup(error) + "</li>";
   return text + "</ul>\n";
 }
@@ -187,7 +190,7 @@ std::string fault_row(const FaultRecord& fault, const CountByKind& meanwhile) {
   for (const FaultEvidence& seen : fault.evidence) {
     evidence += "<li>" + escape_markup(shown(to_text(seen), longest_line)) + "</li>";
   }
-  evidence += "<li>ok meanwhile: " + escape_markup(counts_words(meanwhile)) + "</li>";
+  evidence += "<li>ok during the fault: " + escape_markup(counts_words(meanwhile)) + "</li>";
   return fmt::format(
       "<tr{}><td class='number'>{}</td><td>{}</td><td class='number'>{}</td>"
       "<td class='number'>{}</td><td>{}</td><td class='bite'>{}</td>"
@@ -213,9 +216,10 @@ std::string crash_sites_part(const std::vector<CrashSite>& sites) {
 std::string faults_part(const RunRecord& record, std::span<const Operation> operations) {
   if (record.faults.empty()) return "<h2>Faults</h2>\n<p>None.</p>\n";
   std::string text =
-      "<h2>Faults</h2>\n<div class='scroll'><table><tr><th class='number'>#</th>"
-      "<th>fault</th><th class='number'>from</th><th class='number'>to</th>"
-      "<th>whom</th><th>took effect</th><th>evidence</th></tr>\n";
+      "<h2>Faults</h2>\n"
+      "<div class='scroll'><table><tr><th class='number'>#</th><th>fault</th><th "
+      "class='number'>from</th><th class='number'>to</th><th>targets</th><th>took "
+      "effect</th><th>evidence</th></tr>\n";
   const FaultActivity activity = fault_activity(operations, record.faults);
   for (std::size_t i = 0; i < record.faults.size(); ++i) {
     text += fault_row(record.faults[i], activity.during[i]);
@@ -229,7 +233,7 @@ std::string recovery_part(const RunRecord& record) {
   std::vector<std::string> troubles = crash_warnings(record);
   troubles.insert(troubles.end(), record.warnings.begin(), record.warnings.end());
   if (!record.environment_error.empty()) troubles.push_back(record.environment_error);
-  if (!record.interrupted.empty()) troubles.push_back("cut short: " + record.interrupted);
+  if (!record.interrupted.empty()) troubles.push_back("interrupted: " + record.interrupted);
   if (!record.saw_enough.empty()) troubles.push_back("ended early: " + record.saw_enough);
   for (const Connectivity::Broken& broken : record.connectivity.broken) {
     troubles.push_back(
@@ -252,13 +256,14 @@ std::string nodes_part(const RunRecord& record) {
       log +=
           escape_markup(shortened(std::string_view(line).substr(0, length), longest_line)) + "\n";
     }
-    text += fmt::format(
-        "<details{}><summary>{} {} &middot; {}{}</summary><pre>{}</pre></details>\n",
-        node.deaths.empty() ? "" : " open", escape_markup(node.name), escape_markup(node.address),
-        escape_markup(node.log_file),
-        node.deaths.empty() ? ""
-                            : " &middot; ended by itself: " + escape_markup(listed(node.deaths)),
-        log.empty() ? "(nothing)" : log);
+    text +=
+        fmt::format("<details{}><summary>{} {} &middot; {}{}</summary><pre>{}</pre></details>\n",
+                    node.deaths.empty() ? "" : " open", escape_markup(node.name),
+                    escape_markup(node.address), escape_markup(node.log_file),
+                    node.deaths.empty()
+                        ? ""
+                        : " &middot; exited unexpectedly: " + escape_markup(listed(node.deaths)),
+                    log.empty() ? "(nothing)" : log);
   }
   return text;
 }

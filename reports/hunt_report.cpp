@@ -32,7 +32,8 @@ std::string hunt_row(std::string_view title, const std::string& text) {
 }
 
 std::string run_link(const std::string& prefix, const std::string& folder) {
-  return fmt::format("<a href='{}/report.html'>Open the run</a>", escape_markup(prefix + folder));
+  return fmt::format("<a href='{}/report.html'>Open the report</a>",
+                     escape_markup(prefix + folder));
 }
 
 std::string finding_sections(const HuntReport& report, const std::string& link_prefix) {
@@ -60,7 +61,7 @@ std::string note_rows(const char* title, const std::vector<HuntNote>& notes) {
                                                            shown(note.text, max_length)));
   }
   if (notes.size() <= max_rows) return text;
-  return text + hunt_row("", fmt::format("the page has {} more", notes.size() - max_rows));
+  return text + hunt_row("", fmt::format("{} more in the report", notes.size() - max_rows));
 }
 
 std::string note_section(const char* title, const std::vector<HuntNote>& notes,
@@ -103,7 +104,7 @@ std::string hunt_text(const HuntReport& report) {
   for (const auto& [reason, names] : report.not_exercised) {
     text += hunt_row(std::exchange(title, ""), fmt::format("{}: {}", listed(names), reason));
   }
-  return text + fmt::format("  {:<11}{}/index.html\n", "page", visible_line(report.folder));
+  return text + fmt::format("  {:<11}{}/index.html\n", "report", visible_line(report.folder));
 }
 
 std::string hunt_page(const HuntReport& report, const std::string& link_prefix) {

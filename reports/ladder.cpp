@@ -61,7 +61,7 @@ std::string objects_words(const std::vector<Subhistory>& objects, std::string_vi
 std::string ladder_words(const History& history, std::string_view model, const Value& initial,
                          const CheckBudget& budget) {
   const std::vector<Rung> rungs = climb_ladder(history, model, initial, budget);
-  std::string text = fmt::format("  the strongest that holds: {}\n", strongest_words(rungs));
+  std::string text = fmt::format("  strongest model that holds: {}\n", strongest_words(rungs));
   for (const Rung& rung : rungs) text += rung_line(rung);
   const auto objects = subhistories_by_key(history.operations());
   if (objects.size() > 1) text += objects_words(objects, model, initial, budget);

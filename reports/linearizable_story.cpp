@@ -19,12 +19,13 @@ constexpr std::size_t most_refusals = 5;
 
 std::string why_impossible(const NotLinearizable& evidence) {
   if (evidence.core.size() == 1) {
-    return "No state that the others can have left gives this answer.";
+    return "No state that the other operations could have produced explains this response.";
   }
-  return fmt::format("No order of these {} operations gives these answers.{}", evidence.core.size(),
+  return fmt::format("No order of these {} operations explains these responses.{}",
+                     evidence.core.size(),
                      evidence.core_is_minimal
-                         ? " Leave out any one of them, and the rest has an order."
-                         : " There may be fewer that show it: the budget ended.");
+                         ? " If any one of them is removed, the rest can be ordered."
+                         : " A smaller counterexample may exist, but the search budget ran out.");
 }
 
 // What a sentence is about, and the proof can do without.
@@ -43,9 +44,9 @@ std::vector<Operation> told_beside(const std::vector<Operation>& core,
 }
 
 Exhibit where_it_stuck(const NotLinearizable& evidence) {
-  Exhibit stuck{"Where every order gets stuck"};
+  Exhibit stuck{"Where the search gets stuck"};
   stuck.sentence = fmt::format(
-      "The longest order that works has {} of {}{}. None of these can come next:",
+      "The longest legal order has {} of {}{}. None of these can come next:",
       evidence.prefix.size(), counted(static_cast<std::uint64_t>(evidence.operations), "operation"),
       evidence.state_after_prefix.empty() ? ""
                                           : "; " + shown(evidence.state_after_prefix) + " then");
@@ -79,11 +80,10 @@ void tell_of(const NotLinearizable& evidence, const Verdict& /*verdict*/, const 
   }
   chapter.doubts = doubts_about(report, evidence.key);
   chapter.exhibits.push_back(
-      drawn(drawn_core(evidence),
-            evidence.core_is_projected
-                ? "Of what reads returned, only the elements that matter are shown: leaving an "
-                  "element out everywhere cannot break an order."
-                : ""));
+      drawn(drawn_core(evidence), evidence.core_is_projected
+                                      ? "Read results show only the relevant elements. Omitting an "
+                                        "element from every operation cannot create a violation."
+                                      : ""));
   if (!evidence.refused.empty()) chapter.exhibits.push_back(where_it_stuck(evidence));
 }
 

@@ -92,20 +92,21 @@ class LockAnomaly {
   Anomaly told(const Operation& first, const Operation& second) const {
     std::vector<Sentence> sentences = {
         fate_of(first), fate_of(second),
-        fmt::format("Nobody can have released {} in between.", object_words(evidence_))};
+        fmt::format("No operation can have released {} in between.", object_words(evidence_))};
     if (evidence_.model == "fenced-lock" && second.output.is_integer()) {
       sentences.push_back(fmt::format(
-          "So client {} had the lock while client {} was given it, with token {}.",
+          "So client {} still held the lock when client {} acquired it, with token {}.",
           value_words(owner_of(first)), value_words(owner_of(second)), value_words(second.output)));
     }
     const bool are_named = !first.input.is_nil() && !second.input.is_nil();
     if (!cares_for_owners() && are_named && first.input != second.input) {
       sentences.push_back(fmt::format(
-          "A mutex is one lock, whatever the values say. If {} and {} are two locks, that is no "
-          "anomaly: give each operation its lock as `key`.",
+          "The mutex model describes one lock and ignores values. If {} and {} are different "
+          "locks, this is not an anomaly: set each operation's `key` to its lock.",
           value_words(first.input), value_words(second.input)));
     }
-    return anomaly_of(Shape::held_by_two, "Two held one lock", std::move(sentences), second);
+    return anomaly_of(Shape::held_by_two, "Two clients held the same lock", std::move(sentences),
+                      second);
   }
 
   const NotLinearizable& evidence_;

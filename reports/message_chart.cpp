@@ -62,11 +62,12 @@ class Diagram {
     if (choice_.left_out > 0) {
       bottom_ += line_height;
       put_text(out, words_from_, bottom_ - 2, "note",
-               fmt::format("and {} more on it", counted(choice_.left_out, "message")));
+               fmt::format("and {} more related messages", counted(choice_.left_out, "message")));
     }
     return fmt::format(
-        "<svg viewBox='0 0 {:.0f} {:.0f}' role='img' class='messages' aria-label='messages on it, "
-        "from top to bottom'>\n{}</svg>\n",
+        "<svg viewBox='0 0 {:.0f} {:.0f}' role='img' class='messages' aria-label='related "
+        "messages, from top to bottom'>\n"
+        "{}</svg>\n",
         page_width, bottom_ + 6, out);
   }
 
@@ -219,7 +220,7 @@ class Diagram {
     }
     out += "</g>\n";
     put_time(out, moment);
-    const std::string remark = arrived ? "" : message.is_lost ? " (lost)" : " (under way)";
+    const std::string remark = arrived ? "" : message.is_lost ? " (lost)" : " (in flight)";
     const std::string words =
         fmt::format("{} to {}: {}", message.from, message.to, moment.message->words);
     put_text(out, words_from_, moment.y + 4, is_own ? "label" : "label soft",
@@ -227,7 +228,7 @@ class Diagram {
   }
 
   static std::string fate(const SeenMessage& message) {
-    if (message.arrived) return ", taken at " + seconds(*message.arrived);
+    if (message.arrived) return ", received at " + seconds(*message.arrived);
     return message.is_lost ? ", lost" : "";
   }
 

@@ -18,7 +18,7 @@ double per_operation(std::uint64_t messages, const Report& report) {
 }
 
 std::string count_words(const MessageCounts& counts, const Report& report) {
-  std::string text = fmt::format("{:.1f} an operation between servers, {} in all",
+  std::string text = fmt::format("{:.1f} per operation between servers, {} in total",
                                  per_operation(counts.servers(), report), counts.servers());
   if (counts.services > 0) text += fmt::format(", {} of them with services", counts.services);
   return text + fmt::format("; {} with clients", counts.clients);
@@ -39,7 +39,7 @@ std::vector<std::string> message_words(const Report& report) {
                            name.substr(0, name.size() - until_visible.size()), figure);
     }
   }
-  if (!times.empty()) lines.push_back("until all see what was added: " + times);
+  if (!times.empty()) lines.push_back("time until an addition is visible everywhere: " + times);
   return lines;
 }
 

@@ -130,15 +130,14 @@ std::string later_words(const Operation& before, const Operation& after) {
   const Time gap = after.invoke_time - ended_at(before);
   const bool is_shown =
       has_times(before) && has_times(after) && gap >= std::chrono::milliseconds(1);
-  return is_shown ? seconds(gap) + " later" : "after that";
+  return is_shown ? seconds_between(ended_at(before), after.invoke_time) + " later" : "after that";
 }
 
 Sentence fate_of(const Operation& operation) {
   const std::vector<std::int64_t> itself = {operation.invoked_at};
   const bool is_done = operation.outcome == Outcome::ok;
   if (is_done && only_reads(operation)) {
-    return {fmt::format("{} to read and was told {}.", capital(asking(operation)),
-                        value_words(operation.output)),
+    return {capital(asking(operation, "read " + value_words(operation.output), "from")) + ".",
             itself};
   }
   Operation asked = operation;  // what was asked for, whatever came of it
@@ -163,10 +162,11 @@ Sentence fate_of(const Operation& operation) {
           itself};
 }
 
-std::string asking(const Operation& operation) {
-  return fmt::format("process {} asked{}{}", shown(process_name(operation), longest_name),
-                     operation.node.empty() ? "" : " " + shown(operation.node, longest_name),
-                     when_asked(operation));
+std::string asking(const Operation& operation, const std::string& action,
+                   const std::string& preposition) {
+  const std::string node = shown(operation.node, longest_name);
+  return fmt::format("process {} {}{}{}", shown(process_name(operation), longest_name), action,
+                     node.empty() ? "" : " " + preposition + " " + node, when_asked(operation));
 }
 
 std::string table_of(std::span<const Operation> operations, std::string_view numbered) {
@@ -187,12 +187,13 @@ std::string table_of(std::span<const Operation> operations, std::string_view num
   }
   const bool by_line = is_placed_by_line(*ordered.front());
   std::string text = laid_out(
-      {"", by_line ? "lines" : "events", "asked", "answered", "process", "node", "operation"},
+      {"", by_line ? "lines" : "events", "invoked", "completed", "process", "node", "operation"},
       rows);
   if (is_cut) {
-    text += wrapped(fmt::format("What is left out here stands whole in the history, at these {}.",
-                                by_line ? "lines" : "events"),
-                    "  ");
+    text += wrapped(
+        fmt::format("Long values are shortened here. The history has them in full at these {}.",
+                    by_line ? "lines" : "events"),
+        "  ");
   }
   if (ordered.size() > most) text += fmt::format("  ... and {} more\n", ordered.size() - most);
   return text;

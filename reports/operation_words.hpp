@@ -38,10 +38,11 @@ std::string when_answered(const Operation& operation);
 std::string later_words(const Operation& before, const Operation& after);
 
 // "Write 41 was acknowledged by n4 at 3.912 s (process 3, event 7).", or that its outcome is not
-// known, or that it failed. A read: "Process 7 asked n2 at 4.125 s (event 8) and was told 38."
+// known, or that it failed. A read: "Process 7 read 38 from n2 at 4.125 s (event 8)."
 Sentence fate_of(const Operation& operation);
-// "process 7 asked n2 at 4.125 s (event 8)"
-std::string asking(const Operation& operation);
+// "process 7 <action> on n2 at 4.125 s (event 8)", with the time of the invocation.
+std::string asking(const Operation& operation, const std::string& action,
+                   const std::string& preposition = "on");
 
 // The operations in order of invocation, a line each below a line of headings: places in the file,
 // times, process, node where one is known, what was done; keys where there are several. `numbered`:

@@ -42,11 +42,11 @@ std::string close_up(const Report& report, const Chapter& chapter) {
   std::ranges::stable_sort(drawn, {}, &Operation::invoked_at);
   const std::string picture =
       close_up_chart(drawn, chapter.impossible, report.record, chapter.labels, chapter.ties);
-  std::string caption = "What proves it, in order";
+  std::string caption = "The operations that prove it, in order";
   if (!chapter.ties.empty()) {
     caption = "The same steps. Blue arrows: what was read; red, dashed: what was missed";
   } else if (report.record != nullptr) {
-    caption += ": process and node; shaded: faults in force";
+    caption += ": process and node; shaded: active faults";
   }
   if (picture.find("class='gap'") != std::string::npos) caption += "; dotted: pauses";
   return figure(caption, picture + narrow_close_up_chart(drawn, chapter.impossible, report.record,

@@ -54,12 +54,12 @@ std::string figure_of(const MessageLog& log, const BrokenInvariant& broken,
   return figure_of(
       log, subject_of(broken),
       fmt::format("{} the nodes: {}", words_for_sign(broken, chapter), without_asides(broken.what)),
-      broken.property + " is broken");
+      broken.property + " is violated");
 }
 
 // Each answer to a transaction may be right. It is their order that is impossible.
 std::string_view words_for_answer(const Chapter& chapter) {
-  return chapter.cycles.empty() ? "an answer that cannot be" : "no order allows all answers";
+  return chapter.cycles.empty() ? "an impossible response" : "no order explains all responses";
 }
 
 }  // namespace
@@ -85,11 +85,12 @@ std::string messages_figure(const Report& report, const Chapter& chapter, bool i
   if (chapter.checker == checks::convergence && record != nullptr && record->convergence &&
       !record->convergence->reached) {
     const MessageSubject subject = subject_of(*record->convergence);
-    return figure_of(log, subject, "What was said of it: " + subject.words, "they never agreed");
+    return figure_of(log, subject, "Related messages: " + subject.words,
+                     "the nodes never converged");
   }
   if (!chapter.operations.empty()) {
     const MessageSubject subject = subject_of(chapter);
-    return figure_of(log, subject, "Messages of clients and nodes on it",
+    return figure_of(log, subject, "Related messages between clients and nodes",
                      std::string(words_for_answer(chapter)));
   }
   if (record == nullptr) return "";

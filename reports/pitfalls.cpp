@@ -4,36 +4,36 @@ namespace faultrig {
 namespace {
 
 constexpr const char* lost_words =
-    "Losses like this often come from acknowledging too early: one node says yes before others, or "
-    "its own disk, have it, and a failover or a power failure takes it away.";
+    "Losses like this often come from acknowledging too early: a node acknowledges a write before "
+    "it reaches other nodes or its own disk, and a failover or power failure then loses it.";
 constexpr const char* twice_words =
-    "This often comes from requests that are carried out twice: sent again after a timeout, by a "
-    "client or between nodes.";
+    "This often comes from requests that are applied twice, because a client or a node resent them "
+    "after a timeout.";
 
 }  // namespace
 
 std::string pitfall_of(Shape shape) {
   switch (shape) {
     case Shape::value_went_back:
-      return "A value often goes back because a read saw a write that only few nodes had, and did "
-             "not pass it on to a majority before it answered. An old leader or a replica that "
-             "lags behind looks the same.";
+      return "A value often goes back because a read saw a write that only a few nodes had, and "
+             "did not write it back to a majority before responding. A deposed leader or a lagging "
+             "replica has the same effect.";
     case Shape::stale_read:
     case Shape::said_empty:
-      return "Stale answers often come from a node that answers alone: an old leader that does not "
-             "know that it was replaced, or a replica that lags behind.";
+      return "Stale reads often come from a node that responds without consulting the others: a "
+             "leader that does not know it was replaced, or a lagging replica.";
     case Shape::lost_write:
     case Shape::lost_element:
       return lost_words;
     case Shape::failed_write:
-      return "This often comes from an error that only means \"no answer in time\", and is "
-             "reported as if nothing had happened.";
+      return "This often comes from a timeout that is reported as a definite failure, although the "
+             "operation may still take effect.";
     case Shape::double_cas:
     case Shape::came_out_twice:
       return twice_words;
     case Shape::held_by_two:
-      return "This often comes from a lease that ended while its holder was paused, or from two "
-             "nodes that both believe they lead.";
+      return "This often comes from a lease that expired while its holder was paused, or from two "
+             "nodes that both believe they are the leader.";
     case Shape::phantom_value:
     case Shape::future_value:
     case Shape::came_back:
@@ -53,15 +53,15 @@ std::string pitfall_of(const BrokenProperties& evidence, std::string_view checke
   const bool is_sent = checker != "unique-ids" && checker != "fencing";
   if (property == "duplicated" && is_sent) return twice_words;
   if (property == "disagreement") {
-    return "Nodes often stay apart because an update was sent once and nobody asked for it again, "
-           "or because the order of arrival decides which one stays.";
+    return "Replicas often diverge because a lost update is never resent, or because the order of "
+           "arrival decides which update wins.";
   }
   return "";
 }
 
 std::string pitfall_of_causality() {
-  return "This often comes from updates that are applied as they arrive: one that builds on "
-         "another has to wait for it.";
+  return "This often comes from applying updates as they arrive. An update that depends on another "
+         "must wait for it.";
 }
 
 std::string pitfall_of_totals() {

@@ -16,48 +16,61 @@ constexpr std::array<Meaning, 39> meanings = {{
     {"recovery", "Once the faults are healed, every node starts and the cluster serves requests."},
     {"catch-up", "Once the faults are healed, every replica catches up with the others."},
     {"linearizable",
-     "Linearizable: every operation seems to happen at one instant between its start and its end."},
+     "Linearizable: every operation appears to take effect atomically between its invocation and "
+     "its completion."},
     {"sequential",
-     "Sequential: there is one order of all operations that keeps the order within each process."},
-    {"causal", "Causal: whoever has seen a write has seen all that was before it."},
-    {"causal-memory", "Causal: whoever has seen a write has seen all that was before it."},
+     "Sequential: all operations appear to run in one total order that preserves the order of each "
+     "process."},
+    {"causal",
+     "Causal: a process that sees a write also sees every write that causally precedes it."},
+    {"causal-memory",
+     "Causal: a process that sees a write also sees every write that causally precedes it."},
     {"causal-convergence",
-     "Causal convergence: whoever has seen a write has seen all that was before it, and concurrent "
-     "writes have one order for everybody."},
-    {"read-your-writes", "Read your writes: a process sees what it has written, or newer."},
-    {"monotonic-reads", "Monotonic reads: what a process has seen never goes back."},
-    {"monotonic-writes", "Monotonic writes: the writes of a process are seen in their order."},
+     "Causal convergence: a process that sees a write also sees every write that causally precedes "
+     "it, and all processes order concurrent writes the same way."},
+    {"read-your-writes", "Read your writes: a process sees its own writes or later ones."},
+    {"monotonic-reads", "Monotonic reads: a process never reads an older value after a newer one."},
+    {"monotonic-writes",
+     "Monotonic writes: the writes of a process are seen in the order it made them."},
     {"writes-follow-reads",
-     "Writes follow reads: who sees a write has seen what its author had read before."},
-    {"regular", "Regular: a read returns the last completed write, or one under way."},
-    {"safe", "Safe: a read with no write under way returns the last completed write."},
+     "Writes follow reads: a process that sees a write also sees what the writer had read before "
+     "it."},
+    {"regular", "Regular: a read returns the last completed write, or a concurrent one."},
+    {"safe", "Safe: a read with no concurrent write returns the last completed write."},
     {"bank", "Transfers only move money: the total never changes, however they interleave."},
     {"set-full", "An element that was acknowledged is in every later read, until it is removed."},
-    {"total-queue", "What was put in and acknowledged comes out once, and nothing else ever does."},
-    {"unique-ids", "No id is given out twice."},
-    {"counter", "A read of the counter lies between what certainly and what possibly was added."},
-    {"monotonic", "Values only ever grow, for everybody who reads them."},
-    {"fencing", "Each new holder of a lock gets a larger token, so that late holders are refused."},
-    {"kafka", "An acknowledged message is in the log once, at one offset, and everybody reads it."},
+    {"total-queue",
+     "Every acknowledged enqueue is dequeued once, and only enqueued values are dequeued."},
+    {"unique-ids", "No ID is issued twice."},
+    {"counter",
+     "A read of the counter lies between the sum that was definitely added and the sum that may "
+     "have been added."},
+    {"monotonic", "No reader ever sees a value decrease."},
+    {"fencing",
+     "Each new holder of a lock gets a larger token, so that stale holders are rejected."},
+    {"kafka",
+     "An acknowledged message is in the log once, at one offset, and every consumer reads it."},
     {"word-count", "Every word of the input is counted once, whichever worker fails."},
-    {"echo", "Every answer repeats what its request said."},
+    {"echo", "Every response echoes its request."},
     {"read-uncommitted", "Read uncommitted: transactions write their keys in one order."},
-    {"read-committed", "Read committed: nobody reads what was not committed."},
+    {"read-committed", "Read committed: no transaction reads uncommitted data."},
     {"repeatable-read", "Repeatable read: what a transaction has read does not change under it."},
     {"snapshot-isolation",
-     "Snapshot isolation: a transaction reads one snapshot, and no two that overlap write one "
-     "key."},
+     "Snapshot isolation: a transaction reads one snapshot, and concurrent transactions never "
+     "write the same key."},
     {"serializable", "Serializable: the transactions could have run one after the other."},
     {"strict-serializable",
-     "Strict serializable: the transactions could have run one after the other, in real time."},
-    {"read-atomic", "Read atomic: a transaction is seen whole or not at all."},
+     "Strict serializable: the transactions could have run one after the other, in an order "
+     "consistent with real time."},
+    {"read-atomic", "Read atomic: a transaction is seen either completely or not at all."},
     {"long-fork", "All readers see independent writes in one order."},
     {"cart", "What was put into a cart and never removed is in it at the end."},
     {"deleted", "What was deleted stays deleted."},
-    {"convergence", "With everything healed the nodes come to agree within the promised time."},
-    {"progress", "A majority that is healed serves its clients within the promised time."},
-    {"invariants", "Rules that hold between the nodes after every step, whatever fails."},
-    {"activity", "A verdict needs operations that succeeded, also under faults."},
+    {"convergence", "Once the faults are healed, the nodes converge within the time limit."},
+    {"progress", "A healthy majority serves its clients within the time limit."},
+    {"invariants",
+     "The system's invariants hold across all nodes after every step, whatever fails."},
+    {"activity", "A verdict needs successful operations, including some while faults are active."},
 }};
 
 }  // namespace
@@ -68,7 +81,7 @@ std::string promise_words(std::string_view promise) {
   if (found != meanings.end()) return std::string(found->second);
   // Levels of isolation that also keep an order.
   for (const auto& [prefix, order] :
-       {Meaning{"strong-session-", "in an order that keeps that of each process."},
+       {Meaning{"strong-session-", "in an order that preserves the order of each process."},
         Meaning{"strong-", "in real time."}}) {
     if (!promise.starts_with(prefix)) continue;
     std::string words = promise_words(promise.substr(prefix.size()));

@@ -46,9 +46,11 @@ std::vector<Operation> operations_of(const Finding& finding) {
 Sentence fate_of_element(const Operation& operation) {
   if (operation.f != "read" || !operation.output.is_list()) return fate_of(operation);
   const bool is_final = operation.input == Value("final");
-  return {fmt::format("{} and {} it.", capital((is_final ? "in the end " : "") + asking(operation)),
-                      operation.output.as_list().empty() ? "was not shown" : "was shown"),
-          {operation.invoked_at}};
+  return {
+      fmt::format("{} and {} it.",
+                  capital((is_final ? "in the end " : "") + asking(operation, "invoked a read")),
+                  operation.output.as_list().empty() ? "did not see" : "saw"),
+      {operation.invoked_at}};
 }
 
 void tell_loss(const Finding& finding, Chapter& chapter) {
@@ -74,8 +76,9 @@ void tell_deletions(const Finding& finding, const Report& report, Chapter& chapt
   }
   if (count == 0) return;
   chapter.steps.push_back(
-      {fmt::format("After it was added the whole key was deleted {}, first when {}.",
-                   count == 1 ? "once" : fmt::format("{} times", count), asking(*first)),
+      {fmt::format("After it was added, the whole key was deleted {}, first when {}.",
+                   count == 1 ? "once" : fmt::format("{} times", count),
+                   asking(*first, "invoked a delete")),
        {first->invoked_at}});
   chapter.operations_too.push_back(*first);
 }
@@ -126,35 +129,37 @@ std::string counts_in_all(const BrokenProperties& evidence) {
 Sentence why_certain(const BrokenProperties& evidence) {
   const auto& [property, count] = evidence.counts.front();
   if (property == "limit") {
-    return {"All requests of the main phase count, those under faults included."};
+    return {"All requests of the main phase count, including those made during faults."};
   }
   if (property == "disagreement") {
-    return "These are final reads: nobody wrote any more, so all nodes must show the same. In "
-           "all: " +
+    return "These are final reads: writes had stopped, so all nodes must return the same result. "
+           "In total: " +
            counts_in_all(evidence) + ".";
   }
   if (evidence.counts.size() == 1 && property == "lost") {
     return {
-        fmt::format("Nobody removed {}, so {} must be there in the end, in whatever order the "
-                    "rest happened.",
+        fmt::format("No client removed {}, so {} must be present at the end, whatever the order of "
+                    "the other operations.",
                     count == 1 ? "it" : "them", count == 1 ? "it" : fmt::format("all {}", count)),
         indices_of(evidence.findings.front().operations), lost_marks};
   }
-  return "In all: " + counts_in_all(evidence) +
-         ". Each is wrong by itself, in whatever order the rest happened.";
+  return "In total: " + counts_in_all(evidence) +
+         ". Each is a violation on its own, whatever the order of the other operations.";
 }
 
 void draw(const BrokenProperties& evidence, const Report& report, Chapter& chapter) {
   for (const Finding& finding : evidence.findings) {
     if (finding.property == "lost") {
-      chapter.chart_caption = "What is lost: who had acknowledged it, and when; numbers: the steps";
+      chapter.chart_caption =
+          "Lost elements: who acknowledged them, and when. Numbers refer to the steps of the "
+          "explanation";
       chapter.chart = [report](const StepNumbers& steps) {
         return lost_chart(report.operations, report.record, steps);
       };
       return;
     }
     if (finding.property != "disagreement") continue;
-    chapter.chart_caption = "Versions that never met";
+    chapter.chart_caption = "Versions that never converged";
     chapter.chart = [&finding](const StepNumbers&) { return versions_chart(finding.operations); };
     return;
   }
@@ -174,9 +179,8 @@ void exhibit(const BrokenProperties& evidence, std::vector<Exhibit>& exhibits) {
   }
   if (all > shown_findings)
     exhibits.push_back({fmt::format("... and {} more", all - shown_findings)});
-  const char* remark = evidence.reads_are_projected
-                           ? "Of what reads returned, only the element concerned is shown."
-                           : "";
+  const char* remark =
+      evidence.reads_are_projected ? "Read results show only the relevant element." : "";
   if (!evidence.stands_alone_for.empty()) {
     exhibits.push_back(drawn(drawn_finding(evidence), remark));
   }
@@ -226,7 +230,7 @@ void tell_of(const BrokenProperties& evidence, const Verdict& verdict, const Rep
   chapter.doubts = doubts_about(report, first.key);
   draw(evidence, report, chapter);
   // What was seen inside the nodes of a simulation stands before what clients saw of it.
-  Exhibit inside{"What the nodes themselves showed"};
+  Exhibit inside{"The internal state of the nodes"};
   for (std::size_t i = evidence.counts.size(); i < verdict.reasons.size(); ++i) {
     inside.items.emplace_back(verdict.reasons[i - evidence.counts.size()]);
   }

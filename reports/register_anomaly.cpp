@@ -82,11 +82,12 @@ class RegisterAnomaly {
   // "process 7 asked n2 at 4.125 s (event 4) to read key 17 and was told 38"
   std::string told(const Operation& operation) const {
     if (!is_cas(operation)) {
-      return fmt::format("{} to read {} and was told {}", asking(operation), object_,
-                         value_words(*seen(operation)));
+      return asking(operation,
+                    fmt::format("read {} from {}", value_words(*seen(operation)), object_));
     }
-    return fmt::format("{} to replace {} in {} by {}, and it succeeded", asking(operation),
-                       value_words(*seen(operation)), object_, value_words(*written(operation)));
+    return asking(operation,
+                  fmt::format("successfully changed {} from {} to {}", object_,
+                              value_words(*seen(operation)), value_words(*written(operation))));
   }
 
   Sentence answer_of(const Operation& witness) const {
@@ -142,8 +143,8 @@ class RegisterAnomaly {
     const std::string words = value_words(value);
     const char* quote = value.is_integer() ? "" : "'";
     return fmt::format(
-        "If {} held {} from the start, that is no anomaly: judge it with `faultrig check --model "
-        "{} --initial {}{}{}`.",
+        "If {} held {} from the start, this is not an anomaly. Check the history with `faultrig "
+        "check --model {} --initial {}{}{}`.",
         object_, words, evidence_.model, quote, words, quote);
   }
 
@@ -156,7 +157,7 @@ class RegisterAnomaly {
     if (first == all_.end()) return false;
     std::vector<Sentence> sentences = {
         answer_of(witness),
-        {fmt::format("The first {} of {} was only sent after that{}.", (*first)->f,
+        {fmt::format("The first {} of {} was not invoked until later{}.", (*first)->f,
                      value_words(value), when_asked(**first)),
          {(*first)->invoked_at}}};
     if (is_blank(value) && may_be_initial(value)) sentences.push_back(if_initial(value));
@@ -167,13 +168,15 @@ class RegisterAnomaly {
     const Value value = *seen(witness);
     const bool is_written_later = std::any_of(
         all_.begin(), all_.end(), [&](const Operation* each) { return written(*each) == value; });
-    const char* when = is_written_later ? "By then nobody had written" : "Nobody ever wrote";
+    const char* when =
+        is_written_later ? "At that point, no client had written" : "No client ever wrote";
     std::vector<Sentence> sentences = {
         answer_of(witness), fmt::format("{} {} to {}.", when, value_words(value), object_)};
     const std::string twin = difference_in_type(value, all_values());
     if (!twin.empty()) sentences.push_back(twin);
     if (twin.empty() && may_be_initial(value)) sentences.push_back(if_initial(value));
-    return report(Shape::phantom_value, "A value out of nowhere", std::move(sentences), witness);
+    return report(Shape::phantom_value, "A value that was never written", std::move(sentences),
+                  witness);
   }
 
   // All that anybody asked to write, and what was there before.
@@ -202,7 +205,7 @@ class RegisterAnomaly {
         if (seen(first) != seen(second) || times_put(*seen(first)) > 1) continue;
         return report(Shape::double_cas, "One value was replaced twice",
                       {fate_of(first), fate_of(second),
-                       fmt::format("Both found {} in {}, but it was put there only once, and the "
+                       fmt::format("Both found {} in {}, but it was written only once, and the "
                                    "first to succeed replaced it.",
                                    value_words(*seen(first)), object_)},
                       second);
@@ -268,19 +271,19 @@ class RegisterAnomaly {
                          {reader.invoked_at}});
     const Aftermath aftermath = aftermath_of(reader, newer);
     if (aftermath.is_gone) {
-      sentences.push_back(
-          fmt::format("Nobody saw {} from then on, and nobody wrote anything else. {} all gave "
-                      "older values, the node that had acknowledged it among them: the write is "
-                      "gone.",
-                      value_words(new_value), listed(aftermath.behind)));
+      sentences.push_back(fmt::format(
+          "No later operation saw {}, and nothing overwrote it. {} all returned older values, "
+          "including the node that acknowledged the write, so the write was lost.",
+          value_words(new_value), listed(aftermath.behind)));
       return report(Shape::lost_write, "An acknowledged write was lost", sentences, reader);
     }
     sentences.push_back(
-        fmt::format("Whoever asks after {} was acknowledged must be told {} or something newer.",
+        fmt::format("A read that starts after {} was acknowledged must return {} or a later value.",
                     operation_words(newer), value_words(new_value)));
     if (aftermath.was_never_seen && aftermath.behind.size() > 1) {
       sentences.push_back(
-          fmt::format("No answer ever showed {}, and {} gave older values: the write may be lost.",
+          fmt::format("No operation ever saw {}, and {} returned older values, so the write may "
+                      "have been lost.",
                       value_words(new_value), listed(aftermath.behind)));
     }
     return report(Shape::stale_read, "A stale read", sentences, reader);
@@ -329,10 +332,12 @@ class RegisterAnomaly {
         if (newer == older || !was_before(older, newer, *first, *second)) continue;
         return report(
             Shape::value_went_back, "A value went back",
-            {answer_of(*first),
+            {{fmt::format("{}, and the response arrived{}.", capital(told(*first)),
+                          when_answered(*first)),
+              {first->invoked_at}},
              {fmt::format("{}, {}.", capital(later_words(*first, *second)), told(*second)),
               {second->invoked_at}},
-             fmt::format("Once {} has been seen, the older {} may not come back.",
+             fmt::format("Once {} has been seen, the older value {} must not be returned again.",
                          value_words(newer), value_words(older))},
             *second);
       }

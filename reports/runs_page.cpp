@@ -146,16 +146,16 @@ std::string runs_page(const std::vector<RunSummary>& runs, const RunFilter& filt
   const std::size_t pages = (wanted.size() + runs_a_page - 1) / runs_a_page;
   const std::size_t first = std::min(filter.page, pages > 0 ? pages - 1 : 0) * runs_a_page;
   page +=
-      "<form action='/compare'><div class='scroll'><table class='runs'><thead><tr>"
-      "<th><button>compare</button></th><th>run</th><th>verdict</th><th>what it found</th>"
-      "<th class='wide'>system</th><th class='wide number'>seed</th><th "
-      "class='wide'>workload</th><th class='wide'>when</th>"
-      "<th class='wide number'>length</th></tr></thead><tbody>\n";
+      "<form action='/compare'><div class='scroll'><table "
+      "class='runs'><thead><tr><th><button>compare</button></th><th>run</th><th>verdict</"
+      "th><th>finding</th><th class='wide'>system</th><th class='wide number'>seed</th><th "
+      "class='wide'>workload</th><th class='wide'>when</th><th class='wide "
+      "number'>length</th></tr></thead><tbody>\n";
   for (std::size_t i = first; i < std::min(wanted.size(), first + runs_a_page); ++i) {
     page += row_of(*wanted[i]);
   }
   page += "</tbody></table></div></form>\n";
-  if (wanted.empty()) page += "<p>No run has all of this.</p>";
+  if (wanted.empty()) page += "<p>No runs match this search.</p>";
   if (pages > 1) {
     page += fmt::format(
         "<form class='search'><input type='hidden' name='q' value='{}'><input type='hidden' "
@@ -174,16 +174,16 @@ std::string comparison_page(const RunSummary& a, const RunSummary& b) {
   const auto length = [](double seconds) { return fmt::format("{:.1f} s", seconds); };
   Rows rows = {
       {"verdict", {a.state, b.state}},
-      {"what it found", {a.headline, b.headline}},
+      {"finding", {a.headline, b.headline}},
       {"planted bugs",
        {fmt::format("{}", fmt::join(a.bugs, ", ")), fmt::format("{}", fmt::join(b.bugs, ", "))}},
       {"started", {a.started_at, b.started_at}},
       {"length", {length(a.seconds), length(b.seconds)}},
       {"faultrig", {a.version, b.version}}};
-  add_rows(rows, "check", a.checks, b.checks, "not made");
+  add_rows(rows, "check", a.checks, b.checks, "not run");
   add_rows(rows, "operations", a.operations, b.operations, "none");
   add_rows(rows, "faults", a.faults, b.faults, "0");
-  add_rows(rows, "plan", a.plan, b.plan, "not said");
+  add_rows(rows, "plan", a.plan, b.plan, "not recorded");
   std::ranges::stable_partition(
       rows, [](const auto& row) { return row.second.first != row.second.second; });
   std::string page = head(fmt::format("{} and {}", a.folder, b.folder));

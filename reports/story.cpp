@@ -51,9 +51,9 @@ void tell_broken_rule(const Report& report, Chapter& chapter) {
     if (!faults.items.empty()) chapter.exhibits.push_back(std::move(faults));
   }
   chapter.certain.emplace_back(
-      "The nodes themselves were looked at: no answer, clock or error code of a client is "
-      "involved.");
-  chapter.doubts = {{"The rule", "only if this system does not promise it."}};
+      "This was observed in the nodes themselves, so it does not depend on any client's responses, "
+      "clock or error codes.");
+  chapter.doubts = {{"The rule", "only if this system does not guarantee it."}};
 }
 
 // The nodes were looked at until time was up; clients may have asked none of those that differ.
@@ -67,8 +67,8 @@ void tell_disagreement(const Report& report, Chapter& chapter) {
       fmt::format("{}: the last fault was healed.", seconds(convergence.begun)),
       fmt::format("{}: {}.", seconds(end), shown(convergence.disagreement, longest_reason))};
   chapter.certain.emplace_back(
-      "The nodes themselves were looked at, nothing kept them apart any more, and the promised "
-      "time was over.");
+      "The nodes' state was inspected directly, after all faults were healed and the time limit "
+      "had passed.");
   chapter.doubts = {{"Time", fmt::format("only if this system may take longer than {} to agree.",
                                          seconds(convergence.within))}};
   const Operation healing = moment_at(convergence.begun);
@@ -85,7 +85,7 @@ void explain_failed_recovery(const RunRecord& record, Chapter& chapter) {
       {"Time", "if this system may take longer, raise `recovery.within` in its manifest."}};
   if (chapter.checker == checks::recovery) {
     chapter.doubts.push_back({"An operator",
-                              "if the system needs one after it has lost its quorum, set "
+                              "if the system needs manual recovery after losing its quorum, set "
                               "`recovery.needs_operator = true`."});
   }
   for (const NodeRecord& node : record.nodes) {
@@ -112,8 +112,8 @@ void tell_of(const Inactivity& evidence, const Verdict& verdict, const Report& r
   chapter.helps.emplace_back(
       verdict.checker == checks::activity
           ? advice_on_failures(report.operations)
-          : "A longer run (--duration) gives faults time to take effect. What they find nothing to "
-            "do to may be left out (--faults).");
+          : "A longer run (--duration) gives faults time to take effect. Use --faults to leave out "
+            "faults that have no effect on this system.");
 }
 
 // What is known of the nodes alone, and what nobody could decide.
@@ -171,7 +171,7 @@ Chapter chapter_of(const Report& report, const Verdict& verdict) {
   }
   // For the verdict that too little succeeded.
   if (verdict.checker == checks::activity && verdict.validity == Validity::unknown) {
-    Exhibit errors{"Why operations failed or stayed unknown"};
+    Exhibit errors{"Why operations failed or had an unknown outcome"};
     for (const std::string& error : frequent_errors(report.operations)) {
       errors.items.emplace_back(error);
     }
@@ -254,10 +254,10 @@ std::string clean_words(const Report& report) {
   const auto count = std::count_if(report.operations.begin(), report.operations.end(), is_answered);
   if (report.record != nullptr && report.record->dropped) {
     const auto all = report.record->dropped->operations + std::ssize(report.operations);
-    return fmt::format("nothing wrong was seen in {}.",
+    return fmt::format("no anomalies found in {}.",
                        counted(static_cast<std::uint64_t>(all), "operation"));
   }
-  std::string text = fmt::format("nothing wrong was seen in {}",
+  std::string text = fmt::format("no anomalies found in {}",
                                  counted(static_cast<std::uint64_t>(count), "answered operation"));
   for (const Verdict& verdict : report.verdicts) {
     for (const auto& [name, figure] : verdict.statistics) {
@@ -282,8 +282,12 @@ void keep_first(std::size_t most, std::vector<Sentence>& sentences) {
 }
 
 Exhibit drawn(std::string drawing, std::string sentence) {
-  if (drawing.empty()) return {"Not drawn, since the values are too long for that."};
-  return {"Drawn, to paste into a test file", {}, std::move(sentence), {}, std::move(drawing)};
+  if (drawing.empty()) return {"No timeline is shown because the values are too long."};
+  return {"As a timeline that you can paste into a test file",
+          {},
+          std::move(sentence),
+          {},
+          std::move(drawing)};
 }
 
 }  // namespace faultrig

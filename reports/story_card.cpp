@@ -90,7 +90,7 @@ std::string paragraphs(const std::vector<std::string>& sentences) {
 
 std::string decided_part(const Report& report) {
   if (report.record == nullptr || report.record->decided_by.empty()) return "";
-  return part("alike", "What decided it", paragraphs(report.record->decided_by));
+  return part("alike", "What triggered it", paragraphs(report.record->decided_by));
 }
 
 // What the failure looks like, and what was planted; else what it often comes from.
@@ -98,11 +98,11 @@ std::string hints_part(const Report& report, const Chapter& chapter) {
   std::vector<std::string> hints;
   if (report.record != nullptr) hints = report.record->hints;
   if (hints.empty() && !chapter.pitfall.empty()) hints = {chapter.pitfall};
-  return hints.empty() ? "" : part("alike", "What it resembles", paragraphs(hints));
+  return hints.empty() ? "" : part("alike", "Likely cause", paragraphs(hints));
 }
 
 std::string title_of(const Chapter& chapter, bool is_first) {
-  if (is_first) return "<h2 class='unseen'>The story</h2>\n";  // for who goes by headings
+  if (is_first) return "<h2 class='unseen'>Explanation</h2>\n";  // for who goes by headings
   std::string headline = chapter.headline;
   const bool is_broken = chapter.validity == Validity::invalid;
   if (headline.empty() && is_broken && !chapter.steps.empty()) {
@@ -115,7 +115,7 @@ std::string title_of(const Chapter& chapter, bool is_first) {
 
 std::vector<Sentence> faults_of(const Chapter& chapter) {
   if (!chapter.in_force) return {};
-  if (chapter.in_force->empty()) return {"No fault was in force at that time."};
+  if (chapter.in_force->empty()) return {"No fault was active at that time."};
   std::vector<Sentence> lines;
   for (const FaultInForce& fault : *chapter.in_force) {
     lines.emplace_back(fault.words + "." + (fault.remark.empty() ? "" : " " + fault.remark));
@@ -129,7 +129,7 @@ std::string words_of(const Chapter& chapter) {
   const bool is_broken = chapter.validity == Validity::invalid;
   std::string text;
   if (!chapter.promise.empty()) {
-    text = part("promise", "What was promised", "<p>" + escape_markup(chapter.promise) + "</p>\n");
+    text = part("promise", "The guarantee", "<p>" + escape_markup(chapter.promise) + "</p>\n");
   }
   if (!chapter.excerpt.empty()) {
     const std::string lines = fmt::format("{}", fmt::join(chapter.excerpt, "\n"));
@@ -137,9 +137,9 @@ std::string words_of(const Chapter& chapter) {
   }
   text += lines_part("steps", is_broken ? "What happened" : "Why it is unknown", "ol",
                      chapter.steps, steps_folding);
-  text += lines_part("certain", "Why that is certain", "ul", chapter.certain, reasons_folding);
-  text += lines_part("certain", "What helps", "ul", chapter.helps, steps_folding);
-  text += lines_part("force", "What was in force", "ul", faults_of(chapter), faults_folding);
+  text += lines_part("certain", "Why this is a violation", "ul", chapter.certain, reasons_folding);
+  text += lines_part("certain", "What to try", "ul", chapter.helps, steps_folding);
+  text += lines_part("force", "Active faults", "ul", faults_of(chapter), faults_folding);
   return is_broken ? text + doubts_part(chapter.doubts) : text;
 }
 
@@ -149,7 +149,7 @@ std::string repeat_part(const Report& report) {
   if (report.record == nullptr || report.record->repeat_with.empty()) return "";
   const WayOn way = way_to_repeat(report);
   const std::string remark = way.remark.empty() ? "" : "<p>" + escape_markup(way.remark) + "</p>\n";
-  return part("again", way.is_exact ? "See it again" : "Try again",
+  return part("again", way.is_exact ? "Reproduce it" : "Try to reproduce it",
               remark + command_line("repeat", way.command));
 }
 
@@ -162,7 +162,7 @@ std::string open_questions_part(const Report& report) {
   const std::optional<WayOn> more = way_to_be_surer(report);
   if (more) items += "<li>" + escape_markup(more->remark) + "</li>\n";
   if (items.empty()) return "";
-  return part("alike", "What it leaves open",
+  return part("alike", "What this run does not show",
               "<ul>" + items + "</ul>\n" + (more ? command_line("surer", more->command) : ""));
 }
 

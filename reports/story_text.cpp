@@ -39,11 +39,11 @@ std::string steps_of(const Chapter& chapter) {
 std::string in_force_of(const Chapter& chapter) {
   if (!chapter.in_force) return "";
   const FaultsInForce& faults = *chapter.in_force;
-  if (faults.empty()) return "\nNo fault was in force at that time.\n";
-  std::string text = "\nFaults in force at that time\n";
+  if (faults.empty()) return "\nNo fault was active at that time.\n";
+  std::string text = "\nActive faults at that time\n";
   const std::size_t hidden = faults.size() - std::min(faults.size(), most_faults);
   if (hidden > 0) {
-    text += fmt::format("  ({} {} ones left out)\n", hidden,
+    text += fmt::format("  ({} {} faults omitted)\n", hidden,
                         chapter.first_faults_tell ? "later" : "earlier");
   }
   const std::size_t first = chapter.first_faults_tell ? 0 : hidden;
@@ -76,7 +76,7 @@ std::string chapter_words(const Chapter& chapter) {
                      steps_of(chapter) + in_force_of(chapter) + proof_of(chapter);
   for (const Exhibit& exhibit : chapter.exhibits) text += exhibit_words(exhibit, chapter.numbered);
   if (chapter.helps.empty()) return text;
-  return text + "\nWhat helps\n" + items(chapter.helps, "  ");
+  return text + "\nWhat to try\n" + items(chapter.helps, "  ");
 }
 
 std::string epilogue(const RunRecord& record) {
@@ -84,10 +84,9 @@ std::string epilogue(const RunRecord& record) {
   for (const std::string& sentence : record.decided_by) text += wrapped(sentence, "");
   for (const std::string& hint : record.hints) text += wrapped(hint, "");
   if (!record.plan.bugs.empty()) {
-    text +=
-        wrapped(fmt::format("Planted on purpose in this run: {}.", listed(record.plan.bugs)), "");
+    text += wrapped(fmt::format("Bugs planted in this run: {}.", listed(record.plan.bugs)), "");
   }
-  if (!record.repeat_with.empty()) text += "Repeat with: " + record.repeat_with + "\n";
+  if (!record.repeat_with.empty()) text += "Reproduce with: " + record.repeat_with + "\n";
   return text.empty() ? text : "\n" + text;
 }
 

@@ -48,8 +48,8 @@ std::string change_lines(const char* title, const std::vector<CellChange>& chang
   std::string text = fmt::format("{}\n", title);
   for (std::size_t i = 0; i < std::min(changes.size(), told_changes); ++i) {
     const auto& [before, after] = changes[i];
-    text += fmt::format("  {}\n    {} -> {}{}\n", visible(after->id), to_string(before->standing),
-                        to_string(after->standing),
+    text += fmt::format("  {}\n    {} -> {}{}\n", visible(after->id),
+                        outcome_name(before->standing), outcome_name(after->standing),
                         after->reason.empty() ? "" : ": " + visible(after->reason));
   }
   if (changes.size() > told_changes) {
@@ -156,10 +156,10 @@ bool has_new_anomaly(const SuiteChanges& changes) {
 
 std::string changes_in_words(const SuiteChanges& changes) {
   std::string text = name_lines("New problems", changes.new_problems) +
-                     name_lines("Problems that are gone", changes.gone_problems) +
+                     name_lines("Problems no longer seen", changes.gone_problems) +
                      change_lines("Worse", changes.worse) + change_lines("Better", changes.better) +
-                     change_lines("Otherwise", changes.other);
-  return text + fmt::format("{} cells as before, {} new, {} gone\n", changes.same, changes.added,
+                     change_lines("Other changes", changes.other);
+  return text + fmt::format("{} cells unchanged, {} new, {} removed\n", changes.same, changes.added,
                             changes.removed);
 }
 

@@ -81,7 +81,7 @@ class Squares {
         text += square(*cell);
       }
     }
-    return passed == 0 ? text : fmt::format("{} passed {}", passed, text);
+    return passed == 0 ? text : fmt::format("{} valid {}", passed, text);
   }
   // What squares without a page lead to; seen only by who follows one.
   std::string lines() const { return "<ul class='told'>\n" + lines_ + "</ul>\n"; }
@@ -93,15 +93,15 @@ class Squares {
     if (cell.standing == Standing::passed && cell.page.empty() && !is_told)
       return "<i class=p></i>";
     const std::string title = escape_markup(
-        fmt::format("seed {}: {} {}", cell.seed, to_string(cell.standing), cell.reason));
+        fmt::format("seed {}: {} {}", cell.seed, outcome_name(cell.standing), cell.reason));
     if (!cell.page.empty()) {
       return fmt::format("<a class={} title=\"{}\" href=\"{}\"></a>", letter, title, link_to(cell));
     }
     if (!is_told) return fmt::format("<i class={} title=\"{}\"></i>", letter, title);
     const auto number = &cell - all_.data();
     lines_ += fmt::format(
-        "<li id=cell{}>{}: {}{}{}</li>\n", number, escape_markup(cell.id), to_string(cell.standing),
-        cell.reason.empty() ? "" : ", " + escape_markup(cell.reason),
+        "<li id=cell{}>{}: {}{}{}</li>\n", number, escape_markup(cell.id),
+        outcome_name(cell.standing), cell.reason.empty() ? "" : ", " + escape_markup(cell.reason),
         cell.repeat_with.empty() ? "" : "<pre>" + escape_markup(cell.repeat_with) + "</pre>");
     return fmt::format("<a class={} title=\"{}\" href=\"#cell{}\"></a>", letter, title, number);
   }
@@ -118,17 +118,18 @@ std::string matrix(const SuiteResults& results) {
     for (const std::string* part : {&cell.workload, &cell.backend, &cell.options}) {
       if (!part->empty()) row += " · " + *part;
     }
-    const std::string column = cell.faults.empty() ? "usual faults" : cell.faults;
+    const std::string column = cell.faults.empty() ? "default faults" : cell.faults;
     columns.insert(column);
     rows[row][column].push_back(&cell);
   }
   std::string text =
-      "<h2>Cells</h2>\n<p class='legend'>A square for each cell: plain passed, ! showed the "
-      "anomaly it was to show, &times; anomaly, &dagger; ended without a verdict, ? unknown, - too "
-      "little or not what it was to show, e the machine refused something, q in quarantine, empty: "
-      "not run. A square leads to the page of its run, or to the command that repeats "
-      "it.</p>\n<div class='scroll'><table class='cells'>"
-      "<thead><tr><th>target</th>";
+      "<h2>Cells</h2>\n"
+      "<p class='legend'>Each square is one cell. Plain green: valid; &times; invalid; ? unknown; "
+      "e error (setup or environment); empty: skipped; ! the expected anomaly was found; - too "
+      "little was tested, or the expected anomaly was not found; &dagger; crashed without a "
+      "verdict; q quarantined. Click a square to see its report or the command that reproduces "
+      "it.</p>\n"
+      "<div class='scroll'><table class='cells'><thead><tr><th>target</th>";
   for (const std::string& column : columns) text += "<th>" + escape_markup(column) + "</th>";
   text += "</tr></thead><tbody>\n";
   Squares squares(results.cells);
@@ -144,11 +145,11 @@ std::string problem(const SuiteProblem& one, const SuiteChanges* changes, std::s
   const bool is_new = changes != nullptr && std::count(changes->new_problems.begin(),
                                                        changes->new_problems.end(), one.name) > 0;
   const CellResult& first = *one.cells.front();
-  std::string text =
-      fmt::format("<section data-entry><h3><span class='{}'>{}</span> {}{}</h3>\n<p>{} cell{}: ",
-                  css_of_standing(one.standing), to_string(one.standing), escape_markup(one.name),
-                  is_new ? " <span class='bad'>new since the baseline</span>" : "",
-                  one.cells.size(), one.cells.size() == 1 ? "" : "s");
+  std::string text = fmt::format(
+      "<section data-entry><h3><span class='{}'>{}</span> {}{}</h3>\n<p>{} cell{}: ",
+      css_of_standing(one.standing), outcome_name(one.standing), escape_markup(one.name),
+      is_new ? " <span class='bad'>new since the baseline</span>" : "", one.cells.size(),
+      one.cells.size() == 1 ? "" : "s");
   for (std::size_t i = 0; i < std::min(linked_cells, one.cells.size()); ++i) {
     const CellResult& cell = *one.cells[i];
     const std::string id = escape_markup(cell.id);
@@ -174,8 +175,8 @@ std::string problem(const SuiteProblem& one, const SuiteChanges* changes, std::s
 std::string since_baseline(const SuiteChanges* changes) {
   if (changes == nullptr) return "";
   std::string text = fmt::format(
-      "<h2>Since the baseline</h2><p>{} cells worse, {} better, {} as before; {} new, {} "
-      "gone.</p>\n",
+      "<h2>Since the baseline</h2><p>{} cells worse, {} better, {} unchanged; {} new, {} "
+      "removed.</p>\n",
       changes->worse.size(), changes->better.size(), changes->same, changes->added,
       changes->removed);
   for (const std::string& name : changes->gone_problems) {
@@ -190,14 +191,14 @@ std::string suite_html(const SuiteResults& results, const SuiteChanges* changes)
   const std::string name =
       results.profile.empty() ? results.suite : results.suite + " " + results.profile;
   const std::string banner =
-      page_banner(css_of_suite(results), in_capitals(verdict_of(results)),
+      page_banner(css_of_suite(results), in_capitals(outcome_name(results)),
                   name + ": " + counts_in_words(results),
                   fmt::format("{} of {} cells, {:.0f} s, {}, faultrig {}", results.cells.size(),
                               results.cells_in_suite, results.seconds,
                               minute_of(results.started_at), results.version));
   std::string text = since_baseline(changes);
   const std::vector<SuiteProblem> problems = problems_of(results);
-  if (!problems.empty()) text += "<h2>What did not pass</h2>\n";
+  if (!problems.empty()) text += "<h2>Problems</h2>\n";
   for (std::size_t i = 0; i < std::min(told_problems, problems.size()); ++i) {
     text += problem(problems[i], changes, i);
   }
@@ -205,7 +206,7 @@ std::string suite_html(const SuiteResults& results, const SuiteChanges* changes)
     text += fmt::format("<p>... and {} more</p>\n", problems.size() - told_problems);
   }
   text += matrix(results);
-  if (!results.skipped.empty()) text += "<h2>Left out</h2><ul>\n";
+  if (!results.skipped.empty()) text += "<h2>Skipped</h2><ul>\n";
   for (const auto& [id, reason] : results.skipped) {
     text += fmt::format("<li>{}: {}</li>\n", escape_markup(id), escape_markup(reason));
   }

@@ -96,7 +96,7 @@ SuiteResults results_from_head(const Value& value, const std::string& file) {
   refuse_newer(value, suite_format, file);
   const Value* cells = value.find("cells");
   if (cells == nullptr || !cells->is_list() || value.string_or("digest", "").empty()) {
-    throw UsageError("this is no result of a suite", "a suite writes such files as suite.json",
+    throw UsageError("this is not a valid suite result", "use a suite.json file written by a suite",
                      file);
   }
   SuiteResults results;
@@ -190,7 +190,7 @@ CellResult cell_result_from(const Value& value, const std::string& file) {
   const std::string standing = value.string_or("result", "");
   const std::optional<Standing> known = standing_of(standing);
   if (result.id.empty() || !known) {
-    throw UsageError("this is no result of a cell", "a suite writes such files", file);
+    throw UsageError("this is not a valid cell result", "use a file written by a suite", file);
   }
   result.standing = *known;
   result.target = value.string_or("target", "");
@@ -244,7 +244,7 @@ SuiteResults read_suite_json(std::string_view text, const std::string& file) {
     value = parse_json(text);
   } catch (const JsonError& error) {
     throw UsageError(fmt::format("{} at byte {}", error.what(), error.byte),
-                     "a suite writes such files as suite.json", file);
+                     "use a suite.json file written by a suite", file);
   }
   SuiteResults results = results_from_head(value, file);
   const Value::List& cells = value.find("cells")->as_list();

@@ -40,10 +40,10 @@ CaseResult case_result(const CellResult& cell, const Gate& gate) {
 std::string case_body(const CellResult& cell) {
   std::string text = cell.reason + "\n\n" + cell.story;
   if (!cell.repeat_with.empty() && cell.story.find(cell.repeat_with) == std::string::npos) {
-    text += "\nRepeat with: " + cell.repeat_with + "\n";
+    text += "\nReproduce with: " + cell.repeat_with + "\n";
   }
   if (text.size() <= longest_body) return text;
-  return text.substr(0, longest_body) + "\n... shortened; the whole is in the run's folder\n";
+  return text.substr(0, longest_body) + "\n... truncated; the full text is in the run's folder\n";
 }
 
 // "[[ATTACHMENT|path]]" is how Jenkins and GitLab find a file that belongs to a case.

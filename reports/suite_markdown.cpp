@@ -38,7 +38,7 @@ std::string problem_head(const SuiteProblem& problem, const SuiteChanges* change
       changes != nullptr &&
       std::count(changes->new_problems.begin(), changes->new_problems.end(), problem.name) > 0;
   std::string text =
-      fmt::format("\n**{}**{}: {}, in {} cell{}\n\n", plain(to_string(problem.standing)),
+      fmt::format("\n**{}**{}: {}, in {} cell{}\n\n", plain(outcome_name(problem.standing)),
                   is_new ? " (new)" : "", plain(problem.name), problem.cells.size(),
                   problem.cells.size() == 1 ? "" : "s");
   for (std::size_t i = 0; i < std::min(named_cells, problem.cells.size()); ++i) {
@@ -71,10 +71,10 @@ std::string escaped(std::string_view text, std::string_view also) {
 
 std::string suite_markdown(const SuiteResults& results, const SuiteChanges* changes,
                            std::size_t longest) {
-  constexpr std::string_view end = "\nMore is in suite.json.\n";
+  constexpr std::string_view end = "\nSee suite.json for the rest.\n";
   std::string text = fmt::format(
       "### faultrig {}{}: {}\n\n{} of {} cells, {:.0f} s, faultrig {}\n", plain(results.suite),
-      results.profile.empty() ? "" : " " + plain(results.profile), verdict_of(results),
+      results.profile.empty() ? "" : " " + plain(results.profile), outcome_name(results),
       counts_in_words(results), results.cells_in_suite, results.seconds, plain(results.version));
   const auto add = [&](const std::string& part) {
     const bool fits = text.size() + part.size() + end.size() <= longest;

@@ -19,6 +19,20 @@ std::string_view to_string(Standing standing) {
   return standing_words.at(static_cast<std::size_t>(standing));
 }
 
+std::string_view outcome_name(Standing standing) {
+  constexpr std::array<std::string_view, standings> names = {"valid",
+                                                             "as expected",
+                                                             "quarantined",
+                                                             "skipped",
+                                                             "unknown",
+                                                             "insufficiently tested",
+                                                             "without the expected anomaly",
+                                                             "error",
+                                                             "crashed",
+                                                             "invalid"};
+  return names.at(static_cast<std::size_t>(standing));
+}
+
 bool is_good_news(Standing standing) {
   return standing == Standing::passed || standing == Standing::expected;
 }
@@ -66,10 +80,8 @@ std::string counts_in_words(const SuiteResults& results) {
     const auto standing = static_cast<Standing>(i);
     const std::size_t count = count_of(results, standing);
     if (count == 0) continue;
-    std::string word(to_string(standing));
-    std::replace(word.begin(), word.end(), '-', ' ');
-    if (count > 1 && word.ends_with("anomaly")) word.replace(word.size() - 1, 1, "ies");
-    words.push_back(fmt::format("{} {}", count, word));
+    const bool is_plural = count > 1 && standing == Standing::environment;
+    words.push_back(fmt::format("{} {}{}", count, outcome_name(standing), is_plural ? "s" : ""));
   }
   return words.empty() ? "no cells" : fmt::format("{}", fmt::join(words, ", "));
 }
@@ -91,6 +103,12 @@ std::string_view verdict_of(const SuiteResults& results) {
     default:
       return "internal error";
   }
+}
+
+std::string_view outcome_name(const SuiteResults& results) {
+  if (results.exit_code == 1) return "invalid";
+  if (results.exit_code == 3 && count_of(results, Standing::environment) > 0) return "error";
+  return verdict_of(results);
 }
 
 std::vector<const CellResult*> bad_news(const SuiteResults& results) {

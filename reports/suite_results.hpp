@@ -32,6 +32,8 @@ inline constexpr int standings = 10;
 
 // "passed", "not-run" ...
 std::string_view to_string(Standing standing);
+// For people: "invalid", "skipped". Files keep the names of to_string.
+std::string_view outcome_name(Standing standing);
 // Whether there is nothing to tell of it.
 bool is_good_news(Standing standing);
 
@@ -97,6 +99,8 @@ std::size_t count_of(const SuiteResults& results, Standing standing);
 std::string counts_in_words(const SuiteResults& results);
 // "valid", "anomaly", "unknown", "environment failure" ...: what the exit code means.
 std::string_view verdict_of(const SuiteResults& results);
+// The same for reports, with the names that outcomes have in runs.
+std::string_view outcome_name(const SuiteResults& results);
 // The cells that are no good news, the worst first.
 std::vector<const CellResult*> bad_news(const SuiteResults& results);
 

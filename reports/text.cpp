@@ -111,7 +111,7 @@ std::string fault_line(const FaultRecord& fault, const CountByKind& meanwhile) {
       fmt::format("{:>8} to {:<10}", seconds(fault.started), until(fault.ended));
   std::string what = fmt::format("{} {}", fault.kind, fault.detail);
   if (!fault.evidence.empty()) what += fmt::format(" ({})", evidence_words(fault));
-  what += fmt::format("; ok meanwhile: {}", counts_words(meanwhile));
+  what += fmt::format("; ok during the fault: {}", counts_words(meanwhile));
   if (!fault.took_effect) what = "NO EFFECT " + what;
   const std::string lines = wrapped_visibly(shown(what, longest_cell), std::string(32, ' '));
   return fmt::format("    #{:<3} {}  {}", fault.id, when, lines.substr(32));
@@ -122,7 +122,7 @@ std::string faults_table(const RunRecord& record, const FaultActivity& activity)
   std::size_t bit = 0;
   for (const FaultRecord& fault : record.faults) bit += fault.took_effect ? 1 : 0;
   std::string text =
-      block("faults", {fmt::format("{} struck, {} took effect", record.faults.size(), bit)});
+      block("faults", {fmt::format("{} injected, {} took effect", record.faults.size(), bit)});
   // One more than fits is shown as well: to say so would take as much room.
   const std::size_t count = record.faults.size();
   const std::size_t shown = count <= listed_faults + 1 ? count : listed_faults;
@@ -134,7 +134,7 @@ std::string faults_table(const RunRecord& record, const FaultActivity& activity)
 }
 
 std::string cost_words(const RunCosts& costs) {
-  std::string text = fmt::format("{} judged in {}",
+  std::string text = fmt::format("{} checked in {}",
                                  counted(static_cast<std::uint64_t>(costs.operations), "operation"),
                                  seconds(costs.judging));
   if (costs.first_operation) {
@@ -151,8 +151,8 @@ std::string run_part(const Report& report) {
   text += block("crash sites", crash_site_lines(record.crash_sites));
   text += block("recovery", {recovery_words(record)});
   if (record.costs) text += block("cost", {cost_words(*record.costs)});
-  if (!record.environment_error.empty()) text += block("machine", {record.environment_error});
-  if (!record.interrupted.empty()) text += block("cut short", {record.interrupted});
+  if (!record.environment_error.empty()) text += block("error", {record.environment_error});
+  if (!record.interrupted.empty()) text += block("interrupted", {record.interrupted});
   if (!record.saw_enough.empty()) text += block("ended early", {record.saw_enough});
   if (record.dropped) text += block("long run", {dropped_words(*record.dropped)});
   text += block("warnings", warnings_of(record));
@@ -162,7 +162,7 @@ std::string run_part(const Report& report) {
                             record.folder + "/history.jsonl"});
   }
   if (!record.repeat_with.empty())
-    text += fmt::format("  {:<13}{}\n", "repeat", visible(record.repeat_with));
+    text += fmt::format("  {:<13}{}\n", "reproduce", visible(record.repeat_with));
   return text;
 }
 
@@ -189,7 +189,7 @@ std::vector<std::string> warnings_of(const RunRecord& record) {
     if (node.deaths.empty() || has_crashed(record, node.name)) continue;
     const std::size_t more = node.deaths.size() - 1;
     warnings.push_back(
-        fmt::format("{} ended by itself: {}{} (see {})", node.name, node.deaths.front(),
+        fmt::format("{} exited unexpectedly: {}{} (see {})", node.name, node.deaths.front(),
                     more > 0 ? ", and " + counted(more, "more time") : "", node.log_file));
     // The end of the log is about the last life.
     if (!node.down_at_end.empty() && !node.log_tail.empty()) {
@@ -278,16 +278,17 @@ std::string experiment_words(const RunRecord& record) {
 }
 
 std::string recovery_words(const RunRecord& record) {
-  if (!record.healed) return "the run ended before the faults were undone in order";
+  if (!record.healed) return "the run ended before the faults were healed normally";
   std::string text = "healed at " + seconds(*record.healed);
   const std::string unmeasured = why_unmeasured(record);
   if (record.connected) {
-    text += fmt::format("; every link whole {} later", seconds(*record.connected - *record.healed));
+    text += fmt::format("; all links restored {} later",
+                        seconds_between(*record.healed, *record.connected));
   } else if (unmeasured.empty()) {
-    text += "; links never all whole again";
+    text += "; some links were never restored";
   }
   if (!unmeasured.empty()) return text + "; not measured further: " + unmeasured;
-  if (!record.reads_at_end) return text + "; no final reads, so no more is known";
+  if (!record.reads_at_end) return text + "; no final reads, so nothing more is known";
   text += record.recovered ? fmt::format("; first success {} after healing",
                                          seconds(*record.recovered - *record.healed))
                            : "; nothing succeeded after that";
@@ -295,8 +296,7 @@ std::string recovery_words(const RunRecord& record) {
   const FinalReadsRecord& reads = *record.final_reads;
   text += fmt::format("; final reads {} after healing", seconds(reads.begun - *record.healed));
   if (reads.unchanged < std::chrono::seconds(1)) return text;
-  return text +
-         fmt::format(", when no node had said anything new for {}", seconds(reads.unchanged));
+  return text + fmt::format(", when no node's state had changed for {}", seconds(reads.unchanged));
 }
 
 std::string terminal_summary(const Report& report, bool colour) {

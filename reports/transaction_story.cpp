@@ -24,22 +24,22 @@ using CycleReason = NotIsolated::Reason;
 
 // What people call those that have a name of their own beside the literature's.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 16> titles_without_cycle = {{
-    {"unwritten-read", "A read of what nobody wrote"},
-    {"cyclic-versions", "Versions that come before themselves"},
-    {"duplicate-elements", "One append, twice in the list"},
+    {"unwritten-read", "A read of a value that was never written"},
+    {"cyclic-versions", "A cyclic version order"},
+    {"duplicate-elements", "A duplicate element in a list"},
     {"no-order", "No order of the writes explains the reads"},
-    {"torn-writes", "A transaction whose appends were torn apart"},
-    {"incompatible-order", "Two orders of one list"},
+    {"torn-writes", "A transaction whose appends are not contiguous"},
+    {"incompatible-order", "Incompatible orders of one list"},
     {"G1a", "An aborted read"},
     {"G1b", "An intermediate read"},
-    {"dirty-update", "A write after an aborted one"},
-    {"future-read", "A transaction that read what it wrote later"},
-    {"internal", "A transaction that disagrees with itself"},
-    {"predicate-read-miss", "A read by a predicate that missed a key"},
+    {"dirty-update", "A dirty update"},
+    {"future-read", "A transaction that read its own later write"},
+    {"internal", "An internally inconsistent transaction"},
+    {"predicate-read-miss", "A predicate read that missed a key"},
     {"lost-update", "A lost update"},
     {"observed-transaction-vanishes", "A transaction seen and then missed"},
-    {"fractured-read", "A transaction seen in part"},
-    {"session-write-missed", "A client that did not see what it had written"},
+    {"fractured-read", "A fractured read"},
+    {"session-write-missed", "A client that did not see its own write"},
 }};
 
 std::string transaction_name(std::size_t index) { return fmt::format("T{}", index + 1); }
@@ -69,9 +69,9 @@ CycleName cycle_title(const IsolationAnomaly& anomaly) {
   const bool has_time = steps_by(anomaly, CycleReason::real_time) > 0;
   if (has_time || steps_by(anomaly, CycleReason::session) > 0) {
     if (missed == 1 && is_pair) {
-      return {"A stale read", "a transaction missed what was acknowledged before it began"};
+      return {"A stale read", "a transaction missed a write that was acknowledged before it began"};
     }
-    return {has_time ? "An order against real time" : "An order against the order of a session"};
+    return {has_time ? "A violation of real-time order" : "A violation of session order"};
   }
   if (missed == 0) {
     return {steps_by(anomaly, CycleReason::read_it) == 0 ? "Writes in two orders (dirty write)"
@@ -81,7 +81,7 @@ CycleName cycle_title(const IsolationAnomaly& anomaly) {
     const bool overwrites = steps_by(anomaly, CycleReason::wrote_next) == 1;
     if (is_pair && overwrites && is_about_one_key(anomaly)) return lost_update;
     return {"Read skew",
-            "a transaction saw one write and missed another that came with it or before"};
+            "a transaction saw one write and missed another that was committed with it or earlier"};
   }
   if (anomaly.name.starts_with("G-nonadjacent")) {
     return {"A long fork", "two readers saw two writes in opposite orders"};
@@ -128,7 +128,7 @@ std::vector<Sentence> why_wrong(const IsolationAnomaly& anomaly) {
                      std::move(about)});
   }
   steps.push_back(
-      {"Each would have to come after another one, so there is no order for them.", events});
+      {"These dependencies form a cycle, so the transactions cannot be ordered.", events});
   return steps;
 }
 
@@ -141,12 +141,12 @@ Exhibit further(const IsolationAnomaly& anomaly) {
 }
 
 Exhibit levels_of(const NotIsolated& evidence) {
-  Exhibit levels{"What holds and what does not"};
+  Exhibit levels{"Consistency models"};
   levels.items.emplace_back(
-      fmt::format("Broken: {}{}.", listed(evidence.broken),
-                  evidence.broken.empty() ? "" : ", and whatever is stronger"));
+      fmt::format("Violated: {}{}.", listed(evidence.broken),
+                  evidence.broken.empty() ? "" : ", and every stronger model"));
   levels.items.emplace_back(evidence.kept.empty()
-                                ? std::string("No level of isolation was shown to hold.")
+                                ? std::string("No isolation level was shown to hold.")
                                 : fmt::format("Still holds: {}.", listed(evidence.kept)));
   return levels;
 }
@@ -196,7 +196,7 @@ std::string step_words(const IsolationAnomaly& anomaly, const CycleStep& step) {
       return fmt::format("process {} did one after the other",
                          process_name(anomaly.operations[step.to]));
     case CycleReason::real_time:
-      return fmt::format("{} was acknowledged{} before {} was asked for{}", from,
+      return fmt::format("{} was acknowledged{} before {} was invoked{}", from,
                          when_answered(anomaly.operations[step.from]), to,
                          when_asked(anomaly.operations[step.to]));
   }
@@ -211,14 +211,14 @@ std::string anomaly_words(const IsolationAnomaly& anomaly) {
   const std::string& name = anomaly.name;
   if (name == "unwritten-read") {
     return fmt::format(
-        "{} read {} from key {}, and no transaction wrote it. If the key held it from "
-        "the start, --initial says so.",
+        "{} read {} from key {}, and no transaction wrote it. If the key held it from the start, "
+        "specify that with --initial.",
         reader, value, key);
   }
   if (name == "cyclic-versions") {
     return fmt::format(
-        "What is taken for granted of key {} says that {} was written before itself: either that "
-        "does not hold, or the key went back to an older version.",
+        "The assumptions about key {} imply that {} was written before itself. Either they do not "
+        "hold, or the key went back to an older version.",
         key, value);
   }
   if (name == "duplicate-elements") {
@@ -227,8 +227,8 @@ std::string anomaly_words(const IsolationAnomaly& anomaly) {
   }
   if (name == "no-order") {
     return fmt::format(
-        "Reads do not tell the order of all writes, and every order was tried: with "
-        "none of them {} holds.",
+        "The reads do not determine the order of all writes. Every order was tried, and none "
+        "satisfies {}.",
         anomaly.forbidden);
   }
   if (name == "torn-writes") {
@@ -237,9 +237,9 @@ std::string anomaly_words(const IsolationAnomaly& anomaly) {
   }
   if (name == "incompatible-order") {
     return anomaly.writer
-               ? fmt::format("{} and {} read key {}, and neither list begins with the other.",
+               ? fmt::format("{} and {} read key {}, and neither list is a prefix of the other.",
                              reader, other, key)
-               : fmt::format("{} read key {} twice, and neither list begins with the other.",
+               : fmt::format("{} read key {} twice, and neither list is a prefix of the other.",
                              reader, key);
   }
   if (name == "G1a") {
@@ -258,11 +258,13 @@ std::string anomaly_words(const IsolationAnomaly& anomaly) {
         has_witness ? fmt::format(" {} read both.", transaction_name(*anomaly.witness)) : "");
   }
   if (name == "future-read") {
-    return fmt::format("{} read {} from key {} before it wrote that itself.", reader, value, key);
+    return fmt::format("{} read {} from key {} before it wrote that value itself.", reader, value,
+                       key);
   }
   if (name == "internal") {
     return fmt::format(
-        "Two of {}'s reads of key {} contradict each other, or one what it had written itself.",
+        "Two of {}'s reads of key {} contradict each other, or one of them contradicts its own "
+        "write.",
         reader, key);
   }
   if (name == "session-write-missed") {
@@ -272,10 +274,11 @@ std::string anomaly_words(const IsolationAnomaly& anomaly) {
   }
   if (name == "predicate-read-miss") {
     return fmt::format(
-        "{} read by a predicate that all values of key {} match, and did not see it.", reader, key);
+        "{} ran a predicate read that matches every value of key {}, but did not see that key.",
+        reader, key);
   }
   if (name == "lost-update") {
-    return fmt::format("{} and {} both read key {} as it was before either, and both wrote it.",
+    return fmt::format("{} and {} both read key {} at the same version, and both wrote to it.",
                        reader, other, key);
   }
   return fmt::format("{} saw what {} wrote elsewhere, and read key {} without its {}.", reader,
@@ -298,10 +301,10 @@ std::string isolation_ladder(const History& history, const Value& initial,
   const NotIsolated evidence =
       isolation_evidence(transactions, answer, IsolationLevel::strict_serializable);
   std::string text = fmt::format(
-      "  the strongest that holds: {}\n",
+      "  strongest model that holds: {}\n",
       evidence.kept.empty() ? "none of these was shown to hold" : listed(evidence.kept));
   if (!evidence.broken.empty()) {
-    text += wrapped("the weakest that is broken: " + listed(evidence.broken), "  ");
+    text += wrapped("weakest model violated: " + listed(evidence.broken), "  ");
   }
   const auto& levels = isolation_levels();
   for (auto level = levels.rbegin(); level != levels.rend(); ++level) {

@@ -114,7 +114,7 @@ std::string parting_words(const NotIsolated::Anomaly& anomaly) {
     for (const Value::List* other : lists_read(anomaly.operations[second], anomaly.key)) {
       const auto [here, there] = std::ranges::mismatch(*one, *other);
       if (here == one->end() || there == other->end()) continue;
-      return fmt::format("In place {} T{} read {} and T{} read {}.", here - one->begin() + 1,
+      return fmt::format("At position {}, T{} read {} and T{} read {}.", here - one->begin() + 1,
                          anomaly.reader + 1, value_words(*here), second + 1, value_words(*there));
     }
   }

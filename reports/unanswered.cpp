@@ -44,8 +44,8 @@ std::string advice_on_missing(const std::set<std::string>& kinds) {
   std::string list;
   for (const std::string& kind : kinds) list += (list.empty() ? "\"" : ", \"") + kind + "\"";
   return fmt::format(
-      "The system does not know {}. Write lacks = [{}] into its target.toml, and clients do not "
-      "ask for it.",
+      "The system does not support {}. Add unsupported = [{}] to its target.toml so that clients "
+      "do not send such requests.",
       listed(std::vector<std::string>(kinds.begin(), kinds.end())), list);
 }
 
@@ -56,19 +56,19 @@ struct Advice {
 
 constexpr Advice advice_by_code[] = {
     {"timed-out",
-     "Most of these requests got no answer in time. A slow system needs more of it (--timeout); "
-     "what a stuck one waits for, the logs of its nodes may say."},
+     "Most of these requests timed out. If the system is slow, raise --timeout. If it is stuck, "
+     "the node logs may show what it is waiting for."},
     {"not-sent",
-     "Most of these requests found no node that listens. Milder faults (--faults), or more time "
+     "Most of these requests could not connect to a node. Milder faults (--faults), or more time "
      "between them (--set nemesis.interval_ms=5000), leave nodes up for longer."},
     {"malformed-request",
-     "The system refuses most of these requests as malformed. What they look like stands under "
+     "The system rejects most of these requests as malformed. Their format is described under "
      "\"Requests and answers\" in docs/workloads.md."},
 };
 
 constexpr std::string_view usual_advice =
-    "A longer run (--duration) or more operations (--rate, --clients) give faults and answers time "
-    "to meet. Milder faults (--faults) let more of them succeed.";
+    "A longer run (--duration) or more operations (--rate, --clients) make it more likely that "
+    "requests complete during a fault. Milder faults (--faults) let more of them succeed.";
 
 }  // namespace
 
@@ -114,7 +114,7 @@ std::string unanswered_in_peace(const Report& report) {
     if (count.late * one_in <= count.asked) continue;
     parts.push_back(fmt::format("{} of {} requests `{}`", count.late, count.asked, f));
   }
-  return parts.empty() ? "" : listed(parts) + " timed out, and nothing was broken on purpose";
+  return parts.empty() ? "" : listed(parts) + " timed out, although no fault was injected";
 }
 
 std::string nothing_succeeded(std::span<const Operation> operations) {

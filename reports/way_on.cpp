@@ -23,7 +23,7 @@ WayOn way_to_repeat(const Report& report) {
   const RunRecord& record = *report.record;
   if (repeats_exactly(record) && !record.simulation) {
     return {record.repeat_with,
-            "The seed repeats this run only until a program or library in the VM image changes. "
+            "The seed reproduces this run only until a program or library in the VM image changes. "
             "The command faultrig replay uses the stored image."};
   }
   if (repeats_exactly(record) || report.validity != Validity::invalid) {
@@ -33,10 +33,10 @@ WayOn way_to_repeat(const Report& report) {
   const int attempts =
       std::clamp(3 * record.plan.expected_attempts, fewest_attempts, most_attempts);
   std::string remark =
-      "The faults come back at the same times, but the timing of the nodes differs: it may take "
+      "The faults are injected at the same times, but the nodes' timing varies, so it may take "
       "several attempts.";
   if (traits_of(record.plan.backend).runs_in_namespaces) {
-    remark += " With QEMU, --backend machine --until-anomaly finds one that repeats exactly.";
+    remark += " With QEMU, --backend vm --until-anomaly finds a failing run that is deterministic.";
   }
   return {fmt::format("{} --attempts {}", record.repeat_with, attempts), std::move(remark), false};
 }
@@ -50,13 +50,13 @@ std::optional<WayOn> way_to_be_surer(const Report& report) {
   const std::string like_it = record.repeat_with.substr(0, record.repeat_with.size() - seed.size());
   if (record.simulation) {
     return WayOn{like_it + " --seeds 1..1000",
-                 "One run says little of rare failures. If 1,000 are valid, fewer than one run in "
-                 "300 fails, with 95 % certainty.",
+                 "A single run can miss rare failures. If 1,000 runs are valid, fewer than one run "
+                 "in 300 fails, with 95% confidence.",
                  false};
   }
   return WayOn{like_it + " --attempts 20",
-               "One run says little of rare failures. If 20 are valid, fewer than one run in 7 "
-               "fails, with 95 % certainty.",
+               "A single run can miss rare failures. If 20 runs are valid, fewer than one run in 7 "
+               "fails, with 95% confidence.",
                false};
 }
 

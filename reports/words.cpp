@@ -17,6 +17,11 @@ std::string seconds(Time time) {
   return fmt::format("{}{}.{:03} s", sign, magnitude / 1000, magnitude % 1000);
 }
 
+std::string seconds_between(Time from, Time to) {
+  using std::chrono::milliseconds;
+  return seconds(std::chrono::round<milliseconds>(to) - std::chrono::round<milliseconds>(from));
+}
+
 std::string until(const std::optional<Time>& time) { return time ? seconds(*time) : "the end"; }
 
 std::string counted(std::uint64_t count, std::string_view noun) {
@@ -99,7 +104,7 @@ std::string why_unmeasured(const RunRecord& record) {
   if (record.connected && record.recovered) return "";
   if (!record.interrupted.empty()) return "the run was interrupted";
   if (!record.saw_enough.empty()) return "the run ended at its first violation";
-  if (!record.environment_error.empty()) return "the machine refused something before that";
+  if (!record.environment_error.empty()) return "an environment error ended the run before that";
   const bool none_runs =
       !record.nodes.empty() &&
       std::all_of(record.nodes.begin(), record.nodes.end(),

@@ -13,7 +13,9 @@
 
 namespace faultrig {
 
-std::string seconds(Time time);                                   // "3.210 s"
+std::string seconds(Time time);  // "3.210 s"
+// The difference between the two times as `seconds` prints them, so that the figures add up.
+std::string seconds_between(Time from, Time to);
 std::string until(const std::optional<Time>& time);               // "6.000 s", or "the end"
 std::string counted(std::uint64_t count, std::string_view noun);  // "1 read", "2 reads"
 // "n1", "n1 and n2", "n1, n2 and n3".

@@ -43,10 +43,9 @@ Verdict verdict_of(const CausalHistory& history, CausalJudge& judge, CausalLevel
   } else if (answer.is_complete) {
     verdict.validity = Validity::valid;
   } else {
-    verdict.reasons.push_back(
-        fmt::format("{}: undecided, the {} budget was spent; what helps: a larger budget, or fewer "
-                    "processes ({} now)",
-                    words_for(level), answer.lacks_memory ? "memory" : "step", history.sessions()));
+    verdict.reasons.push_back(fmt::format(
+        "{}: undecided, the {} budget ran out; try a larger budget or fewer processes ({} now)",
+        words_for(level), answer.lacks_memory ? "memory" : "step", history.sessions()));
   }
   return verdict;
 }

@@ -92,7 +92,7 @@ std::string broken_words(CausalLevel promise, std::string_view pattern) {
   const std::string_view words = words_for(promise);
   const bool is_plural =
       promise == CausalLevel::monotonic_reads || promise == CausalLevel::monotonic_writes;
-  return fmt::format("{} {} broken{}", words, is_plural ? "are" : "is",
+  return fmt::format("{} {} violated{}", words, is_plural ? "are" : "is",
                      pattern == words ? "" : fmt::format(" ({})", pattern));
 }
 
@@ -100,14 +100,15 @@ std::string sentence_of(const NotCausal& evidence, CausalLevel promise) {
   const std::string broken = broken_words(promise, evidence.pattern) + ": ";
   // What other orders force is not what a client calls its past.
   const std::string_view past =
-      evidence.pattern.find("HB") == std::string::npos ? "was in its past" : "must be before it";
+      evidence.pattern.find("HB") == std::string::npos ? "causally precedes it" : "must precede it";
   if (evidence.cycle.empty()) {
     const bool failed = evidence.operations.size() > 1;
     const auto read =
         std::find_if(evidence.operations.begin(), evidence.operations.end(),
                      [](const Operation& each) { return each.outcome == Outcome::ok; });
     return broken + operation_name(*read) +
-           (failed ? " returned what a failed write never wrote" : " returned what nobody wrote");
+           (failed ? " returned the value of a failed write"
+                   : " returned a value that was never written");
   }
   const NotCausal::Link& last = evidence.links[evidence.cycle.back()];
   const auto named = [&](std::size_t index) { return operation_name(evidence.operations[index]); };
@@ -124,8 +125,7 @@ std::string sentence_of(const NotCausal& evidence, CausalLevel promise) {
     return broken + fmt::format("{} returned an older value than {}, which {}", named(*last.read),
                                 named(last.from), past);
   }
-  return broken +
-         "these would have to come one before the other, in a cycle: " + cycle_words(evidence);
+  return broken + "these operations form a dependency cycle: " + cycle_words(evidence);
 }
 
 }  // namespace faultrig

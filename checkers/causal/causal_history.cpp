@@ -77,10 +77,9 @@ bool Reducer::classify() {
                  : operation.outcome == Outcome::info ? Role::unknown_write
                                                       : Role::failed_write;
     } else if (!reads(operation.f)) {
-      return refuse(
-          fmt::format("{} is neither a read nor a write, and causality is judged from "
-                      "those alone",
-                      name_of(operation)));
+      return refuse(fmt::format(
+          "{} is neither a read nor a write, and the causal checker supports only those",
+          name_of(operation)));
     } else if (operation.outcome == Outcome::ok) {
       role_[i] = Role::read;
     }
@@ -99,7 +98,7 @@ bool Reducer::collect_writes() {
     if (role_[i] != Role::write && role_[i] != Role::unknown_write) continue;
     if (is_initial(operations[i].input)) {
       return refuse(
-          fmt::format("{} writes the initial value, so nobody can tell whether a read "
+          fmt::format("{} writes the initial value, so it is impossible to tell whether a read "
                       "returned it or saw no write at all",
                       name_of(operations[i])));
     }
@@ -107,8 +106,8 @@ bool Reducer::collect_writes() {
         values_.add(key_[i], operations[i].input, static_cast<std::uint32_t>(i));
     if (other != none) {
       return refuse(
-          fmt::format("{} and {} write the same value, so nobody can tell which of them "
-                      "a read returned; causality needs distinct values",
+          fmt::format("{} and {} write the same value, so it is impossible to tell which of them a "
+                      "read returned; the causal checker needs distinct values",
                       name_of(operations[other]), name_of(operations[i])));
     }
   }

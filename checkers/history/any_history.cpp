@@ -98,7 +98,7 @@ std::vector<AnyHistory> histories_around_gaps(std::string_view text, const std::
     if (error.line <= gaps.front()) throw;
     throw HistoryUnclear(
         source, error.line,
-        fmt::format("{}; something was left out in line {}", error.rule, gaps.front()));
+        fmt::format("{}; part of the history is omitted on line {}", error.rule, gaps.front()));
   }
 }
 
@@ -135,9 +135,10 @@ AnyHistory read_any_history(std::string_view content, const std::string& source,
                             const ReadOptions& options) {
   std::vector<AnyHistory> histories = read_any_histories(content, source, options);
   if (histories.size() == 1) return std::move(histories.front());
-  throw HistoryError(source, 1,
-                     fmt::format("{} histories stand in this text, and one is wanted: {}; {} ...",
-                                 histories.size(), histories[0].part, histories[1].part));
+  throw HistoryError(
+      source, 1,
+      fmt::format("this text contains {} histories, but only one was expected: {}; {} ...",
+                  histories.size(), histories[0].part, histories[1].part));
 }
 
 AnyHistory read_any_history(std::string_view text, const std::string& source,

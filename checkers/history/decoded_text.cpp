@@ -26,13 +26,13 @@ struct Packed {
 
 constexpr std::array<Packed, 6> packed_kinds = {{
     {"PK\x03\x04"sv, "a zip archive; unpack it first: unzip"},
-    {"BZh"sv, "packed by bzip2; unpack it first: bunzip2"},
+    {"BZh"sv, "compressed with bzip2; unpack it first: bunzip2"},
     {"\xFD"
      "7zXZ\0"sv,
-     "packed by xz; unpack it first: unxz"},
-    {"\x28\xB5\x2F\xFD"sv, "packed by zstd; unpack it first: unzstd"},
+     "compressed with xz; unpack it first: unxz"},
+    {"\x28\xB5\x2F\xFD"sv, "compressed with zstd; unpack it first: unzstd"},
     {"7z\xBC\xAF\x27\x1C"sv, "a 7z archive; unpack it first: 7z x"},
-    {"JEPSEN"sv, "Jepsen's binary file; the history is beside it, as history.edn and history.txt"},
+    {"JEPSEN"sv, "Jepsen's binary file; use history.edn or history.txt from the same folder"},
 }};
 
 void refuse_packed(std::string_view content, const std::string& source) {
@@ -40,7 +40,7 @@ void refuse_packed(std::string_view content, const std::string& source) {
     if (content.starts_with(magic)) throw HistoryError(source, 1, fmt::format("this is {}", what));
   }
   if (const std::string_view name = name_of_binary(content); !name.empty()) {
-    throw HistoryError(source, 1, fmt::format("this is {}, and no history", name));
+    throw HistoryError(source, 1, fmt::format("this is {}, not a history", name));
   }
   if (content.size() > 512 && content.substr(257, 5) == "ustar") {
     throw HistoryError(source, 1, "this is a tar archive; unpack it first: tar xf");
@@ -49,7 +49,7 @@ void refuse_packed(std::string_view content, const std::string& source) {
 
 void refuse_size(const std::string& source, std::size_t most_bytes) {
   throw HistoryTooLarge(
-      fmt::format("{}: the text takes more than the {} MiB that it may", source, most_bytes >> 20));
+      fmt::format("{}: the text exceeds the limit of {} MiB", source, most_bytes >> 20));
 }
 
 // One stream of zlib, ended whatever happens.
@@ -98,7 +98,7 @@ std::string unpacked(std::string_view content, const std::string& source, std::s
     if (state == Z_OK || state == Z_STREAM_END) continue;
     if (state == Z_BUF_ERROR && stream.avail_in == 0 && content.empty()) {
       warnings.push_back(
-          fmt::format("{}: the packed data ends too early; what there is was read", source));
+          fmt::format("{}: the compressed data is truncated; the available part was read", source));
       return text;
     }
     throw HistoryError(source, 1 + std::count(text.begin(), text.end(), '\n'),

@@ -102,7 +102,7 @@ std::optional<Value> EdnReader::next() {
     ++at_;
     has_left_ = true;
     skip_blank(0);
-    if (!is_at_end()) refuse("something follows after the end of the list");
+    if (!is_at_end()) refuse("unexpected text after the end of the list");
     return std::nullopt;
   }
   return read_form(0);
@@ -150,7 +150,7 @@ Value EdnReader::read_form(int depth) {
     case ')':
     case ']':
     case '}':
-      refuse(fmt::format("`{}` closes nothing", peek()));
+      refuse(fmt::format("unmatched `{}`", peek()));
     default:
       return value_of_token(read_token());
   }
@@ -196,7 +196,7 @@ Value EdnReader::read_string() {
     ++at_;
     if (is_at_end()) break;
     const std::size_t length = append_edn_escape(text_.substr(at_), text);
-    if (length == 0) refuse("\\u wants four hexadecimal digits");
+    if (length == 0) refuse("\\u must be followed by four hexadecimal digits");
     advance();
     at_ += length - 1;
   }
@@ -251,7 +251,7 @@ Value EdnReader::read_dispatch(int depth) {
       ++at_;
       const std::string_view name = read_token();
       if (name == "Inf" || name == "-Inf" || name == "NaN") return Value(fmt::format("##{}", name));
-      refuse("after ## comes Inf, -Inf or NaN");
+      refuse("expected Inf, -Inf or NaN after ##");
     }
     default:
       return read_tagged(depth);
@@ -260,7 +260,7 @@ Value EdnReader::read_dispatch(int depth) {
 
 Value EdnReader::read_tagged(int depth) {
   const std::string_view tag = read_token();
-  if (tag.empty()) refuse("# wants a tag or a set");
+  if (tag.empty()) refuse("expected a tag or a set after #");
   return tagged(tag, read_next(depth, "a tag"));
 }
 
@@ -270,7 +270,7 @@ Value EdnReader::read_map_in_space(int depth) {
   space.remove_prefix(std::min(space.find_first_not_of(':'), space.size()));
   skip_blank(depth);
   if (is_at_end()) refuse("the text ends before a map", true);
-  if (peek() != '{') refuse("after #: and a name comes a map");
+  if (peek() != '{') refuse("expected a map after #: and a name");
   ++at_;
   return read_map(depth, space);
 }
@@ -305,16 +305,14 @@ Value EdnReader::value_of_token(std::string_view token) const {
   const bool is_number = token.size() > sign && token[sign] >= '0' && token[sign] <= '9';
   if (is_number) {
     if (std::optional<Value> number = edn_number(token)) return std::move(*number);
-    refuse(fmt::format("`{:.60}` is no number", token));
+    refuse(fmt::format("`{:.60}` is not a valid number", token));
   }
   if (token == "..." || token == "\xE2\x80\xA6") {
     // Printers shorten what they show, and Jepsen keeps all of it.
-    refuse(
-        "`...` stands for something that was left out; the whole history lies in Jepsen's store, "
-        "as history.edn");
+    refuse("`...` marks omitted data; use the complete history.edn from Jepsen's store");
   }
   for (const char c : token) {
-    if (static_cast<unsigned char>(c) < 0x20) refuse("a control character, this is no EDN");
+    if (static_cast<unsigned char>(c) < 0x20) refuse("a control character is not valid in EDN");
   }
   return Value(token);
 }
@@ -322,8 +320,8 @@ Value EdnReader::value_of_token(std::string_view token) const {
 Value parse_edn(std::string_view text) {
   EdnReader reader(text);
   std::optional<Value> value = reader.next();
-  if (!value) throw EdnError(reader.line(), "there is no form", true);
-  if (reader.next()) throw EdnError(reader.line(), "something follows after the form", false);
+  if (!value) throw EdnError(reader.line(), "expected an EDN form", true);
+  if (reader.next()) throw EdnError(reader.line(), "unexpected text after the form", false);
   return std::move(*value);
 }
 

@@ -150,11 +150,10 @@ bool complete_excerpt(std::vector<FoundMap>& events, const std::string& source,
     if (first_time != nullptr) fields.emplace_back("time", *first_time);
     one.map = Value(std::move(fields));
   }
-  warnings.push_back(
-      fmt::format("{}:{}: the history begins with an answer, so it is taken for an excerpt: what "
-                  "its first reads found was there before, and the questions that are missing were "
-                  "asked before",
-                  source, events.front().line));
+  warnings.push_back(fmt::format(
+      "{}:{}: the history begins with a completion, so it is treated as an excerpt: its first "
+      "reads give the initial state, and missing invocations are assumed to precede it",
+      source, events.front().line));
   events.insert(events.begin(), std::make_move_iterator(beginning.begin()),
                 std::make_move_iterator(beginning.end()));
   return true;

@@ -61,7 +61,7 @@ bool complete_excerpt(std::vector<ForeignEvent>& events, const std::string& sour
   }
   if (missing.empty() || !has_invocation) return false;
   warnings.push_back(
-      fmt::format("{}:{}: no invocation belongs to this completion, so the history is taken for an "
+      fmt::format("{}:{}: this completion has no invocation, so the history is treated as an "
                   "excerpt that begins in the middle",
                   source, missing.front().line));
   events.insert(events.begin(), std::make_move_iterator(missing.begin()),

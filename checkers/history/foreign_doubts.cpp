@@ -48,8 +48,9 @@ std::function<History(const History&)> with(Change change) {
 
 // In words, the unknown fields in which `what` might stand.
 std::string hint_at(const std::vector<std::string>& names) {
-  if (names.empty()) return "an event or record needs it as \"value\" or \"result\"";
-  return fmt::format("if it stands in \"{}\", call that field \"value\"",
+  if (names.empty())
+    return "each event or record must give it in the field \"value\" or \"result\"";
+  return fmt::format("if it is in \"{}\", rename that field to \"value\"",
                      fmt::join(names, "\" or \""));
 }
 
@@ -143,7 +144,7 @@ void doubt_refusals(const std::string& word, std::span<const Ends> ends, History
     (end != nullptr && end->event.type == EventType::fail ? failed : unknown).push_back(i);
   }
   if (!unknown.empty()) {
-    history.add_reading({fmt::format("\"{}\" may mean for certain that nothing was done", word),
+    history.add_reading({fmt::format("\"{}\" may mean that the operation definitely failed", word),
                          with([places = std::move(unknown)](std::vector<Operation>& operations) {
                            // Behind all events there are: of what was not done no end counts.
                            auto place = 2 * static_cast<std::int64_t>(operations.size());
@@ -155,7 +156,7 @@ void doubt_refusals(const std::string& word, std::span<const Ends> ends, History
                          false});
   }
   if (failed.empty()) return;
-  history.add_reading({fmt::format("\"{}\" may mean that nobody knows whether it was done", word),
+  history.add_reading({fmt::format("\"{}\" may mean that the outcome is unknown", word),
                        with([places = std::move(failed)](std::vector<Operation>& operations) {
                          ProcessId another = 0;  // since nobody goes on after an unknown outcome
                          for (const Operation& one : operations) {
@@ -180,15 +181,16 @@ void doubt_outcomes(std::span<const Ends> ends, History& history) {
     odd.push_back({i, {end->event.index, end->event.value}});
   }
   if (odd.empty()) return;
-  history.add_reading({fmt::format("the outcome \"{}\" may mean that it was done", word),
-                       with([odd = std::move(odd)](std::vector<Operation>& operations) {
-                         for (const auto& [at, end] : odd) {
-                           operations[at].outcome = Outcome::ok;
-                           operations[at].completed_at = end.first;
-                           operations[at].output = end.second;
-                         }
-                       }),
-                       false});
+  history.add_reading(
+      {fmt::format("the outcome \"{}\" may mean that the operation succeeded", word),
+       with([odd = std::move(odd)](std::vector<Operation>& operations) {
+         for (const auto& [at, end] : odd) {
+           operations[at].outcome = Outcome::ok;
+           operations[at].completed_at = end.first;
+           operations[at].output = end.second;
+         }
+       }),
+       false});
 }
 
 void doubt_keys(std::span<const Ends> ends, const OpenFields& open, History& history) {
@@ -204,26 +206,26 @@ void doubt_keys(std::span<const Ends> ends, const OpenFields& open, History& his
       differs = differs || keys[i] != keys[0];
     }
     if (!differs) continue;
-    history.add_reading(
-        {fmt::format("the field \"{}\" may name the object: call it \"key\" if it does, else say "
-                     "--keyed no",
-                     field.name),
-         with([keys = std::move(keys)](std::vector<Operation>& operations) {
-           for (std::size_t i = 0; i < operations.size(); ++i) {
-             Value::List parts;
-             if (operations[i].key) parts.push_back(*operations[i].key);
-             parts.push_back(keys[i].value_or(Value()));
-             operations[i].key = parts.size() == 1 ? parts[0] : Value(std::move(parts));
-           }
-         }),
-         true});
+    history.add_reading({fmt::format("the field \"{}\" may name the object: rename it to \"key\" "
+                                     "if it does, and otherwise pass --keyed no",
+                                     field.name),
+                         with([keys = std::move(keys)](std::vector<Operation>& operations) {
+                           for (std::size_t i = 0; i < operations.size(); ++i) {
+                             Value::List parts;
+                             if (operations[i].key) parts.push_back(*operations[i].key);
+                             parts.push_back(keys[i].value_or(Value()));
+                             operations[i].key =
+                                 parts.size() == 1 ? parts[0] : Value(std::move(parts));
+                           }
+                         }),
+                         true});
   }
 }
 
 void doubt_order(const ForeignDoubts& doubts, std::span<const Ends> ends, History& history) {
   if (doubts.order.are_lines_doubtful) {
     history.add_reading(
-        {"neither times nor lines tell for sure in which order things happened", {}, true});
+        {"neither the timestamps nor the line order determine the order of events", {}, true});
   }
   const bool by_lines = doubts.order.may_be_by_lines;
   if (!by_lines && doubts.other_places.empty()) return;
@@ -236,7 +238,7 @@ void doubt_order(const ForeignDoubts& doubts, std::span<const Ends> ends, Histor
                         one.second == nullptr ? Operation::never : place(*one.second));
   }
   history.add_reading({by_lines
-                           ? "the lines tell another order than the times, and either may be right"
+                           ? "the line order disagrees with the timestamps, and either may be right"
                            : doubts.other_order,
                        with([places = std::move(places)](std::vector<Operation>& operations) {
                          for (std::size_t i = 0; i < operations.size(); ++i) {
@@ -257,7 +259,7 @@ void add_doubts(const ForeignDoubts& doubts, const std::vector<ForeignEvent>& ev
   if (ends.size() != history.operations().size()) return;
   if (!doubts.is_beginning_known) {
     history.add_reading(
-        {"the file begins in the middle, and does not show what was there before", {}, true});
+        {"the file begins in the middle, and does not show the initial state", {}, true});
   }
   doubt_order(doubts, ends, history);
   doubt_outcomes(ends, history);

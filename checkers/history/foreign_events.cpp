@@ -269,10 +269,10 @@ void ForeignEvents::settle_keys(Keyed keyed) {
     const KeyedLook look = look_for_keys(events_);
     keyed = look.is_keyed ? Keyed::yes : Keyed::no;
     if (look.odd_line > 0) {
-      warnings_.push_back(fmt::format(
-          "{}:{}: `{}` names no key and other operations seem to, so values are taken as they are; "
-          "--keyed yes takes pairs for [key, value]",
-          source_, look.odd_line, look.odd_one));
+      warnings_.push_back(
+          fmt::format("{}:{}: `{}` names no key and other operations seem to, so values are used "
+                      "unchanged; pass --keyed yes to read pairs as [key, value]",
+                      source_, look.odd_line, look.odd_one));
     }
   }
   if (keyed == Keyed::yes) {
@@ -332,8 +332,8 @@ History ForeignEvents::finish(Keyed keyed, bool mends) {
     is_doubtful_ = is_doubtful_ || !doubts_.is_beginning_known;
   }
   if (const std::string names = open_.differing(); !names.empty()) {
-    warnings_.push_back(
-        fmt::format("{}: not used, though not the same in all events: {}", source_, names));
+    warnings_.push_back(fmt::format(
+        "{}: these fields were ignored although they vary between events: {}", source_, names));
   }
   if (mends && !open_.empty()) skip_versions();
   settle_final_operations();

@@ -185,7 +185,7 @@ void split_keys(std::vector<ForeignEvent>& events, const std::string& source,
   if (of_all * keys.size() > most_copies * events.size()) {
     throw HistoryError(source, line_of_all,
                        fmt::format("{} operations name no key, and each would belong to all {} "
-                                   "keys; --keyed no takes values as they are",
+                                   "keys; pass --keyed no to use values unchanged",
                                    of_all, keys.size()));
   }
   CopiesForEveryKey(events, std::move(keys), another_process).make();

@@ -174,12 +174,12 @@ bool follow_indices(std::vector<ForeignEvent>& events, const std::string& source
   const bool times_deny_it = Clocks(events).goes_back == none && Clocks(sorted).goes_back != none;
   if (indices.repeat || times_deny_it) {
     throw HistoryError(source, back.line,
-                       fmt::format("index {} after index {}: each event needs its own, in order, "
-                                   "in the whole file or for each process",
+                       fmt::format("index {} after index {}: indices must be unique and "
+                                   "increasing, either in the whole file or within each process",
                                    back.index, before));
   }
   warnings.push_back(
-      fmt::format("{}:{}: index {} after index {}; the indices tell the order, not the lines",
+      fmt::format("{}:{}: index {} after index {}; events are ordered by index, not by line",
                   source, back.line, back.index, before));
   events = std::move(sorted);
   return true;
@@ -211,22 +211,21 @@ FoundOrder settle_order(std::vector<ForeignEvent>& events, bool is_log, const st
     const bool is_far = clocks.furthest_back > most;
     if (found.is_indexed) {
       warnings.push_back(
-          fmt::format("{}:{}: {}; the order of the indices counts", source, line, words));
+          fmt::format("{}:{}: {}; events are ordered by index", source, line, words));
     } else if (!is_log && clocks.grow_by_process && clocks.are_complete) {
       found.is_by_time = true;
       found.may_be_by_lines = !is_far && lines_show_overlaps(events);
-      warnings.push_back(fmt::format("{}:{}: {}; so the times tell the order, not the lines",
-                                     source, line, words));
+      warnings.push_back(
+          fmt::format("{}:{}: {}; events are ordered by time, not by line", source, line, words));
       sort_by_times(events, another_process);
     } else if (is_far) {
-      throw HistoryUnclear(
-          source, line,
-          fmt::format("{}, by more than a second: neither lines nor times tell the order of events",
-                      words));
+      throw HistoryUnclear(source, line,
+                           fmt::format("{}, by more than a second: the order of events cannot be "
+                                       "determined from lines or times",
+                                       words));
     } else {
       found.are_lines_doubtful = !is_log && clocks.processes > 1 && !lines_show_overlaps(events);
-      warnings.push_back(
-          fmt::format("{}:{}: {}; the order of the lines counts", source, line, words));
+      warnings.push_back(fmt::format("{}:{}: {}; events are ordered by line", source, line, words));
     }
   }
   settle_times(events);

@@ -198,7 +198,7 @@ std::optional<ToldTime> time_from(const Value& value, TimeUnit unit) {
 
 std::string cannot_read_time(const std::string& text) {
   return fmt::format(
-      "`{}` cannot be read as a time: write nanoseconds, seconds with a point, 1.5ms or "
+      "`{}` is not a valid time: use nanoseconds, seconds with a decimal point, 1.5ms or "
       "2024-05-01T10:00:00.25Z",
       shown(text, 60));
 }

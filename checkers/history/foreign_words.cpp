@@ -73,9 +73,8 @@ void settle_silent_writes(std::vector<ForeignEvent>& events, const std::string& 
       told.event.value = end->value;
     } else if (end == nullptr || end->type == EventType::info) {
       throw HistoryError(source, told.line,
-                         fmt::format("this {} may have taken effect, and nothing says what it "
-                                     "wrote: invocations need their value, or the completion must "
-                                     "tell it",
+                         fmt::format("this {} may have taken effect, but its value is missing: "
+                                     "give the value in the invocation or the completion",
                                      told.event.f));
     }
   }

@@ -46,7 +46,8 @@ void read_json(std::string_view text, const ReadOptions& options, const std::str
   MapEvents maps(source, record_options(options));
   std::int64_t line = 1;
   if (add_json_maps(text, source, maps, line)) {
-    if (has_event_below(text, line)) throw HistoryError(source, line, "this event has no end");
+    if (has_event_below(text, line))
+      throw HistoryError(source, line, "this event is not terminated");
     result.warnings.push_back(cut_off_warning(source, line));
     maps.skip_truncated(line);
   }
@@ -141,7 +142,7 @@ bool is_spelled_as_ours(std::string_view text) {
 
 std::string cut_off_warning(const std::string& source, std::int64_t line) {
   return fmt::format(
-      "{}:{}: the last event is cut off and was left out; an operation it completed counts as "
+      "{}:{}: the last event is truncated and was ignored; an operation it completed counts as "
       "unknown",
       source, line);
 }

@@ -128,7 +128,7 @@ class MapFinder {
   void check_outside() {
     found_.is_bare = found_.is_bare && outside().find_first_not_of("[](), \t\r") == text_.npos;
     if (looks_like_event(outside())) {
-      refuse("this looks like an event, and is none that can be read");
+      refuse("this looks like an event, but could not be parsed");
     }
   }
 
@@ -294,7 +294,7 @@ class MapFinder {
     if (!looks_like_event(head)) {
       looked_in_vain_ += head.size();
       if (looked_in_vain_ > 16 * text_.size() + (1 << 20)) {
-        refuse("too many braces have no end here");
+        refuse("too many unclosed braces");
       }
       ++at_;
       return;

@@ -197,16 +197,16 @@ class TableReader {
         if (other == header_.separator || cells_of(line, other).size() != header_.names.size())
           continue;
         if (without_blanks(line).find(' ') != line.npos) continue;  // a sentence
-        refuse(number, "this row has another separator than the header");
+        refuse(number, "this row uses a different separator from the header");
       }
       if (below_ == 0) below_ = number;
       return;
     }
-    if (below_ != 0) refuse(below_, "this is no row of the table that goes on below it");
+    if (below_ != 0) refuse(below_, "this line interrupts the table and is not a valid row");
     if (cells.size() != header_.names.size()) {
       refuse(number,
-             fmt::format("{} cells, and the header names {} columns; a cell with `{}` in it "
-                         "stands in double quotes",
+             fmt::format("found {} cells, but the header has {} columns; put double quotes around "
+                         "a cell that contains `{}`",
                          cells.size(), header_.names.size(),
                          header_.separator == '\t' ? "a tab" : std::string(1, header_.separator)));
     }
@@ -216,7 +216,7 @@ class TableReader {
   char separator() const { return header_.separator; }
 
   std::vector<FoundMap> maps() {
-    if (rows_.empty()) refuse(header_line_, "this table names its columns, and has no rows");
+    if (rows_.empty()) refuse(header_line_, "this table has a header but no rows");
     normalize_times(time_cells(), header_.separator, source_);
     const std::size_t type = column_of_types();
     if (type >= header_.names.size()) expect_types();
@@ -363,7 +363,7 @@ std::optional<std::vector<FoundMap>> find_table(std::string_view text, const std
     std::optional<Header> header = header_in(line);
     if (!header) continue;
     if (header->is_unclear) {
-      throw HistoryError(source, number, "the columns may be apart by more than one character");
+      throw HistoryError(source, number, "the columns may be separated by more than one character");
     }
     table.emplace(std::move(*header), source, number);
   }

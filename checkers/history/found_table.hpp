@@ -19,8 +19,8 @@
 namespace faultrig {
 
 inline constexpr std::string_view columns_wanted =
-    "a table of events needs the columns process, type (invoke, ok, fail, info), f and value; "
-    "one of operations client, op, value, start and end";
+    "a table of events needs the columns process, type (invoke, ok, fail, info), f and value; a "
+    "table of operations needs client, op, value, start and end";
 
 // The rows as maps; nothing where no line names columns of a history. Throws HistoryError.
 std::optional<std::vector<FoundMap>> find_table(std::string_view text, const std::string& source);

@@ -47,9 +47,11 @@ void HistoryBuilder::refuse(std::int64_t line, std::string rule) const {
 
 void HistoryBuilder::check_order(const Event& event, std::int64_t line) const {
   if (event.index != next_index_) {
-    refuse(line, fmt::format("index {} where {} was due{}; indices count 0, 1, 2 ... without gaps",
-                             event.index, next_index_,
-                             last_line_ > 0 ? fmt::format(" after line {}", last_line_) : ""));
+    refuse(line,
+           fmt::format(
+               "found index {} where {} was expected{}; indices must be 0, 1, 2 ... without gaps",
+               event.index, next_index_,
+               last_line_ > 0 ? fmt::format(" after line {}", last_line_) : ""));
   }
   if (event.time < last_time_) {
     refuse(line, fmt::format("time goes back from {} ns{} to {} ns", last_time_.count(),
@@ -57,7 +59,8 @@ void HistoryBuilder::check_order(const Event& event, std::int64_t line) const {
                              event.time.count()));
   }
   if (event.process < 0) {
-    refuse(line, fmt::format("process {}; a process is a number from 0", event.process));
+    refuse(line, fmt::format("process {} is not valid; a process must be a non-negative integer",
+                             event.process));
   }
   if (event.f.empty()) {
     refuse(line, fmt::format("process {}: f, the kind of operation, is empty", event.process));
@@ -86,7 +89,7 @@ void HistoryBuilder::add_invocation(const Event& event, std::int64_t line, std::
   }
   if (process.is_retired) {
     refuse(line, fmt::format("process {} invoked {} after its info on line {}; a process whose "
-                             "operation ended in info never acts again",
+                             "operation ended in info cannot invoke another",
                              event.process, event.f, process.line));
   }
   process.operation = operations_.size();
@@ -117,8 +120,9 @@ void HistoryBuilder::add_completion(const Event& event, std::int64_t line, std::
   Process& process = found->second;
   Operation& operation = operations_[process.operation];
   if (!is_same_text(operation.f, event.f)) {
-    refuse(line, fmt::format("process {} completed {}, but in flight is its {} of line {}",
-                             name_of(event.process), event.f, operation.f, process.line));
+    refuse(line,
+           fmt::format("process {} completed {}, but the operation in flight is its {} of line {}",
+                       name_of(event.process), event.f, operation.f, process.line));
   }
   if (operation.key != event.key) {
     refuse(line, fmt::format("process {} completed {} with {}, but line {} invoked it with {}",

@@ -31,8 +31,7 @@ const HistoryMark* mark_between(const std::vector<HistoryMark>& marks, std::int6
 
 // Says so where one history cannot be told from two.
 inline constexpr std::string_view one_or_two =
-    "another history may begin here, or the first one goes on, and nobody can tell; put each "
-    "history into a file of its own";
+    "it is unclear whether a second history begins here; put each history in its own file";
 
 // What stands from line `begin` on and before `end`, behind as many empty lines as stood there.
 // Lines count from 1; `end` 0: to the end.

@@ -40,8 +40,8 @@ void order_by_index(std::vector<FoundMap>& events, const std::string& source,
   std::sort(sorted.begin(), sorted.end(), is_before);
   if (!times_agree(sorted)) return;
   warnings.push_back(
-      fmt::format("{}:{}: the events do not stand in the order of their indices, which counts",
-                  source, falls->line));
+      fmt::format("{}:{}: the events are not in index order, so they were sorted by index", source,
+                  falls->line));
   events = std::move(sorted);
 }
 

@@ -81,8 +81,9 @@ class JepsenLines {
         }
         return;
       }
-      throw HistoryError(source_, number,
-                         "a line of Jepsen's history.txt reads `process :type :f value`");
+      throw HistoryError(
+          source_, number,
+          "a line of Jepsen's history.txt must have the form `process :type :f value`");
     }
     Event event;
     event.type = found->type;
@@ -91,12 +92,12 @@ class JepsenLines {
       read_rest(found->rest, event);
     } catch (const EdnError& error) {
       throw HistoryError(source_, number,
-                         fmt::format("the value is no EDN: {}", std::string(error.what())));
+                         fmt::format("the value is not valid EDN: {}", std::string(error.what())));
     }
     std::string& in_flight = in_flight_[std::string(found->process)];
     if (event.type == EventType::invoke) in_flight = event.f;
     if (!is_whole && in_flight != event.f) {
-      throw HistoryError(source_, number, fmt::format("`{}` is no whole word", event.f));
+      throw HistoryError(source_, number, fmt::format("`{}` is not a complete word", event.f));
     }
     may_go_on_ = event.type == EventType::fail || event.type == EventType::info;
     events_.add(std::move(event), number, {Value(found->process), found->time});
@@ -169,7 +170,7 @@ LogHistory read_jepsen_log(std::string_view text, const std::string& source, Key
     } catch (const HistoryError&) {
       if (is_whole || events.is_empty()) throw;
       log.warnings.push_back(
-          fmt::format("{}:{}: the last line is cut off and was left out", source, number));
+          fmt::format("{}:{}: the last line is truncated and was ignored", source, number));
     }
   }
   log.history = events.finish(keyed);

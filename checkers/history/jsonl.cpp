@@ -40,7 +40,8 @@ std::string string_field(const Value& event, std::string_view name) {
 EventType type_field(const Value& event) {
   const std::string word = string_field(event, "type");
   if (auto type = event_type_from(word)) return *type;
-  throw FieldError{fmt::format("type \"{}\"; known are invoke, ok, fail and info", word)};
+  throw FieldError{
+      fmt::format("type \"{}\" is not valid; expected invoke, ok, fail or info", word)};
 }
 
 // Absent and null mean the same.
@@ -58,16 +59,17 @@ bool is_of_nemesis(const Value& line) {
 
 Event event_from(const Value& value) {
   if (!value.is_map()) {
-    throw FieldError{fmt::format("an event is a JSON object, not {}", to_string(value.kind()))};
+    throw FieldError{
+        fmt::format("an event must be a JSON object, not {}", to_string(value.kind()))};
   }
   Event event;
   event.index = integer_field(value, "index");
   if (const auto format = value.integer_or("format", 1);
       event.index == 0 && format > history_format) {
-    throw FieldError{fmt::format(
-        "format {} is newer than what this faultrig knows ({}): use the one that wrote it, or a "
-        "newer one",
-        format, history_format)};
+    throw FieldError{
+        fmt::format("format {} is newer than this faultrig supports ({}): use the version that "
+                    "wrote it, or a newer one",
+                    format, history_format)};
   }
   event.time = Time(integer_field(value, "time"));
   event.type = type_field(value);
@@ -111,7 +113,7 @@ JsonLinesHistory read_as_other_tools(std::string_view text, const std::string& s
   std::int64_t line = 1;
   if (add_json_maps(text, source, events, line)) {
     result.warnings.push_back(
-        fmt::format("{}:{}: the last line is cut off and was left out", source, line));
+        fmt::format("{}:{}: the last line is truncated and was ignored", source, line));
   }
   result.history = events.finish(Keyed::find_out);
   const std::vector<std::string>& warnings = events.events().warnings();
@@ -194,7 +196,7 @@ JsonLinesHistory read_history_jsonl(std::string_view text, const std::string& so
                            fmt::format("not JSON at byte {}: {}", error.byte, error.what()));
       }
       result.warnings.push_back(
-          fmt::format("{}:{}: the last line is cut off and was left out, as when the writer is "
+          fmt::format("{}:{}: the last line is truncated and was ignored, as when the writer is "
                       "killed; an operation it completed counts as unknown",
                       source, line_number));
     } catch (const FieldError& error) {

@@ -174,8 +174,10 @@ void doubt_what_was_left_out(const std::vector<std::int64_t>& lines, History& hi
   const auto among = std::find_if(lines.begin(), lines.end(),
                                   [&](std::int64_t line) { return line > first && line < last; });
   if (among == lines.end()) return;
-  const std::string why =
-      fmt::format("something was left out in line {}, and may have changed anything", *among);
+  const std::string why = fmt::format(
+      "part of the history is omitted on line {}, and the missing operations could have changed "
+      "any value",
+      *among);
   if (!is_growing_set(history)) return history.add_reading({why, {}, false});
   // An element that was acknowledged is lost, whatever else was added.
   history.add_reading({why, with_adds_left_out, true});

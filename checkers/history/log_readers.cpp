@@ -32,7 +32,7 @@ LogHistory read_lines(std::string_view text, const std::string& source, Line rea
     if (rule.empty()) continue;
     if (is_whole) throw HistoryError(source, number, rule);
     result.warnings.push_back(
-        fmt::format("{}:{}: the last line is cut off and was left out", source, number));
+        fmt::format("{}:{}: the last line is truncated and was ignored", source, number));
   }
   result.history = events.finish(Keyed::no);
   result.nemesis = events.nemesis();
@@ -50,10 +50,10 @@ std::string read_etcd_line(std::string_view line, std::int64_t number, ForeignEv
   const std::string_view type = take_word(line);
   const std::string_view f = take_word(line);
   if (!type.starts_with(':') || !f.starts_with(':')) {
-    return "a line of a Jepsen log reads `INFO  jepsen.util - process :type :f value`";
+    return "a line of a Jepsen log must have the form `INFO  jepsen.util - process :type :f value`";
   }
   const auto known = event_type_from(type.substr(1));
-  if (!known) return fmt::format("an event is an invoke, ok, fail or info, no {}", type);
+  if (!known) return fmt::format("expected invoke, ok, fail or info, but found {}", type);
   Event event;
   event.type = *known;
   event.f = std::string(f.substr(1));
@@ -61,7 +61,7 @@ std::string read_etcd_line(std::string_view line, std::int64_t number, ForeignEv
   try {
     if (!text.empty() && text != ":timed-out") event.value = parse_edn(text);
   } catch (const EdnError& error) {
-    return fmt::format("the value {} is no EDN: {}", text, error.what());
+    return fmt::format("the value {} is not valid EDN: {}", text, error.what());
   }
   if (text == ":timed-out") event.error = "timed out";
   // The store answered: what it found was not what the cas asked for.
@@ -101,13 +101,15 @@ class LimoLines {
     const auto thread = line.starts_with('[') && closing != std::string_view::npos
                             ? whole<std::int64_t>(without_blanks(line.substr(1, closing - 1)))
                             : std::nullopt;
-    if (!thread) return "a line reads `[thread] call method(argument)` or `[thread] return value`";
+    if (!thread)
+      return "a line must have the form `[thread] call method(argument)` or `[thread] return "
+             "value`";
     std::string_view rest = line.substr(closing + 1);
     const std::string_view what = take_word(rest);
     Event event;
     const ForeignEvents::Told told{Value(*thread)};
     if (what == "call") return call(without_blanks(rest), told, number, events);
-    if (what != "return") return fmt::format("a thread calls or returns, no `{}`", what);
+    if (what != "return") return fmt::format("expected call or return, but found `{}`", what);
     event.type = EventType::ok;
     const std::string_view result = without_blanks(rest);
     if (!result.empty() && result != "empty") event.value = value_in(result);

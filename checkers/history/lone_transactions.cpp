@@ -126,15 +126,15 @@ void complete_transactions(std::vector<ForeignEvent>& events, const std::string&
                            std::vector<std::string>& warnings) {
   TransactionMender mender(events);
   if (!mender.mend()) return;
-  warn_of(mender.lone_ends,
-          "no invocation belongs to this completion, so it counts as begun when its process was "
-          "free",
-          source, warnings);
+  warn_of(
+      mender.lone_ends,
+      "this completion has no invocation, so it is assumed to start when its process became idle",
+      source, warnings);
   warn_of(mender.lone_beginnings,
           "this transaction was not completed when its process began the next one, so it may or "
           "may not have taken effect",
           source, warnings);
-  warn_of(mender.repeated, "this event is told once more, and counts once", source, warnings);
+  warn_of(mender.repeated, "this event is a duplicate and is counted once", source, warnings);
 }
 
 }  // namespace faultrig

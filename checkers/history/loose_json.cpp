@@ -85,7 +85,7 @@ class LooseJson {
     while (!take(closing)) {
       list.push_back(value(depth + 1));
       if (take(',')) continue;
-      if (!take(closing)) refuse(fmt::format("after an item comes a comma or `{}`", closing));
+      if (!take(closing)) refuse(fmt::format("expected a comma or `{}` after an item", closing));
       break;
     }
     return list;
@@ -109,7 +109,7 @@ class LooseJson {
     while (!take('}')) {
       Value key = value(depth + 1);
       if (take(':')) {
-        if (!members.empty()) refuse("a key among the members of a set");
+        if (!members.empty()) refuse("unexpected key among the members of a set");
         std::string name = key.is_string() ? key.as_string() : key.to_string();
         fields.emplace_back(std::move(name), value(depth + 1));
       } else {
@@ -117,7 +117,7 @@ class LooseJson {
         members.push_back(std::move(key));
       }
       if (take(',')) continue;
-      if (!take('}')) refuse("after a field comes a comma or `}`");
+      if (!take('}')) refuse("expected a comma or `}` after a field");
       break;
     }
     if (members.empty()) return Value(std::move(fields));
@@ -130,7 +130,8 @@ class LooseJson {
     const char quote = text_[at_++];
     std::string text;
     while (peek() != quote) {
-      if (peek() == '\n' && quote != '`') refuse("a text ends with its line");
+      if (peek() == '\n' && quote != '`')
+        refuse("a string is not closed before the end of its line");
       if (text_[at_] != '\\') {
         text += text_[at_++];
         continue;
@@ -154,14 +155,15 @@ class LooseJson {
       const std::string_view digits = text_.substr(at_ + 1, 2);
       const auto [end, error] =
           std::from_chars(digits.data(), digits.data() + digits.size(), code, 16);
-      if (error != std::errc() || end != digits.data() + 2) refuse("\\x wants two digits");
+      if (error != std::errc() || end != digits.data() + 2)
+        refuse("\\x must be followed by two digits");
       at_ += 3;
       const std::string same = fmt::format("u{:04x}", code);
       append_edn_escape(same, text);
       return;
     }
     const std::size_t length = append_edn_escape(text_.substr(at_), text);
-    if (length == 0) refuse("\\u wants four hexadecimal digits");
+    if (length == 0) refuse("\\u must be followed by four hexadecimal digits");
     at_ += length;
   }
 
@@ -170,12 +172,13 @@ class LooseJson {
     const std::size_t begin = at_;
     while (at_ < text_.size() && is_of_word(text_[at_])) ++at_;
     const std::string_view word = text_.substr(begin, at_ - begin);
-    if (word.empty()) refuse(fmt::format("`{}` begins no value", shown(text_.substr(at_, 1))));
+    if (word.empty())
+      refuse(fmt::format("expected a value, but found `{}`", shown(text_.substr(at_, 1))));
     if (word == "true" || word == "True") return Value(true);
     if (word == "false" || word == "False") return Value(false);
     if (word == "null" || word == "None" || word == "undefined" || word == "nil") return {};
     if (word == "..." || word == "Ellipsis" || word == "\xE2\x80\xA6") {
-      refuse("`...` stands for something that was left out");
+      refuse("`...` marks omitted data");
     }
     if ((word[0] >= '0' && word[0] <= '9') || word[0] == '-' || word[0] == '+') return number(word);
     const char next = at_ < text_.size() ? text_[at_] : ' ';
@@ -185,12 +188,12 @@ class LooseJson {
       Value::List arguments = items(')', depth);
       if (arguments.size() == 1) return std::move(arguments.front());
       if (arguments.empty()) return Value(std::move(arguments));
-      refuse(fmt::format("`{}` is no value that a history has", shown(word, 60)));
+      refuse(fmt::format("`{}` is not a value that a history can contain", shown(word, 60)));
     }
     skip_blank();
     const bool is_key = at_ < text_.size() && text_[at_] == ':';
     const bool is_no_number = word == "NaN" || word == "nan" || word == "Infinity" || word == "inf";
-    if (!is_key && !is_no_number) refuse(fmt::format("`{}` is no value", shown(word, 60)));
+    if (!is_key && !is_no_number) refuse(fmt::format("`{}` is not a valid value", shown(word, 60)));
     return Value(word);
   }
 
@@ -199,7 +202,7 @@ class LooseJson {
     try {
       return parse_json(word);
     } catch (const JsonError&) {
-      refuse(fmt::format("`{}` is no number", shown(word, 60)));
+      refuse(fmt::format("`{}` is not a valid number", shown(word, 60)));
     }
   }
 

@@ -164,10 +164,9 @@ void MapEvents::add(const Value& map, std::int64_t line) {
       if (!told.odd_time.empty()) {
         throw HistoryError(source_, line, cannot_read_time(told.odd_time));
       }
-      throw HistoryError(
-          source_, line,
-          "the type of an event is invoke, ok, fail or info, and a record of a whole operation has "
-          "the times of its start and end; this has neither");
+      throw HistoryError(source_, line,
+                         "expected either an event with type invoke, ok, fail or info, or an "
+                         "operation record with start and end times");
   }
 }
 

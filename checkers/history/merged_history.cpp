@@ -25,9 +25,8 @@ std::size_t common_end(std::string_view a, std::string_view b) {
 void require_times(const HistoryPart& part) {
   const auto operations = part.read.history.operations();
   if (operations.empty() || has_times(operations.front())) return;
-  throw HistoryError(
-      part.source, 1,
-      "this part has no times, by which --merge puts parts together; check it alone");
+  throw HistoryError(part.source, 1,
+                     "this part has no timestamps, which --merge needs; check it separately");
 }
 
 Event event_of(const Operation& operation, bool is_return) {

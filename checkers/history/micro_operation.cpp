@@ -49,18 +49,18 @@ std::string why_no_answer(const Value& request, const Value& answer) {
   const Value::List& asked = request.as_list();
   if (answer.is_nil()) {
     const auto reads = std::count_if(asked.begin(), asked.end(), asks_to_read);
-    return reads == 0 ? "" : "the answer is nil and tells nothing of what was read";
+    return reads == 0 ? "" : "the response is nil and does not show what was read";
   }
   if (!answer.is_list())
-    return fmt::format("the answer is {}, which is no list", answer.to_string());
+    return fmt::format("the response is {}, which is not a list", answer.to_string());
   const Value::List& told = answer.as_list();
   if (told.size() != asked.size()) {
-    return fmt::format("{} reads and writes were asked for, and {} answered", asked.size(),
+    return fmt::format("{} reads and writes were requested, but the response has {}", asked.size(),
                        told.size());
   }
   for (std::size_t i = 0; i < asked.size(); ++i) {
     if (is_answered_by(asked[i], told[i])) continue;
-    return fmt::format("{} was asked for, and {} answered", asked[i].to_string(),
+    return fmt::format("{} was requested, but the response has {}", asked[i].to_string(),
                        told[i].to_string());
   }
   return "";

@@ -13,7 +13,7 @@ using namespace std::string_view_literals;
 
 constexpr std::size_t most_looked_at = 1 << 16;  // bytes
 
-constexpr std::string_view beside = "the history lies beside it, as history.edn and history.txt";
+constexpr std::string_view beside = "use history.edn or history.txt from the same folder";
 
 struct KnownStart {
   std::string_view bytes;
@@ -26,19 +26,19 @@ constexpr std::array<KnownStart, 16> binary_kinds = {{
     {"GIF8"sv, "a picture"},
     {"RIFF"sv, "a picture or a sound"},
     {"%PDF"sv, "a PDF document"},
-    {"Rar!"sv, "a rar archive, to be unpacked by unrar"},
-    {"\x04\x22\x4D\x18"sv, "packed by lz4, to be unpacked by unlz4"},
-    {"\x1F\x9D"sv, "packed by compress, to be unpacked by uncompress"},
-    {"\x5D\0\0"sv, "packed by lzma, to be unpacked by unlzma"},
+    {"Rar!"sv, "a rar archive; unpack it with unrar"},
+    {"\x04\x22\x4D\x18"sv, "compressed with lz4; unpack it with unlz4"},
+    {"\x1F\x9D"sv, "compressed with compress; unpack it with uncompress"},
+    {"\x5D\0\0"sv, "compressed with lzma; unpack it with unlzma"},
     {"\x7F"
      "ELF"sv,
      "a program"},
     {"MZ\x90"sv, "a program"},
-    {"\xCA\xFE\xBA\xBE"sv, "a compiled class of Java"},
-    {"SQLite format 3"sv, "a database of SQLite"},
+    {"\xCA\xFE\xBA\xBE"sv, "a compiled Java class"},
+    {"SQLite format 3"sv, "an SQLite database"},
     {"PAR1"sv, "a Parquet file"},
-    {"\x80\x04\x95"sv, "a pickle of Python"},
-    {"\x80\x05\x95"sv, "a pickle of Python"},
+    {"\x80\x04\x95"sv, "a Python pickle"},
+    {"\x80\x05\x95"sv, "a Python pickle"},
 }};
 
 class LookedAt {
@@ -63,14 +63,14 @@ class LookedAt {
 
 std::string name_of_page(const LookedAt& text) {
   if (text.has("orcupine")) {
-    return "this is a page that Porcupine drew, which shows operations as text; give the "
+    return "this is a Porcupine visualization, which shows operations only as text; provide the "
            "operations themselves, one JSON record each";
   }
-  if (text.has("aultrig")) return "this is a page of faultrig's; check the folder of its run";
+  if (text.has("aultrig")) return "this is a faultrig report; check the folder of its run";
   if (text.has("jepsen") || text.has("class=\"ops\"")) {
-    return "this is a page of Jepsen's, and no history; " + std::string(beside);
+    return "this is a Jepsen web page, not a history; " + std::string(beside);
   }
-  return "this is a web page, and no history; save the text of the history alone";
+  return "this is a web page, not a history; save the text of the history alone";
 }
 
 std::string name_of_code(const LookedAt& text) {
@@ -83,37 +83,37 @@ std::string name_of_code(const LookedAt& text) {
   if (text.has("porcupine.Operation{")) language = "Go";
   if (language == nullptr) return "";
   return "this is source code in " + std::string(language) +
-         ", and no history; let it write its events, as JSON for example";
+         ", not a history; have the program write its events, for example as JSON";
 }
 
 std::string name_of_text(const LookedAt& text) {
   if (text.begins_with("<!") || text.begins_with("<html") || text.has("<body")) {
     return name_of_page(text);
   }
-  if (text.has("<svg")) return "this is a picture (SVG), and no history";
+  if (text.has("<svg")) return "this is a picture (SVG), not a history";
   if (text.has(":valid?") || text.has("\"valid?\"") || text.has("Everything looks good!") ||
       text.has("Analysis invalid!")) {
-    return "this is Jepsen's result, and no history; " + std::string(beside);
+    return "this is Jepsen's result, not a history; " + std::string(beside);
   }
   if (text.has("\"validity\"") && text.has("\"headline\"")) {
-    return "this is a verdict of faultrig's, and no history; history.jsonl lies beside it";
+    return "this is a faultrig verdict, not a history; use history.jsonl from the same folder";
   }
   if (text.has("# faultrig plan")) {
-    return "this is a plan, and no history; `faultrig run --plan` carries it out";
+    return "this is a plan, not a history; run it with `faultrig run --plan`";
   }
   if (text.has_line("Let:") || text.has("T1 = ")) {
-    return "this is Elle's explanation without transactions that can be read; the whole history "
-           "lies in Jepsen's store, as history.edn";
+    return "this is Elle's explanation without readable transactions; use the complete history.edn "
+           "from Jepsen's store";
   }
   if (text.has("Invalid execution results") || text.has("| Thread 1")) {
     return "this is output of Lincheck without its table of execution results";
   }
   if (std::string code = name_of_code(text); !code.empty()) return code;
   if (text.has("jepsen.core") || text.has("jepsen.cli")) {
-    return "this is a log of Jepsen's without operations; " + std::string(beside);
+    return "this is a Jepsen log without operations; " + std::string(beside);
   }
   if (text.has("\n\tat ") || text.has("Traceback (most recent call last)")) {
-    return "this is an exception, and no history";
+    return "this is an exception, not a history";
   }
   return "";
 }
@@ -130,15 +130,15 @@ std::string_view name_of_binary(std::string_view content) {
 std::string why_no_history(std::string_view text) {
   const std::string_view begin = text.substr(0, most_looked_at);
   if (begin.find('\0') != begin.npos) {
-    return "this is no text; a history is a text, and docs/formats.md shows which ones are read";
+    return "this is not a text file; see docs/formats.md for the supported history formats";
   }
   if (std::string name = name_of_text(LookedAt(begin)); !name.empty()) return name;
   if (is_table_without_names(text)) {
     return "the first line does not name the columns: " + std::string(columns_wanted);
   }
-  return "this looks like no history: nothing in it reads like an event, as in "
-         "{\"process\":0,\"type\":\"invoke\",\"f\":\"write\",\"value\":1}; docs/formats.md shows "
-         "what is read";
+  return "this does not look like a history: it contains no event such as "
+         "{\"process\":0,\"type\":\"invoke\",\"f\":\"write\",\"value\":1}; see docs/formats.md for "
+         "the supported formats";
 }
 
 }  // namespace faultrig

@@ -63,8 +63,8 @@ void OperationRecords::settle_times(Record& record) const {
       const Time since_1970 = only.is_plain ? time_since_1970(only.time.count()) : Time{};
       if (since_1970 == Time{}) {
         throw HistoryUnclear(source_, record.line,
-                             "one of the time and the duration has a unit, and the other has none: "
-                             "call them start_ms and latency_ms, say");
+                             "only one of the time and the duration has a unit: give both a unit, "
+                             "for example start_ms and latency_ms");
       }
       time = since_1970;
     }
@@ -231,8 +231,7 @@ void OperationRecords::leave_out_leased(ForeignEvents& events) {
     return record.invocation.key && leased_.contains(*record.invocation.key);
   });
   events.warn(
-      fmt::format("{}: {} keys have leases and may vanish by themselves; what was done to "
-                  "them is not judged",
+      fmt::format("{}: {} keys have leases and may expire; operations on them are not checked",
                   source_, leased_.size()));
 }
 
@@ -303,7 +302,7 @@ void OperationRecords::feed(ForeignEvents& events) {
     }
     events.may_be_ordered(std::move(places),
                           "the file has one time and a duration for each operation, and the time "
-                          "may be that of its end: call it start or end");
+                          "could be its start or its end: rename the field to start or end");
   }
   if (reads_empty_text_ && !reads_nil_) initial_ = "\"\"";
   records_.clear();

@@ -26,7 +26,7 @@ ReadingTime::~ReadingTime() { granted() = {}; }
 void ReadingTime::ask() {
   Granted& here = granted();
   if (++here.calls % calls_between_looks != 0 || !here.token.stop_requested()) return;
-  throw ReadingTooLong("reading it takes longer than --check-limit grants; a larger one may do");
+  throw ReadingTooLong("reading the history exceeded --check-limit; try a larger limit");
 }
 
 }  // namespace faultrig

@@ -39,7 +39,7 @@ class SessionsRead {
     try {
       return parse_json(text);
     } catch (const JsonError&) {
-      refuse(line, fmt::format("`{}` is no value", shown(std::string(text), 80)));
+      refuse(line, fmt::format("`{}` is not a valid value", shown(std::string(text), 80)));
     }
   }
 
@@ -137,7 +137,9 @@ History read_numbered(std::string_view text, SessionsRead& read) {
     const auto session = parts.size() == 4 ? whole<std::int64_t>(parts[2]) : std::nullopt;
     const auto transaction = parts.size() == 4 ? whole<std::int64_t>(parts[3]) : std::nullopt;
     if (!session || !transaction) {
-      read.refuse(number, "a line reads `r(key,value,session,transaction)`, or `w` for a write");
+      read.refuse(
+          number,
+          "a line must have the form `r(key,value,session,transaction)`, or `w` for a write");
     }
     Value access = Value::list(
         {line.substr(0, 1), read.value_in(parts[0], number), read.value_in(parts[1], number)});
@@ -171,7 +173,8 @@ History read_ruled(std::string_view text, SessionsRead& read) {
     }
     const std::string_view word = take_word(line), key = take_word(line), value = take_word(line);
     if ((word != "r" && word != "w") || value.empty() || !without_blanks(line).empty()) {
-      read.refuse(number, "a line reads `r key value` or `w key value`, or is --- or ===");
+      read.refuse(number,
+                  "a line must have the form `r key value` or `w key value`, or is --- or ===");
     }
     if (transaction.accesses.empty()) transaction.place = number;
     transaction.accesses.push_back(
@@ -185,8 +188,8 @@ History read_ruled(std::string_view text, SessionsRead& read) {
 Value bracketed_access(std::string_view text, std::int64_t line, const SessionsRead& read) {
   const std::size_t sign = std::min(text.find(":="), text.find("=="));
   if (sign == text.npos || sign == 0) {
-    read.refuse(line,
-                fmt::format("`{}` is none of x:=1, x==1 and x==?", shown(std::string(text), 80)));
+    read.refuse(line, fmt::format("`{}` does not have the form x:=1, x==1 or x==?",
+                                  shown(std::string(text), 80)));
   }
   const std::string_view version = text.substr(sign + 2);
   const bool is_write = text[sign] == ':';
@@ -206,7 +209,7 @@ History read_bracketed(std::string_view text, SessionsRead& read) {
     while (!line.empty()) {
       const std::size_t closing = line.find(']');
       if (line[0] != '[' || closing == line.npos) {
-        read.refuse(number, "a transaction stands in brackets on one line: [x:=1 y==2]");
+        read.refuse(number, "a transaction must be in brackets on one line: [x:=1 y==2]");
       }
       SessionTransaction transaction{{}, number, false};
       std::string_view accesses = line.substr(1, closing - 1);
@@ -250,7 +253,7 @@ SessionTransaction told_transaction(const Value& told, std::int64_t place, const
                                     bool& is_old) {
   const Value& events = field_of(told, "events");
   if (!events.is_list()) {
-    read.refuse(1, fmt::format("transaction {} is no map with its `events`", place));
+    read.refuse(1, fmt::format("transaction {} is not a map with `events`", place));
   }
   SessionTransaction transaction{{}, place, false};
   transaction.has_failed =
@@ -258,8 +261,8 @@ SessionTransaction told_transaction(const Value& told, std::int64_t place, const
   for (const Value& event : events.as_list()) {
     Value access = told_access(event);
     if (access.is_nil()) {
-      read.refuse(
-          1, fmt::format("{} in transaction {} is no event", shown(event.to_string(), 80), place));
+      read.refuse(1, fmt::format("{} in transaction {} is not a valid event",
+                                 shown(event.to_string(), 80), place));
     }
     is_old = is_old || event.find("write") != nullptr;
     const bool reads_nothing = is_false(field_of(event, "success"));
@@ -277,11 +280,11 @@ History read_json_sessions(std::string_view text, SessionsRead& read) {
     read.refuse(1 + std::count(text.begin(), end, '\n'), fmt::format("not JSON: {}", error.what()));
   }
   const Value& sessions = all.is_map() ? field_of(all, "data") : all;
-  if (!sessions.is_list()) read.refuse(1, "`data` is no list of sessions");
+  if (!sessions.is_list()) read.refuse(1, "`data` is not a list of sessions");
   bool is_old = false;
   std::int64_t number = 0, place = 0;
   for (const Value& session : sessions.as_list()) {
-    if (!session.is_list()) read.refuse(1, "a session is a list of transactions");
+    if (!session.is_list()) read.refuse(1, "a session must be a list of transactions");
     for (const Value& told : session.as_list()) {
       SessionTransaction transaction = told_transaction(told, ++place, read, is_old);
       if (!transaction.accesses.empty()) read.add(number, std::move(transaction));
@@ -341,7 +344,7 @@ History read_sessions(std::string_view text, const std::string& source) {
     case Spelling::none:
       break;
   }
-  read.refuse(1, "these are no sessions of transactions");
+  read.refuse(1, "expected sessions of transactions");
 }
 
 }  // namespace faultrig

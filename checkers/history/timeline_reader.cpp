@@ -99,7 +99,8 @@ class TimelineReader {
       }
       const std::size_t equals = word.find('=');
       if (equals == std::string_view::npos) {
-        refuse(fmt::format("\"{}\" in a check line; after the checker come name=value", word));
+        refuse(fmt::format(
+            "\"{}\" is not valid in a check line; expected name=value after the checker", word));
       }
       timeline_.options[std::string(word.substr(0, equals))] = word.substr(equals + 1);
     }
@@ -127,9 +128,9 @@ class TimelineReader {
     }
     const char* begin = line.data() + at + 1;
     const char* end = line.data() + line.size();
-    if (line[at] != 'p') refuse("a row starts with its process, as in p3");
+    if (line[at] != 'p') refuse("a row must start with its process, as in p3");
     const auto [stop, error] = std::from_chars(begin, end, process);
-    if (error != std::errc() || process < 0) refuse("a row starts with its process, as in p3");
+    if (error != std::errc() || process < 0) refuse("a row must start with its process, as in p3");
     at = static_cast<std::size_t>(stop - line.data());
     return process;
   }
@@ -140,7 +141,7 @@ class TimelineReader {
     bool is_retired = false;
     while ((at = line.find_first_not_of(" \r", at)) != std::string_view::npos) {
       if (line[at] != '|') {
-        refuse(fmt::format("column {}: a bar starts with |, not with {}", column_at(line, at),
+        refuse(fmt::format("column {}: a bar must start with |, not with {}", column_at(line, at),
                            character_at(line, at)));
       }
       if (is_retired) {
@@ -198,14 +199,14 @@ class TimelineReader {
     try {
       return parse_json(text);
     } catch (const JsonError&) {
-      refuse(fmt::format("\"{}\" is no value; values are JSON, or nil", text));
+      refuse(fmt::format("\"{}\" is not a valid value; use JSON or nil", text));
     }
   }
 
   void read_label(std::string_view label, Event& invocation, Value& output) const {
     if (label.starts_with('[')) {
       const std::size_t close = find_outside_strings(label, "] ");
-      if (close == std::string_view::npos) refuse("a key is written [7], with a space behind it");
+      if (close == std::string_view::npos) refuse("write a key as [7], followed by a space");
       invocation.key = value_of(label.substr(1, close - 1));
       label = trimmed(label.substr(close + 1));
     }

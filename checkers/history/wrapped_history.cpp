@@ -25,7 +25,7 @@ namespace {
 using Histories = std::vector<AnyHistory>;
 
 constexpr std::size_t most_histories = 1000;  // in one text
-constexpr const char* too_many = "more than 1,000 histories seem to stand in this text";
+constexpr const char* too_many = "this text appears to contain more than 1,000 histories";
 
 AnyHistory read_maps(std::vector<FoundMap> events, const std::string& source,
                      const ReadOptions& options) {
@@ -104,9 +104,9 @@ class WrappedText {
       if (line > 0) warnings.push_back(fmt::format("{}:{}: {}", source_, line, what));
     };
     if (!found.is_elle) {
-      warn(found.first_dropped, "other text stands among the events and was passed over");
+      warn(found.first_dropped, "other text among the events was ignored");
     }
-    warn(found.commented_line, "events that are commented out were left out");
+    warn(found.commented_line, "events that are commented out were ignored");
     if (found.cut_off_line > 0) warnings.push_back(cut_off_warning(source_, found.cut_off_line));
     const bool lacks_a_record = found.cut_off_line > 0 && is_record(found.events.back().map);
     Histories histories = one_by_one(std::move(found.events), std::move(warnings));

@@ -147,7 +147,8 @@ Verdict BankChecker::check(const History& history, const CheckBudget&) const {
   verdict.statistics = {{"reads", std::to_string(survey.reads)},
                         {"bad reads", std::to_string(survey.bad)}};
   if (!survey.is_constant) {
-    return not_judged(std::move(verdict), "money came in or went out, so the total is no constant");
+    return not_judged(std::move(verdict),
+                      "money was deposited or withdrawn, so the total is not constant");
   }
   if (survey.reads == 0) {
     return not_judged(std::move(verdict), "no read succeeded, so no total was seen");
@@ -159,7 +160,7 @@ Verdict BankChecker::check(const History& history, const CheckBudget&) const {
   verdict.validity = survey.bad > 0 ? Validity::invalid : Validity::valid;
   if (survey.bad == 0) return verdict;
   verdict.reasons = {
-      fmt::format("{} of {} reads show balances that cannot be", survey.bad, survey.reads)};
+      fmt::format("{} of {} reads returned impossible balances", survey.bad, survey.reads)};
   const BankJudge judge(rules_);
   verdict.evidence = BrokenBank{rules_.total,
                                 survey.reads,

@@ -39,7 +39,7 @@ class CartJudge {
     verdict.validity = missing_ + strange_ > 0 ? Validity::invalid : Validity::valid;
     if (verdict.validity == Validity::valid && reads_ == 0) {
       verdict.validity = Validity::unknown;
-      reasons_.emplace_back("no final read succeeded, so nobody has looked");
+      reasons_.emplace_back("no final read succeeded, so the final state is unknown");
     }
     verdict.reasons = std::move(reasons_);
     verdict.statistics = {{"sets", fmt::format("{}", carts_.size())},
@@ -83,7 +83,7 @@ class CartJudge {
       ++strange_;
       report(fmt::format("{} is in the final read of process {}, and {}", element_of(key, element),
                          process_name(read),
-                         add == cart.added.end() ? "nobody has added it" : "its add had failed"));
+                         add == cart.added.end() ? "it was never added" : "its add had failed"));
     }
   }
 

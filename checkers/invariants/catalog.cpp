@@ -28,23 +28,23 @@ struct Entry {
 
 const std::vector<Entry>& table() {
   static const std::vector<Entry> entries = {
-      {{"set-full", "no element is lost, stale or shown twice: add, read"},
+      {{"set-full", "no element is lost, stale or duplicated: add, read"},
        [](Promise promise) {
          return make_set_full_checker({.linearizable = promise == Promise::linearizable});
        }},
-      {{"total-queue", "what goes in comes out once: enqueue, dequeue, drain"},
+      {{"total-queue", "every enqueued value is dequeued once: enqueue, dequeue, drain"},
        [](Promise) { return make_total_queue_checker(); }},
-      {{"total-queue-at-least-once", "the same, but a value may come out again"},
+      {{"total-queue-at-least-once", "the same, but a value may be dequeued more than once"},
        [](Promise) { return make_total_queue_checker({.at_least_once = true}); }},
       {{"counter", "reads show a sum that is possible: add, increment, decrement, read"},
        [](Promise promise) {
          return make_counter_bounds_checker({.eventual = promise == Promise::eventual});
        }},
-      {{"unique-ids", "no id is given out twice: generate"},
+      {{"unique-ids", "no ID is issued twice: generate"},
        [](Promise) { return make_unique_ids_checker(); }},
-      {{"echo", "every answer says what was asked: echo"},
+      {{"echo", "every response echoes its request: echo"},
        [](Promise) { return make_echo_checker(); }},
-      {{"monotonic", "what is read never goes back: read, get"},
+      {{"monotonic", "values that are read never decrease: read, get"},
        [](Promise promise) {
          return make_monotonic_checker({.real_time = promise == Promise::linearizable});
        }},
@@ -52,13 +52,13 @@ const std::vector<Entry>& table() {
        [](Promise) { return make_long_fork_checker(); }},
       {{"convergence", "final reads agree, key by key: read \"final\""},
        [](Promise) { return make_convergence_checker(); }},
-      {{"deleted", "what was deleted does not come back: write, delete, read"},
+      {{"deleted", "deleted values do not reappear: write, delete, read"},
        [](Promise promise) {
          return make_deleted_checker({.linearizable = promise == Promise::linearizable});
        }},
-      {{"fencing", "tokens of locks grow, and old ones are refused: acquire, write"},
+      {{"fencing", "fencing tokens increase, and stale ones are rejected: acquire, write"},
        [](Promise) { return make_fencing_checker(); }},
-      {{"word-count", "words are counted as one process alone would: count"},
+      {{"word-count", "word counts match those of a single process: count"},
        [](Promise) { return make_word_count_checker(); }},
       {{"kafka", "no message of a log is lost, skipped, duplicated or moved: send, poll"},
        [](Promise) { return make_kafka_checker(); }},

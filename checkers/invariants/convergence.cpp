@@ -274,7 +274,7 @@ class ConvergenceChecker final : public Checker {
     for (const ObjectOperations& object : objects) OneObject(object, findings, totals).judge();
     if (totals.final_reads == totals.too_early) {
       findings.leave_open(totals.final_reads == 0
-                              ? "no final read succeeded, so nobody has looked"
+                              ? "no final read succeeded, so the final state is unknown"
                               : "every final read began before the last mutation had ended");
     } else if (totals.compared == 0) {
       findings.leave_open("no key was read by two replicas in the end, so nothing was compared");

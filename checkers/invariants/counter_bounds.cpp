@@ -88,7 +88,7 @@ class OneCounter {
       if (operation.output.is_integer() || operation.output.is_nil()) {
         reads_.push_back(&operation);
       } else {
-        findings_.leave_open(fmt::format("a read of {} returned {}, which is no integer",
+        findings_.leave_open(fmt::format("a read of {} returned {}, which is not an integer",
                                          who_answered(operation), operation.output.to_string()));
       }
       return;
@@ -98,7 +98,7 @@ class OneCounter {
       begun_.push_back({*amount, &operation});
     } else if (operation.f == "add" || operation.f == "increment" || operation.f == "decrement") {
       findings_.leave_open(
-          fmt::format("{} {} is no integer amount", operation.f, operation.input.to_string()));
+          fmt::format("{} {} is not an integer amount", operation.f, operation.input.to_string()));
     }
   }
 
@@ -113,10 +113,9 @@ class OneCounter {
     for (const Add& add : begun_) {
       if (sum <= limit && magnitude(add.amount) <= limit) sum += magnitude(add.amount);
       if (sum <= limit && magnitude(add.amount) <= limit) continue;
-      findings_.leave_open(
-          fmt::format("the adds of {} come to more than 64 bits hold, with {} of process {}",
-                      key_ ? "key " + key_->to_string() : "the counter", add.amount,
-                      process_name(*add.operation)));
+      findings_.leave_open(fmt::format("the adds of {} overflow 64 bits, with {} of process {}",
+                                       key_ ? "key " + key_->to_string() : "the counter",
+                                       add.amount, process_name(*add.operation)));
       return false;
     }
     return true;
@@ -204,7 +203,7 @@ class OneCounter {
   std::string sums_of(const Range& range) const {
     const Prefix& certain = ended_prefixes_[range.certain];
     const std::int64_t sum = options_.initial + certain.positive + certain.negative;
-    return fmt::format("{} was certain when it began, {} more may count", sum,
+    return fmt::format("{} was certain when it began, and {} more may have taken effect", sum,
                        count_of(range.choices(), "add"));
   }
 
@@ -226,7 +225,7 @@ class OneCounter {
       for (std::size_t i = 0; i < std::min(shown_adds, choice.size()); ++i) {
         operations.push_back(*choice[i].operation);
       }
-      return Told(fmt::format("a read of {} shows {}, which no choice of adds gives: {}",
+      return Told(fmt::format("a read of {} shows {}, which no combination of adds produces: {}",
                               who_answered(read), read.output.to_string(), sums_of(range)),
                   std::move(operations));
     });

@@ -164,7 +164,7 @@ class OneKey {
   void tell_unexpected(const Operation& read) {
     ++totals_.unexpected;
     findings_.add("unexpected", object_.key, [&] {
-      return Told(fmt::format("{} showed value {}, which nobody had begun to write",
+      return Told(fmt::format("{} showed value {}, which no client had begun to write",
                               who_answered(read), read.output.to_string()),
                   std::vector<Operation>{read});
     });
@@ -199,7 +199,7 @@ class DeletedChecker final : public Checker {
     }
     if (totals.reads_of_deleted == 0) {
       findings.leave_open(totals.deletions == 0 ? "no deletion was acknowledged"
-                                                : "nobody has looked at a deleted key in the end");
+                                                : "no deleted key was read at the end");
     }
     return std::move(findings).verdict(
         name(), "key by key",

@@ -28,9 +28,10 @@ class EchoChecker final : public Checker {
         ++echoes;
         if (is_echoed(*operation)) continue;
         findings.add("changed", object.key, [&] {
-          return Told(fmt::format("{} was asked to echo {} and said {}", who_answered(*operation),
-                                  operation->input.to_string(), operation->output.to_string()),
-                      std::vector<Operation>{*operation});
+          return Told(
+              fmt::format("{} was asked to echo {} but returned {}", who_answered(*operation),
+                          operation->input.to_string(), operation->output.to_string()),
+              std::vector<Operation>{*operation});
         });
       }
     }

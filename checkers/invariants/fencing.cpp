@@ -69,8 +69,8 @@ void judge_reads(const ObjectOperations& object, PropertyFindings& findings) {
     const auto write = refused.find(read->output);
     if (write == refused.end() || write->second == nullptr) continue;
     findings.add("refused-write", object.key, [&] {
-      return Told(fmt::format("process {} read {}, which only process {} tried to write, and "
-                              "was refused",
+      return Told(fmt::format("process {} read {}, which only process {} tried to write, and that "
+                              "write was rejected",
                               read->process, read->output.to_string(), write->second->process),
                   std::vector<Operation>{*accepted, *write->second, *read});
     });
@@ -102,7 +102,7 @@ void judge_lock(const ObjectOperations& object, PropertyFindings& findings, Fenc
   });
   compare_with_past(writes, true, [&](const Operation& before, const Operation& after) {
     findings.add("late-holder", object.key, [&] {
-      return Told(fmt::format("after a write with {} one with {} was accepted", named(before),
+      return Told(fmt::format("after a write with {}, a write with {} was accepted", named(before),
                               named(after)),
                   std::vector<Operation>{before, after});
     });

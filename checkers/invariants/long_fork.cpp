@@ -46,15 +46,16 @@ class LongForks {
     for (const Operation& operation : history.operations()) take_writes(operation);
     for (std::uint32_t number = 0; number < keys_.size(); ++number) {
       if (keys_[number].counted < 2) continue;
-      findings_.leave_open(fmt::format(
-          "key {} was written more than once, so only the first time can be told from none",
-          numbers_.element(number).to_string()));
+      findings_.leave_open(
+          fmt::format("key {} was written more than once, so only its first write can be "
+                      "distinguished from no write",
+                      numbers_.element(number).to_string()));
     }
     for (const Operation& operation : history.operations()) {
       if (steps_ > budget_.steps) {
         findings_.leave_open(
-            fmt::format("the budget ended after {} steps, before all reads were compared; what "
-                        "helps: a larger budget",
+            fmt::format("the budget ran out after {} steps, before all reads were compared; try a "
+                        "larger budget",
                         steps_));
         break;
       }
@@ -112,7 +113,8 @@ class LongForks {
     const std::string wrong = why_no_answer(request, operation.output);
     if (wrong.empty()) return operation.output.is_list();
     findings_.leave_open(fmt::format(
-        "the transaction of process {} ({}) was answered with something else ({}): {}",
+        "the transaction of process {} ({}) got a response that does not match its request ({}): "
+        "{}",
         process_name(operation), invocation_place(operation), completion_place(operation), wrong));
     return false;
   }
@@ -157,13 +159,13 @@ class LongForks {
     if (had_begun(writes.counted)) return;
     findings_.add("unexpected", std::nullopt, [&] {
       const Operation* shown = key_of(*access.key).writes.counted;
-      std::string why = "which nobody wrote to it";
+      std::string why = "which was never written to it";
       if (had_begun(writes.failed)) {
         shown = writes.failed;
         why = "though the write failed";
       } else if (writes.counted != nullptr) {
         shown = writes.counted;
-        why = "before anybody began to write it";
+        why = "before any client began to write it";
       }
       std::vector<Operation> operations = {read};
       if (shown != nullptr) operations.push_back(*shown);

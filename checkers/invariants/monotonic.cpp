@@ -24,8 +24,9 @@ class MonotonicObject {
       if (has_order(operation->output)) {
         reads_.push_back(operation);
       } else {
-        findings.leave_open(fmt::format("a {} of {} returned {}, which is no number", operation->f,
-                                        who_answered(*operation), operation->output.to_string()));
+        findings.leave_open(fmt::format("a {} of {} returned {}, which is not a number",
+                                        operation->f, who_answered(*operation),
+                                        operation->output.to_string()));
       }
     }
   }

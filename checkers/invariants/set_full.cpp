@@ -83,8 +83,9 @@ class OneSet {
       if (operation.output.is_list() || operation.output.is_nil()) {
         reads_.push_back(&operation);
       } else {
-        findings_.leave_open(fmt::format("a read of {} returned {}, which is no list of elements",
-                                         who_answered(operation), operation.output.to_string()));
+        findings_.leave_open(
+            fmt::format("a read of {} returned {}, which is not a list of elements",
+                        who_answered(operation), operation.output.to_string()));
       }
       return;
     }
@@ -292,9 +293,9 @@ class OneSet {
       };
       const Operation* add = had_begun(origin.failed_add) ? origin.failed_add : origin.add;
       const char* why = had_begun(origin.failed_add)   ? "though its add failed"
-                        : origin.add != nullptr        ? "before anybody began to add it"
-                        : origin.failed_add != nullptr ? "which nobody had added by then"
-                                                       : "which nobody added";
+                        : origin.add != nullptr        ? "before any client began to add it"
+                        : origin.failed_add != nullptr ? "which had not been added yet"
+                                                       : "which was never added";
       std::vector<Operation> operations = {shown(first, number)};
       if (add != nullptr) operations.push_back(*add);
       return Told(fmt::format("{} shown element {} {}",
@@ -327,7 +328,7 @@ class OneSet {
                                 how_much_later(missed, latency(number))),
                     std::move(operations));
       };
-      findings_.add("stale", object_.key, tell, {"are missing in answers of", &missed});
+      findings_.add("stale", object_.key, tell, {"are missing from reads of", &missed});
     }
   }
 
@@ -370,7 +371,7 @@ class SetFullChecker final : public Checker {
     }
     if (totals.stable == 0) {
       findings.leave_open(totals.reads == 0 ? "no read succeeded, so nothing shows what was kept"
-                                            : "no element was seen to stay");
+                                            : "no read confirmed that any element was kept");
     }
     Verdict verdict =
         std::move(findings).verdict(name(), "element by element", statistics_of(totals));

@@ -181,16 +181,16 @@ std::string what_was_not_shown(std::span<const Operation> operations) {
     is_seen = is_seen || look.trace == Trace::some;
     if (is_changed && is_seen && ids != 1) return "";
   }
-  if (ids == 1 && answers == 1) return "a single id cannot have been given out twice";
+  if (ids == 1 && answers == 1) return "only one ID was issued, so uniqueness was not tested";
   if (happened == 1) return "";
-  if (answers == 0) return "no answer tells what became of anything that was written";
+  if (answers == 0) return "no response shows whether any write took effect";
   if (!is_changed) {
-    return fmt::format("nothing was written: {} showed only what was there at first",
-                       answers == 1 ? "one answer" : fmt::format("{} answers", answers));
+    return fmt::format("nothing was written: {} showed only the initial state",
+                       answers == 1 ? "one response" : fmt::format("{} responses", answers));
   }
   if (answers < few_answers || is_seen || has_hidden_trace(operations)) return "";
   if (has_read_from_another(operations)) return "";
-  return fmt::format("none of {} answers showed anything that was written", answers);
+  return fmt::format("none of {} responses showed any written value", answers);
 }
 
 }  // namespace faultrig

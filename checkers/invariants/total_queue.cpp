@@ -74,12 +74,12 @@ class OneQueue {
     }
     tell_lost();
     if (remaining_ > 0) {
-      findings_.leave_open(fmt::format(
-          "{}{} acknowledged after the queue was last found empty, and never came out: nobody "
-          "looked whether {} still there",
-          key_ ? "key " + key_->to_string() + ": " : "",
-          count_of(remaining_, "value") + (remaining_ == 1 ? " was" : " were"),
-          remaining_ == 1 ? "it is" : "they are"));
+      findings_.leave_open(
+          fmt::format("{}{} acknowledged after the queue was last found empty, and never dequeued: "
+                      "no operation checked whether {} still there",
+                      key_ ? "key " + key_->to_string() + ": " : "",
+                      count_of(remaining_, "value") + (remaining_ == 1 ? " was" : " were"),
+                      remaining_ == 1 ? "it is" : "they are"));
     }
     totals_.remaining += remaining_;
   }
@@ -122,7 +122,7 @@ class OneQueue {
         out_.push_back({numbers_.number_of(value), &operation});
       }
     } else if (!operation.output.is_nil()) {
-      findings_.leave_open(fmt::format("a drain of {} returned {}, which is no list of values",
+      findings_.leave_open(fmt::format("a drain of {} returned {}, which is not a list of values",
                                        who_answered(operation), operation.output.to_string()));
       return;
     }
@@ -215,8 +215,8 @@ class OneQueue {
   void tell_dropped(std::uint32_t value, const Operation& dequeue) {
     findings_.add("duplicated", key_, [&] {
       return Told(
-          fmt::format("a {} of {} took out {}, which had come out, or whose enqueue had "
-                      "failed, in the part of the run that was judged and dropped",
+          fmt::format("a {} of {} returned {}, which was already dequeued, or whose enqueue "
+                      "failed, in the part of the run that was checked and discarded",
                       dequeue.f, who_answered(dequeue), numbers_.element(value).to_string()),
           std::vector<Operation>{shown(dequeue, value)});
     });
@@ -233,16 +233,17 @@ class OneQueue {
                        std::span<const Operation*> in, std::span<const Operation*> failed) {
     findings_.add("unexpected", key_, [&] {
       std::vector<Operation> operations = {shown(dequeue, value)};
-      const char* why = failed.empty() ? "which nobody put in" : "which nobody had put in by then";
+      const char* why =
+          failed.empty() ? "which was never enqueued" : "which had not been enqueued yet";
       // What began when the value was out already cannot have put it in.
       if (!failed.empty() && failed.front()->invoked_at < dequeue.completed_at) {
         operations.push_back(*failed.front());
         why = "though its enqueue failed";
       } else if (!in.empty()) {
         operations.push_back(*in.front());
-        why = "before anybody began to put it in";
+        why = "before any client began to enqueue it";
       }
-      return Told(fmt::format("a {} of {} took out {}, {}", dequeue.f, who_answered(dequeue),
+      return Told(fmt::format("a {} of {} returned {}, {}", dequeue.f, who_answered(dequeue),
                               numbers_.element(value).to_string(), why),
                   std::move(operations));
     });
@@ -258,7 +259,7 @@ class OneQueue {
         operations.push_back(shown(*out[i], value));
       }
       return Told(
-          fmt::format("{} was put in {} and came out {}", numbers_.element(value).to_string(),
+          fmt::format("{} was enqueued {} and dequeued {}", numbers_.element(value).to_string(),
                       count_of(in.size(), "time"), count_of(out.size(), "time")),
           std::move(operations));
     });
@@ -276,15 +277,15 @@ class OneQueue {
       const Operation& enqueue = *missing_[i];
       const auto tell = [&] {
         std::string words =
-            takers_ == 0 ? fmt::format(
-                               "{} was acknowledged and never came out, and then the queue was "
-                               "found empty",
-                               enqueue.input.to_string())
-                         : fmt::format(
-                               "{} acknowledged values never came out before the queue was found "
-                               "empty, {} among them, and only {} can have taken one",
-                               missing_.size(), enqueue.input.to_string(),
-                               count_of(takers_, "dequeue") + " of unknown outcome");
+            takers_ == 0
+                ? fmt::format(
+                      "{} was acknowledged and never dequeued, and then the queue was found empty",
+                      enqueue.input.to_string())
+                : fmt::format(
+                      "{} acknowledged values were not dequeued before the queue was found empty, "
+                      "{} among them, and only {} can have taken one",
+                      missing_.size(), enqueue.input.to_string(),
+                      count_of(takers_, "dequeue") + " of unknown outcome");
         return Told(
             std::move(words),
             std::vector<Operation>{enqueue, shown(*empty_, numbers_.number_of(enqueue.input))});

@@ -46,8 +46,8 @@ void judge_object(const ObjectOperations& object, PropertyFindings& findings, Id
       for (auto at = from; at != to && operations.size() < shown_operations; ++at) {
         operations.push_back(*at->second);
       }
-      return Told(fmt::format("id {} was given out {} times",
-                              numbers.element(from->first).to_string(), to - from + 1),
+      return Told(fmt::format("id {} was issued {} times", numbers.element(from->first).to_string(),
+                              to - from + 1),
                   std::move(operations));
     });
     from = to;
@@ -65,7 +65,7 @@ class UniqueIdsChecker final : public Checker {
     for (const ObjectOperations& object : objects_of(history)) {
       judge_object(object, findings, totals);
     }
-    if (totals.acknowledged == 0) findings.leave_open("no id was given out");
+    if (totals.acknowledged == 0) findings.leave_open("no id was issued");
     std::vector<std::pair<std::string, std::string>> statistics = {
         {"attempted", std::to_string(totals.attempted)},
         {"ids", std::to_string(totals.acknowledged)},

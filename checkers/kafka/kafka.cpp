@@ -66,7 +66,8 @@ class Log {
       if (operation->f != "send" && operation->f != "poll") continue;
       std::optional<std::vector<Entry>> entries = entries_of(*operation);
       if (!entries) {
-        findings_.leave_open(fmt::format("the answer of a {} has another shape", operation->f));
+        findings_.leave_open(
+            fmt::format("the response to a {} has an unexpected format", operation->f));
         continue;
       }
       for (const Entry& entry : *entries) learn(entry, *operation);
@@ -144,8 +145,8 @@ class Log {
         return fmt::format("a poll shows message {} at offset {}, {}", entry.message.to_string(),
                            entry.offset,
                            failed != nullptr ? "though its send failed"
-                           : sent != nullptr ? "before anybody began to send it"
-                                             : "which nobody sent to this log");
+                           : sent != nullptr ? "before any client began to send it"
+                                             : "which was never sent to this log");
       });
     }
   }
@@ -169,11 +170,12 @@ class Log {
     const std::int64_t told = list.output.as_integer();
     if (told <= highest + 1) return;
     add("overcommitted", {&list}, [&] {
-      return highest < 0 ? fmt::format("offset {} is said to be committed and none was", told)
-                         : fmt::format(
-                               "offset {} is said to be committed and the highest that "
-                               "anybody committed is {}",
-                               told, highest);
+      return highest < 0
+                 ? fmt::format("offset {} is reported as committed, but no offset was committed",
+                               told)
+                 : fmt::format(
+                       "offset {} is reported as committed, but the highest committed offset is {}",
+                       told, highest);
     });
   }
 
@@ -182,7 +184,7 @@ class Log {
         entries, [](const Entry& a, const Entry& b) { return b.offset <= a.offset; });
     if (falls != entries.end()) {
       add("reordered", {&poll}, [&] {
-        return fmt::format("a poll shows offset {} behind offset {}", std::next(falls)->offset,
+        return fmt::format("a poll shows offset {} after offset {}", std::next(falls)->offset,
                            falls->offset);
       });
     }

@@ -255,7 +255,7 @@ class KafkaConsumers {
     for (const auto& [message, poll] : partition.polled) {
       const auto found = partition.sends.find(message);
       const Operation* send = found == partition.sends.end() ? nullptr : found->second;
-      const char* problem = send == nullptr                         ? "which nobody sent"
+      const char* problem = send == nullptr                         ? "which was never sent"
                             : send->outcome == Outcome::fail        ? "though its send failed"
                             : send->invoked_at > poll->completed_at ? "before it was sent"
                                                                     : nullptr;

@@ -45,10 +45,9 @@ class SequentialChecker final : public Checker {
       verdict.reasons.push_back(
           "no order that keeps each process's own order explains what the clients saw");
     } else {
-      verdict.reasons.push_back(
-          fmt::format("undecided, {} after {} steps; what helps: fewer clients, a shorter history, "
-                      "or a larger budget",
-                      words_for(result.search.end), result.search.steps));
+      verdict.reasons.push_back(fmt::format(
+          "undecided, {} after {} steps; try fewer clients, a shorter history, or a larger budget",
+          words_for(result.search.end), result.search.steps));
     }
     return verdict;
   }
@@ -85,7 +84,7 @@ class RegisterReadsChecker final : public Checker {
                         describe(*result.broken), process_name(*result.broken),
                         invocation_place(*result.broken),
                         promise_ == ReadPromise::regular
-                            ? "no write before or beside it left there"
+                            ? "no earlier or concurrent write produced"
                             : "is not the last one, though no write was in progress"));
       }
     }

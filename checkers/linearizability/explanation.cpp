@@ -136,9 +136,10 @@ void explain_prefix(AnyModel& model, const std::vector<Interval>& intervals,
   evidence.state_after_prefix = model.describe(state);
   for (const std::uint32_t number : could_come_next(intervals, placed)) {
     const Interval& interval = intervals[number];
-    std::string reason = model.step(state, interval.command)
-                             ? "it fits here, but leaves no place for the others"
-                             : model.refusal(state, interval.command);
+    std::string reason =
+        model.step(state, interval.command)
+            ? "it is legal here, but then the remaining operations cannot be ordered"
+            : model.refusal(state, interval.command);
     evidence.refused.push_back({*interval.operation, std::move(reason)});
   }
 }

@@ -85,8 +85,8 @@ std::string what_would_help(const Subhistory& subhistory) {
     return operation->outcome == Outcome::info;
   });
   std::string help = fmt::format(
-      "fewer clients on one key ({} were busy at once), values that are written only once, answers "
-      "that tell the order",
+      "fewer clients on one key ({} were active at once), values that are written only once, "
+      "responses that reveal the order",
       most_at_once(subhistory));
   if (unknown > 0) help += fmt::format(", fewer unknown outcomes (there are {})", unknown);
   return help + ", or a larger budget";
@@ -95,7 +95,7 @@ std::string what_would_help(const Subhistory& subhistory) {
 std::string unknown_reason(const Subhistory& subhistory, const ObjectResult& result) {
   return fmt::format(
       "{}: undecided, {} after {} steps and {} configurations; the longest order found explains {} "
-      "operations, of {} that surely happened; what helps: {}",
+      "operations, of {} that definitely happened; try {}",
       name_of(subhistory), words_for(result.search.end), result.steps, result.search.configurations,
       result.search.order.size(), result.certain, what_would_help(subhistory));
 }
@@ -208,10 +208,10 @@ void LinearizabilityChecker::show_order(const std::vector<Subhistory>& subhistor
     auto operations = judge_->linearization(subhistories[i], results[i],
                                             {budget.steps, budget.bytes, options_.stop});
     if (!operations) {
-      verdict.reasons.push_back(fmt::format(
-          "{}: it has an order, shown by a procedure that does not tell it, and the budget was "
-          "spent before a search found it",
-          name_of(subhistories[i])));
+      verdict.reasons.push_back(
+          fmt::format("{}: a legal order exists, but the algorithm that proved this does not "
+                      "produce one, and the budget ran out before a search found it",
+                      name_of(subhistories[i])));
       return;
     }
     order.objects.push_back({subhistories[i].key, std::move(*operations)});
@@ -240,8 +240,9 @@ Verdict LinearizabilityChecker::check(const History& history, const CheckBudget&
     }
   }
   if (!failed.empty() && !open.empty()) {
-    verdict.reasons.push_back(names_of(subhistories, open) +
-                              " undecided: once one is refuted, little is spent on the others");
+    verdict.reasons.push_back(
+        names_of(subhistories, open) +
+        " undecided: after one violation is found, the others get only a small budget");
   } else {
     for (const std::size_t i : open) {
       verdict.reasons.push_back(unknown_reason(subhistories[i], results[i]));

@@ -60,9 +60,8 @@ class ModelJudge final : public ObjectJudge {
     }
     const std::string wrong = what_is_wrong_with(order, intervals, *model);
     if (!wrong.empty()) {
-      throw std::logic_error(
-          fmt::format("{}: the procedure \"{}\" gave an order that does not hold: {}",
-                      name_of(subhistory), result.procedure, wrong));
+      throw std::logic_error(fmt::format("{}: the procedure \"{}\" produced an invalid order: {}",
+                                         name_of(subhistory), result.procedure, wrong));
     }
     std::vector<Operation> operations;
     for (const std::uint32_t number : order) operations.push_back(*intervals[number].operation);
@@ -98,7 +97,7 @@ class ModelJudge final : public ObjectJudge {
       const std::unique_ptr<AnyModel> model = models_.fresh();
       const auto intervals = intervals_of(*model, subhistory.operations);
       const auto operations = as_register(*model, intervals);
-      if (!operations) return {"regular and safe are promises of registers"};
+      if (!operations) return {"regular and safe apply only to registers"};
       const auto broken = broken_read(*operations, model->initial(), promise);
       return {"", broken ? intervals[*broken].operation : nullptr};
     } catch (const ModelMismatch& mismatch) {

@@ -194,7 +194,7 @@ class OnlineRegisters final : public OnlineChecker {
     const auto stuck = object.stuck();
     if (!stuck) return;
     violation_ = fmt::format(
-        "{}: no order of its operations explains the answer of event {}",
+        "{}: no order of its operations explains the response at event {}",
         event.key ? "key " + event.key->to_string() : std::string("the history"), stuck->at);
   }
 

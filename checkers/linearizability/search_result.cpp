@@ -8,13 +8,13 @@ std::string_view words_for(SearchEnd end) {
     case SearchEnd::impossible:
       return "it was decided";
     case SearchEnd::steps_spent:
-      return "the step budget was spent";
+      return "the step budget ran out";
     case SearchEnd::memory_spent:
-      return "the memory budget was spent";
+      return "the memory budget ran out";
     case SearchEnd::stopped:
       break;
   }
-  return "the time was up";
+  return "the time limit was reached";
 }
 
 }  // namespace faultrig

@@ -15,7 +15,7 @@
 namespace faultrig {
 namespace {
 
-constexpr const char* endless = "it does not end";
+constexpr const char* endless = "it does not terminate";
 constexpr const char* out_of_memory = "not enough memory";  // as Lua says it
 constexpr int steps_between_hooks = 1'000;
 constexpr std::int64_t work_per_step = 8;  // characters or elements, in a library function

@@ -27,7 +27,7 @@ constexpr const char* known_lengths = "faultrig.lengths";  // of lists with nil 
 
 // An error of Lua's outside of a protected call would end the program.
 void expect_room(lua_State* lua) {
-  if (lua_checkstack(lua, 8) == 0) throw std::length_error("a value is too deep");
+  if (lua_checkstack(lua, 8) == 0) throw std::length_error("a value is nested too deeply");
 }
 
 // Notes a positive number for the table on top of the stack.
@@ -172,7 +172,7 @@ class Taken {
 
   Value value_at(int index, int depth = 0) {
     if (depth > deepest || lua_checkstack(lua_, 8) == 0) {
-      throw std::length_error("a table is too deep");
+      throw std::length_error("a table is nested too deeply");
     }
     spend(bytes_of_copied_value);
     switch (lua_type(lua_, index)) {
@@ -193,14 +193,14 @@ class Taken {
         return table_at(index, depth);
       default:
         throw std::invalid_argument(
-            fmt::format("what it returned has a {} in it", luaL_typename(lua_, index)));
+            fmt::format("the return value contains a {}", luaL_typename(lua_, index)));
     }
   }
 
  private:
   void spend(std::int64_t bytes) {
     bytes_left_ -= bytes;
-    if (bytes_left_ < 0) throw std::length_error("what it returned is too large");
+    if (bytes_left_ < 0) throw std::length_error("the return value is too large");
   }
 
   std::string string_at(int index) {
@@ -215,7 +215,7 @@ class Taken {
       return fmt::format("{}{}", is_json_ ? "" : "n:", wide ? *wide : lua_tointeger(lua_, -2));
     }
     throw std::invalid_argument(
-        "what it returned has a key that is neither a whole number nor a string");
+        "the return value has a key that is neither an integer nor a string");
   }
 
   // Whether its keys are 1 ... `length` and nothing else. `may_have_holes`: some may be missing.
@@ -246,7 +246,7 @@ class Taken {
     const std::size_t count = fields.size();
     Value map(std::move(fields));
     if (map.as_map().size() == count) return map;
-    throw std::invalid_argument("what it returned has a key both as a number and as a string");
+    throw std::invalid_argument("the return value has a key both as a number and as a string");
   }
 
   Value list_at(int table, lua_Integer length, int depth) {

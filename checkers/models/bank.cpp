@@ -39,8 +39,8 @@ bool are_balances(const Value& value) {
 BankModel::BankModel(const Value& told) : starts_unknown_(told.is_nil()) {
   const Value initial = by_account(told);
   if (!initial.is_nil() && !are_balances(initial)) {
-    throw ModelMismatch(
-        fmt::format("a bank starts with a map of balances, or nil, not with {}", told.to_string()));
+    throw ModelMismatch(fmt::format("a bank must start with a map of balances, or nil, not with {}",
+                                    told.to_string()));
   }
   initial_ = starts_unknown_ ? number_of({0}) : state_showing(initial.as_map());
 }

@@ -66,7 +66,7 @@ std::string canonical_model_name(std::string_view name) {
     known += (known.empty() ? "" : ", ") + std::string(row.name);
   });
   if (!found.empty()) return found;
-  throw std::invalid_argument(fmt::format("no model is called \"{}\"; known are {}", name, known));
+  throw std::invalid_argument(fmt::format("unknown model \"{}\"; the models are {}", name, known));
 }
 
 }  // namespace faultrig

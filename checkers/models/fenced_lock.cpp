@@ -63,7 +63,7 @@ std::optional<ModelState> FencedLockModel::step(ModelState state, const Command&
 
 std::string FencedLockModel::refusal(ModelState state, const Command& command) const {
   const std::string who = words_for(owners_.value_of(command.owner));
-  if (command.kind == Kind::refused) return "to be told no is always possible";
+  if (command.kind == Kind::refused) return "a refusal is always legal";
   if (command.kind == Kind::release) {
     return fmt::format("{}, and a release by {} succeeded", describe(state), who);
   }

@@ -45,8 +45,9 @@ KvMapModel::Command KvMapModel::compile(const Operation& operation) {
     if (is_mismatch) return {Kind::mismatch, values_.number_of(pair[0]), 0};
     return {Kind::cas, values_.number_of(pair[0]), values_.number_of(pair[1])};
   }
-  throw ModelMismatch(fmt::format("a kv-map has get, put, append, cas and delete, no {} ({})", f,
-                                  invocation_place(operation)));
+  throw ModelMismatch(
+      fmt::format("a kv-map supports get, put, append, cas and delete, but not {} ({})", f,
+                  invocation_place(operation)));
 }
 
 ModelState KvMapModel::append(ModelState state, ModelState suffix) {

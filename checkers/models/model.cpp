@@ -63,8 +63,8 @@ std::string with_article(std::string_view name) {
 }
 
 void refuse_operation(const Operation& operation, std::string_view model, std::string_view has) {
-  throw ModelMismatch(fmt::format("{} has {}, no {} ({})", with_article(model), has, operation.f,
-                                  invocation_place(operation)));
+  throw ModelMismatch(fmt::format("{} supports {}, but not {} ({})", with_article(model), has,
+                                  operation.f, invocation_place(operation)));
 }
 
 void refuse_value(const Operation& operation, std::string_view takes, const Value& value) {

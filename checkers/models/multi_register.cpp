@@ -51,7 +51,8 @@ bool MultiRegisterModel::is_answered(const Operation& operation, const Value& re
   if (wrong.empty()) return operation.output.is_list();
   if (complaints_++ == 0) {
     first_complaint_ = fmt::format(
-        "the transaction of process {} ({}) was answered with something else ({}): {}",
+        "the transaction of process {} ({}) got a response that does not match its request ({}): "
+        "{}",
         process_name(operation), invocation_place(operation), completion_place(operation), wrong);
   }
   return false;

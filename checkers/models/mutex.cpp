@@ -36,7 +36,7 @@ std::optional<ModelState> MutexModel::step(ModelState state, const Command& comm
 }
 
 std::string MutexModel::refusal(ModelState state, const Command& command) const {
-  if (command.call == LockCall::refused) return "to be told no is always possible";
+  if (command.call == LockCall::refused) return "a refusal is always legal";
   return fmt::format("{}, {} succeeded", describe(state),
                      command.call == LockCall::acquire ? "and an acquire" : "and a release");
 }

@@ -31,7 +31,7 @@ std::optional<ModelState> ReentrantLockModel::step(ModelState state, const Comma
 }
 
 std::string ReentrantLockModel::refusal(ModelState state, const Command& command) const {
-  if (command.call == LockCall::refused) return "to be told no is always possible";
+  if (command.call == LockCall::refused) return "a refusal is always legal";
   return fmt::format("{}, and {} by {} succeeded", describe(state),
                      command.call == LockCall::acquire ? "an acquire" : "a release",
                      words_for(owners_.value_of(command.owner)));

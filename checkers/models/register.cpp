@@ -26,8 +26,8 @@ CasRegisterModel::Command CasRegisterModel::compile(const Operation& operation) 
     if (is_mismatch) return {Kind::mismatch, number_of(pair[0]), 0};
     return {Kind::cas, number_of(pair[0]), number_of(pair[1])};
   }
-  throw ModelMismatch(fmt::format("a cas-register has read, write and cas, no {} ({})", operation.f,
-                                  invocation_place(operation)));
+  throw ModelMismatch(fmt::format("a cas-register supports read, write and cas, but not {} ({})",
+                                  operation.f, invocation_place(operation)));
 }
 
 std::optional<ModelState> CasRegisterModel::observed(const Command& command) const {
@@ -67,9 +67,9 @@ std::string CasRegisterModel::describe(ModelState state) const {
 
 RegisterModel::Command RegisterModel::compile(const Operation& operation) {
   if (operation.f != "read" && operation.f != "write") {
-    throw ModelMismatch(fmt::format("a register has read and write, no {} ({}){}", operation.f,
-                                    invocation_place(operation),
-                                    operation.f == "cas" ? "; the model cas-register has it" : ""));
+    throw ModelMismatch(fmt::format("a register supports read and write, but not {} ({}){}",
+                                    operation.f, invocation_place(operation),
+                                    operation.f == "cas" ? "; use the model cas-register" : ""));
   }
   return CasRegisterModel::compile(operation);
 }

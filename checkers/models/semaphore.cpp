@@ -35,7 +35,7 @@ std::optional<ModelState> SemaphoreModel::step(ModelState state, const Command& 
 }
 
 std::string SemaphoreModel::refusal(ModelState state, const Command& command) const {
-  if (command.call == LockCall::refused) return "to be told no is always possible";
+  if (command.call == LockCall::refused) return "a refusal is always legal";
   return fmt::format("{}, and {} of {} succeeded", describe(state),
                      command.call == LockCall::acquire ? "an acquire" : "a release",
                      command.permits);

@@ -176,7 +176,7 @@ bool has_exactly(std::string_view model, const std::set<std::string>& words) {
 // What an object of the model holds at first, where nobody says it.
 std::string_view first_value_of(const std::string& model) {
   if (model == "counter") return "it starts at 0";
-  if (model == "bank") return "the first read tells its balances";
+  if (model == "bank") return "the first read determines its balances";
   if (model == "mutex" || model.ends_with("-lock")) return "it starts free";
   if (model == "semaphore") return "it starts with one permit";
   const bool is_register = model.ends_with("register") || model == "kv-map";
@@ -239,11 +239,11 @@ std::string advice_on_model(const History& history, std::string_view model) {
   if (model == "versioned-register") return "";  // the file's versions chose it
   const std::set<std::string> words = words_of(history);
   if (words.contains("enqueue") && words.contains("drain")) {
-    return fmt::format("To judge {}: --checker total-queue", fmt::join(words, ", "));
+    return fmt::format("To check {}, use --checker total-queue", fmt::join(words, ", "));
   }
   const std::vector<std::string> models = models_for(history);
   if (models.empty() || std::find(models.begin(), models.end(), model) != models.end()) return "";
-  return fmt::format("To judge {}: --model {}; {} unless --initial says otherwise",
+  return fmt::format("To check {}, use --model {}; {} unless --initial says otherwise",
                      fmt::join(words, ", "), fmt::join(models, " or "),
                      first_value_of(models.front()));
 }
@@ -293,7 +293,7 @@ History in_words_of_checker(std::string_view checker, History history) {
   });
   // Nobody gives an id out twice by doing something else.
   if (strange.empty() || spelled == "unique-ids") return history;
-  history.add_reading({fmt::format("{} knows {}, and not {}", spelled,
+  history.add_reading({fmt::format("{} supports {}, but not {}", spelled,
                                    fmt::join(words->known, ", "), fmt::join(strange, ", ")),
                        {},
                        false});

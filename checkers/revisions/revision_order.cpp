@@ -177,7 +177,8 @@ class RevisionOrder {
                      fmt::format("though it began at revision {}", watch.first));
       }
       if (event.revision == latest && event.response != watch.events[i - 1].response) {
-        return wrong("split watch revision", "in another response than the rest of that revision");
+        return wrong("split watch revision",
+                     "in a different response from the rest of that revision");
       }
       latest = event.revision;
     }

@@ -42,13 +42,13 @@ class Words {
     return true;
   }
   std::string take(const char* what) {
-    if (is_at_end()) throw RuleError(fmt::format("`{}` ends where {} should be", text_, what));
+    if (is_at_end()) throw RuleError(fmt::format("`{}` ends too early: expected {}", text_, what));
     return words_[next_++];
   }
   void expect_end() const {
     if (is_at_end()) return;
     throw RuleError(
-        fmt::format("`{}`: `{}` is not understood there; {}", text_, words_[next_], examples));
+        fmt::format("`{}`: `{}` is not valid there; {}", text_, words_[next_], examples));
   }
 
  private:
@@ -89,7 +89,8 @@ Duration take_time(Words& words) {
     if (unit == "ms") return std::chrono::milliseconds(number);
     if (unit == "s" && number <= longest / 1'000) return std::chrono::seconds(number);
   }
-  throw RuleError(fmt::format("`{}` is no time: write 500ms or 2s, one day at most", text));
+  throw RuleError(fmt::format(
+      "`{}` is not a valid duration: use a value such as 500ms or 2s, up to one day", text));
 }
 
 // "index of committed".
@@ -97,7 +98,7 @@ void read_other_field(Words& words, Rule& rule) {
   rule.other_field = words.take("the name of a field");
   if (!words.takes({"of"})) {
     throw RuleError(
-        fmt::format("`{}` does not say of which event `{}` is", rule.text, rule.other_field));
+        fmt::format("`{}` does not say which event `{}` belongs to", rule.text, rule.other_field));
   }
   rule.others = take_events(words);
 }
@@ -107,7 +108,7 @@ void read_reach(Words& words, Rule& rule) {
   rule.form = Rule::Form::reaches;
   read_other_field(words, rule);
   if (!words.takes({"with", "a", "lower"})) {
-    throw RuleError(fmt::format("`{}` does not say `with a lower` what", rule.text));
+    throw RuleError(fmt::format("`{}` needs a field name after `with a lower`", rule.text));
   }
   rule.order = words.take("the name of a field");
 }
@@ -133,7 +134,7 @@ void read_claim(Words& words, Rule& rule) {
     rule.form = Rule::Form::then;
     rule.others = take_events(words);
     if (!words.takes({"within"})) {
-      throw RuleError(fmt::format("`{}` does not say within which time", rule.text));
+      throw RuleError(fmt::format("`{}` needs a time limit, such as `within 2s`", rule.text));
     }
     rule.within = take_time(words);
     rule.of_healing = words.takes({"of", "healing"});
@@ -156,8 +157,8 @@ void read_claim(Words& words, Rule& rule) {
       rule.form = Rule::Form::never_passes;
       read_other_field(words, rule);
     } else {
-      throw RuleError(
-          fmt::format("`{}` does not say what holds of `{}`; {}", rule.text, rule.field, examples));
+      throw RuleError(fmt::format("`{}` does not state a condition on `{}`; {}", rule.text,
+                                  rule.field, examples));
     }
     rule.keys = take_keys(words, {"per"});
   }
@@ -179,8 +180,9 @@ Rule read_rule(std::string_view whole) {
   }
   const std::size_t colon = text.find(": ");
   if (colon == std::string_view::npos) {
-    throw RuleError(
-        fmt::format("`{}` is no rule: it has no event, a colon and a space; {}", text, examples));
+    throw RuleError(fmt::format(
+        "`{}` is not a valid rule: it must start with an event name, a colon and a space; {}", text,
+        examples));
   }
   Words events(text.substr(0, colon));
   rule.events = take_events(events);

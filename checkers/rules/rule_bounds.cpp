@@ -81,7 +81,7 @@ void RuleJudge::look_up(Followed& followed, Ceiling& ceiling) {
                       ? fmt::format("the highest {} of {} was {} ({})", rule.other_field,
                                     rule_words::ticked(rule.others),
                                     rule_words::of(ceiling.reached->value), ceiling.reached->node)
-                      : fmt::format("nobody had said {}", rule_words::ticked(rule.others))));
+                      : fmt::format("no node had logged {}", rule_words::ticked(rule.others))));
 }
 
 }  // namespace faultrig

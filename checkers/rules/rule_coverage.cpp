@@ -128,14 +128,14 @@ std::string RuleJudge::why_not_judged(const Followed& followed) const {
     for (const std::string& event : rule.events) {
       const auto pattern = hearing_.patterns.find(event);
       if (pattern == hearing_.patterns.end()) continue;
-      why += fmt::format("; the pattern of `{}` ({}) is in no line of their logs", event,
+      why += fmt::format("; the pattern of `{}` ({}) matches no line of their logs", event,
                          pattern->second);
     }
     return why;
   }
   if (lacks_others(followed)) return "no node logged " + ticked(rule.others);
-  if (rule.form == Rule::Form::then && !hearing_.tells_time) return "these logs tell no times";
-  if (followed.unanswered > 0) return "the run ended before its time was over";
+  if (rule.form == Rule::Form::then && !hearing_.tells_time) return "these logs have no timestamps";
+  if (followed.unanswered > 0) return "the run ended before the rule's deadline";
   std::vector<std::string> fields = rule.keys;
   if (!rule.field.empty()) fields.insert(fields.begin(), rule.field);
   if (!rule.order.empty()) fields.push_back(rule.order);
@@ -171,7 +171,7 @@ std::vector<std::string> RuleJudge::not_judged(Lack lack) const {
           fmt::format("it skipped {} event{}: {}", skipped.count,
                       skipped.count == 1 ? "" : "s, first this one", skipped.first));
     } else if (!was_tried && (lack == Lack::anything || lacks_events(followed))) {
-      add(followed.failure.empty() ? "tried" : "judged", why_not_judged(followed));
+      add(followed.failure.empty() ? "tried" : "checked", why_not_judged(followed));
     }
   }
   return reasons;

@@ -244,7 +244,7 @@ void RuleJudge::look_back(Followed& followed, const Waiting& waiting) {
   const std::string missing = who_is_missing(rule, waiting.event, heard);
   if (missing.empty()) return;
   std::string what =
-      fmt::format("{} at {} ({}), when {} had said {}, and {}",
+      fmt::format("{} at {} ({}), when {} had logged {}, and {}",
                   rule_words::of(waiting.name, rule.keys, waiting.keys), when(waiting.event.at),
                   waiting.event.node,
                   heard.empty() ? "nobody" : fmt::format("only {}", fmt::join(heard, " and ")),

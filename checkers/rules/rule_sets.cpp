@@ -69,10 +69,9 @@ std::vector<Rule> rules_of(std::string_view text) {
   }
   if (!rules.empty()) return rules;
   if (text.find(':') == std::string_view::npos) {
-    throw RuleError(
-        fmt::format("`{}` is no set of rules ({}) and no rule such as `became_leader: "
-                    "one node per term`",
-                    text, fmt::join(rule_set_names(), ", ")));
+    throw RuleError(fmt::format(
+        "`{}` is neither a rule set ({}) nor a rule such as `became_leader: one node per term`",
+        text, fmt::join(rule_set_names(), ", ")));
   }
   return {read_rule(text)};
 }

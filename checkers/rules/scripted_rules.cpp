@@ -44,9 +44,10 @@ std::string complaint(const std::string& file, const Value& found) {
   const char* const kind = found.is_number()                   ? "number"
                            : found.is_list() || found.is_map() ? "table"
                                                                : "boolean";
-  throw ScriptError(
-      file, 0,
-      fmt::format("a rule returns what is wrong as a text, or nil, and this returned a {}", kind));
+  throw ScriptError(file, 0,
+                    fmt::format("a rule must return nil or a string that describes the violation, "
+                                "but this one returned a {}",
+                                kind));
 }
 
 }  // namespace
@@ -70,9 +71,9 @@ std::vector<Rule> read_rule_script(const ScriptFile& file) {
     }
   }
   if (!rules.empty()) return rules;
-  throw ScriptError(
-      file.name, 0,
-      "it has no rule; one is rule(\"its name\", \"event\", function(event) ... end)");
+  throw ScriptError(file.name, 0,
+                    "it defines no rules; define one with rule(\"its name\", \"event\", "
+                    "function(event) ... end)");
 }
 
 RuleScript::RuleScript(const ScriptFile& file, bool is_live, std::size_t nodes)

@@ -54,19 +54,19 @@ std::string why_not_answered(const Value& request, const Value& answer) {
       const auto access = access_text_from(text);
       return access && access->kind == AccessText::Kind::read;
     });
-    return reads ? "the answer is nil and tells nothing of what was read" : "";
+    return reads ? "the response is nil and does not show what was read" : "";
   }
   if (!answer.is_list())
-    return fmt::format("the answer is {}, which is no list", shown_value(answer));
+    return fmt::format("the response is {}, which is not a list", shown_value(answer));
   const Value::List& told = answer.as_list();
   if (told.size() != asked.size()) {
-    return fmt::format("{} reads and writes were asked for, and {} answered", asked.size(),
+    return fmt::format("{} reads and writes were requested, but the response has {}", asked.size(),
                        told.size());
   }
   for (std::size_t i = 0; i < asked.size(); ++i) {
     const auto request_part = access_text_from(asked[i]), answer_part = access_text_from(told[i]);
     if (request_part && answer_part && answers_access(*request_part, *answer_part)) continue;
-    return fmt::format("{} was asked for, and {} answered", shown_value(asked[i]),
+    return fmt::format("{} was requested, but the response has {}", shown_value(asked[i]),
                        shown_value(told[i]));
   }
   return "";

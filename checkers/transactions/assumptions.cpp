@@ -200,10 +200,10 @@ Assumptions assumptions_from(std::string_view words) {
     } else if (word == "linearizable-keys") {
       assumptions.has_linearizable_keys = true;
     } else if (word != "initial-state") {
-      throw std::invalid_argument(fmt::format(
-          "`{}` is none of initial-state, any-start, writes-follow-reads, sequential-keys and "
-          "linearizable-keys",
-          word));
+      throw std::invalid_argument(
+          fmt::format("`{}` is not a valid assumption; expected initial-state, any-start, "
+                      "writes-follow-reads, sequential-keys or linearizable-keys",
+                      word));
     }
   }
   return assumptions;

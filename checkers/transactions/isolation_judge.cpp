@@ -11,7 +11,7 @@ namespace faultrig {
 namespace {
 
 constexpr const char* no_real_time =
-    "the history tells the order of each session, and nothing of real time";
+    "the history gives the order within each session, but no real-time order";
 
 Validity& validity_at(IsolationAnswer& answer, IsolationLevel level) {
   return answer.of_level[static_cast<std::size_t>(level)];

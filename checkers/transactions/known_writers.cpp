@@ -218,14 +218,14 @@ class IsolationJudge {
     if (is_decided) return;
     answer_.why_unknown =
         open_ > 0
-            ? fmt::format("the budget ended, and {} pairs of writes to one key have no order yet",
+            ? fmt::format("the budget ran out, and {} pairs of writes to one key have no order yet",
                           open_)
-        : steps_ == 0
-            ? "the budget ended before all orders of the writes were tried"
-            : "reads do not tell the order of all writes, and none was found that explains them";
+        : steps_ == 0 ? "the budget ran out before all orders of the writes were tried"
+                      : "reads do not determine the order of all writes, and none was found that "
+                        "explains them";
     answer_.why_unknown +=
-        "; what helps: fewer clients on one key, reading a key before writing it, appending to "
-        "lists, a known order (--assume, --transaction-order)";
+        "; try fewer clients on one key, reading a key before writing it, appending to lists, a "
+        "known order (--assume, --transaction-order)";
     if (open_ > 0 || steps_ == 0) answer_.why_unknown += ", or a larger budget";
   }
 

@@ -48,7 +48,7 @@ bool has_all_orders(const TransactionHistory& history) {
 std::string first_complaint(const TransactionHistory& history) {
   const TransactionHistory::Complaint& first = history.complaints.front();
   const std::uint64_t more = history.complaints.size() + history.more_complaints - 1;
-  return fmt::format("the transaction of process {} ({}) cannot be judged: {}{}",
+  return fmt::format("the transaction of process {} ({}) cannot be checked: {}{}",
                      process_name(history.operations[first.transaction]),
                      invocation_place(history.operations[first.transaction]), first.words,
                      more > 0 ? fmt::format("; and {} more like it", more) : "");

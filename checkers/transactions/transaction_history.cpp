@@ -138,7 +138,7 @@ class TransactionReader {
       if (!request.is_nil()) has_met_others_ = true;
       if (operation.outcome == Outcome::ok || !request.is_nil()) {
         result_.complain(number,
-                         fmt::format("it was asked for {}, which is no list of reads and writes",
+                         fmt::format("its request is {}, which is not a list of reads and writes",
                                      shown_value(request)));
       }
       return;
@@ -148,7 +148,8 @@ class TransactionReader {
     const bool is_told = is_ok && understand(asked, operation.output);
     if (is_ok && !is_told) {
       const std::string wrong = why_not_answered(request, operation.output);
-      if (!wrong.empty()) result_.complain(number, "its answer fits no request: " + wrong);
+      if (!wrong.empty())
+        result_.complain(number, "its response does not match its request: " + wrong);
     }
     for (std::size_t i = 0; i < asked.size(); ++i) {
       if (is_told) {
@@ -158,7 +159,8 @@ class TransactionReader {
       } else if (is_about_predicates(asked[i]) && plain_.data() == result_.operations.data()) {
         has_met_predicates_ = true;
       } else {
-        result_.complain(number, fmt::format("{} is no read and no write", shown_value(asked[i])));
+        result_.complain(number,
+                         fmt::format("{} is neither a read nor a write", shown_value(asked[i])));
       }
     }
   }

@@ -15,7 +15,7 @@ export class ClientsPane extends Pane {
   private readonly space = element("div");
 
   constructor(view: View) {
-    super(view, "Operations of each client over time. The table below has the same.");
+    super(view, "Operations of each client over time. The table below shows the same data.");
     this.rows = new Rows(view.history);
     this.drawn = this.choose();
     view.listen((parts) => {
@@ -184,7 +184,7 @@ export function describe(view: View, i: number): string {
   const when = isTimed ? `${time(history.from[i]!)}${history.outcome[i] === 2 ? "" : ` to ${time(history.to[i]!)}`}, ` : "";
   return (
     `${history.words(i)}${key ? `  key ${key}` : ""}\n` +
-    `process ${history.processOf(i)}${node ? ` asked ${node}` : ""}, ${when}${history.placeOf(i)}` +
+    `process ${history.processOf(i)}${node ? ` on ${node}` : ""}, ${when}${history.placeOf(i)}` +
     (error ? `\n${error}` : "")
   );
 }

@@ -92,7 +92,7 @@ export class ClocksPane extends Pane {
       if (level !== 0) words(this.context, signed(level), gutter() - 8, y(level), this.palette.soft, true);
     }
     words(this.context, "0", gutter() - 8, y(0), this.palette.soft, true);
-    words(this.context, "clocks of the nodes: ahead or behind", this.width - 12, 8, this.palette.soft, true);
+    words(this.context, "node clock offsets", this.width - 12, 8, this.palette.soft, true);
   }
 
   protected override tipAt(x: number): string {

@@ -19,7 +19,7 @@ export class ContextPane extends Pane {
   private readonly reigns: (Leader & { to: number })[] = [];
 
   constructor(view: View) {
-    super(view, "Faults and nodes over time. The table of faults below has the same.");
+    super(view, "Faults and nodes over time. The fault table below shows the same data.");
     const { facts } = view.history;
     for (const fault of facts.faults ?? []) {
       let lane = this.lanes.findIndex((each) => (each[each.length - 1]!.to ?? Infinity) <= fault.from);

@@ -20,7 +20,7 @@ export async function follow(source: string, root: HTMLElement, show: (text: str
       const text = await answer.text();
       if (answer.ok && !isBusy) await show(text); // what could not be read just now can be in a second
     } catch {
-      const words = "The run has ended, or its server has. Its page is report.html in its folder; faultrig serve shows it.";
+      const words = "The run has ended or its server has stopped. Open report.html in the run's folder, or use faultrig serve.";
       root.prepend(element("p", { class: "missing", role: "alert" }, words));
       return;
     }

@@ -4,20 +4,20 @@ import type { Tools } from "./tools";
 import type { View } from "./view";
 
 const help: [string, string][] = [
-  ["/", "search; Enter goes to the next hit, Shift and Enter to the one before"],
+  ["/", "search; Enter goes to the next match, Shift+Enter to the previous one"],
   ["n p", "next, previous operation that proves an anomaly"],
-  ["j k", "next, previous operation of the filter"],
+  ["j k", "next, previous operation that matches the filter"],
   ["a d, ← →", "earlier, later"],
-  ["w s, + -", "closer, further away"],
-  ["f", "what proves the anomaly"],
+  ["w s, + -", "zoom in, zoom out"],
+  ["f", "show the operations that prove the anomaly"],
   ["0", "the whole run"],
-  ["t", "time or order of events"],
-  ["m", "measure from the chosen operation to the next one that you choose"],
-  ["Esc", "leave the search; then no filter, nothing chosen"],
+  ["t", "switch between time and event order"],
+  ["m", "measure from the selected operation to the next one you select"],
+  ["Esc", "leave the search box; press again to clear the filter and selection"],
   ["?", "this help"],
 ];
 
-const mouse = "Ctrl and the wheel zoom, dragging moves, dragging with Shift measures. ";
+const mouse = "Ctrl+wheel zooms, dragging pans, and Shift+drag measures. ";
 
 export class Keys {
   private readonly keyboard: Keyboard;

@@ -7,7 +7,7 @@ import { readTheme, replaceHash, themeInAddress, toggleTheme } from "./theme";
 const help: [string, string][] = [
   ["/", "search"],
   ["n p", "next, previous entry"],
-  ["Enter", "open or close what it tells"],
+  ["Enter", "expand or collapse its details"],
   ["Esc", "everything"],
   ["?", "this help"],
 ];
@@ -18,7 +18,7 @@ export function browse(place: HTMLElement): void {
   let words: string[] | null = null; // of each entry; stories are long, so only when they are asked for
   let chosen = -1;
   const count = element("span", { class: "count", role: "status" });
-  const label = "Search what is listed";
+  const label = "Search this list";
   const search = element("input", { type: "search", placeholder: "search: a name, an anomaly …", "aria-label": label });
 
   const filter = (): void => {
@@ -58,5 +58,5 @@ export function browse(place: HTMLElement): void {
   readTheme();
   place.className = "tools";
   place.setAttribute("role", "search");
-  place.append(search, count, button("◐", "Dark or light colours", changeTheme), button("?", "Keys", () => keyboard.showHelp()));
+  place.append(search, count, button("◐", "Dark or light theme", changeTheme), button("?", "Keys", () => keyboard.showHelp()));
 }

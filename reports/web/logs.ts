@@ -19,9 +19,9 @@ export class LogsTable {
   ) {
     const heads = ["time", "node", "line"].map((name) => element("th", { scope: "col" }, name));
     const table = element("table", { class: "operations logs" }, element("thead", {}, element("tr", {}, ...heads)), this.body);
-    this.list = element("div", { class: "listed", tabindex: "0", role: "region", "aria-label": "Logs in sight" }, table);
-    this.root = element("div", {}, element("div", { class: "tools" }, element("h2", {}, "Logs of the nodes in sight"), this.count), this.list);
-    if (logs.left_out) this.root.append(element("p", { class: "count" }, `${logs.left_out}. The run folder has them.`));
+    this.list = element("div", { class: "listed", tabindex: "0", role: "region", "aria-label": "Logs in view" }, table);
+    this.root = element("div", {}, element("div", { class: "tools" }, element("h2", {}, "Node logs in view"), this.count), this.list);
+    if (logs.left_out) this.root.append(element("p", { class: "count" }, `${logs.left_out}. They are in the run folder.`));
     view.listenCalm(() => this.show());
     this.show();
   }

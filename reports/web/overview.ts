@@ -11,7 +11,7 @@ export class OverviewPane extends Pane {
   private stale = true;
 
   constructor(view: View) {
-    super(view, "The whole run. The window shows what the timeline below shows.");
+    super(view, "The whole run. The window marks the range shown in the timeline below.");
     view.listen((parts) => (this.stale ||= parts.has("filter") || parts.has("axis")));
     this.canvas.style.cursor = "col-resize";
     this.canvas.style.touchAction = "pan-y";

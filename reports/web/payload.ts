@@ -90,7 +90,7 @@ export function fromBase64(text: string): Uint8Array {
 
 async function unpacked(bytes: Uint8Array): Promise<Uint8Array> {
   if (typeof DecompressionStream === "undefined") {
-    throw new Error("this browser cannot unpack gzip; any of 2023 or later can");
+    throw new Error("this browser cannot unpack gzip; use a browser from 2023 or later");
   }
   const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip"));
   return new Uint8Array(await new Response(stream).arrayBuffer());

@@ -101,7 +101,7 @@ export class LatencyPane extends Pane {
 
 export class RatePane extends Pane {
   constructor(view: View) {
-    super(view, "Operations a second by outcome over time");
+    super(view, "Operations per second by outcome over time");
     this.makeZoomable();
   }
 

@@ -9,8 +9,8 @@ export class Table {
   readonly root: HTMLElement;
   private readonly body = element("tbody");
   private readonly count = element("span", { class: "count", role: "status" });
-  private readonly earlier = button("earlier", "The hundred before", () => this.turn(-1));
-  private readonly later = button("later", "The next hundred", () => this.turn(1));
+  private readonly earlier = button("earlier", "Previous 100", () => this.turn(-1));
+  private readonly later = button("later", "Next 100", () => this.turn(1));
   private page = 0;
   private listed: ReturnType<View["listed"]>;
 
@@ -22,8 +22,8 @@ export class Table {
     this.root = element(
       "div",
       {},
-      element("div", { class: "tools" }, element("h2", {}, "Operations in sight"), this.count, this.earlier, this.later),
-      element("div", { class: "listed", tabindex: "0", role: "region", "aria-label": "Operations in sight" }, table),
+      element("div", { class: "tools" }, element("h2", {}, "Operations in view"), this.count, this.earlier, this.later),
+      element("div", { class: "listed", tabindex: "0", role: "region", "aria-label": "Operations in view" }, table),
     );
     this.body.addEventListener("click", (click) => {
       const row = (click.target as Element).closest("tr");

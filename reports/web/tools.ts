@@ -32,7 +32,7 @@ export class Tools {
       this.root.append(button("the anomaly", "Show the operations that prove it (f)", () => view.fit(proof)));
     }
     this.root.append(button("whole run", "Show everything (0)", () => view.setRange(...view.whole)));
-    this.axis = button("order", "Events at equal distances instead of time (t)", () => this.toggleAxis());
+    this.axis = button("order", "Space events evenly instead of by time (t)", () => this.toggleAxis());
     if (facts.has_times) this.root.append(this.axis);
     this.root.append(this.count);
     view.listen(() => this.show());

@@ -159,7 +159,7 @@ export class View {
   measuredWords(): string {
     if (!this.measured) return "";
     const [from, to] = this.measured;
-    if (from === to) return "Measuring from here: choose another operation and press m.";
+    if (from === to) return "Measuring from here: select another operation and press m.";
     const begin = this.history.begin(this.axis);
     const count = lowerBound(begin, to) - lowerBound(begin, from);
     const length = this.axis === "time" ? duration(to - from) : `${Math.round(to - from)} events`;

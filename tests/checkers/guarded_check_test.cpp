@@ -27,7 +27,7 @@ TEST(GuardedCheck, whatever_a_checker_throws_is_unknown) {
   const Verdict broken = guarded([]() -> Verdict { throw std::runtime_error("index 7 of 3"); });
   EXPECT_EQ(broken.validity, Validity::unknown);
   EXPECT_EQ(broken.checker, "scripted");
-  EXPECT_EQ(broken.reasons.at(0), "the scripted checker broke: index 7 of 3");
+  EXPECT_EQ(broken.reasons.at(0), "the scripted checker failed: index 7 of 3");
   const Verdict memory = guarded([]() -> Verdict { throw std::bad_alloc(); });
   EXPECT_EQ(memory.validity, Validity::unknown);
   EXPECT_NE(memory.reasons.at(0).find("ran out of memory"), std::string::npos);

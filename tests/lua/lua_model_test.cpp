@@ -113,7 +113,7 @@ TEST_F(LuaScript, does_not_know_what_nobody_knows) {
 TEST_F(LuaScript, that_cannot_run_is_refused_in_words) {
   EXPECT_NE(complaint("function initial() return 0 end").find("no function `step`"),
             std::string::npos);
-  EXPECT_NE(complaint("while true do end").find("it does not end"), std::string::npos);
+  EXPECT_NE(complaint("while true do end").find("it does not terminate"), std::string::npos);
   EXPECT_NE(complaint("x = ").find("unexpected symbol"), std::string::npos);
   EXPECT_NE(complaint("os.exit(1)").find("attempt to index a nil value (global 'os')"),
             std::string::npos);

@@ -49,16 +49,16 @@ TEST(UserScript, what_goes_wrong_is_named_with_its_line) {
   EXPECT_EQ(error_of("error('so')"), "mine.lua:2: so");
   EXPECT_EQ(error_of("error({})"), "mine.lua:2: an error that is a table");
   EXPECT_EQ(error_of("return function() end"),
-            "mine.lua: try: what it returned has a function in it");
+            "mine.lua: try: the return value contains a function");
   EXPECT_EQ(error_of("table.sort({3, 'a'})"), "mine.lua:2: attempt to compare string with number");
   EXPECT_NE(error_of("return = 1").find("mine.lua:2: "), std::string::npos);
 }
 
 TEST(UserScript, an_endless_loop_ends_even_where_errors_are_caught) {
   const ScriptLimits few{10'000, 1 << 20};
-  EXPECT_EQ(error_of("while true do end", few), "mine.lua:2: it does not end");
+  EXPECT_EQ(error_of("while true do end", few), "mine.lua:2: it does not terminate");
   EXPECT_EQ(error_of("\nwhile true do pcall(function() while true do end end) end", few),
-            "mine.lua:3: it does not end");
+            "mine.lua:3: it does not terminate");
 }
 
 TEST(UserScript, too_much_memory_is_named_with_its_line) {
@@ -83,12 +83,13 @@ TEST(UserScript, no_library_call_or_handler_escapes_the_limits) {
            "xpcall(error, function() while true do end end)",
            "local x <close> = setmetatable({}, {__close = function() repeat until false end})",
        }) {
-    EXPECT_EQ(error_of(std::string("local _ = 0; ") + body, few), "mine.lua:2: it does not end")
+    EXPECT_EQ(error_of(std::string("local _ = 0; ") + body, few),
+              "mine.lua:2: it does not terminate")
         << body;
   }
   EXPECT_EQ(error_of("pcall(string.rep, 'x', 1 << 30)", few), "mine.lua:2: not enough memory");
   EXPECT_EQ(error_of("local t = {} for _ = 1, 40 do t = {t, t} end return t", few),
-            "mine.lua: try: what it returned is too large");
+            "mine.lua: try: the return value is too large");
   EXPECT_EQ(result_of("return {xpcall(error, function(e) return e + 1 end, 4)}"),
             Value::list({false, 5}));
 }

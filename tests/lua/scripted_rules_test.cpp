@@ -98,16 +98,17 @@ TEST_F(ScriptedRules, that_meet_nothing_or_fail_are_not_kept) {
                {voted(1, "n1", 1, "n2"), voted(2, "n1", 1, "n3")});
   EXPECT_TRUE(failed.broken().empty());
   EXPECT_EQ(failed.not_judged(),
-            std::vector<std::string>{"rule `x` was not judged: its function failed, mine.lua:2: "
+            std::vector<std::string>{"rule `x` was not checked: its function failed, mine.lua:2: "
                                      "attempt to index a nil value (field 'a')"});
 }
 
 TEST_F(ScriptedRules, files_that_have_none_are_refused) {
-  EXPECT_NE(refusal("local x = 1").find("it has no rule"), std::string::npos);
+  EXPECT_NE(refusal("local x = 1").find("it defines no rules"), std::string::npos);
   EXPECT_NE(refusal("\nrule('x', function() end)").find("mine.lua:2: a rule is rule("),
             std::string::npos);
   EXPECT_NE(refusal("rule(").find("mine.lua:1: "), std::string::npos);
-  EXPECT_NE(refusal("while true do end").find("mine.lua:1: it does not end"), std::string::npos);
+  EXPECT_NE(refusal("while true do end").find("mine.lua:1: it does not terminate"),
+            std::string::npos);
 }
 
 }  // namespace

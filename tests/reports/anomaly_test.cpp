@@ -47,7 +47,8 @@ p2                 |-write 2-|
 p1                              |-read 1-|
 )");
   EXPECT_EQ(anomaly.shape, Shape::stale_read) << told(anomaly);
-  EXPECT_NE(told(anomaly).find("and was told 1.\nWrite 2"), std::string::npos) << told(anomaly);
+  EXPECT_NE(told(anomaly).find("read 1 from the register (line 3).\nWrite 2"), std::string::npos)
+      << told(anomaly);
 }
 
 TEST(Anomaly, AStaleReadOfTheInitialValue) {
@@ -74,7 +75,7 @@ p0  |-write 1-|
 p2              |-read 7-|
 )");
   EXPECT_EQ(anomaly.shape, Shape::phantom_value) << told(anomaly);
-  EXPECT_NE(told(anomaly).find("Nobody ever wrote 7"), std::string::npos) << told(anomaly);
+  EXPECT_NE(told(anomaly).find("No client ever wrote 7"), std::string::npos) << told(anomaly);
 }
 
 TEST(Anomaly, AFailedWriteThatWasSeen) {
@@ -146,7 +147,7 @@ p2                         |-read 1-|
 )",
                                                 3);
   EXPECT_EQ(anomaly.shape, Shape::lost_write) << told(anomaly);
-  EXPECT_NE(told(anomaly).find("n1 and n2 all gave older values"), std::string::npos)
+  EXPECT_NE(told(anomaly).find("n1 and n2 all returned older values"), std::string::npos)
       << told(anomaly);
 }
 
@@ -159,7 +160,7 @@ p3                                    |-read 1-|
 )",
                                                3);
   EXPECT_EQ(others.shape, Shape::stale_read) << told(others);
-  EXPECT_NE(told(others).find("n2 and n3 gave older values: the write may be lost"),
+  EXPECT_NE(told(others).find("n2 and n3 returned older values, so the write may have been lost"),
             std::string::npos)
       << told(others);
   const Anomaly seen = recognised_with_nodes(R"(
@@ -204,7 +205,8 @@ p1               |-read 7-|
 p2                           |-write 7--x
 )");
   EXPECT_EQ(anomaly.shape, Shape::phantom_value) << told(anomaly);
-  EXPECT_NE(told(anomaly).find("By then nobody had written 7"), std::string::npos) << told(anomaly);
+  EXPECT_NE(told(anomaly).find("At that point, no client had written 7"), std::string::npos)
+      << told(anomaly);
 }
 
 TEST(Anomaly, AFirstReadMayShowTheInitialValue) {
@@ -253,10 +255,11 @@ TEST(Anomaly, TwoHeldOneLock) {
       "p1                      |--acquire \"b\"--|\n";
   const Anomaly mutex = recognised_lock("mutex", drawing);
   EXPECT_EQ(mutex.shape, Shape::held_by_two);
-  EXPECT_NE(told(mutex).find("If \"a\" and \"b\" are two locks"), std::string::npos) << told(mutex);
+  EXPECT_NE(told(mutex).find("If \"a\" and \"b\" are different locks"), std::string::npos)
+      << told(mutex);
   const Anomaly owned = recognised_lock("reentrant-lock", drawing);
   EXPECT_EQ(owned.shape, Shape::held_by_two);
-  EXPECT_EQ(told(owned).find("two locks"), std::string::npos) << "there they are owners";
+  EXPECT_EQ(told(owned).find("different locks"), std::string::npos) << "there they are owners";
   const Anomaly released = recognised_lock("mutex", drawing + "p2               |--release--|\n");
   EXPECT_EQ(released.shape, Shape::unexplained);
 }

@@ -30,7 +30,7 @@ Verdict broken() {
   Verdict verdict;
   verdict.checker = "bank";
   verdict.validity = Validity::invalid;
-  verdict.reasons = {"3 of 663 reads show balances that cannot be"};
+  verdict.reasons = {"3 of 663 reads returned impossible balances"};
   verdict.evidence = evidence;
   return verdict;
 }
@@ -40,23 +40,24 @@ TEST(BankStory, TellsTheFirstTheWorstAndTheLast) {
   Report report;
   report.verdicts = verdicts;
   report.validity = Validity::invalid;
-  EXPECT_EQ(lead(report), "A wrong total: 95 in all, 5 too little, as told by n2");
+  EXPECT_EQ(lead(report), "A wrong total: 95, which is 5 too little, returned by n2");
   EXPECT_EQ(story(report), R"(INVALID: bank
-A wrong total: 95 in all, 5 too little, as told by n2
+A wrong total: 95, which is 5 too little, returned by n2
 
-  First: process 4 asked n2 at 1.250 s (event 1250) and was told that the accounts hold 95 in all,
-  5 too little.
-  Worst: process 7 asked n5 at 2.500 s (event 2500) and was told that the accounts hold 130 in
-  all, 30 too much.
-  Last: process 9 asked n1 at 9.000 s (event 9000) and was told that account 0 holds -2.
+  First: process 4 read the balances from n2 at 1.250 s (event 1250) and found that the accounts
+  hold a total of 95, 5 too little.
+  Worst: process 7 read the balances from n5 at 2.500 s (event 2500) and found that the accounts
+  hold a total of 130, 30 too much.
+  Last: process 9 read the balances from n1 at 9.000 s (event 9000) and found that account 0 holds
+  -2.
 
 The operations that prove it
-  events    asked  answered  process  node  operation
-    1250  1.250 s   1.254 s        4  n2    read -> {"0":40,"1":55}
-    2500  2.500 s   2.504 s        7  n5    read -> {"0":40,"1":90}
-    9000  9.000 s   9.004 s        9  n1    read -> {"0":-2,"1":102}
-  All accounts hold 100 in all, in whatever order transfers happen. 3 of 663 reads found something
-  else.
+  events  invoked  completed  process  node  operation
+    1250  1.250 s    1.254 s        4  n2    read -> {"0":40,"1":55}
+    2500  2.500 s    2.504 s        7  n5    read -> {"0":40,"1":90}
+    9000  9.000 s    9.004 s        9  n1    read -> {"0":-2,"1":102}
+  The balances must add up to 100, whatever the order of the transfers. 3 of 663 reads returned
+  invalid balances.
 )");
 }
 
@@ -67,7 +68,7 @@ TEST(BankStory, AnOnlyOneIsToldOnce) {
   Verdict verdict = broken();
   verdict.evidence = evidence;
   const std::string text = story({nullptr, {}, {&verdict, 1}, Validity::invalid, 1});
-  EXPECT_NE(text.find("1 of 1 read found"), std::string::npos);
+  EXPECT_NE(text.find("1 of 1 read returned invalid balances"), std::string::npos);
   EXPECT_NE(text.find("First: "), std::string::npos);
   EXPECT_EQ(text.find("Worst: "), std::string::npos);
   EXPECT_EQ(text.find("Last: "), std::string::npos);

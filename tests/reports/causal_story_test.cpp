@@ -74,13 +74,13 @@ TEST(CausalStoryFaults, those_in_force_are_listed_before_the_operations) {
   const Report report{&run.record, operations, {&verdict, 1}, verdict.validity, 1};
   const std::string text = story(report);
   const auto faults = text.find(
-      "\nFaults in force at that time\n"
+      "\nActive faults at that time\n"
       "  #1 n5 was down (killed) from 2.800 s to 4.900 s (n5: 1 process ended)\n"
       "  #2 partition-leader from 3.210 s to 6.000 s");
   ASSERT_NE(faults, std::string::npos) << text;
   EXPECT_LT(faults, text.find("The operations that prove it"));
   run.record.faults.clear();
-  EXPECT_EQ(story(report).find("Faults"), std::string::npos);
+  EXPECT_EQ(story(report).find("Active faults"), std::string::npos);
 }
 
 // What a story draws is a drawing of the same contradiction.
@@ -111,7 +111,7 @@ TEST(CausalStoryJson, carries_links_and_cycle) {
   const Value& last = value.find("links")->as_list()[2];
   EXPECT_EQ(last.find("reason")->as_string(), "conflict-order");
   EXPECT_EQ(last.find("words")->as_string(),
-            "#3 returned what #1 wrote, although #2, another write of the key, was before it");
+            "#3 returned what #1 wrote, although #2, another write to the key, preceded it");
   EXPECT_EQ(last.find("premise")->to_string(), "[1]");
 }
 

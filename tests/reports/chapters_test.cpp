@@ -82,9 +82,9 @@ TEST(Chapters, ALossIsToldByWhoWasShownTheElement) {
   EXPECT_EQ(chapter.headline, "7 of 9 acknowledged elements are lost");
   EXPECT_EQ(chapter.when, "the first at 1.100 s");
   ASSERT_EQ(chapter.steps.size(), 4u);
-  EXPECT_TRUE(chapter.steps[1].text.ends_with("and was shown it.")) << chapter.steps[1].text;
-  EXPECT_TRUE(chapter.steps[2].text.starts_with("In the end process 2 asked n2"));
-  EXPECT_TRUE(chapter.steps[2].text.ends_with("and was not shown it."));
+  EXPECT_TRUE(chapter.steps[1].text.ends_with("and saw it.")) << chapter.steps[1].text;
+  EXPECT_TRUE(chapter.steps[2].text.starts_with("In the end process 2 invoked a read on n2"));
+  EXPECT_TRUE(chapter.steps[2].text.ends_with("and did not see it."));
   EXPECT_TRUE(chapter.steps[3].text.starts_with("Of those lost all 7 were acknowledged by n1"));
 }
 

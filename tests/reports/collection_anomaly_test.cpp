@@ -33,7 +33,7 @@ TEST(CollectionAnomaly, a_lost_append) {
   EXPECT_EQ(is.text,
             "An acknowledged element is missing\n"
             "Append 2 was acknowledged (process 0, line 1).\n"
-            "After that, process 1 asked (line 2) for read and was told [1,3], without 2.\n");
+            "After that, process 1 invoked read (line 2) and got [1,3], without 2.\n");
 }
 
 TEST(CollectionAnomaly, a_read_from_the_past) {
@@ -129,8 +129,7 @@ TEST(CollectionAnomaly, other_objects_are_told_as_they_are) {
                        "p0  |--add 1--|\n"
                        "p1                 |--read 3--|\n");
   EXPECT_EQ(is.shape, Shape::unexplained);
-  EXPECT_NE(is.text.find("Process 1 asked (line 2) to read and was told 3."), std::string::npos)
-      << is.text;
+  EXPECT_NE(is.text.find("Process 1 read 3 (line 2)."), std::string::npos) << is.text;
 }
 
 }  // namespace

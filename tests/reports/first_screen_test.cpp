@@ -25,16 +25,16 @@ A stale read: key 17, answered by n2
 
   Write 38 was acknowledged by n2 at 2.904 s (process 0, event 1).
   Write 41 was acknowledged by n4 at 3.912 s (process 3, event 3).
-  0.213 s later, process 7 asked n2 at 4.125 s (event 4) to read key 17 and was told 38.
-  Whoever asks after write 41 was acknowledged must be told 41 or something newer.
+  0.213 s later, process 7 read 38 from key 17 on n2 at 4.125 s (event 4).
+  A read that starts after write 41 was acknowledged must return 41 or a later value.
 
-  in force     #1 n5 was down (killed) from 2.800 s to 4.900 s (n5: 1 process ended)
+  active fault #1 n5 was down (killed) from 2.800 s to 4.900 s (n5: 1 process ended)
                #2 partition-leader from 3.210 s to 6.000 s: n2 | n1 n3 n4 n5; the leader alone
                from its peers, in reach of every client (1203 packets dropped on 8 of 8 links)
   run          raft_kv, workload register, 5 nodes, 10 clients, 10.000 s on local, seed 4711,
                planted: raft-stale-read-from-old-leader
   operations   6: 4 ok, 1 failed, 1 unknown
-  faults       3 struck, 2 took effect: 1 kill-one and 1 partition-leader
+  faults       3 injected, 2 took effect: 1 kill-one and 1 partition-leader
 
   page         faultrig show runs/0007-raft_kv
   again        faultrig run raft_kv --seed 4711
@@ -48,7 +48,7 @@ TEST(FirstScreen, of_a_valid_run_names_what_was_checked) {
   Report report = run.report();
   report.validity = Validity::valid;
   const std::string text = screen_of(report);
-  EXPECT_TRUE(text.starts_with("VALID  Nothing wrong was seen in ")) << text;
+  EXPECT_TRUE(text.starts_with("VALID  No anomalies found in ")) << text;
   EXPECT_NE(text.find("checks       linearizable and activity"), std::string::npos) << text;
 }
 

@@ -33,7 +33,7 @@ TEST(OperationWords, NoTimesAreInventedAndPlacesAreThoseOfTheFile) {
             "  10, 11  worker-a  write 1\n"
             "  12, 13         5  read -> nil\n");
   EXPECT_EQ(fate_of(operations[0]).text, "Write 1 was acknowledged (process worker-a, line 11).");
-  EXPECT_EQ(asking(operations[1]), "process 5 asked (line 12)");
+  EXPECT_EQ(asking(operations[1], "invoked a read"), "process 5 invoked a read (line 12)");
   EXPECT_EQ(later_words(operations[0], operations[1]), "after that");
 }
 
@@ -55,7 +55,7 @@ TEST(OperationWords, LongValuesAreCutAndTheirPlaceIsNamed) {
   operations[0].output = Value();
   const std::string table = table_of(operations);
   EXPECT_LT(table.size(), 600u);
-  EXPECT_NE(table.find("stands whole in the history, at these lines"), std::string::npos) << table;
+  EXPECT_NE(table.find("has them in full at these lines"), std::string::npos) << table;
   EXPECT_EQ(drawn_case("check", operations), "");
 }
 

@@ -45,10 +45,10 @@ TEST(PageCausal, AnAnswerWithoutItsQuestion) {
   }
   EXPECT_TRUE(story.steps.back().text.starts_with("Process 2 read nothing from key 1"));
   ASSERT_EQ(story.certain.size(), 1u);
-  EXPECT_EQ(story.certain[0].text,
-            "Step 1 came before step 5: 2 read what 1 wrote; process 1 did 2, then 3; 4 read what "
-            "3 wrote; process 2 did 4, then 5. So that read must show 1 or something newer, not "
-            "nothing.");
+  EXPECT_EQ(
+      story.certain[0].text,
+      "Step 1 came before step 5: 2 read what 1 wrote; process 1 did 2, then 3; 4 read what 3 "
+      "wrote; process 2 did 4, then 5. So that read must return 1 or a later value, not nothing.");
   EXPECT_EQ(story.impossible, story.operations.back().invoked_at);
   EXPECT_EQ(page.missed(), 1u);
   const std::string drawn = drawings_of(page.report, story).front();
@@ -77,7 +77,7 @@ TEST(PageCausal, HeadlinesSpeakOfClients) {
       {"check causal\np0  |-write 1-||-write 2-|\np1                           |-read 2-||-read "
        "1-|\n",
        "A client saw 2, and later 1 again"},
-      {"check causal\np0  |-read 7-|\n", "A client saw 7, which nobody wrote"}};
+      {"check causal\np0  |-read 7-|\n", "A client saw 7, which was never written"}};
   for (const auto& [drawing, headline] : cases) {
     EXPECT_EQ(CausalPage(drawing).story.headline, headline) << drawing;
   }

@@ -72,20 +72,21 @@ TEST(PropertiesStoryOfARun, names_nodes_times_and_faults_in_force) {
   const LostRun run;
   const std::string text = story(run.report());
   const std::string expected = R"(INVALID: total-queue
-  - lost: key 17, 7 was acknowledged and never came out, and then the queue was found empty
+  - lost: key 17, 7 was acknowledged and never dequeued, and then the queue was found empty
 
-Faults in force at that time
+Active faults at that time
   #1 n5 was down (killed) from 2.800 s to 4.900 s (n5: 1 process ended)
   #2 partition-leader from 3.210 s to 6.000 s: n2 | n1 n3 n4 n5; the leader alone from its
      peers, in reach of every client (1203 packets dropped on 8 of 8 links)
 
 The operations that prove it
-  events    asked  answered  process  node  operation
-    0, 1  3.900 s   3.904 s        0  n2    enqueue 7
-    2, 3  4.500 s   4.510 s        3  n4    dequeue -> nil
-  Nobody removed it, so it must be there in the end, in whatever order the rest happened.
+  events  invoked  completed  process  node  operation
+    0, 1  3.900 s    3.904 s        0  n2    enqueue 7
+    2, 3  4.500 s    4.510 s        3  n4    dequeue -> nil
+  No client removed it, so it must be present at the end, whatever the order of the other
+  operations.
 
-Drawn, to paste into a test file
+As a timeline that you can paste into a test file
 
 check total-queue
 p0  |--enqueue 7--|
@@ -116,7 +117,7 @@ TEST(PropertiesStoryOfARun, tells_what_lost_elements_have_in_common) {
       "100 of 101 acknowledged elements are lost\n"
       "\n"
       "  Add 0 was acknowledged by n2 at 3.310 s (process 0, event 1).\n"
-      "  Process 9 asked n1 at 7.000 s (event 202) and was not shown it.\n"
+      "  Process 9 invoked a read on n1 at 7.000 s (event 202) and did not see it.\n"
       "  Of those lost all 100 were acknowledged by n2 (90) and n3 (10) between 3.310 s and 5.290 "
       "s.\n";
   EXPECT_EQ(text.substr(0, expected.size()), expected);

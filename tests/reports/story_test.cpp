@@ -19,24 +19,25 @@ A stale read: key 17, answered by n2
 
   Write 38 was acknowledged by n2 at 2.904 s (process 0, event 1).
   Write 41 was acknowledged by n4 at 3.912 s (process 3, event 3).
-  0.213 s later, process 7 asked n2 at 4.125 s (event 4) to read key 17 and was told 38.
-  Whoever asks after write 41 was acknowledged must be told 41 or something newer.
+  0.213 s later, process 7 read 38 from key 17 on n2 at 4.125 s (event 4).
+  A read that starts after write 41 was acknowledged must return 41 or a later value.
 
-Faults in force at that time
+Active faults at that time
   #1 n5 was down (killed) from 2.800 s to 4.900 s (n5: 1 process ended)
   #2 partition-leader from 3.210 s to 6.000 s: n2 | n1 n3 n4 n5; the leader alone from its
      peers, in reach of every client (1203 packets dropped on 8 of 8 links)
-     n2, which gave the impossible answer, had been cut off for 0.915 s when it was asked.
+     n2, which returned the impossible response, had been cut off for 0.915 s when the request was
+     sent.
 
 The operations that prove it
-  events    asked  answered  process  node  operation
-    0, 1  2.900 s   2.904 s        0  n2    write 38
-    2, 3  3.908 s   3.912 s        3  n4    write 41
-    4, 5  4.125 s   4.126 s        7  n2    read -> 38
-  No order of these 3 operations gives these answers. Leave out any one of them, and the rest has
-  an order.
+  events  invoked  completed  process  node  operation
+    0, 1  2.900 s    2.904 s        0  n2    write 38
+    2, 3  3.908 s    3.912 s        3  n4    write 41
+    4, 5  4.125 s    4.126 s        7  n2    read -> 38
+  No order of these 3 operations explains these responses. If any one of them is removed, the rest
+  can be ordered.
 
-Drawn, to paste into a test file
+As a timeline that you can paste into a test file
 
 check linearizable model=cas-register
 p0  |--write 38--|
@@ -45,13 +46,13 @@ p7                                    |--read 38--|
 ----
 invalid
 
-Where every order gets stuck
-  The longest order that works has 2 of 6 operations; the register holds 41 then. None of these
-  can come next:
+Where the search gets stuck
+  The longest legal order has 2 of 6 operations; the register holds 41 then. None of these can
+  come next:
     read -> 38 (process 7 on n2, event 4): the register holds 41, the read returned 38
 
-Planted on purpose in this run: raft-stale-read-from-old-leader.
-Repeat with: faultrig run raft_kv --bug raft-stale-read-from-old-leader --seed 4711
+Bugs planted in this run: raft-stale-read-from-old-leader.
+Reproduce with: faultrig run raft_kv --bug raft-stale-read-from-old-leader --seed 4711
 )");
 }
 
@@ -61,8 +62,8 @@ TEST(Story, WorksOnAHistoryAlone) {
   report.record = nullptr;
   const std::string text = story(report);
   EXPECT_NE(text.find("A stale read: key 17, answered by n2"), std::string::npos);
-  EXPECT_EQ(text.find("Faults"), std::string::npos);
-  EXPECT_EQ(text.find("Repeat"), std::string::npos);
+  EXPECT_EQ(text.find("Active faults"), std::string::npos);
+  EXPECT_EQ(text.find("Reproduce"), std::string::npos);
 }
 
 TEST(Story, AFaultWithoutEffectWasNotInForce) {
@@ -72,7 +73,7 @@ TEST(Story, AFaultWithoutEffectWasNotInForce) {
   EXPECT_NE(text.find("#2 partition-leader from"), std::string::npos);
   EXPECT_EQ(text.find("n5 was down"), std::string::npos) << text;
   run.record.faults[1].took_effect = false;
-  EXPECT_NE(story(run.report()).find("No fault was in force at that time."), std::string::npos);
+  EXPECT_NE(story(run.report()).find("No fault was active at that time."), std::string::npos);
 }
 
 // A replay spells its cuts out; the story still knows a node that they cut off.
@@ -115,13 +116,13 @@ TEST(Story, SaysOnlyWhatTheFaultDidToTheNodeThatAnswered) {
   EXPECT_TRUE(
       says(told_with("power", "power-one", "n2", 4), "had been started again 0.125 s before"));
   EXPECT_TRUE(says(told_with("power", "power-one", "n2", 6), "n2 was without power from"));
-  EXPECT_FALSE(says(told_with("clock", "clock-jump", "n2", 6), "impossible answer, had"));
+  EXPECT_FALSE(says(told_with("clock", "clock-jump", "n2", 6), "impossible response, had"));
   EXPECT_TRUE(says(told_with("pause", "pause-one", "n2", 4), "had woken up 0.125 s before"));
   for (const char* kind : {"partition-bridge", "partition-majorities-ring", "partition-clients"}) {
-    EXPECT_FALSE(says(told_with("partition", kind, "n2", 6), "impossible answer")) << kind;
+    EXPECT_FALSE(says(told_with("partition", kind, "n2", 6), "impossible response")) << kind;
   }
-  EXPECT_FALSE(says(told_with("packet", "packet-loss", "n2", 4), "impossible answer"));
-  EXPECT_FALSE(says(told_with("partition", "partition-one", "n3", 6), "impossible answer"));
+  EXPECT_FALSE(says(told_with("packet", "packet-loss", "n2", 4), "impossible response"));
+  EXPECT_FALSE(says(told_with("partition", "partition-one", "n3", 6), "impossible response"));
 }
 
 // Two writes seen in both orders: none of the shapes that have a name.
@@ -140,17 +141,17 @@ TEST(Story, AnImpossibleOrderWithoutANameIsStillToldInWords) {
   auto& proof = std::get<NotLinearizable>(run.verdicts[0].evidence);
   proof.core = core;
   EXPECT_EQ(lead(run.report()),
-            "No order of 6 operations gives the answers that clients got: key 17");
+            "No order of 6 operations explains the responses that clients received: key 17");
   const std::string text = story(run.report());
   const std::string told = R"(INVALID: linearizable
-No order of 6 operations gives the answers that clients got: key 17
+No order of 6 operations explains the responses that clients received: key 17
 
   Write 1 was acknowledged by n1 at 3.500 s (process 0, event 10).
   Write 2 was sent to n2 at 3.010 s (event 1) by process 1, and its outcome is unknown.
-  Process 2 asked n3 at 3.100 s (event 2) to read and was told 1.
-  Process 3 asked n4 at 3.110 s (event 3) to read and was told 2.
-  Process 2 asked n3 at 3.200 s (event 6) to read and was told 2.
-  Process 3 asked n4 at 3.210 s (event 7) to read and was told 1.
+  Process 2 read 1 from n3 at 3.100 s (event 2).
+  Process 3 read 2 from n4 at 3.110 s (event 3).
+  Process 2 read 2 from n3 at 3.200 s (event 6).
+  Process 3 read 1 from n4 at 3.210 s (event 7).
 
 )";
   EXPECT_EQ(text.substr(0, told.size()), told);
@@ -174,7 +175,7 @@ TEST(Story, UnknownGivesItsReasonsAndValidOneLine) {
   EXPECT_EQ(story({nullptr, {}, verdicts, Validity::unknown, 2}),
             "UNKNOWN: activity\n  - no read ever succeeded\n");
   EXPECT_EQ(story({nullptr, {}, {}, Validity::valid, 0}),
-            "VALID: nothing wrong was seen in 0 answered operations.\n");
+            "VALID: no anomalies found in 0 answered operations.\n");
 }
 
 TEST(Lead, IsWhatEndedTheRunEarly) {
@@ -193,9 +194,10 @@ TEST(Lead, IsWhatEndedTheRunEarly) {
   EXPECT_EQ(recovery_words(run.record),
             "healed at 10.450 s; not measured further: the run was interrupted");
   run.record.environment_error =
-      "cannot get the target ready: node n1 ended by itself (exit 1); the last lines of "
-      "nodes/n1/log.txt:\n  no such file";
-  EXPECT_EQ(lead(report), "Cannot get the target ready: node n1 ended by itself (exit 1)");
+      "cannot get the target ready: node n1 exited unexpectedly (exit 1); the last lines of "
+      "nodes/n1/log.txt:\n"
+      "  no such file";
+  EXPECT_EQ(lead(report), "Cannot get the target ready: node n1 exited unexpectedly (exit 1)");
 }
 
 TEST(Lead, IsAViolationEvenWhenTheRunWasCutShort) {
@@ -217,20 +219,21 @@ TEST(Summary, SaysWhatHappenedWhatWasDoneAndHowToRepeatIt) {
                read                  2       0       0                 2
                write                 2       0       1                 2
   errors       1 x timed-out: no answer within 1000 ms
-  faults       3 struck, 2 took effect
-    #1    2.800 s to 4.900 s     kill-one n5 (n5: 1 process ended); ok meanwhile: 2 read, 2 write
+  faults       3 injected, 2 took effect
+    #1    2.800 s to 4.900 s     kill-one n5 (n5: 1 process ended); ok during the fault: 2 read, 2
+                                write
     #2    3.210 s to 6.000 s     partition-leader n2 | n1 n3 n4 n5; the leader alone from its
                                 peers, in reach of every client (1203 packets dropped on 8 of 8
-                                links); ok meanwhile: 2 read, 1 write
+                                links); ok during the fault: 2 read, 1 write
     #3    7.000 s to 7.200 s     NO EFFECT partition-majorities-ring ring n4 n1 n3 n2 n5: every
                                 node hears a majority, no two the same (no packet was dropped on
-                                10 links); ok meanwhile: nothing
-  recovery     healed at 10.450 s; every link whole 0.150 s later; first success 0.450 s after
+                                10 links); ok during the fault: nothing
+  recovery     healed at 10.450 s; all links restored 0.150 s later; first success 0.450 s after
                healing
   files        runs/0007-raft_kv/report.html
                runs/0007-raft_kv/story.txt
                runs/0007-raft_kv/history.jsonl
-  repeat       faultrig run raft_kv --bug raft-stale-read-from-old-leader --seed 4711
+  reproduce    faultrig run raft_kv --bug raft-stale-read-from-old-leader --seed 4711
 )");
 }
 
@@ -272,8 +275,10 @@ TEST(Errors, AreToldWhereTooLittleSucceeded) {
   run.verdicts = {unknown};
   Report report{nullptr, run.operations, run.verdicts, Validity::unknown, 2};
   EXPECT_EQ(story(report),
-            "UNKNOWN: activity\n  - no cas succeeded\n\n"
-            "Why operations failed or stayed unknown\n"
+            "UNKNOWN: activity\n"
+            "  - no cas succeeded\n"
+            "\n"
+            "Why operations failed or had an unknown outcome\n"
             "  1 x timed-out: no answer within 1000 ms\n");
 }
 

@@ -41,7 +41,7 @@ TEST(TransactionWords, LeaveOutWhatTheAnomalyIsNotAbout) {
   anomaly.writer = 0;
   EXPECT_EQ(member_words(anomaly, 0), "T1: read key 3 -> [1,3]");
   EXPECT_EQ(member_words(anomaly, 1), "T2: ..., read key 3 -> [1 ... 7,8]");
-  EXPECT_EQ(parting_words(anomaly), "In place 2 T2 read 2 and T1 read 3.");
+  EXPECT_EQ(parting_words(anomaly), "At position 2, T2 read 2 and T1 read 3.");
   anomaly.key = 4;
   EXPECT_EQ(parting_words(anomaly), "");
 }

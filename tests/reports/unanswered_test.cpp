@@ -22,9 +22,9 @@ TEST(Advice, a_missing_operation_is_named_whatever_faults_did_to_others_of_its_k
   std::vector<Operation> operations(20, failed_with("cas", "not-sent: connection refused"));
   operations.push_back(read);
   operations.push_back(failed_with("cas", "not-supported: what is cas?"));
-  EXPECT_TRUE(advises(operations, "lacks = [\"cas\"]")) << advice_on_failures(operations);
+  EXPECT_TRUE(advises(operations, "unsupported = [\"cas\"]")) << advice_on_failures(operations);
   operations.push_back(make_operation(0, "cas", {}, {}, Outcome::ok, 1, 2, "n1"));
-  EXPECT_FALSE(advises(operations, "lacks =")) << "one node of several knows it";
+  EXPECT_FALSE(advises(operations, "unsupported =")) << "one node of several knows it";
 }
 
 TEST(Advice, goes_by_the_most_frequent_error_of_what_never_succeeded) {

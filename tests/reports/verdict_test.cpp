@@ -38,7 +38,7 @@ TEST(VerdictJson, TellsTheStoryWithItsOperations) {
   const Value& chapter = value.find("story")->as_list().at(0);
   EXPECT_EQ(chapter.string_or("headline", ""), value.string_or("headline", "?"));
   const Value& step = chapter.find("steps")->as_list().at(2);
-  EXPECT_TRUE(step.string_or("text", "").ends_with("was told 38."));
+  EXPECT_TRUE(step.string_or("text", "").ends_with("read 38 from key 17"));
   EXPECT_EQ(step.find("operations")->to_string(), "[4]");
   EXPECT_EQ(chapter.find("in_force")->as_list().size(), 2u);
 }
@@ -86,7 +86,7 @@ TEST(TerminalSummary, TheHeadlineCountsAnswersAndSecondsWithAnUpdate) {
   report.validity = Validity::valid;
   run.verdicts[1].statistics.emplace_back(seconds_with_update, "7 of 10");
   EXPECT_TRUE(terminal_summary(report, false)
-                  .starts_with("VALID  Nothing wrong was seen in 5 answered operations; updates "
+                  .starts_with("VALID  No anomalies found in 5 answered operations; updates "
                                "succeeded in 7 of 10 s."));
   const Value value = parse_json(verdict_json(report));
   EXPECT_EQ(value.integer_or("answered_operations", -1), 5);

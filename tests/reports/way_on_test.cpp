@@ -50,7 +50,7 @@ TEST(WayOn, requests_that_time_out_without_a_fault_are_told) {
   run.record.faults.clear();
   ASSERT_EQ(remarks_on_valid(run.report()).size(), 2u);
   EXPECT_EQ(remarks_on_valid(run.report()).front(),
-            "1 of 2 requests `read` timed out, and nothing was broken on purpose");
+            "1 of 2 requests `read` timed out, although no fault was injected");
 }
 
 }  // namespace

@@ -80,7 +80,7 @@ async function pageOfNewer(name, files) {
   const page = join(folder, `${name}.html`);
   const done = spawnSync(program, ["check", "--html", page, folderOfRun], { encoding: "utf8" });
   assert.equal(done.status, 254);
-  assert.match(done.stderr, /format 9 is newer than what this faultrig knows \(1\)/);
+  assert.match(done.stderr, /format 9 is newer than this faultrig supports \(1\)/);
   return page;
 }
 
@@ -90,9 +90,9 @@ for (const [name, files] of [["newer-record", ["run.json"]], ["newer-verdict", [
     assert.equal(await page.textContent("h1"), "UNKNOWN");
     assert.match(await page.textContent("header .lead"), /^Not judged\. .* newer faultrig/);
     const story = await page.textContent(".story");
-    assert.ok(story.includes(`File ${files[0]}: format 9 is newer than what this faultrig knows (1)`), story);
+    assert.ok(story.includes(`File ${files[0]}: format 9 is newer than this faultrig supports (1)`), story);
     assert.match(story, /is shown below\. Nobody has judged it/);
-    assert.doesNotMatch(await page.innerText("main"), /\bVALID\b|nothing wrong/);
+    assert.doesNotMatch(await page.innerText("main"), /\bVALID\b|[Nn]o anomalies found/);
     await page.keyboard.press("0");
     await page.waitForFunction(() => document.querySelector(".operations tbody tr") !== null);
     assert.deepEqual(troubles, []);
@@ -107,7 +107,7 @@ test("of a history of a newer faultrig nothing is shown", async () => {
   assert.match(story, /File run\.json: format 9 is newer/);
   assert.match(story, /Nothing of it can be shown with certainty/);
   assert.equal(await page.locator("#explorer, canvas").count(), 0);
-  assert.doesNotMatch(await page.innerText("main"), /\bVALID\b|no operations|nothing wrong/);
+  assert.doesNotMatch(await page.innerText("main"), /\bVALID\b|no operations|[Nn]o anomalies found/);
   assert.deepEqual(troubles, []);
 });
 

@@ -18,14 +18,14 @@ const kinds = [
   { what: /nodes disagree on key/, target: "causal_kv", bug: "bcast-no-retry" },
   { what: /acknowledged elements are lost/, target: "crdt_store", bug: "crdt-ack-before-store", flags: [...faults, "--workload", "set"] },
   { what: /Write skew/, target: "mvcc_kv", bug: "mvcc-write-skew", flags: faults },
-  { what: /two orders/i, target: "mvcc_kv", bug: "mvcc-half-commit", flags: ["--duration", "10s", "--seed", "11"] },
+  { what: /(two|incompatible) orders/i, target: "mvcc_kv", bug: "mvcc-half-commit", flags: ["--duration", "10s", "--seed", "11"] },
   { what: /Reordered: key/, target: "message_queue", bug: "mq-ack-before-replicate", flags: ["--seed", "7"] },
   { what: /nodes still disagreed/, target: "dynamo", bug: "dynamo-merkle-hash-key-only", hasNoOperations: true },
   { what: /have executed different commands/, target: "paxos_kv", bug: "paxos-accept-below-promise", flags: ["--seed", "47"], hasNoOperations: true },
   { what: /Late holder/, target: "lock_service", bug: "lock-token-not-checked" },
 ];
 
-const parts = ["What was promised", "What happened", "Why that is certain", "What was in force", "Could it be a false alarm?", "What it resembles", "See it again"];
+const parts = ["The guarantee", "What happened", "Why this is a violation", "Active faults", "Could it be a false alarm?", "Likely cause", "Reproduce it"];
 
 async function isOnFirstScreen(page, titles) {
   for (const title of titles) {
@@ -83,10 +83,10 @@ test("a history of another tool with lost elements", async (context) => {
   const file = pageOfHistory("lost", events, "--checker", "set-full");
   const { page, troubles } = await open(file);
   assert.match(await page.textContent("header"), /21 of 300 acknowledged elements are lost/);
-  await isOnFirstScreen(page, ["What was promised", "What happened", "Why that is certain", "Could it be a false alarm?", "What it resembles"]);
+  await isOnFirstScreen(page, ["The guarantee", "What happened", "Why this is a violation", "Could it be a false alarm?", "Likely cause"]);
   if (!hasBundle(file)) return context.skip("without a bundler nothing lights up");
   assert.deepEqual((await strays(page)).strays, []);
-  await page.getByRole("link", { name: "Nobody removed them" }).hover();
+  await page.getByRole("link", { name: "No client removed them" }).hover();
   const marks = page.locator("svg a[data-mark=lost]");
   assert.equal(await page.locator("svg a.lit[data-mark=lost]").count(), await marks.count(), "a line on all losses lights them all");
   await marks.last().click();

@@ -23,7 +23,7 @@ let troubles;
 before(async () => ({ page, troubles } = await open(file)));
 
 test("the first screen says what broke, when, why it is certain and how to see it again", async () => {
-  for (const words of ["What was promised", "What happened", "Why that is certain", "What was in force", "See it again", "Could it be a false alarm?"]) {
+  for (const words of ["The guarantee", "What happened", "Why this is a violation", "Active faults", "Reproduce it", "Could it be a false alarm?"]) {
     const box = await page.getByText(words, { exact: true }).first().boundingBox();
     assert.ok(box && box.y + box.height < 800, `${words} is on the first screen`);
   }
@@ -179,7 +179,7 @@ test("axe finds nothing, in light and in dark colours", async () => {
 test("a phone shows it without scrolling sideways", async () => {
   await page.setViewportSize({ width: 360, height: 740 });
   assert.ok((await page.evaluate(() => document.documentElement.scrollWidth)) <= 360);
-  const box = await page.getByText("Why that is certain").first().boundingBox();
+  const box = await page.getByText("Why this is a violation").first().boundingBox();
   const top = await page.evaluate(() => scrollY);
   assert.ok(box.y + top < 740, "it is on the first screen");
 });
@@ -215,7 +215,7 @@ test("a causal violation is told in steps, and the drawing has a row for each", 
   const rows = await page.locator("figure:has(.tie) >> nth=0 >> svg.wide a[data-op]").evaluateAll((all) => all.map((each) => each.dataset.op));
   assert.deepEqual(rows, steps);
   assert.ok(await page.locator("figure .tie.missed").count(), "what was missed has an arrow");
-  for (const words of ["Why that is certain", "What was in force", "See it again"]) {
+  for (const words of ["Why this is a violation", "Active faults", "Reproduce it"]) {
     const box = await page.getByText(words, { exact: true }).first().boundingBox();
     assert.ok(box.y + box.height < 800, `${words} is on the first screen`);
   }
@@ -271,7 +271,7 @@ test("what the tested system said is only ever text", async () => {
 
 test("the page of a suite has the same form, and leads to the pages of its runs", async () => {
   const { page, troubles } = await open(pageOfSuite(4));
-  assert.match(await page.textContent("header"), /ANOMALY[^]*2 anomalies, 2 passed/);
+  assert.match(await page.textContent("header"), /INVALID[^]*2 invalid, 2 valid/);
   await page.keyboard.press("n");
   assert.equal(await page.evaluate(() => document.activeElement.closest("section[data-entry]") !== null), true);
   await page.keyboard.press("/");

@@ -142,13 +142,13 @@ class LincheckTable {
     if (cell.empty() || cell.starts_with("Thread ") || cell.starts_with("STATE:")) return;
     const std::size_t open = cell.find('('), close = cell.find("): ");
     if (open == 0 || close == cell.npos || open > close) {
-      throw HistoryError(source_, line,
-                         fmt::format("a cell of Lincheck's table of results reads `poll(): 1`, and "
-                                     "this one reads `{}`",
-                                     shown(cell, 60)));
+      throw HistoryError(
+          source_, line,
+          fmt::format("expected a Lincheck result such as `poll(): 1`, but found `{}`",
+                      shown(cell, 60)));
     }
     if (calls_.size() == max_lincheck_calls) {
-      throw HistoryError(source_, line, "a table of Lincheck may have at most 1,000 operations");
+      throw HistoryError(source_, line, "a Lincheck table may have at most 1,000 operations");
     }
     LincheckCall call{part_, thread, line, std::string(cell.substr(0, open)), {}, {}, {}};
     for (const auto text : split_outside_brackets(cell.substr(open + 1, close - open - 1), ',')) {

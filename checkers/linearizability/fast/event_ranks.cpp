@@ -33,7 +33,7 @@ void check(const CollectionOperation& operation, std::size_t position) {
 
 EventRanks rank_events(std::span<const CollectionOperation> operations) {
   if (operations.size() > most_operations) {
-    throw std::invalid_argument(fmt::format("{} operations, but at most {} can be judged",
+    throw std::invalid_argument(fmt::format("{} operations, but at most {} can be checked",
                                             operations.size(), most_operations));
   }
   std::vector<RankedEvent> events;

@@ -65,10 +65,10 @@ TEST(CausalChecker, names_every_broken_guarantee_the_weakest_first) {
   EXPECT_EQ(verdict.validity, Validity::invalid);
   ASSERT_EQ(verdict.reasons.size(), 3u);
   EXPECT_EQ(verdict.reasons[0],
-            "read your writes is broken: `[1] read -> 1` of process 0 (line 1) returned an older "
-            "value than `[1] write 2` of process 0 (line 1), which was in its past");
-  EXPECT_TRUE(verdict.reasons[1].starts_with("monotonic writes are broken: "));
-  EXPECT_EQ(verdict.reasons[2], "so causal consistency is broken");
+            "read your writes is violated: `[1] read -> 1` of process 0 (line 1) returned an older "
+            "value than `[1] write 2` of process 0 (line 1), which causally precedes it");
+  EXPECT_TRUE(verdict.reasons[1].starts_with("monotonic writes are violated: "));
+  EXPECT_EQ(verdict.reasons[2], "so causal consistency is violated");
   EXPECT_EQ(statistic(verdict, "read-your-writes"), "broken");
   EXPECT_EQ(statistic(verdict, "monotonic-reads"), "broken (not promised)");
   EXPECT_EQ(statistic(verdict, "monotonic-writes"), "broken");
@@ -113,7 +113,7 @@ TEST(CausalChecker, a_spent_budget_is_unknown_and_says_so) {
     // Read atomicity costs no more than reading the history, and is broken here: so is what has it.
     if (!implies(level, CausalLevel::read_atomic)) {
       EXPECT_EQ(little.validity, Validity::unknown) << to_string(level);
-      EXPECT_NE(little.reasons.front().find("budget was spent"), std::string::npos);
+      EXPECT_NE(little.reasons.front().find("budget ran out"), std::string::npos);
     }
   }
   const Verdict memory = make_causal_checker()->check(history, {.bytes = 1000});

@@ -208,7 +208,7 @@ TEST(ForeignJsonLines, are_told_from_ours) {
   const std::string ours =
       "{\"index\":0,\"time\":1,\"type\":\"invoke\",\"process\":0,\"f\":\"read\"}\n"
       "{\"index\":2,\"time\":3,\"type\":\"ok\",\"process\":0,\"f\":\"read\"}\n";
-  EXPECT_NE(refused(ours).find("h:2: index 2 where 1 was due"), std::string::npos);
+  EXPECT_NE(refused(ours).find("h:2: found index 2 where 1 was expected"), std::string::npos);
   // Its processes have numbers.
   const std::string named =
       "{\"index\":0,\"time\":1,\"type\":\"invoke\",\"process\":\"a\",\"f\":\"read\"}\n"

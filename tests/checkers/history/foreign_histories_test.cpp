@@ -120,7 +120,7 @@ TEST(ForeignHistory, what_breaks_the_contract_is_refused_with_line_and_rule) {
   EXPECT_NE(refusal_of(std::string_view("\x7f"
                                         "ELF\0\0",
                                         6))
-                .find("this is a program, and no history"),
+                .find("this is a program, not a history"),
             std::string::npos);
 }
 

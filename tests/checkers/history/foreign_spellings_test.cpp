@@ -248,7 +248,7 @@ TEST(ForeignDoubts, fields_for_people_change_no_verdict) {
 TEST(ForeignDoubts, a_read_whose_answer_was_not_found) {
   const std::string write = R"({"client":1,"op":"write","value":1,"start":1,"end":2})";
   EXPECT_TRUE(has(suppositions_in(write + R"({"client":2,"op":"read","blob":1,"start":3,"end":4})"),
-                  "no completed read says what it returned: if it stands in \"blob\""));
+                  "no completed read says what it returned: if it is in \"blob\""));
   const std::string one_of_two = write + R"({"client":2,"op":"read","value":1,"start":3,"end":4}
                  {"client":2,"op":"read","start":5,"end":6})";
   EXPECT_TRUE(has(suppositions_in(one_of_two), "line 2 completes does not say"));
@@ -276,7 +276,7 @@ TEST(ForeignDoubts, one_time_and_a_duration) {
               {"client":1,"op":"write","value":2,"time":)" +
            std::to_string(time) + R"(,"latency":30})";
   };
-  EXPECT_TRUE(has(suppositions_in(with_second_at(200)), "call it start or end"));
+  EXPECT_TRUE(has(suppositions_in(with_second_at(200)), "rename the field to start or end"));
   EXPECT_TRUE(suppositions_in(with_second_at(120)).empty()) << "else the client does two at once";
 }
 

@@ -54,14 +54,15 @@ TEST(History, names_both_lines_of_a_broken_contract) {
   const Event write = event(0, EventType::invoke, 3, "write", 1);
   EXPECT_EQ(refusal_of({write, event(1, EventType::invoke, 3, "read")}),
             "h.jsonl:2: process 3 invoked read while its write of line 1 is still in flight");
-  EXPECT_EQ(refusal_of({write, event(1, EventType::ok, 3, "read")}),
-            "h.jsonl:2: process 3 completed read, but in flight is its write of line 1");
+  EXPECT_EQ(
+      refusal_of({write, event(1, EventType::ok, 3, "read")}),
+      "h.jsonl:2: process 3 completed read, but the operation in flight is its write of line 1");
   EXPECT_EQ(refusal_of({event(0, EventType::ok, 3, "read")}),
             "h.jsonl:1: process 3 completed read (ok) with nothing in flight");
   EXPECT_EQ(refusal_of({write, event(1, EventType::info, 3, "write"),
                         event(2, EventType::invoke, 3, "read")}),
             "h.jsonl:3: process 3 invoked read after its info on line 2; a process whose operation "
-            "ended in info never acts again");
+            "ended in info cannot invoke another");
   EXPECT_EQ(refusal_of({write, event(1, EventType::info, 3, "write"),
                         event(2, EventType::ok, 3, "write")}),
             "h.jsonl:3: process 3 completed write (ok) with nothing in flight; its last operation "
@@ -71,8 +72,8 @@ TEST(History, names_both_lines_of_a_broken_contract) {
 TEST(History, checks_order_key_and_names) {
   const Event write = event(0, EventType::invoke, 3, "write", 1);
   EXPECT_EQ(refusal_of({write, event(2, EventType::ok, 3, "write")}),
-            "h.jsonl:3: index 2 where 1 was due after line 1; indices count 0, 1, 2 ... without "
-            "gaps");
+            "h.jsonl:3: found index 2 where 1 was expected after line 1; indices must be 0, 1, 2 "
+            "... without gaps");
   Event early = event(1, EventType::ok, 3, "write");
   early.time = Time(-5);
   EXPECT_EQ(refusal_of({write, early}), "h.jsonl:2: time goes back from 0 ns on line 1 to -5 ns");
@@ -81,7 +82,7 @@ TEST(History, checks_order_key_and_names) {
   EXPECT_EQ(refusal_of({write, keyed}),
             "h.jsonl:2: process 3 completed write with key 7, but line 1 invoked it with no key");
   EXPECT_EQ(refusal_of({event(0, EventType::invoke, -1, "write")}),
-            "h.jsonl:1: process -1; a process is a number from 0");
+            "h.jsonl:1: process -1 is not valid; a process must be a non-negative integer");
   EXPECT_EQ(refusal_of({event(0, EventType::invoke, 0, "")}),
             "h.jsonl:1: process 0: f, the kind of operation, is empty");
 }

@@ -72,7 +72,7 @@ TEST(JepsenLog, the_console_and_its_file_among_everything_else) {
 TEST(JepsenLog, refuses_what_is_no_operation_and_survives_a_cut_off_end) {
   const std::string invocation = "0\t:invoke\t:read\tnil\n";
   EXPECT_NE(why_not(invocation + "0\t:okay\t:read\t1\n").find("h:2:"), std::string::npos);
-  EXPECT_NE(why_not(invocation + "0\t:ok\t:read\t[1\n").find("h:2: the value is no EDN"),
+  EXPECT_NE(why_not(invocation + "0\t:ok\t:read\t[1\n").find("h:2: the value is not valid EDN"),
             std::string::npos);
   for (const char* end : {"0\t:ok\t:read\t[1", "0\t:ok\t:re", "0\t:o"}) {
     const AnyHistory torn = read_any_history(invocation + end, "h");

@@ -112,15 +112,15 @@ TEST(JsonLines, only_the_last_line_may_be_cut_off) {
 
 TEST(JsonLines, names_the_line_and_the_rule) {
   EXPECT_EQ(refused_line(std::string(two_lines) + std::string(two_lines)),
-            "history.jsonl:3: index 0 where 2 was due after line 2; indices count 0, 1, 2 ... "
-            "without gaps");
-  EXPECT_EQ(refused_line("[1]\n"), "history.jsonl:1: an event is a JSON object, not list");
+            "history.jsonl:3: found index 0 where 2 was expected after line 2; indices must be 0, "
+            "1, 2 ... without gaps");
+  EXPECT_EQ(refused_line("[1]\n"), "history.jsonl:1: an event must be a JSON object, not list");
   EXPECT_EQ(refused_line(R"({"index":"0","time":1})"
                          "\n"),
             "history.jsonl:1: \"index\" is string, not an integer: \"0\"");
   EXPECT_EQ(refused_line(R"({"index":0,"time":1,"type":"done"})"
                          "\n"),
-            "history.jsonl:1: type \"done\"; known are invoke, ok, fail and info");
+            "history.jsonl:1: type \"done\" is not valid; expected invoke, ok, fail or info");
   EXPECT_EQ(refused_line(R"({"index":0,"time":1,"type":"ok","process":1.5})"
                          "\n"),
             "history.jsonl:1: \"process\" is real, not an integer: 1.5");

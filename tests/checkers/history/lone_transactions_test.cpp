@@ -22,7 +22,7 @@ TEST(LoneTransactions, a_completion_began_when_its_process_was_free) {
   EXPECT_GT(operations[2].invoked_at, operations[0].completed_at);
   ASSERT_EQ(read.warnings.size(), 2U);
   EXPECT_NE(read.warnings[0].find("h:1: no invocation"), std::string::npos) << read.warnings[0];
-  EXPECT_NE(read.warnings[1].find("h:2: this event is told once more"), std::string::npos);
+  EXPECT_NE(read.warnings[1].find("h:2: this event is a duplicate"), std::string::npos);
 }
 
 TEST(LoneTransactions, one_that_never_ended_is_unknown) {

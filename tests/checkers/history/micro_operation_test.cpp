@@ -22,15 +22,15 @@ TEST(MicroOperation, an_answer_repeats_the_request_and_fills_in_what_was_read) {
 
 TEST(MicroOperation, whatever_else_comes_back_is_no_answer) {
   EXPECT_EQ(wrong(R"([["r",1,null],["w",2,3]])", R"([["r",1,5]])"),
-            "2 reads and writes were asked for, and 1 answered");
+            "2 reads and writes were requested, but the response has 1");
   EXPECT_EQ(wrong(R"([["r",1,null]])", R"([["r",2,5]])"),
-            R"(["r",1,null] was asked for, and ["r",2,5] answered)");
+            R"(["r",1,null] was requested, but the response has ["r",2,5])");
   EXPECT_NE(wrong(R"([["r",1,null]])", R"([["w",1,5]])"), "") << "another kind";
   EXPECT_NE(wrong(R"([["w",1,4]])", R"([["w",1,5]])"), "") << "another value";
   EXPECT_NE(wrong(R"([["r",1,null]])", "[5]"), "");
   EXPECT_NE(wrong(R"([["r",1,null]])", "true"), "");
   EXPECT_EQ(wrong(R"([["r",1,null]])", "null"),
-            "the answer is nil and tells nothing of what was read");
+            "the response is nil and does not show what was read");
 }
 
 }  // namespace

@@ -75,12 +75,12 @@ TEST(SessionHistory, what_is_none_is_refused_with_its_line) {
   expect("r(1,5,0,3)\nr(1,5,0)\n", "h:2");
   expect("r 1 5\nr 1\n", "h:2");
   expect("r 1 5\nq 1 5\n", "`r key value`");
-  expect("[x:=5]\n[x=5]\n", "`x=5` is none of");
-  expect("[x:=5\n", "stands in brackets");
-  expect(R"([[{"events":[{"Read":5}]}]])", "in transaction 1 is no event");
-  expect(R"([[{"events":[]},{"event":[]}]])", "transaction 2 is no map");
+  expect("[x:=5]\n[x=5]\n", "`x=5` does not have the form");
+  expect("[x:=5\n", "must be in brackets");
+  expect(R"([[{"events":[{"Read":5}]}]])", "in transaction 1 is not a valid event");
+  expect(R"([[{"events":[]},{"event":[]}]])", "transaction 2 is not a map");
   expect(R"([[{"events":[)", "not JSON");
-  expect("hello\n", "no sessions");
+  expect("hello\n", "expected sessions");
 }
 
 std::string eight_bytes(std::uint64_t number) {
@@ -115,7 +115,7 @@ TEST(SessionHistory, nothing_is_said_of_real_time) {
             Validity::valid);
   const IsolationAnswer strict = judged(kept, strict_serializable);
   EXPECT_EQ(strict[strict_serializable], Validity::unknown);
-  EXPECT_NE(strict.why_unknown.find("nothing of real time"), std::string::npos);
+  EXPECT_NE(strict.why_unknown.find("no real-time order"), std::string::npos);
   const std::string broken = "w 1 5\n---\nr 1 0\n";  // one session
   EXPECT_EQ(judged(broken, strict_serializable)[strict_serializable], Validity::invalid);
   EXPECT_EQ(judged(broken, strong_session_serializable)[strong_session_serializable],

@@ -71,16 +71,17 @@ TEST(Timeline, says_what_is_wrong_and_where) {
   EXPECT_EQ(error_of("p0 |--write 1\n"),
             "case.txt:1: column 4: this bar has no end; | is ok, ? unknown, --x failed");
   EXPECT_EQ(error_of("\n-- |--write 1--|\n"),
-            "case.txt:2: a row starts with its process, as in p3");
+            "case.txt:2: a row must start with its process, as in p3");
   EXPECT_EQ(error_of("p0 |--write 1--? |--read 1--|\n"),
             "case.txt:1: column 18: process 0 acts again after an operation with unknown outcome; "
             "give the next one a row and number of its own");
   EXPECT_EQ(error_of("p0 |--write one--|\n"),
-            "case.txt:1: \"one\" is no value; values are JSON, or nil");
+            "case.txt:1: \"one\" is not a valid value; use JSON or nil");
   EXPECT_EQ(error_of("p0 |--write 1--|\np0    |--read 1--|\n"),
             "case.txt:2: process 0 invoked read while its write of line 1 is still in flight");
   EXPECT_EQ(error_of("p0 |-----|\n"), "case.txt:1: column 4: this bar has no label");
-  EXPECT_EQ(error_of("p0 --write 1--|\n"), "case.txt:1: column 4: a bar starts with |, not with -");
+  EXPECT_EQ(error_of("p0 --write 1--|\n"),
+            "case.txt:1: column 4: a bar must start with |, not with -");
 }
 
 TEST(Timeline, damaged_drawings_are_read_or_refused) {

@@ -122,7 +122,7 @@ TEST(WrappedKinds, elle_shows_transactions_in_any_order) {
       "{:type :ok, :f :txn, :value [[:r 9 [1]]], :process 6, :time 950, :index 32}\n";
   EXPECT_EQ(all_told("```\n" + whole + "```\n" + explained).size(), 3U) << "beside the history";
   const std::string why = refusal_for(with(explained, "[[:r 9 [1]]]", "[[:r 9 [1 ...]] ...]"));
-  EXPECT_NE(why.find("h:3: `...` stands for something that was left out"), why.npos) << why;
+  EXPECT_NE(why.find("h:3: `...` marks omitted data"), why.npos) << why;
   EXPECT_NE(why.find("history.edn"), why.npos) << why;
 }
 
@@ -170,7 +170,7 @@ TEST(WrappedKinds, one_history_in_parts_is_one_and_doubt_is_refused) {
   EXPECT_EQ(all_told(fence + indexed_start + fence + "and then\n" + fence + indexed_end + fence),
             usual);
   const auto is_doubted = [](const std::string& text) {
-    return refusal_for(text).find("another history may begin here") != std::string::npos;
+    return refusal_for(text).find("whether a second history begins here") != std::string::npos;
   };
   for (const std::string& events : {line_events, edn_events, json_events}) {
     std::string both;
@@ -231,7 +231,7 @@ TEST(WrappedKinds, what_is_no_history_is_called_by_its_name) {
       {"{:w {:valid? false, :anomalies {:G1c [{:type :ok, :process 0, :f :txn}]}}, :valid? false}",
        "Jepsen's result"},
       {"{\"valid?\": false}", "Jepsen's result"},
-      {"<!DOCTYPE html><title>Porcupine</title>", "Porcupine drew"},
+      {"<!DOCTYPE html><title>Porcupine</title>", "Porcupine visualization"},
       {"<html><body>hello</body></html>", "a web page"},
       {"package main\n\nfunc main() {\n}\n", "source code in Go"},
       {"INFO [2021-04-13 23:32:29,000] jepsen test runner - jepsen.core Running test:\n",
@@ -239,9 +239,9 @@ TEST(WrappedKinds, what_is_no_history_is_called_by_its_name) {
       {"= Invalid execution results =\n| Thread 1 | Thread 2 |\n| offer(1) | poll() |\n",
        "Lincheck"},
       {"\x89PNG\r\n\x1A\n", "a picture"},
-      {"{\"validity\": \"valid\", \"headline\": \"x\"}", "a verdict of faultrig's"},
-      {"Hello {world}, it said :ok to me.\n", "looks like no history"},
-      {"\n \n", "looks like no history"},
+      {"{\"validity\": \"valid\", \"headline\": \"x\"}", "a faultrig verdict"},
+      {"Hello {world}, it said :ok to me.\n", "does not look like a history"},
+      {"\n \n", "does not look like a history"},
   };
   for (const auto& [text, name] : others) {
     EXPECT_NE(refusal_for(text).find(name), std::string::npos) << text << "\n" << refusal_for(text);

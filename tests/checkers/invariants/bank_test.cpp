@@ -27,7 +27,7 @@ TEST(Bank, every_read_has_the_total) {
       "p2                                                                                  |--read "
       "{\"a\":8,\"b\":1}--|\n");
   EXPECT_EQ(verdict.validity, Validity::invalid);
-  EXPECT_EQ(verdict.reasons, std::vector<std::string>{"3 of 4 reads show balances that cannot be"});
+  EXPECT_EQ(verdict.reasons, std::vector<std::string>{"3 of 4 reads returned impossible balances"});
   const BrokenBank& evidence = evidence_of(verdict);
   EXPECT_EQ(evidence.total, 10);
   EXPECT_EQ(evidence.reads, 4);

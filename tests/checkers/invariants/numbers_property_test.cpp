@@ -103,7 +103,7 @@ TEST(Counter, sums_that_64_bits_do_not_hold_are_left_open) {
   const Verdict verdict = make_counter_bounds_checker()->check(history_of(operations), {});
   EXPECT_EQ(verdict.validity, Validity::unknown);
   ASSERT_EQ(verdict.reasons.size(), 1u);
-  EXPECT_NE(verdict.reasons[0].find("more than 64 bits hold"), std::string::npos);
+  EXPECT_NE(verdict.reasons[0].find("overflow 64 bits"), std::string::npos);
 }
 
 // --- ids ---
@@ -251,7 +251,7 @@ TEST(LongFork, past_its_budget_the_verdict_is_unknown) {
       make_long_fork_checker()->check(history_of(fork_history(options, 1, 1)), budget);
   EXPECT_EQ(verdict.validity, Validity::unknown);
   ASSERT_EQ(verdict.reasons.size(), 1u);
-  EXPECT_TRUE(verdict.reasons[0].starts_with("the budget ended after ")) << verdict.reasons[0];
+  EXPECT_TRUE(verdict.reasons[0].starts_with("the budget ran out after ")) << verdict.reasons[0];
 }
 
 }  // namespace

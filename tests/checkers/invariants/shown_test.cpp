@@ -44,12 +44,13 @@ TEST(Shown, OneOperationIsAnExample) {
   EXPECT_EQ(missing_in_turn({"write 1"}), "");
   EXPECT_EQ(missing_in_turn({"read nil"}), "");
   EXPECT_EQ(missing_in("p0 |--write 1--| |--write 2--x\n"), "");
-  EXPECT_EQ(missing_in_turn({"generate => 17"}), "a single id cannot have been given out twice");
+  EXPECT_EQ(missing_in_turn({"generate => 17"}),
+            "only one ID was issued, so uniqueness was not tested");
   EXPECT_EQ(missing_in_turn({"generate => 17", "generate => 18"}), "");
 }
 
 TEST(Shown, WritesThatNobodyLookedAtShowNothing) {
-  const std::string unseen = "no answer tells what became of anything that was written";
+  const std::string unseen = "no response shows whether any write took effect";
   EXPECT_EQ(missing_in_turn({"write 1", "write 2"}), unseen);
   EXPECT_EQ(missing_in_turn({"add 1", "add 2"}), unseen);
   EXPECT_EQ(missing_in_turn({"enqueue 1", "enqueue 2"}), unseen);
@@ -61,7 +62,7 @@ TEST(Shown, WritesThatNobodyLookedAtShowNothing) {
 
 TEST(Shown, AnswersWithNothingToTellOfShowNothing) {
   EXPECT_EQ(missing_in_turn({"read nil", "read nil"}),
-            "nothing was written: 2 answers showed only what was there at first");
+            "nothing was written: 2 responses showed only the initial state");
   EXPECT_NE(missing_in_turn({"dequeue => nil", "dequeue => nil"}), "");
   EXPECT_NE(missing_in_turn({"txn [[\"r\",1,null]] => [[\"r\",1,null]]",
                              "txn [[\"r\",2,null]] => [[\"r\",2,null]]"}),
@@ -75,7 +76,7 @@ TEST(Shown, ManyAnswersWithoutATraceOfAWriteShowNothing) {
     reads.insert(reads.begin(), write);
     return missing_in_turn(reads);
   };
-  const std::string nothing = "none of 10 answers showed anything that was written";
+  const std::string nothing = "none of 10 responses showed any written value";
   EXPECT_EQ(after("write 1", many("read nil")), nothing);
   EXPECT_EQ(after("write 1", many("read nil", 9)), "");
   EXPECT_EQ(after("add 1", many("read []")), nothing);
@@ -96,7 +97,7 @@ TEST(Shown, ATransactionMustSeeTheWriteOfAnother) {
     return missing_in_turn(
         many("txn [" + write + R"(,["r",1,null]] => [)" + write + R"(,["r",1,)" + read + "]]"));
   };
-  const std::string nothing = "none of 10 answers showed anything that was written";
+  const std::string nothing = "none of 10 responses showed any written value";
   EXPECT_EQ(repeated(R"(["w",1,5])", "0"), nothing);
   EXPECT_EQ(repeated(R"(["w",1,5])", "5"), nothing);
   EXPECT_EQ(repeated(R"(["append",1,5])", "[5]"), nothing);

@@ -105,12 +105,12 @@ TEST(LinearizabilityChecker, a_spent_budget_is_unknown_and_says_how_far_it_came)
   const Verdict steps = checker->check(history, {.steps = 300});
   ASSERT_EQ(steps.validity, Validity::unknown);
   ASSERT_EQ(steps.reasons.size(), 1U);
-  EXPECT_NE(steps.reasons[0].find("the step budget was spent"), std::string::npos)
+  EXPECT_NE(steps.reasons[0].find("the step budget ran out"), std::string::npos)
       << steps.reasons[0];
   EXPECT_NE(steps.reasons[0].find("the longest order found explains"), std::string::npos);
   const Verdict memory = checker->check(history, {.bytes = 20'000});
   ASSERT_EQ(memory.validity, Validity::unknown);
-  EXPECT_NE(memory.reasons[0].find("the memory budget was spent"), std::string::npos)
+  EXPECT_NE(memory.reasons[0].find("the memory budget ran out"), std::string::npos)
       << memory.reasons[0];
 }
 
@@ -220,7 +220,7 @@ TEST(LinearizabilityChecker, no_budget_is_exceeded_for_the_sake_of_a_story) {
   ASSERT_EQ(verdict.validity, Validity::unknown);
   EXPECT_LT(steps_of(verdict), 700'000U);
   // What makes it hard, with figures.
-  EXPECT_NE(verdict.reasons.front().find("25 were busy at once"), std::string::npos)
+  EXPECT_NE(verdict.reasons.front().find("25 were active at once"), std::string::npos)
       << verdict.reasons.front();
 }
 
@@ -233,7 +233,7 @@ TEST(LinearizabilityChecker, ends_when_asked_to_stop) {
         make_linearizability_checker(model, 0, {.stop = somebody.get_token()})->check(history, {});
     ASSERT_EQ(verdict.validity, Validity::unknown);
     ASSERT_EQ(verdict.reasons.size(), 2U);
-    EXPECT_NE(verdict.reasons[0].find("undecided, the time was up"), std::string::npos)
+    EXPECT_NE(verdict.reasons[0].find("undecided, the time limit was reached"), std::string::npos)
         << verdict.reasons[0];
   }
 }
@@ -264,19 +264,19 @@ TEST(LinearizabilityChecker, answers_that_fit_no_request_are_told_as_such) {
                                 "multi-register", Value());
   ASSERT_EQ(verdict.validity, Validity::unknown);
   EXPECT_EQ(verdict.reasons.at(0),
-            "the history: the transaction of process 0 (line 1) was answered with something else "
-            "(line 1): 2 reads and writes were asked for, and 1 answered");
+            "the history: the transaction of process 0 (line 1) got a response that does not match "
+            "its request (line 1): 2 reads and writes were requested, but the response has 1");
 }
 
 TEST(LinearizabilityChecker, what_the_model_does_not_know_is_unknown_but_hides_no_anomaly) {
   const Verdict unknown = judge("p0 |--[1] add 3--| |--[2] write 1--|\n");
   EXPECT_EQ(unknown.validity, Validity::unknown);
   EXPECT_EQ(unknown.reasons.at(0),
-            "key 1: a cas-register has read, write and cas, no add (line 1)");
+            "key 1: a cas-register supports read, write and cas, but not add (line 1)");
   const Verdict plain = judge("p0 |--cas 1->2--|\n", "register");
   EXPECT_EQ(plain.reasons.at(0),
-            "the history: a register has read and write, no cas (line 1); the model cas-register "
-            "has it");
+            "the history: a register supports read and write, but not cas (line 1); use the model "
+            "cas-register");
   const Verdict malformed = judge("p0 |--cas 1--|\n");
   EXPECT_EQ(malformed.reasons.at(0), "the history: a cas takes [from, to], not 1 (line 1)");
   const Verdict both = judge("p0 |--[1] add 3--| |--[2] write 1--| |--[2] read 0--|\n");
@@ -299,8 +299,8 @@ TEST(LinearizabilityChecker, models_are_known_by_name) {
     FAIL();
   } catch (const std::invalid_argument& error) {
     EXPECT_TRUE(std::string(error.what())
-                    .starts_with("no model is called \"regster\"; known are register, "
-                                 "cas-register, kv-map"))
+                    .starts_with(
+                        "unknown model \"regster\"; the models are register, cas-register, kv-map"))
         << error.what();
   }
 }

@@ -149,7 +149,7 @@ TEST(OnlineRegister, names_the_key_and_stays_with_it) {
   EXPECT_EQ(checker->violation(), "");
   feed(EventType::ok, 1, "read", {});
   const std::string violation = checker->violation();
-  EXPECT_EQ(violation, "key \"a\": no order of its operations explains the answer of event 3");
+  EXPECT_EQ(violation, "key \"a\": no order of its operations explains the response at event 3");
   feed(EventType::invoke, 1, "read", {});
   feed(EventType::ok, 1, "read", 1);
   EXPECT_EQ(checker->violation(), violation);

@@ -75,8 +75,8 @@ TEST(RuleJudge, a_majority_must_have_said_it_before) {
   const NodeEvent second = event(3, "n2", "appended", {{"index", 1}});
   const NodeEvent commit = event(2, "n1", "committed", {{"index", 1}});
   EXPECT_EQ(broken_by(rule, simulated, {first, commit, second}),
-            "committed with index 1 at 0.002 s (n1), when only n1 had said `appended`, and 2 of 3 "
-            "should have");
+            "committed with index 1 at 0.002 s (n1), when only n1 had logged `appended`, and 2 of "
+            "3 should have");
   EXPECT_EQ(broken_by(rule, live, {first, commit, second}), "") << "it may have come in time";
   EXPECT_NE(broken_by(rule, live, {first, commit}), "");
   EXPECT_EQ(broken_by(rule, simulated, {first, second, commit}), "");
@@ -98,10 +98,9 @@ TEST(RuleJudge, half_of_the_others_make_a_majority_with_the_one_that_speaks) {
   const NodeEvent counted = event(2, "n1", "counted", {{"index", 1}});
   for (const auto& hearing : {simulated, live}) {
     EXPECT_EQ(broken_by(rule, hearing, {appended("n2"), counted}), "");
-    EXPECT_EQ(
-        broken_by(rule, hearing, {appended("n1"), counted}),
-        "counted with index 1 at 0.002 s (n1), when only n1 had said `appended`, and 1 of the "
-        "others should have");
+    EXPECT_EQ(broken_by(rule, hearing, {appended("n1"), counted}),
+              "counted with index 1 at 0.002 s (n1), when only n1 had logged `appended`, and 1 of "
+              "the others should have");
   }
 }
 
@@ -113,9 +112,9 @@ TEST(RuleJudge, all_whom_the_event_names_must_have_spoken) {
   };
   for (const auto& hearing : {simulated, live}) {
     EXPECT_EQ(broken_by(rule, hearing, {agreed("n1"), agreed("n2"), decided({"n1", "n2"})}), "");
-    EXPECT_EQ(broken_by(rule, hearing, {agreed("n1"), decided({"n1", "n2"})}),
-              "decided with id 7 at 0.002 s (n3), when only n1 had said `agreed`, and n2 should "
-              "have");
+    EXPECT_EQ(
+        broken_by(rule, hearing, {agreed("n1"), decided({"n1", "n2"})}),
+        "decided with id 7 at 0.002 s (n3), when only n1 had logged `agreed`, and n2 should have");
     EXPECT_EQ(broken_by(rule, hearing, {agreed("n1"), event(2, "n3", "decided", {{"id", 7}})}), "")
         << "it names nobody";
   }
@@ -279,9 +278,9 @@ TEST(RuleJudge, where_a_pattern_finds_nothing_is_told) {
   RuleJudge::Hearing hearing = live;
   hearing.patterns = {{"elected", "target.toml:12"}};
   EXPECT_EQ(judge_of("elected: one node per term", hearing, {}).not_judged(),
-            std::vector<std::string>{"rule `elected: one node per term` was not tried: no node "
-                                     "logged `elected`; the pattern of `elected` (target.toml:12) "
-                                     "is in no line of their logs"});
+            std::vector<std::string>{
+                "rule `elected: one node per term` was not tried: no node logged `elected`; the "
+                "pattern of `elected` (target.toml:12) matches no line of their logs"});
 }
 
 // The stupid twin: all pairs of events.

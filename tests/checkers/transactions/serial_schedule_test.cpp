@@ -76,7 +76,8 @@ TEST(SerialSchedule, leaves_open_what_the_budget_does_not_allow_to_say) {
   const IsolationAnswer answer = judge_isolation(history, {.steps = 1000}, {}, asked);
   EXPECT_EQ(answer[asked], Validity::unknown);
   EXPECT_NE(answer.why_unknown.find("budget"), std::string::npos) << answer.why_unknown;
-  EXPECT_NE(answer.why_unknown.find("what helps"), std::string::npos) << answer.why_unknown;
+  EXPECT_NE(answer.why_unknown.find("try fewer clients on one key"), std::string::npos)
+      << answer.why_unknown;
 }
 
 // A thousand clients that mostly write a few hot keys blindly, each in its own time.
