@@ -140,7 +140,8 @@ void add_check(CLI::App& app, Selected& selected) {
       "cas-register");
   add(check, "--checker", flags.checker, "NAME",
       "Use a property checker instead of a model (see faultrig list checkers)");
-  check->add_option("--promise", flags.promise)  // the old name of --consistency with --checker
+  check
+      ->add_option("--promise", flags.promise)  // the old name of --consistency with --checker
       ->check(CLI::IsMember({"linearizable", "eventual"}))
       ->group("");
   add(check, "--rules", flags.rules, "RULES",

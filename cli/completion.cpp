@@ -9,10 +9,10 @@
 #include "cli/commands.hpp"
 #include "harness/errors.hpp"
 #include "harness/faults/fault_catalog.hpp"
+#include "harness/plan/spellings.hpp"
 #include "runner/backend.hpp"
 #include "runner/bundled.hpp"
 #include "workloads/workload.hpp"
-#include "harness/plan/spellings.hpp"
 
 namespace faultrig {
 namespace {

@@ -11,13 +11,13 @@
 #include "cli/commands.hpp"
 #include "experiment/run_folder.hpp"
 #include "harness/errors.hpp"
+#include "harness/plan/spellings.hpp"
 #include "nemesis/nemesis.hpp"
 #include "reports/words.hpp"
 #include "runner/backend.hpp"
 #include "runner/bundled.hpp"
 #include "runner/output.hpp"
 #include "workloads/workload.hpp"
-#include "harness/plan/spellings.hpp"
 
 namespace faultrig {
 namespace {
@@ -65,7 +65,8 @@ void list_faults(const std::optional<std::string>& backend) {
       const std::string some = backend ? partial_obstacle(fault, *backend) : "";
       if (!some.empty()) say_entry(std::string(31, ' '), "but " + some);
     } else {
-      say_entry(fmt::format("  {:<28} ", fault.name), fmt::format("not on {}: {}", shown_backend(*backend), why));
+      say_entry(fmt::format("  {:<28} ", fault.name),
+                fmt::format("not on {}: {}", shown_backend(*backend), why));
     }
   }
 }

@@ -40,6 +40,11 @@ void ElectionWatch::take(const TraceEvent& event, Time now) {
       {},
       now,
       event.node};
+  const std::string scope = fmt::format("term {}{}", term->as_integer(),
+                                        group == nullptr ? "" : " of group " + value_words(*group));
+  violation_->headline = fmt::format("Two leaders in {}: {} and {}", scope, node, event.node);
+  const std::string words = "that it became leader in " + scope;
+  violation_->events = {{node, at, words}, {event.node, now, words}};
 }
 
 void ElectionWatch::note_in(RunRecord& record) {

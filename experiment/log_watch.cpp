@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "checkers/history/shown_text.hpp"
 #include "harness/store.hpp"
 #include "nemesis/triggers.hpp"
 
@@ -15,12 +16,14 @@ namespace {
 constexpr const char* says_ready = "^faultrig: ready$";
 constexpr const char* says_leader = "^faultrig: leader (\\d+)( \\(term\\))?$";
 constexpr const char* says_position = "^faultrig: position (\\d+)$";
+constexpr std::string_view agent_prefix = "faultrig: ";
 constexpr std::size_t max_line_bytes = 64 << 20;
 constexpr std::size_t backlog_bytes = 1 << 20;  // read_from returns no more at once
 
 }  // namespace
 
-LogWatch::LogWatch(const TargetManifest& manifest) {
+LogWatch::LogWatch(const TargetManifest& manifest)
+    : awaits_bootstrap_(!manifest.bootstrap.empty()) {
   if (!manifest.ready_command.empty()) {
     ready_.emplace(says_ready);
     waits_for_ = fmt::format("command {} did not succeed", manifest.ready_command.front());
@@ -49,11 +52,12 @@ void LogWatch::serve_triggers(const std::vector<std::string>& triggers) {
 }
 
 void LogWatch::follow(RunParts& parts, RunCallbacks& callbacks) {
-  if (!ready_ && !leader_ && !position_ && events_.empty()) return;
+  if (!awaits_bootstrap_ && !ready_ && !leader_ && !position_ && events_.empty()) return;
   for (const NodeName& node : parts.cluster.nodes()) {
     logs_[node].file = parts.folder->node(node) / "log.txt";
   }
-  if (ready_) {
+  first_node_ = parts.cluster.nodes().front();
+  if (ready_ || awaits_bootstrap_) {
     parts.not_ready = [this, &driver = parts.driver] {
       look(driver.now());
       return missing();
@@ -68,8 +72,13 @@ void LogWatch::follow(RunParts& parts, RunCallbacks& callbacks) {
 }
 
 std::optional<AwaitedNode> LogWatch::missing() const {
+  const auto awaited = [&](const NodeName& node, const std::string& what) {
+    const auto failure = last_failure_.find(node);
+    return AwaitedNode{node, what, failure == last_failure_.end() ? "" : failure->second};
+  };
+  if (awaits_bootstrap_) return awaited(first_node_, "did not finish bootstrap.command");
   for (const auto& [node, log] : logs_) {
-    if (!ready_nodes_.contains(node)) return AwaitedNode{node, waits_for_};
+    if (ready_ && !ready_nodes_.contains(node)) return awaited(node, waits_for_);
   }
   return std::nullopt;
 }
@@ -111,6 +120,16 @@ bool LogWatch::read_more(const NodeName& node, Log& log) {
 }
 
 void LogWatch::take(const NodeName& node, const std::string& line) {
+  // The output of a command is not something that the node logged, so no pattern may match it.
+  if (line.starts_with("faultrig: ready.command failed") ||
+      line.starts_with("faultrig: bootstrap.command failed")) {
+    last_failure_[node] = visible_line(line.substr(agent_prefix.size(), 1000));
+    return;
+  }
+  if (line == "faultrig: bootstrapped") {
+    awaits_bootstrap_ = false;
+    last_failure_.erase(node);
+  }
   if (ready_ && !ready_nodes_.contains(node) && ready_->is_in(line)) ready_nodes_.insert(node);
   if (!tell_) return;
   for (const auto& [name, expression] : events_) {

@@ -62,6 +62,9 @@ class LogWatch final : public RunObserver {
   std::string waits_for_;                        // in words, for whoever waits in vain
   std::map<NodeName, Log> logs_;
   std::set<NodeName> ready_nodes_;
+  bool awaits_bootstrap_ = false;
+  NodeName first_node_;                           // which runs `bootstrap.command`
+  std::map<NodeName, std::string> last_failure_;  // of that or of `ready.command`, with its output
   std::int64_t last_term_ = 0;
   Duration interval_ = std::chrono::milliseconds(100);
   Time next_look_{};  // on the clock of the run

@@ -208,7 +208,10 @@ void RuleWatch::note_in(RunRecord& record) {
       continue;
     }
     record.broken_invariants.push_back(
-        {std::move(property), broken.what, {}, broken.at, broken.node, 0});
+        {std::move(property), broken.what, {}, broken.at, broken.node, 0, false, broken.headline});
+    for (const ViolatingEvent& event : broken.events) {
+      record.broken_invariants.back().events.push_back({event.node, event.at, event.words});
+    }
   }
   record.rules =
       RulesRecord{names_, judge_.not_judged(), judge_.not_judged(RuleJudge::Lack::events)};

@@ -80,10 +80,20 @@ bool is_about_answer(const Value& broken) {
 }
 
 BrokenInvariant broken_invariant(const Value& value) {
-  return {value.string_or("property", ""), value.string_or("what", ""),
-          texts(value, "circumstances"),   instant_or_zero(value, "at"),
-          value.string_or("node", ""),     static_cast<std::uint64_t>(value.integer_or("step", 0)),
-          is_about_answer(value)};
+  std::vector<BrokenInvariant::LoggedEvent> events;
+  for (const Value& event : items(value, "events")) {
+    events.push_back(
+        {event.string_or("node", ""), instant_or_zero(event, "at"), event.string_or("words", "")});
+  }
+  return {value.string_or("property", ""),
+          value.string_or("what", ""),
+          texts(value, "circumstances"),
+          instant_or_zero(value, "at"),
+          value.string_or("node", ""),
+          static_cast<std::uint64_t>(value.integer_or("step", 0)),
+          is_about_answer(value),
+          value.string_or("headline", ""),
+          std::move(events)};
 }
 
 }  // namespace

@@ -167,6 +167,15 @@ NodeLife life_of(const TargetManifest& manifest, const NodePlace& place, const F
   return life;
 }
 
+void add_bootstrap(NodeLife& life, const TargetManifest& manifest,
+                   const std::vector<NodePlace>& places, const FillIn& fill_in) {
+  life.bootstrap = filled_in(manifest.bootstrap, fill_in);
+  if (life.bootstrap.empty() || !manifest.ready_when_port_accepts) return;
+  for (const NodePlace& place : places) {
+    life.awaited.push_back(fmt::format("{}:{}", place.address.ip, place.address.port));
+  }
+}
+
 // One program a node, whose command `make` says.
 using MakeCommand = std::function<void(NodeProgram&, const NodePlace&, const FillIn&)>;
 std::vector<NodeProgram> programs_by(const RunPlan& plan, const TargetManifest& manifest,
@@ -207,6 +216,7 @@ void live_through_runner(NodeProgram& program, const NodeLife& life, const fs::p
   };
   for (const NodeLife::Process& process : life.processes) mention(process.command);
   mention(life.setup);
+  mention(life.bootstrap);
   mention(life.ready);
   mention(life.leader);
   mention(life.position);
@@ -305,7 +315,9 @@ std::vector<NodeProgram> node_programs(const RunPlan& plan, const TargetManifest
       plan, manifest, places, programs,
       [&](NodeProgram& program, const NodePlace& place, const FillIn& fill_in) {
         if (has_life(manifest)) {
-          live_through_runner(program, life_of(manifest, place, fill_in), programs);
+          NodeLife life = life_of(manifest, place, fill_in);
+          if (place.name == places.front().name) add_bootstrap(life, manifest, places, fill_in);
+          live_through_runner(program, life, programs);
         } else {
           program.command = filled_in(manifest.command, fill_in);
         }
@@ -371,7 +383,7 @@ std::map<std::string, std::string> option_values(const RunPlan& plan,
 
 bool has_life(const TargetManifest& manifest) {
   return !manifest.processes.empty() || !manifest.files.empty() || !manifest.setup.empty() ||
-         manifest.user != 0 || !manifest.ready_command.empty() ||
+         manifest.user != 0 || !manifest.ready_command.empty() || !manifest.bootstrap.empty() ||
          !manifest.leader_command.empty() || !manifest.catch_up.command.empty();
 }
 

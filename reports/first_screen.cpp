@@ -176,12 +176,18 @@ std::string first_screen(const Report& report, const Story& told, const Screen& 
   const std::string verdict = painted(report.validity, screen.colour);
   if (report.validity == Validity::valid || told.chapters.empty()) {
     text.line(verdict + "  " + visible_line(told.lead));
+    if (!told.caveat.empty()) text.paragraph(told.caveat, 0);
     text.line("");
     text.entry("checks", names_of_checks(report));
   } else {
     text.line(verdict + ": " + visible_line(told.chapters.front().checker));
+    if (!told.caveat.empty()) text.paragraph(told.caveat, 0);
     text.paragraph(told.lead, 0);
     tell_chapter(told.chapters.front(), told.lead, text);
+    const std::string& pitfall = told.chapters.front().pitfall;
+    if (!pitfall.empty() && (report.record == nullptr || report.record->hints.empty())) {
+      text.entry("likely cause", pitfall);
+    }
     tell_others(report, told, text);
   }
   if (report.record != nullptr) text.entry("run", experiment_words(*report.record));

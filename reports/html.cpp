@@ -44,6 +44,9 @@ std::string banner(const Report& report, const Story& told) {
       fmt::format("<header class='{0}'><h1 class='{0}'>{1}</h1><div>\n<p class='lead'>{2}</p>\n",
                   css, report.is_running ? "RUNNING" : verdict_word(report.validity),
                   escape_markup(lead_words(report, told)));
+  if (!told.caveat.empty() && !report.is_running) {
+    text += "<p class='sign'>" + escape_markup(told.caveat) + "</p>\n";
+  }
   const BrokenInvariant* sign = first_sign(report);
   if (sign != nullptr && !told.chapters.empty() &&
       told.chapters.front().checker != checks::invariants) {

@@ -42,6 +42,7 @@ class Diagram {
       names.push_back(each.message->from);
       names.push_back(each.message->to);
     }
+    for (const BrokenInvariant::LoggedEvent& event : subject.events) names.push_back(event.node);
     std::erase(names, "");
     std::ranges::sort(names, is_before);
     names.erase(std::unique(names.begin(), names.end()), names.end());
@@ -62,7 +63,7 @@ class Diagram {
     if (choice_.left_out > 0) {
       bottom_ += line_height;
       put_text(out, words_from_, bottom_ - 2, "note",
-               fmt::format("and {} more related messages", counted(choice_.left_out, "message")));
+               fmt::format("{} not shown", counted(choice_.left_out, "more related message")));
     }
     return fmt::format(
         "<svg viewBox='0 0 {:.0f} {:.0f}' role='img' class='messages' aria-label='related "
@@ -72,12 +73,13 @@ class Diagram {
   }
 
  private:
-  enum class Kind { sending, arrival, loss, mark, end };
+  enum class Kind { sending, arrival, loss, mark, conflict, end };
   struct Moment {
     Time at;
     Kind kind;
     const ChosenMessage* message = nullptr;
     const ChosenMark* mark = nullptr;
+    const BrokenInvariant::LoggedEvent* event = nullptr;
     double y = 0;
   };
 
@@ -91,11 +93,19 @@ class Diagram {
           {arrived ? *message.arrived : message.sent, arrived ? Kind::arrival : Kind::loss, &each});
     }
     for (const ChosenMark& each : choice_.marks) {
-      if (lanes_.contains(each.mark->node)) {
+      const bool is_conflict = std::ranges::any_of(subject_.events, [&](const auto& event) {
+        return event.node == each.mark->node && event.at == each.mark->at &&
+               event.words.starts_with(each.mark->event);
+      });
+      if (lanes_.contains(each.mark->node) && !is_conflict) {
         moments_.push_back({each.mark->at, Kind::mark, nullptr, &each});
       }
     }
-    if (!broken_.empty()) moments_.push_back({subject_.until, Kind::end});
+    for (const BrokenInvariant::LoggedEvent& event : subject_.events) {
+      moments_.push_back({event.at, Kind::conflict, nullptr, nullptr, &event});
+    }
+    if (!broken_.empty() && subject_.events.empty())
+      moments_.push_back({subject_.until, Kind::end});
     // At one instant a node takes a message, notes what it does, and sends. What it sends is part
     // of the step that broke something.
     const auto order = [](const Moment& moment) {
@@ -103,6 +113,7 @@ class Diagram {
         case Kind::arrival:
           return 0;
         case Kind::mark:
+        case Kind::conflict:
           return 1;
         case Kind::sending:
         case Kind::loss:
@@ -184,14 +195,18 @@ class Diagram {
         put_text(out, words_from_, moment.y + 4, "label",
                  brief(moment.mark->mark->node + ": " + moment.mark->words, letters()));
         return;
+      case Kind::conflict:
       case Kind::end: {
         put_time(out, moment);
-        const auto lane = lanes_.find(subject_.node);
+        const BrokenInvariant::LoggedEvent* event = moment.event;
+        const auto lane = lanes_.find(event != nullptr ? event->node : subject_.node);
         if (lane != lanes_.end()) {
           put(out, "<path d='M{:.1f} {:.1f}l6 6l-6 6l-6 -6z' class='broken'/>\n", lane->second,
               moment.y - 6);
         }
-        put_text(out, words_from_, moment.y + 4, "label impossible", brief(broken_, letters()));
+        put_text(
+            out, words_from_, moment.y + 4, "label impossible",
+            brief(event != nullptr ? event->node + " logs " + event->words : broken_, letters()));
         return;
       }
     }
@@ -202,8 +217,8 @@ class Diagram {
     const bool arrived = moment.kind == Kind::arrival;
     const double from = lanes_.at(message.from), to = lanes_.at(message.to);
     const double begin = sent_at_.at(moment.message);
-    // One that does not arrive ends on its way.
-    const double end = arrived ? to : from + (to - from) * 0.6;
+    // One that does not arrive ends just short of its destination, away from other lanes.
+    const double end = arrived ? to : to - std::clamp((to - from) * 0.3, -12.0, 12.0);
     const bool is_own = message.from == subject_.node || message.to == subject_.node;
     put(out, "<g class='message{}{}'><title>{}</title>\n", arrived ? "" : " lost",
         is_own ? " own" : "",
@@ -257,7 +272,7 @@ class Diagram {
 
 std::string message_chart(const MessageChoice& choice, const MessageSubject& subject,
                           const std::string& broken) {
-  if (choice.messages.empty()) return "";
+  if (choice.messages.empty() && subject.events.empty()) return "";
   return Diagram(choice, subject, broken).draw();
 }
 

@@ -14,6 +14,7 @@
 
 #include "checkers/history/operation.hpp"
 #include "harness/run/message_log.hpp"
+#include "harness/run/run_record.hpp"
 
 namespace faultrig {
 
@@ -22,6 +23,7 @@ struct MessageSubject {
   std::string node;   // that it is about most: its messages are drawn before others
   Time until{};       // when it went wrong; what is later had no part in it
   std::vector<Operation> operations = {};
+  std::vector<BrokenInvariant::LoggedEvent> events = {};  // that conflict; always drawn
 };
 
 struct ChosenMessage {

@@ -17,7 +17,7 @@ constexpr std::size_t most_followed = 2;  // what was missed, and the answer tha
 constexpr Duration to_arrive = std::chrono::milliseconds(200);  // what was under way by then
 
 MessageSubject subject_of(const BrokenInvariant& broken) {
-  return {broken.what, broken.node, broken.at, {}};
+  return {broken.what, broken.node, broken.at, {}, broken.events};
 }
 
 // The operation whose answer cannot be, and those just before it.
@@ -44,17 +44,23 @@ std::string figure_of(const MessageLog& log, const MessageSubject& subject,
                       const std::string& caption, const std::string& broken) {
   const std::string chart = message_chart(choose_messages(log, subject), subject, broken);
   if (chart.empty()) return "";
-  const std::string legend = subject.node.empty() ? "" : ". Blue: messages of " + subject.node;
+  const bool has_legend = !subject.node.empty() && !log.messages().empty();
+  const std::string legend = has_legend ? ". Blue: messages to and from " + subject.node : "";
   return fmt::format("<figure><figcaption>{}</figcaption>\n{}</figure>\n",
                      escape_markup(shown(caption, longest_caption) + legend), chart);
 }
 
 std::string figure_of(const MessageLog& log, const BrokenInvariant& broken,
                       const Chapter& chapter) {
-  return figure_of(
-      log, subject_of(broken),
-      fmt::format("{} the nodes: {}", words_for_sign(broken, chapter), without_asides(broken.what)),
-      broken.property + " is violated");
+  // In the chapter about the violation, the headline already says what it is.
+  const std::string caption =
+      chapter.checker == checks::invariants
+          ? "What led to the violation"
+          : fmt::format("{} the nodes: {}", words_for_sign(broken, chapter),
+                        broken.headline.empty() ? without_asides(broken.what) : broken.headline);
+  const bool is_rule = broken.property.starts_with("rule `");
+  return figure_of(log, subject_of(broken), caption,
+                   (is_rule ? "the rule" : broken.property) + " is violated");
 }
 
 // Each answer to a transaction may be right. It is their order that is impossible.
@@ -77,7 +83,13 @@ std::string_view words_for_sign(const BrokenInvariant& sign, const Chapter& told
 }
 
 std::string messages_figure(const Report& report, const Chapter& chapter, bool is_first) {
-  if (report.messages == nullptr || chapter.validity != Validity::invalid) return "";
+  if (chapter.validity != Validity::invalid) return "";
+  if (report.messages == nullptr) {
+    const BrokenInvariant* broken = first_sign(report);
+    const bool has_events =
+        chapter.checker == checks::invariants && broken != nullptr && !broken->events.empty();
+    return has_events ? figure_of(MessageLog(Time{}), *broken, chapter) : "";
+  }
   const MessageLog& log = *report.messages;
   const BrokenInvariant* cause = first_sign(report);
   if (is_first && cause != nullptr) return figure_of(log, *cause, chapter);

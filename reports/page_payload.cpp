@@ -46,6 +46,14 @@ Value faults_of(const RunRecord& record) {
 Value broken_in(const RunRecord& record) {
   Value::List all;
   for (const BrokenInvariant& broken : record.broken_invariants) {
+    if (!broken.events.empty()) {  // the first event of a conflict is half of its proof
+      const BrokenInvariant::LoggedEvent& first = broken.events.front();
+      all.push_back(Value::map(
+          {{"at", seconds_value(first.at)},
+           {"node", first.node},
+           {"property", shown(broken.property, longest_payload_text)},
+           {"what", shown(first.node + " logged " + first.words, longest_payload_text)}}));
+    }
     all.push_back(Value::map({{"at", seconds_value(broken.at)},
                               {"node", broken.node},
                               {"property", shown(broken.property, longest_payload_text)},

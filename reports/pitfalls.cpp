@@ -59,6 +59,20 @@ std::string pitfall_of(const BrokenProperties& evidence, std::string_view checke
   return "";
 }
 
+std::string pitfall_of(const BrokenInvariant& broken) {
+  if (broken.headline.starts_with("Two leaders")) {
+    return "Two leaders often come from a node that votes twice in one term, for example because "
+           "it "
+           "did not persist its vote before a restart, or from a candidate that counts stale or "
+           "duplicate votes.";
+  }
+  if (broken.headline.find(" went backward") != std::string::npos) {
+    return "A number often goes backward because it was not persisted before a restart, or because "
+           "a new leader did not learn its latest value.";
+  }
+  return "";
+}
+
 std::string pitfall_of_causality() {
   return "This often comes from applying updates as they arrive. An update that depends on another "
          "must wait for it.";

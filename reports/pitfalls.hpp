@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "checkers/evidence.hpp"
+#include "harness/run/run_record.hpp"
 #include "reports/anomaly.hpp"
 
 namespace faultrig {
@@ -14,6 +15,7 @@ namespace faultrig {
 // Empty where nothing can be said.
 std::string pitfall_of(Shape shape);
 std::string pitfall_of(const BrokenProperties& evidence, std::string_view checker);
+std::string pitfall_of(const BrokenInvariant& broken);
 std::string pitfall_of_causality();
 std::string pitfall_of_totals();
 

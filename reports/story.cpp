@@ -1,6 +1,7 @@
 #include "reports/story.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -12,6 +13,7 @@
 #include "reports/chapters.hpp"
 #include "reports/crash_story.hpp"
 #include "reports/drawing.hpp"
+#include "reports/pitfalls.hpp"
 #include "reports/text.hpp"
 #include "reports/unanswered.hpp"
 #include "reports/words.hpp"
@@ -36,8 +38,43 @@ Operation moment_at(Time time) {
   return moment;
 }
 
+// Replaces the first reason, which says everything in one sentence, by a headline and steps.
+void explain_violation(const BrokenInvariant& broken, const RunRecord& record, Chapter& chapter) {
+  constexpr std::size_t max_headline = 160;
+  std::vector<Sentence> steps;
+  for (const BrokenInvariant::LoggedEvent& event : broken.events) {
+    steps.emplace_back(fmt::format("At {}, {} logged {}.", seconds(event.at), event.node,
+                                   shown(event.words, longest_reason)));
+  }
+  chapter.headline = shown(broken.headline, max_headline);
+  if (broken.events.empty()) {
+    const std::string summary = without_asides(broken.what);
+    chapter.headline = capital(shown(summary, max_headline));
+    if (summary != broken.what || summary.size() > max_headline) {
+      steps.emplace_back(capital(shown(broken.what, longest_reason)) + ".");
+    }
+  }
+  const bool is_rule = broken.property.starts_with("rule `");
+  steps.emplace_back(shown(
+      fmt::format("The {} is broken at {}{}{}.",
+                  is_rule ? broken.property : "invariant `" + broken.property + "`",
+                  seconds(broken.at),
+                  record.simulation && broken.step > 0 ? fmt::format(", step {}", broken.step) : "",
+                  broken.circumstances.empty()
+                      ? ""
+                      : fmt::format(" ({})", fmt::join(broken.circumstances, "; "))),
+      longest_reason));
+  for (std::size_t i = 1; i < chapter.steps.size(); ++i) {
+    steps.emplace_back("Also, " + chapter.steps[i].text);
+  }
+  chapter.steps = std::move(steps);
+  chapter.when = "at " + seconds(broken.at);
+  chapter.pitfall = pitfall_of(broken);
+}
+
 void tell_broken_rule(const Report& report, Chapter& chapter) {
   const RunRecord& record = *report.record;
+  explain_violation(record.broken_invariants.front(), record, chapter);
   const Operation moment = moment_at(record.broken_invariants.front().at);
   chapter.in_force = faults_in_force(record, std::span(&moment, 1));
   // A rule that is checked when the run ends is about what came before, so that moment says little.
@@ -245,6 +282,7 @@ Story tell(const Report& report) {
   for (const Verdict* verdict : verdicts) story.chapters.push_back(chapter_of(report, *verdict));
   lead_with_earlier_rule(report, story.chapters);
   story.lead = lead_of(report, story.chapters);
+  if (report.validity != Validity::invalid) story.caveat = dominant_failure(report.operations);
   return story;
 }
 

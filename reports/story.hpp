@@ -78,6 +78,7 @@ struct Story {
   // The verdict in one sentence: "A stale read: key 0, answered by n2".
   std::string lead;
   std::vector<Chapter> chapters;  // the one that leads comes first, unknown ones last
+  std::string caveat = {};        // shown right below the lead, if most requests failed
 };
 
 Story tell(const Report& report);

@@ -34,7 +34,7 @@ constexpr Folding faults_folding = {3, 2, 0};
 
 // A line that speaks of operations is a link to the first of them, and knows them all.
 std::string line_item(const Sentence& line) {
-  const std::string text = escape_markup(shown(capital(line.text), longest_told_line));
+  const std::string text = markup_with_code(shown(capital(line.text), longest_told_line));
   if (line.operations.empty()) return "<li>" + text + "</li>\n";
   return fmt::format("<li data-ops='{}'{}><a href='#op={}'>{}</a></li>\n",
                      fmt::join(line.operations, " "),

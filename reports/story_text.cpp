@@ -104,7 +104,12 @@ std::string story(const Report& report, const Story& told) {
     text = "VALID: " + clean_words(report) + "\n";
     if (!unanswered.empty()) text += wrapped(unanswered + ".", "");
   }
+  if (!told.caveat.empty()) text += wrapped(told.caveat, "");
   if (report.record != nullptr && report.validity != Validity::valid) {
+    if (report.record->hints.empty() && !told.chapters.empty() &&
+        !told.chapters.front().pitfall.empty()) {
+      text += "\nLikely cause\n" + wrapped(told.chapters.front().pitfall, "  ");
+    }
     text += epilogue(*report.record);
   }
   return visible(text);  // whatever came in, by whichever way

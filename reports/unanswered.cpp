@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "checkers/history/shown_text.hpp"
 #include "harness/run/refusal.hpp"
 #include "reports/text.hpp"
 #include "reports/words.hpp"
@@ -115,6 +116,31 @@ std::string unanswered_in_peace(const Report& report) {
     parts.push_back(fmt::format("{} of {} requests `{}`", count.late, count.asked, f));
   }
   return parts.empty() ? "" : listed(parts) + " timed out, although no fault was injected";
+}
+
+std::string dominant_failure(std::span<const Operation> operations) {
+  constexpr std::size_t min_operations = 20, max_error_length = 200;
+  if (operations.size() < min_operations) return "";
+  if (std::ranges::count(operations, Outcome::ok, &Operation::outcome) == 0) return "";
+  // Errors that differ only in their numbers have the same reason.
+  const auto reason_of = [](const Operation& operation) -> std::string {
+    const std::string_view code = code_of(operation);
+    const bool is_result = code == "precondition-failed" || code == "key-does-not-exist" ||
+                           code == "key-already-exists";
+    if (operation.outcome == Outcome::ok || !operation.error || is_result) return "";
+    std::string reason = operation.error->substr(0, max_error_length);
+    std::erase_if(reason, [](char c) { return c >= '0' && c <= '9'; });
+    return reason;
+  };
+  std::map<std::string, std::size_t> counts;
+  for (const Operation& operation : operations) ++counts[reason_of(operation)];
+  for (const auto& [reason, count] : counts) {
+    if (reason.empty() || 2 * count <= operations.size()) continue;
+    const Operation& example = *std::ranges::find(operations, reason, reason_of);
+    return fmt::format("{} of {} requests failed for the same reason: {}", count, operations.size(),
+                       shown(*example.error, max_error_length));
+  }
+  return "";
 }
 
 std::string nothing_succeeded(std::span<const Operation> operations) {

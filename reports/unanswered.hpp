@@ -14,6 +14,10 @@ namespace faultrig {
 // empty when one succeeded or there was none.
 std::string nothing_succeeded(std::span<const Operation> operations);
 
+// "506 of 575 requests failed for the same reason: ..." if more than half did but some succeeded,
+// and otherwise empty. Failed preconditions are normal results and do not count.
+std::string dominant_failure(std::span<const Operation> operations);
+
 // What would let more operations succeed, by how they failed: of the kinds that never succeeded,
 // else of all.
 std::string advice_on_failures(std::span<const Operation> operations);

@@ -6,9 +6,9 @@
 #include <algorithm>
 
 #include "campaign/seed_range.hpp"
+#include "checkers/history/json.hpp"
 #include "harness/plan/plan_fields.hpp"
 #include "harness/plan/spellings.hpp"
-#include "checkers/history/json.hpp"
 
 namespace faultrig {
 namespace {
@@ -242,8 +242,9 @@ class Exception {
     };
     return fits("target", cell.target) && fits("plan", cell.plan) &&
            fits("workload", cell.workload) && fits("faults", cell.faults) &&
-           (fits("backend", stored_backend(cell.backend)) || fits("backend", shown_backend(cell.backend))) && (seed_.empty() || seed_ == seed) &&
-           matches(cell.id, options_.text("cell", ""));
+           (fits("backend", stored_backend(cell.backend)) ||
+            fits("backend", shown_backend(cell.backend))) &&
+           (seed_.empty() || seed_ == seed) && matches(cell.id, options_.text("cell", ""));
   }
   // For one that was about no cell: what it may have meant; empty where it may be for the cells of
   // another profile.
@@ -328,8 +329,8 @@ Floors read_floors(const Options& options, Floors floors) {
   return floors;
 }
 
-void add_cells(const TomlTable& matrix, const TomlTable& run, const Floors& floors, bool has_profiles,
-               Suite& suite) {
+void add_cells(const TomlTable& matrix, const TomlTable& run, const Floors& floors,
+               bool has_profiles, Suite& suite) {
   matrix.expect_only_tables({"options", "except"});
   const Options& plain = matrix.options;
   plain.expect_only(joined({{"targets", "plans", "workloads", "faults", "backends", "options",

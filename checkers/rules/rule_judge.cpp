@@ -160,20 +160,18 @@ void RuleJudge::compare(Followed& followed, const NodeEvent& event) {
   const bool is_one = rule.form == Rule::Form::one;
   const Value& value = *(is_one ? field_of(event, rule.field) : number_of(event, rule.field));
   ++followed.judged;
+  const auto said = [&] {
+    return Said{value, event.node, event.at, &*std::ranges::find(rule.events, event.name)};
+  };
   const auto conflicts_with = [&](const Said& before) {
-    report(followed, event.node, event.at,
-           fmt::format("{0}: {1} {2} at {3} ({4}), then {1} {5} at {6} ({7})",
-                       rule_words::of(event.name, rule.keys, keys()), rule.field,
-                       rule_words::of(before.value), when(before.at), before.node,
-                       rule_words::of(value), when(event.at), event.node));
+    report_conflict(followed, before, said());
   };
   Value log;
   if (!is_one && !hearing_.is_ordered) {
     if (rule.form == Rule::Form::grows) {
       Value::List number = keys();
       number.push_back(value);
-      const auto [first, is_new] =
-          followed.issued.try_emplace(std::move(number), Said{value, event.node, event.at});
+      const auto [first, is_new] = followed.issued.try_emplace(std::move(number), said());
       if (!is_new) return conflicts_with(first->second);
     }
     log = log_of(event);
@@ -181,7 +179,7 @@ void RuleJudge::compare(Followed& followed, const NodeEvent& event) {
   }
   const auto last = followed.said.find(found_);
   if (last == followed.said.end()) {
-    followed.said.try_emplace(keys(), Said{value, event.node, event.at});
+    followed.said.try_emplace(keys(), said());
     return;
   }
   Said& before = last->second;
@@ -189,7 +187,36 @@ void RuleJudge::compare(Followed& followed, const NodeEvent& event) {
                      : rule.form == Rule::Form::grows ? value > before.value
                                                       : value >= before.value;
   if (!holds) return conflicts_with(before);
-  if (!is_one) before = {value, event.node, event.at};
+  if (!is_one) before = said();
+}
+
+void RuleJudge::report_conflict(Followed& followed, const Said& before, const Said& now) {
+  const Rule& rule = followed.rule;
+  const std::string first = rule_words::of(before.value), second = rule_words::of(now.value);
+  const std::string event = rule_words::of(*now.event, rule.keys, keys());
+  report(followed, now.node, now.at,
+         rule.field == "node" ? fmt::format("{}: {} at {}, then {} at {}", event, first,
+                                            when(before.at), second, when(now.at))
+                              : fmt::format("{0}: {1} {2} at {3} ({4}), then {1} {5} at {6} ({7})",
+                                            event, rule.field, first, when(before.at), before.node,
+                                            second, when(now.at), now.node));
+  // The node is named anyway, so it is not repeated among the fields.
+  std::vector<std::string> names;
+  Value::List values;
+  for (std::size_t i = 0; i < rule.keys.size(); ++i) {
+    if (rule.keys[i] == "node") continue;
+    names.push_back(rule.keys[i]);
+    values.push_back(*found_[i]);
+  }
+  BrokenRule& broken = broken_.back();
+  broken.headline = rule_words::conflict_headline(rule, rule_words::fields(names, values),
+                                                  {before.node, first}, {now.node, second});
+  if (rule.field != "node") names.push_back(rule.field);
+  for (const Said* each : {&before, &now}) {
+    Value::List fields = values;
+    fields.push_back(each->value);
+    broken.events.push_back({each->node, each->at, rule_words::of(*each->event, names, fields)});
+  }
 }
 
 // What it says of an event, or, without one, of the whole run.

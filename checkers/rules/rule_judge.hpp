@@ -25,12 +25,22 @@
 
 namespace faultrig {
 
+// One of the events that together violate a rule.
+struct ViolatingEvent {
+  std::string node;
+  Time at{};
+  std::string words;  // "became_leader with term 1"
+};
+
 struct BrokenRule {
   std::string rule;  // its name
   bool has_own_name = false;
   std::string what;  // the events that break it
   std::string node;  // whose event showed it
   Time at{};
+  // Both are empty unless the violation is a conflict between two events.
+  std::string headline = {};  // "Two leaders in term 1: n1 and n3"
+  std::vector<ViolatingEvent> events = {};
 };
 
 class RuleJudge {
@@ -84,6 +94,7 @@ class RuleJudge {
     Value value;
     std::string node;
     Time at{};
+    const std::string* event = nullptr;  // its name in the rule; set by compare()
   };
   struct Waiting {
     Value::List keys;
@@ -162,6 +173,7 @@ class RuleJudge {
   Value::List keys() const;  // those that were found
   void hold(Followed& followed, const NodeEvent& event);
   void compare(Followed& followed, const NodeEvent& event);
+  void report_conflict(Followed& followed, const Said& before, const Said& now);
   void note_other(Followed& followed, const NodeEvent& event);
   void ask_script(Followed& followed, const NodeEvent* event, Time end);
   static bool lacks_others(const Followed& followed);

@@ -21,7 +21,8 @@ void add_branch_command(CLI::App& app, std::function<ExitCode()>& command) {
       "Skip fault number N; --at defaults to the start of that fault")
       ->check(CLI::Range(1, 1'000'000));
   add("--with", flags->with, "KIND", "Inject this additional fault at the branch point");
-  add("--branches,--futures", flags->futures, "N", "Number of branches to run from each point", "10")
+  add("--branches,--futures", flags->futures, "N", "Number of branches to run from each point",
+      "10")
       ->check(CLI::Range(1, 10'000));
   add("--threads", flags->threads, "N", "Branches to run in parallel (default: one per core)")
       ->check(CLI::Range(1, 256));

@@ -50,7 +50,8 @@ void add_grade(CLI::App& app, std::function<ExitCode()>& command) {
                "Write a JUnit report with one test suite per submission");
   grade_option(grade, "--csv", flags->csv, "FILE", "Write the points as CSV");
   grade_option(grade, "--html", flags->html, "FILE", "Write an HTML report for the whole class");
-  grade->add_flag("--rerun,--anew", flags->anew, "Grade submissions again even if they have not changed");
+  grade->add_flag("--rerun,--anew", flags->anew,
+                  "Grade submissions again even if they have not changed");
   grade->add_flag("--live", flags->live, live_help);
   grade->add_flag("--quiet", flags->quiet, "Print only one line per submission");
   grade->add_option("--worker", flags->worker)->group("");  // of our own processes

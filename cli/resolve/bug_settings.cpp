@@ -5,9 +5,9 @@
 #include <string_view>
 
 #include "harness/faults/fault_catalog.hpp"
+#include "harness/plan/spellings.hpp"
 #include "runner/backend.hpp"
 #include "runner/bundled.hpp"
-#include "harness/plan/spellings.hpp"
 
 namespace faultrig {
 namespace {

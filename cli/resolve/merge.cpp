@@ -16,9 +16,9 @@
 #include "harness/backend_traits.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/plan_fields.hpp"
+#include "harness/plan/spellings.hpp"
 #include "runner/bundled.hpp"
 #include "runner/shell_words.hpp"
-#include "harness/plan/spellings.hpp"
 
 namespace faultrig {
 namespace {

@@ -23,7 +23,8 @@ void add_search_flags(CLI::App& run, RunFlags& flags) {
             "1");
   add_bound("--timers", all.timers,
             "With --exhaustive: max timers that fire while messages are in flight", "0");
-  add_bound("--max-runs,--most-runs", all.most_runs, "With --exhaustive: stop after this many runs", "1000000");
+  add_bound("--max-runs,--most-runs", all.most_runs, "With --exhaustive: stop after this many runs",
+            "1000000");
 }
 
 }  // namespace faultrig

@@ -126,7 +126,7 @@ TargetManifest read_manifest(std::string_view toml, const std::string& file) {
   const std::vector<std::string> tables = {
       "node",     "docker",      "ready", "roles",   "progress", "setup",      "client",
       "logs",     "convergence", "bugs",  "options", "events",   "membership", "crashes",
-      "recovery", "catch_up",    "vary",  "upgrade", "operator", "programs", "bootstrap"};
+      "recovery", "catch_up",    "vary",  "upgrade", "operator", "programs",   "bootstrap"};
   root.expect_only_tables(tables);
   std::vector<std::string> keys = {"name",  "summary",  "workloads", "promises", "lacks",
                                    "nodes", "packages", "keep_data", "rules",    "max_value_bytes"};

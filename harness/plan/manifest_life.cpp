@@ -10,9 +10,9 @@
 #include "harness/errors.hpp"
 #include "harness/plan/log_expression.hpp"
 #include "harness/plan/manifest_words.hpp"
+#include "harness/plan/plan_values.hpp"
 #include "harness/plan/unit_name.hpp"
 #include "harness/store.hpp"
-#include "harness/plan/plan_values.hpp"
 
 namespace faultrig {
 namespace {
@@ -150,7 +150,8 @@ void refuse_beside_units(const Options& node, const TargetManifest& manifest) {
   const std::pair<bool, const char*> changes[] = {
       {!manifest.files.empty(), "node.files"},    {!manifest.setup.empty(), "setup"},
       {manifest.user != 0, "node.user"},          {node.has("stdio"), "node.stdio"},
-      {!manifest.ready_log.empty(), "ready.log"}, {manifest.membership.is_given(), "membership"}, {!manifest.bootstrap.empty(), "bootstrap"}};
+      {!manifest.ready_log.empty(), "ready.log"}, {manifest.membership.is_given(), "membership"},
+      {!manifest.bootstrap.empty(), "bootstrap"}};
   for (const auto& [is_given, name] : changes) {
     if (!is_given) continue;
     throw node.error("units", fmt::format("`node.units` and `{}` cannot be combined", name),

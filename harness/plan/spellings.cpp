@@ -63,7 +63,8 @@ std::string shown_backend(std::string_view name) {
 
 std::vector<std::string> shown_backend_names() {
   std::vector<std::string> names;
-  for (const BackendTraits& traits : all_backend_traits) names.push_back(shown_backend(traits.name));
+  for (const BackendTraits& traits : all_backend_traits)
+    names.push_back(shown_backend(traits.name));
   return names;
 }
 

@@ -114,10 +114,10 @@ class Converter {
     }
     const std::string stored = stored_key(path, name);
     if (result.options.has(stored)) {
-      throw result.options.error(
-          stored, fmt::format("`{}` is the old name of `{}`, and both are set", stored,
-                              shown_key(path, stored)),
-          fmt::format("remove `{}`", stored));
+      throw result.options.error(stored,
+                                 fmt::format("`{}` is the old name of `{}`, and both are set",
+                                             stored, shown_key(path, stored)),
+                                 fmt::format("remove `{}`", stored));
     }
     result.options.set(stored, value(node, full, depth), static_cast<int>(key.source().begin.line),
                        static_cast<int>(key.source().begin.column));
@@ -198,12 +198,14 @@ const Options& TomlTable::plain() const {
   for (const auto& [name, inner] : tables) {
     if (options.has(name)) continue;  // inline: a value that happens to be a map
     throw inner.options.error(
-        "", fmt::format("`{}` can only contain plain values, but `{}` is a table", options.table(), name));
+        "", fmt::format("`{}` can only contain plain values, but `{}` is a table", options.table(),
+                        name));
   }
   if (!lists.empty()) {
     const auto& [name, list] = *lists.begin();
     throw list.front().options.error(
-        "", fmt::format("`{}` can only contain plain values, but `{}` is a list of tables", options.table(), name));
+        "", fmt::format("`{}` can only contain plain values, but `{}` is a list of tables",
+                        options.table(), name));
   }
   return options;
 }
@@ -213,8 +215,9 @@ void TomlTable::expect_only_tables(const std::vector<std::string>& known) const 
     if (std::find(known.begin(), known.end(), name) != known.end()) return;
     const std::string nearest = nearest_word(name, known);
     throw inner.options.error("", fmt::format("unknown table `{}`", inner.options.table()),
-                              nearest.empty() ? fmt::format("expected one of: {}", fmt::join(known, ", "))
-                                              : fmt::format("did you mean `{}`?", nearest));
+                              nearest.empty()
+                                  ? fmt::format("expected one of: {}", fmt::join(known, ", "))
+                                  : fmt::format("did you mean `{}`?", nearest));
   };
   for (const auto& [name, inner] : tables) refuse(name, inner);
   for (const auto& [name, list] : lists) refuse(name, list.front());

@@ -88,8 +88,8 @@ void refuse_ended_nodes(Cluster& cluster, const RunFolder* folder) {
 void refuse_silent_node(const AwaitedNode& awaited, std::chrono::milliseconds patience,
                         const RunFolder* folder) {
   refuse(awaited.node,
-         fmt::format("{} {} within {} ms", awaited.node, awaited.what, patience.count()), {},
-         folder);
+         fmt::format("{} {} within {} ms", awaited.node, awaited.what, patience.count()),
+         {awaited.last_failure}, folder);
 }
 
 void refuse_unready(Cluster& cluster, const Connectivity& measured,

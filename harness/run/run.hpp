@@ -28,6 +28,7 @@ class Supervisor;
 struct AwaitedNode {
   NodeName node;
   std::string what;
+  std::string last_failure = {};  // of the command that was to say so, with its output
 };
 
 // What the run acts with; all borrowed for the duration of the call.

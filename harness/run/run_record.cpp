@@ -45,7 +45,14 @@ Value to_value(const Connectivity& connectivity) {
 }
 
 Value to_value(const BrokenInvariant& broken) {
+  Value::List events;
+  for (const BrokenInvariant::LoggedEvent& event : broken.events) {
+    events.push_back(
+        Value::map({{"node", event.node}, {"at", event.at.count()}, {"words", event.words}}));
+  }
   return Value::map({{"property", broken.property},
+                     {"headline", broken.headline},
+                     {"events", Value(std::move(events))},
                      {"what", broken.what},
                      {"circumstances", texts_value(broken.circumstances)},
                      {"at", broken.at.count()},

@@ -42,6 +42,14 @@ struct BrokenInvariant {
   NodeName node;  // whose step showed it
   std::uint64_t step = 0;
   bool is_about_answer = false;  // to a client: an effect, where other violations are causes
+  // If two events conflict: a plain summary, and the events in order. Otherwise both are empty.
+  struct LoggedEvent {
+    NodeName node;
+    Time at{};
+    std::string words;  // "became_leader with term 1"
+  };
+  std::string headline = {};
+  std::vector<LoggedEvent> events = {};
 };
 
 // Liveness: with only a majority healed, does the system get on?

@@ -1,9 +1,11 @@
+#include <arpa/inet.h>
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <linux/magic.h>
 #include <poll.h>
 #include <sched.h>
 #include <sys/signalfd.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/vfs.h>
 #include <sys/wait.h>
@@ -142,6 +144,29 @@ std::string only_number(const std::string& output) {
   return second.empty() && first.find_first_not_of("0123456789") == std::string::npos ? first : "";
 }
 
+// `address` is IP:PORT. Waits for a fifth of a second at most.
+bool accepts_connections(const std::string& address) {
+  const std::size_t colon = address.rfind(':');
+  sockaddr_in peer{};
+  peer.sin_family = AF_INET;
+  peer.sin_port = htons(static_cast<std::uint16_t>(std::stoi(address.substr(colon + 1))));
+  ::inet_pton(AF_INET, address.substr(0, colon).c_str(), &peer.sin_addr);
+  const Descriptor socket(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  const timeval timeout{0, 200'000};
+  ::setsockopt(socket.get(), SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof timeout);
+  return ::connect(socket.get(), reinterpret_cast<const sockaddr*>(&peer), sizeof peer) == 0;
+}
+
+// The end of a command's output as a single line.
+std::string last_output(std::string output) {
+  constexpr std::size_t max_length = 600;
+  output.erase(output.find_last_not_of(" \r\n") + 1);
+  if (output.size() > max_length) output = "..." + output.substr(output.size() - max_length);
+  std::string line;
+  for (const char c : output) line += c == '\n' ? std::string(" | ") : std::string(1, c);
+  return line.empty() ? "no output" : line;
+}
+
 class Life {
  public:
   explicit Life(const NodeLife& life) : life_(life) {
@@ -156,6 +181,8 @@ class Life {
 
   int run() {
     const bool is_new = !fs::exists(life_.mark);
+    reports_failures_ = is_new;
+    must_bootstrap_ = !life_.bootstrap.empty() && !fs::exists(bootstrap_mark());
     if (is_new) {
       for (const auto& [path, text] : life_.files) {
         fs::create_directories(fs::path(path).parent_path());
@@ -179,6 +206,23 @@ class Life {
   }
 
  private:
+  // Unlike the mark of the setup, it stays when the node is wiped to rejoin the cluster.
+  fs::path bootstrap_mark() const { return fs::path(life_.mark).parent_path() / "bootstrapped"; }
+
+  void note_failure(const Child& command, int status) {
+    std::string line = fmt::format("faultrig: {}.command failed ({}): {}", command.name,
+                                   words_for_end(status), last_output(command.partial));
+    if (reports_failures_ && line != last_failure_) say(line);
+    last_failure_ = std::move(line);
+  }
+
+  void note_bootstrap(int status) {
+    if (status != 0) return note_failure(bootstrap_, status);
+    must_bootstrap_ = false;
+    write_file(bootstrap_mark(), "");
+    say("faultrig: bootstrapped");
+  }
+
   void set_up() {
     if (life_.setup.empty()) return;
     say(begins_setup);
@@ -224,7 +268,7 @@ class Life {
   std::vector<Child*> everybody() {
     std::vector<Child*> all;
     for (Child& child : children_) all.push_back(&child);
-    for (Child* asked : {&ready_, &leader_, &position_}) {
+    for (Child* asked : {&bootstrap_, &ready_, &leader_, &position_}) {
       if (asked->pid > 0) all.push_back(asked);
     }
     return all;
@@ -239,7 +283,8 @@ class Life {
       return;
     }
     child.partial.append(chunk, static_cast<std::size_t>(size));
-    if (&child == &ready_ || &child == &leader_ || &child == &position_) return;
+    if (&child == &bootstrap_ || &child == &ready_ || &child == &leader_ || &child == &position_)
+      return;
     for (std::size_t end; (end = child.partial.find('\n')) != std::string::npos;) {
       say(fmt::format("{} | {}", child.name, std::string_view(child.partial).substr(0, end)));
       child.partial.erase(0, end + 1);
@@ -254,12 +299,15 @@ class Life {
     }
     int status = 0;
     for (pid_t who; (who = ::waitpid(-1, &status, WNOHANG)) > 0;) {
-      for (Child* asked : {&ready_, &leader_, &position_}) {
+      for (Child* asked : {&bootstrap_, &ready_, &leader_, &position_}) {
         while (who == asked->pid && asked->output.is_open()) pass_on(*asked);
       }
-      if (who == ready_.pid) {
+      if (who == bootstrap_.pid) {
+        bootstrap_.pid = -1;
+        note_bootstrap(status);
+      } else if (who == ready_.pid) {
         ready_.pid = -1;
-        if (status == 0) say(ready_line);
+        status == 0 ? say(ready_line) : note_failure(ready_, status);
         is_ready_ = status == 0;
       } else if (who == leader_.pid) {
         leader_.pid = -1;
@@ -303,7 +351,15 @@ class Life {
     const auto now = steady_clock::now();
     if (now < next_question_ || children_.empty() || children_.front().name == "setup") return;
     next_question_ = now + between_questions;
-    if (!life_.ready.empty() && !is_ready_ && ready_.pid < 0) {
+    if (must_bootstrap_ && bootstrap_.pid < 0) {
+      while (listening_ < life_.awaited.size() && accepts_connections(life_.awaited[listening_])) {
+        ++listening_;
+      }
+      if (listening_ == life_.awaited.size()) {
+        bootstrap_ = start("bootstrap", life_.bootstrap, life_.folder, true);
+      }
+    }
+    if (!life_.ready.empty() && !must_bootstrap_ && !is_ready_ && ready_.pid < 0) {
       ready_ = start("ready", life_.ready, life_.folder, true);
     }
     if (!life_.leader.empty() && leader_.pid < 0) {
@@ -318,9 +374,11 @@ class Life {
   const NodeLife& life_;
   Descriptor ended_;  // readable: a child has ended, or SIGTERM has arrived
   std::vector<Child> children_;
-  Child ready_, leader_, position_;  // commands that were asked; no pid: none is
+  Child bootstrap_, ready_, leader_, position_;  // commands that were asked; no pid: none is
   bool is_ready_ = false, leads_ = false, is_stopping_ = false;
-  std::string last_position_;
+  bool must_bootstrap_ = false, reports_failures_ = false;
+  std::size_t listening_ = 0;  // how many of life_.awaited have accepted a connection
+  std::string last_position_, last_failure_;
   steady_clock::time_point next_question_, next_position_;
   std::optional<int> exit_code_;
 };

@@ -34,7 +34,9 @@ std::string to_text(const NodeLife& life) {
                      {"user", life.user},
                      {"ready", words_as_value(life.ready)},
                      {"leader", words_as_value(life.leader)},
-                     {"position", words_as_value(life.position)}})
+                     {"position", words_as_value(life.position)},
+                     {"bootstrap", words_as_value(life.bootstrap)},
+                     {"awaited", words_as_value(life.awaited)}})
       .to_string();
 }
 
@@ -63,6 +65,8 @@ NodeLife node_life_from(std::string_view text) {
   life.ready = words_in(value, "ready");
   life.leader = words_in(value, "leader");
   life.position = words_in(value, "position");
+  life.bootstrap = words_in(value, "bootstrap");
+  life.awaited = words_in(value, "awaited");
   return life;
 }
 

@@ -6,6 +6,8 @@
 // children. It ends as soon as one of them does. It passes SIGTERM on to them, and then waits
 // for all. What it has to say stands in the node's log:
 //   faultrig: ready            the command for that has succeeded
+//   faultrig: bootstrapped     `bootstrap.command` has succeeded
+//   faultrig: ready.command failed (exit 1): OUTPUT     at the first start, when the output changes
 //   faultrig: leader 7         the node leads; a higher number means a later leader
 //   faultrig: leader 7 (term)  the same, and the command printed that number and nothing else
 //   faultrig: position 120     what `catch_up.command` prints, whenever that changes
@@ -34,6 +36,8 @@ struct NodeLife {
   std::vector<std::string> ready;
   std::vector<std::string> leader;
   std::vector<std::string> position = {};
+  std::vector<std::string> bootstrap = {};  // only on the first node
+  std::vector<std::string> awaited = {};    // each ADDRESS:PORT that must listen before that runs
 
   friend bool operator==(const NodeLife&, const NodeLife&) = default;
 };

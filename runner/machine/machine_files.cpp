@@ -50,6 +50,7 @@ std::vector<std::vector<std::string>> all_commands(const Experiment& experiment)
   const TargetManifest& manifest = experiment.manifest;
   std::vector<std::vector<std::string>> commands = {manifest.command,
                                                     manifest.setup,
+                                                    manifest.bootstrap,
                                                     manifest.ready_command,
                                                     manifest.leader_command,
                                                     manifest.catch_up.command,

@@ -1,0 +1,21 @@
+"""Initiates the replica set, and exits with 0 once it has a primary and the collection exists.
+
+    initiate.py ADDRESS:PORT,... ELECTION_TIMEOUT_MS
+"""
+import sys
+from typing import Any
+
+import pymongo
+
+hosts, election_timeout_ms = sys.argv[1].split(","), int(sys.argv[2])
+first: Any = pymongo.MongoClient(hosts[0], directConnection=True)
+if "setName" not in first.admin.command("hello"):
+    first.admin.command("replSetInitiate", {
+        "_id": "rs",
+        "members": [{"_id": index, "host": host} for index, host in enumerate(hosts)],
+        "settings": {"electionTimeoutMillis": election_timeout_ms, "heartbeatIntervalMillis": 500},
+    })
+# Concurrent transactions would conflict if each of them had to create the collection.
+cluster: Any = pymongo.MongoClient(hosts, replicaSet="rs", heartbeatFrequencyMS=500)
+if "documents" not in cluster.faultrig.list_collection_names():
+    cluster.faultrig.command("create", "documents", writeConcern={"w": len(hosts)})
