@@ -119,8 +119,7 @@ class CampaignLoop {
       return runner_.run(request, cancellation);
     } catch (const std::bad_alloc&) {
       if (request.is_stored) throw;
-      return {request, unfinished_result(UnknownCause::out_of_memory,
-                                         "there was no memory left for the run")};
+      return {request, unfinished_result(UnknownCause::out_of_memory, "the run ran out of memory")};
     }
   }
 

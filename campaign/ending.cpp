@@ -44,10 +44,10 @@ std::string first_few(const std::vector<Item>& items) {
 std::string describe_weak_seeds(const Tally& tally) {
   const std::uint64_t weak = tally.weak_seeds.size(), samples = tally.runs() - tally.variants;
   const bool is_tolerated = are_few(weak, samples);
-  return fmt::format("{} of {} showed too little (seed {}); {} {} % {}", weak,
+  return fmt::format("{} of {} gave too little evidence (seed {}); {} {} % {}", weak,
                      counted(samples, "seed"), first_few(tally.weak_seeds),
                      is_tolerated ? "up to" : "more than", max_weak_percent,
-                     is_tolerated ? "do not decide the verdict" : "make the verdict unknown");
+                     is_tolerated ? "do not affect the verdict" : "make the verdict unknown");
 }
 
 // Prints what a Lua workload has measured in all runs. Nothing if it sets no limits.
@@ -85,8 +85,8 @@ Verdict check_runs(const RunPlan& plan, const Tally& tally) {
       });
   if (tally.met_expectation || plan.expected_verdict.empty() || was_cut_short) return verdict;
   const std::string missed =
-      fmt::format("the plan promised {}{}{} and {}", plan.expected_verdict,
-                  plan.expected_checker.empty() ? "" : " by checker ", plan.expected_checker,
+      fmt::format("the plan expected {}{}{}, but {}", plan.expected_verdict,
+                  plan.expected_checker.empty() ? "" : " from checker ", plan.expected_checker,
                   tally.stored_codes.empty() ? "no seed showed it" : "the run did not show it");
   fmt::print("{}\n", missed);
   add_doubt(verdict, {}, missed);

@@ -56,11 +56,11 @@ RateInterval failure_rate(std::uint64_t failures, std::uint64_t runs) {
 }
 
 std::string failure_rate_words(std::uint64_t failures, std::uint64_t runs) {
-  if (runs == 0) return "nothing was tested, so nothing is known of the rate of failure";
+  if (runs == 0) return "nothing was tested, so the failure rate is unknown";
   const RateInterval interval = failure_rate(failures, runs);
   const std::string of_runs = fmt::format("{} run{}", runs, runs == 1 ? "" : "s");
   if (runs < 3) {
-    return fmt::format("{} in {}, which says little of the rate",
+    return fmt::format("{} in {}, too few to estimate the failure rate",
                        failures == 0
                            ? "no failure"
                            : fmt::format("{} failure{}", failures, failures == 1 ? "" : "s"),

@@ -191,14 +191,14 @@ std::vector<std::string> sentences(const TurningPoint& point, const PastRun& run
                                    const std::string& failure) {
   if (!point.at_end.is_all()) {
     return {
-        fmt::format("What decided it is not known: even from the end of the run, {} fails in "
-                    "{} futures only.",
+        fmt::format("The cause is unknown: even when branching from the end of the run, {} fails "
+                    "in only {} branches.",
                     failure, to_string(point.at_end))};
   }
   if (point.too_late <= run.begun) {
     return {
-        fmt::format("It needs no fault: from {} on, when clients were first served, {} fails "
-                    "in {} futures without any.",
+        fmt::format("The failure needs no fault: from {} on, when clients were first served, {} "
+                    "fails in {} branches without faults.",
                     seconds(run.begun), failure, to_string(point.at_before))};
   }
   std::vector<std::string> all;
@@ -208,24 +208,25 @@ std::vector<std::string> sentences(const TurningPoint& point, const PastRun& run
   });
   for (const DecidingFault& fault : faults) {
     all.push_back(
-        fmt::format("The failure {} {}: {} fails in {} futures with it, and in {} without.",
+        fmt::format("The failure {} {}: {} fails in {} branches with it, and in {} without.",
                     is_clear_rise(fault.without, fault.with) ? "depends on" : "may depend on",
                     name_of(run.faults[fault.place]), failure, to_string(fault.with),
                     to_string(fault.without)));
   }
   if (point.faults.empty() && !run.faults.empty() && !point.was_stopped) {
-    all.emplace_back("No single fault decided it: leaving out any one changes little.");
+    all.emplace_back(
+        "No single fault caused the failure: omitting any one of them changes little.");
   }
   if (is_clear_rise(point.at_before, point.at_end)) {
-    all.push_back(fmt::format(
-        "From {} on the failure was very likely: {} fails in {} futures that start there with no "
-        "further faults, and in {} that start at {}.",
-        seconds(point.too_late), failure, to_string(point.at_end), to_string(point.at_before),
-        seconds(point.before)));
+    all.push_back(
+        fmt::format("From {} on the failure was very likely: {} fails in {} branches that start "
+                    "there with no further faults, and in {} that start at {}.",
+                    seconds(point.too_late), failure, to_string(point.at_end),
+                    to_string(point.at_before), seconds(point.before)));
   } else {
     all.push_back(
-        fmt::format("These {} futures per moment show no moment at which the failure "
-                    "suddenly became likely; --futures tries more.",
+        fmt::format("With {} branches per point in time, there is no point at which the failure "
+                    "suddenly became likely; use --branches to try more.",
                     point.at_end.of));
   }
   return all;

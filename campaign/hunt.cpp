@@ -244,7 +244,7 @@ void Hunt::add_not_exercised(HuntReport& report) const {
   for (const FaultGroup& group : variation_.groups()) {
     for (const std::string& kind : group.kinds) {
       if (faults_.contains(kind)) continue;
-      report.not_exercised["never injected; a longer --budget may get to them"].push_back(kind);
+      report.not_exercised["never injected; a longer --budget may reach them"].push_back(kind);
     }
   }
   for (const auto& [kind, count] : faults_) {

@@ -22,12 +22,12 @@ SeedRange read_seed_range(std::string_view text, std::string_view name, std::uin
   const auto last =
       at == std::string_view::npos ? first : whole<std::uint64_t>(text.substr(at + dots.size()));
   if (!first || !last || *first > *last) {
-    throw UsageError(fmt::format("{} `{}` is no seed and no range of seeds", name, text),
-                     "write for example 7 or 1..1000, the lowest first");
+    throw UsageError(fmt::format("{} `{}` is not a valid seed or range of seeds", name, text),
+                     "write for example 7 or 1..1000, with the lower seed first");
   }
   if (*last - *first >= most) {
     throw UsageError(
-        fmt::format("{} `{}` is too long: at most {} seeds are possible", name, text, most),
+        fmt::format("{} `{}` is too large a range: the maximum is {} seeds", name, text, most),
         "write for example 1..1000");
   }
   return {*first, *last};

@@ -31,7 +31,7 @@ void UnknownRuns::add(const WhyUnknown& why, const std::string& reason, std::uin
 std::map<std::string, std::uint64_t> UnknownRuns::counts() const {
   std::map<std::string, std::uint64_t> counts;
   for (const auto& [why, group] : groups_) {
-    counts[(group.reasons_differ ? "like this: " : "") + group.first_reason] += group.runs;
+    counts[(group.reasons_differ ? "for example: " : "") + group.first_reason] += group.runs;
   }
   return counts;
 }

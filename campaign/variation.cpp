@@ -71,7 +71,8 @@ void PlanVariation::find_groups() {
   for (const FaultDescription& fault : fault_catalog()) {
     if (fault.use == FaultUse::scripted) continue;
     if (fault.use == FaultUse::unpromised) {
-      left_out_[fault.name] = "few systems promise to survive this; name it in --faults to try it";
+      left_out_[fault.name] =
+          "few systems are designed to survive this; name it in --faults to try it";
       continue;
     }
     if (fault.seeks_leader && default_.manifest.leader_event.empty()) {

@@ -77,7 +77,7 @@ Verdict judge_availability(const JudgedRun& run, double asked) {
   const double share =
       counted == 0 ? 0 : static_cast<double>(answered) / static_cast<double>(counted);
   const std::string wish =
-      asked == 1 ? "all were to" : fmt::format("{:.4g} % were to", asked * 100);
+      asked == 1 ? "all were required to" : fmt::format("{:.4g} % were required to", asked * 100);
   // Rounding must not make a share look like the one that was asked for.
   const std::string figure =
       fmt::format("{} of {} requests succeeded, {}", answered, counted, wish);

@@ -51,8 +51,8 @@ void judge_target(std::string_view what, std::string_view unit, std::optional<do
     return;
   }
   const bool is_met = *measured < limit;
-  const std::string words = fmt::format("{} {:.1f}{}, below {:g}{}: {}", what, *measured, unit,
-                                        limit, unit, is_met ? "passed" : "missed");
+  const std::string words = fmt::format("{} {:.1f}{}, must be below {:g}{}: {}", what, *measured,
+                                        unit, limit, unit, is_met ? "passed" : "missed");
   verdict.procedure += (verdict.procedure.empty() ? "" : "; ") + words;
   if (is_met) return;
   verdict.validity = Validity::invalid;
@@ -67,7 +67,7 @@ const Challenge& challenge_called(const std::string& name, const SourcePlace& pl
   std::vector<std::string> known;
   for (const Challenge& challenge : challenges) known.emplace_back(challenge.name);
   throw place.error(fmt::format("unknown challenge `{}`", name),
-                    fmt::format("there are {}", fmt::join(known, ", ")));
+                    fmt::format("the challenges are {}", fmt::join(known, ", ")));
 }
 
 void wait_before_final_reads(RunPlan& plan) {

@@ -68,7 +68,7 @@ void excuse(Verdict& verdict, WhyUnknown why, const std::string& because) {
 void excuse_starvation(Verdict& verdict, const RunRecord& record) {
   if (!record.recovery || record.recovery->starvation.empty()) return;
   excuse(verdict, {UnknownCause::no_recovery},
-         fmt::format("the host was overloaded, so the system may not be to blame: {}",
+         fmt::format("the host was overloaded, so the system may not be at fault: {}",
                      record.recovery->starvation));
 }
 
@@ -85,13 +85,13 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
       fmt::format("{} after the last fault was healed", seconds(recovery.timeout));
   for (const FailedStart& failed : recovery.failed_starts) {
     verdict.reasons.push_back(fmt::format(
-        "{} cannot start on its own data: it ended with {} at each of {} in the {}{}{}",
+        "{} cannot start from its own data: it ended with {} in each of {} in the {}{}{}",
         failed.node, failed.exit, counted(static_cast<std::uint64_t>(failed.attempts), "attempt"),
         waited, failed.log.empty() ? "" : ". It logged: ", fmt::join(failed.log, " | ")));
   }
   for (const std::string& node : recovery.not_listening) {
     verdict.reasons.push_back(
-        fmt::format("{} runs, but still refused connections {}", node, waited));
+        fmt::format("{} was running, but still refused connections {}", node, waited));
   }
   bool is_slow = false;
   if (recovery.unserved_since) {

@@ -50,7 +50,7 @@ void note_unmet_wait(const UnmetWait& unmet, const RunParts& parts, RunRecord& r
     record.broken_invariants.push_back({unmet.violates, unmet.what, {}, unmet.at, "", 0});
     return;
   }
-  record.warnings.push_back("the scenario did not come about: " + unmet.what);
+  record.warnings.push_back("the scenario did not occur: " + unmet.what);
   parts.on_trace({"", unmet_wait_event, Value::map({{"what", unmet.what}}), record.main_ended});
 }
 

@@ -99,7 +99,7 @@ void judge_kinds(const Kinds& kinds, std::span<const FaultRecord> faults, const 
   if (faults.empty() || !plan.workload_script.empty()) return;
   for (const std::string& names : untried_after_first_fault(kinds)) {
     add_doubt(verdict, {UnknownCause::none_after_fault, names},
-              fmt::format("no {} succeeded after the first fault had struck at {}", names,
+              fmt::format("no {} succeeded after the first fault was injected at {}", names,
                           seconds(faults.front().started)));
   }
   std::uint64_t ok = 0, under_faults = 0;
@@ -110,11 +110,10 @@ void judge_kinds(const Kinds& kinds, std::span<const FaultRecord> faults, const 
   if (ok == 0 || under_faults > 0) return;
   const Duration tried = longest_with_majority(faults, nodes, end);
   if (tried < longest_silence(plan)) return;
-  add_doubt(
-      verdict, {UnknownCause::none_under_faults},
-      fmt::format(
-          "no operation succeeded while a fault was in force, though a majority was left for {}",
-          seconds(tried)));
+  add_doubt(verdict, {UnknownCause::none_under_faults},
+            fmt::format("no operation succeeded while a fault was active, although a majority was "
+                        "available for {}",
+                        seconds(tried)));
 }
 
 // Whatever a run shows by fewer changes than this, of so many that were tried, is chance.
@@ -142,9 +141,9 @@ std::string why_too_little(const ServiceRecord& service, std::span<const Operati
   }
   if (done == 0 || tried < many_tries) return "";
   constexpr const char* remedy =
-      "rarer faults (nemesis.interval_ms) or a longer run (--duration) show more";
+      "try less frequent faults (nemesis.interval_ms) or a longer run (--duration)";
   if (done < fewest_changes) {
-    return fmt::format("only {} of {} changes succeeded, and at least {} are asked for: {}", done,
+    return fmt::format("only {} of {} updates succeeded, but at least {} are required: {}", done,
                        tried, fewest_changes, remedy);
   }
   // Between bursts the clients ask for nothing, so those seconds do not count.
@@ -252,7 +251,7 @@ Damage damage_of(const FaultRecord& fault, const Names& nodes) {
 std::string why_too_seldom(std::uint64_t served, std::uint64_t seconds) {
   const std::uint64_t most = seconds / one_second_in;
   if (served > most || most == 0) return "";
-  return fmt::format("changes succeeded in only {} of {} s, and more than {} are asked for", served,
+  return fmt::format("updates succeeded in only {} of {} s, but more than {} are required", served,
                      seconds, most);
 }
 
@@ -271,7 +270,7 @@ Verdict judge_service(const ServiceRecord& service, const RunRecord& record) {
   for (const auto& [name, node] : service.nodes) {
     if (node.answered > 0 || name.empty() || is_kept_away(name, record)) continue;
     add_doubt(verdict, {UnknownCause::silent_node, name},
-              fmt::format("{} never answered, though it was asked {}", name,
+              fmt::format("{} never responded, although it was contacted {}", name,
                           node.asked == 1 ? "once" : fmt::format("{} times", node.asked)));
   }
   verdict.statistics = {

@@ -51,12 +51,12 @@ void judge_swarm(const RunRecord& record, Verdict& verdict) {
   const std::vector<FaultRecord>& faults = record.faults;
   if (faults.empty()) {
     add_doubt(verdict, {UnknownCause::fault_missed},
-              "a swarm of faults was asked for, but the run was over before one struck");
+              "a swarm of faults was requested, but the run ended before any was injected");
   } else if (std::none_of(faults.begin(), faults.end(),
                           [](const FaultRecord& fault) { return fault.took_effect; })) {
     add_doubt(
         verdict, {UnknownCause::fault_without_effect},
-        fmt::format("no fault took effect: {} struck, the last was {} ({}): {}", faults.size(),
+        fmt::format("no fault took effect: {} injected, the last was {} ({}): {}", faults.size(),
                     faults.back().kind, faults.back().detail, last_evidence(faults.back())));
   }
 }
@@ -78,32 +78,33 @@ void judge_families(const RunRecord& record, Verdict& verdict) {
       took_effect = took_effect || fault.took_effect;
     }
     if (struck == 0) {
-      add_doubt(
-          verdict, {UnknownCause::fault_missed, family},
-          fmt::format("faults of family {} were asked for, but the run was over before one struck",
-                      family));
+      add_doubt(verdict, {UnknownCause::fault_missed, family},
+                fmt::format(
+                    "faults of family {} were requested, but the run ended before any was injected",
+                    family));
     } else if (!took_effect && !(family == "partition" && cannot_be_partitioned(record))) {
       add_doubt(verdict, {UnknownCause::fault_without_effect, family},
-                fmt::format("no {} fault took effect: {} struck, the last was {} ({}): {}", family,
-                            struck, last->kind, last->detail, last_evidence(*last)));
+                fmt::format("no {} fault took effect: {} injected, the last was {} ({}): {}",
+                            family, struck, last->kind, last->detail, last_evidence(*last)));
     }
   }
 }
 
 void judge_phases(const RunRecord& record, Verdict& verdict) {
   if (!record.environment_error.empty()) {
-    add_doubt(verdict, {UnknownCause::refused}, "the machine refused: " + record.environment_error);
+    add_doubt(verdict, {UnknownCause::refused}, "environment error: " + record.environment_error);
   }
   if (!record.interrupted.empty()) {
     add_doubt(verdict, {UnknownCause::cut_short}, "the run was cut short: " + record.interrupted);
   }
   if (!record.ready) {
-    add_doubt(verdict, {UnknownCause::never_ready}, "the target never got ready");
+    add_doubt(verdict, {UnknownCause::never_ready}, "the target never became ready");
     return;
   }
   if (!record.main_ended) {
     if (!verdict.reasons.empty()) return;
-    add_doubt(verdict, {UnknownCause::cut_short}, "the run ended before its main phase did");
+    add_doubt(verdict, {UnknownCause::cut_short},
+              "the run ended before its main phase was complete");
     return;
   }
   if (const std::string why = why_unmeasured(record); !why.empty()) {
@@ -111,7 +112,7 @@ void judge_phases(const RunRecord& record, Verdict& verdict) {
     return;
   }
   if (!record.connected) {
-    std::string gap = "connectivity was never whole after healing";
+    std::string gap = "connectivity was never fully restored after healing";
     if (!record.connectivity.broken.empty()) {
       const Connectivity::Broken& broken = record.connectivity.broken.front();
       gap += fmt::format(": {} of {} pairs failed, for example {} -> {}: {}",
@@ -138,21 +139,21 @@ void judge_nodes(const RunRecord& record, Verdict& verdict) {
     if (has_crashed(record, node.name) || cannot_start) continue;
     if (node.down_at_end.empty() && record.recovery &&
         std::ranges::count(record.recovery->revived, node.name) > 0) {
-      add_doubt(
-          verdict, {UnknownCause::node_down, node.name},
-          fmt::format("node {} ended by itself{} without a crash report; see {}, and allow the "
-                      "exit with `crashes.allow_status` if it is deliberate",
-                      node.name, node.deaths.empty() ? "" : " (" + node.deaths.front() + ")",
-                      node.log_file));
+      add_doubt(verdict, {UnknownCause::node_down, node.name},
+                fmt::format("node {} exited unexpectedly{} without a crash report; see {}, and "
+                            "allow the exit with `crashes.allow_status` if it is deliberate",
+                            node.name, node.deaths.empty() ? "" : " (" + node.deaths.front() + ")",
+                            node.log_file));
     }
     if (node.down_at_end.empty()) continue;
     if (node.deaths.empty()) {
-      add_doubt(verdict, {UnknownCause::node_down, node.name},
-                fmt::format("node {} did not run at the end ({})", node.name, node.down_at_end));
+      add_doubt(
+          verdict, {UnknownCause::node_down, node.name},
+          fmt::format("node {} was not running at the end ({})", node.name, node.down_at_end));
     } else {
       add_doubt(verdict, {UnknownCause::node_down, node.name},
-                fmt::format("node {} ended by itself ({}) and did not run at the end", node.name,
-                            node.deaths.back()));
+                fmt::format("node {} exited unexpectedly ({}) and was not running at the end",
+                            node.name, node.deaths.back()));
     }
   }
 }

@@ -82,10 +82,10 @@ Verdict judge_progress(const RunRecord& record) {
     const auto& core = progress.core;
     if (std::find(core.begin(), core.end(), node.name) == core.end()) others.push_back(node.name);
   }
-  verdict.reasons = {fmt::format(
-      "no client was served within {} from {} on, when {}, a majority, had been healed{}",
-      seconds(Time(progress.within)), seconds(progress.begun), listed(progress.core),
-      others.empty() ? "" : fmt::format(" and {} stayed cut off", listed(others)))};
+  verdict.reasons = {
+      fmt::format("no client was served within {} of {}, when a majority ({}) had been healed{}",
+                  seconds(Time(progress.within)), seconds(progress.begun), listed(progress.core),
+                  others.empty() ? "" : fmt::format(" and {} stayed cut off", listed(others)))};
   return verdict;
 }
 
@@ -95,7 +95,7 @@ Verdict judge_convergence(const RunRecord& record) {
   verdict.procedure = "the states of all nodes after healing";
   if (!record.convergence || (!record.convergence->reached && was_cut_short(record))) {
     add_doubt(verdict, {UnknownCause::cut_short},
-              "the run ended before the nodes had time to come to agree");
+              "the run ended before the nodes had time to converge");
     return verdict;
   }
   const ConvergenceRecord& convergence = *record.convergence;

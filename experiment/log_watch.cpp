@@ -117,7 +117,8 @@ void LogWatch::take(const NodeName& node, const std::string& line) {
     LogExpression::Search search = expression.search(line);
     if (search.fields) tell_({node, name, std::move(*search.fields)});
     if (search.gave_up && unread_) {
-      unread_(node, name, "takes its pattern too long; avoid lookaheads and backreferences");
+      unread_(node, name,
+              "takes too long to match against its pattern; avoid lookaheads and backreferences");
     }
   }
   if (const auto position = position_ ? position_->whole_number_in(line) : std::nullopt) {

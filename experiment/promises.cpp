@@ -37,7 +37,7 @@ void refuse_misspelt_promises(const TargetManifest& manifest) {
   for (const std::string& promise : manifest.promises) {
     if (std::ranges::binary_search(known, promise) || nearest_word(promise, known).empty())
       continue;
-    throw UsageError(fmt::format("`promises` has an unknown word `{}`", promise),
+    throw UsageError(fmt::format("`consistency` names an unknown consistency model `{}`", promise),
                      did_you_mean(promise, known), manifest.file);
   }
 }
@@ -132,17 +132,16 @@ std::vector<std::string> promise_warnings(const RunPlan& plan, const Workload& w
   const std::vector<std::string> usual = unpromised(known->promises, manifest.promises);
   if (!usual.empty() && !workload.judges_answers) {
     return {fmt::format(
-        "no answer was judged: workload {} is held against {}, and the manifest "
-        "promises {}; --promise {} judges it all the same",
+        "no response was checked: workload {} is checked against {}, but the manifest declares {}; "
+        "use --consistency {} to check it anyway",
         plan.workload, fmt::join(usual, ", "), fmt::join(manifest.promises, ", "), usual.front())};
   }
   const std::vector<std::string> missing = unpromised(workload.needs, manifest.promises);
   if (missing.empty()) return {};
-  return {
-      fmt::format("workload {} judges more than {} promises: it needs {} ({}), and the manifest "
-                  "promises {}",
-                  plan.workload, manifest.name, fmt::join(missing, ", "), known->needs,
-                  fmt::join(manifest.promises, ", "))};
+  return {fmt::format(
+      "workload {} checks more than {} guarantees: it needs {} ({}), but the manifest declares {}",
+      plan.workload, manifest.name, fmt::join(missing, ", "), known->needs,
+      fmt::join(manifest.promises, ", "))};
 }
 
 }  // namespace faultrig

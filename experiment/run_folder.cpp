@@ -72,7 +72,7 @@ Verdict stored_verdict(const Value& value) {
   verdict.reasons = text_list(value, "reasons");
   if (const Value* why = value.find("why_unknown")) verdict.why = why_unknown_from(*why);
   if (verdict.reasons.empty() && verdict.validity != Validity::valid) {
-    verdict.reasons.push_back("the run found this; its story.txt tells more");
+    verdict.reasons.push_back("the run found this; see its story.txt for the explanation");
   }
   return verdict;
 }
@@ -212,8 +212,8 @@ std::string_view StoredResult::label() const {
 StoredResult read_run_result(const fs::path& folder) {
   StoredResult stored;
   stored.result = unfinished_result(UnknownCause::cut_short,
-                                    "the run ended before it was judged, so nobody knows what its "
-                                    "faults did and whether the system recovered");
+                                    "the run ended before it was checked, so it is unknown what "
+                                    "its faults did and whether the system recovered");
   stored.result.verdicts.front().procedure = "the run folder";
   stored.record = read_json_of_run(folder / "run.json", run_format, stored);
   read_record(stored.record, stored.result);
@@ -235,8 +235,8 @@ RunRecord record_of_run(const fs::path& folder) {
   RunRecord record = run_record_from(value);
   if (value.is_nil()) {
     record.warnings.emplace_back(
-        "run.json is missing or damaged: what became of the nodes and when the run healed is not "
-        "known");
+        "run.json is missing or damaged, so it is unknown what happened to the nodes and when the "
+        "faults were healed");
   }
   record.plan = read_plan_file((folder / "plan.toml").string());
   record.folder = folder.string();

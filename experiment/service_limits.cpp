@@ -21,7 +21,7 @@ std::string_view trimmed(std::string_view text) {
 }
 
 [[noreturn]] void refuse(std::string_view limit) {
-  throw UsageError(fmt::format("`{}` is no limit", limit),
+  throw UsageError(fmt::format("`{}` is not a valid limit", limit),
                    "write for example p99 < 200ms, read p95 < 20ms, errors < 1% or rate > 100");
 }
 
@@ -143,7 +143,7 @@ std::string figure_words(const ServiceLimit& limit, double figure) {
     case ServiceLimit::Figure::errors:
       return fmt::format("{:.2f} %", figure * 100);
     case ServiceLimit::Figure::rate:
-      return fmt::format("{:.1f} a second", figure);
+      return fmt::format("{:.1f} per second", figure);
   }
   return "";
 }
@@ -172,7 +172,7 @@ Verdict judge_service_limits(const std::vector<ServiceLimit>& limits,
         record.main_ended ? figure_of(limit, operations, record) : std::nullopt;
     if (!figure) {
       verdict.validity = worst(verdict.validity, Validity::unknown);
-      verdict.reasons.push_back(fmt::format("{}: nothing was there to measure", limit.words));
+      verdict.reasons.push_back(fmt::format("{}: there was nothing to measure", limit.words));
       continue;
     }
     const std::string words = figure_words(limit, *figure);
@@ -181,7 +181,8 @@ Verdict judge_service_limits(const std::vector<ServiceLimit>& limits,
         fmt::format("{}{}: {}", verdict.procedure.empty() ? "" : "; ", limit.words, words);
     if (limit.is_below ? *figure < limit.amount : *figure > limit.amount) continue;
     verdict.validity = Validity::invalid;
-    verdict.reasons.push_back(fmt::format("{} was missed: it is {}", limit.words, words));
+    verdict.reasons.push_back(
+        fmt::format("{} was not met: the measured value is {}", limit.words, words));
     evidence.findings.push_back({"limit", verdict.reasons.back(), {}, {}});
   }
   if (verdict.validity != Validity::invalid) return verdict;

@@ -79,9 +79,9 @@ std::string why_set_is_too_large(const RunPlan& plan) {
   std::int64_t rate = plan.rate;
   while (rate > 1 && bytes_of_long_set(plan, rate) > gigabyte) rate = rate * 9 / 10;
   return fmt::format(
-      "every read names all elements of the set, so this run takes about {:.0f} GB of memory in "
-      "spite of --keep-last; --rate {} takes {:.1f} GB, and `register`, `queue` and `bank` do not "
-      "grow like that",
+      "every read returns all elements of the set, so this run needs about {:.0f} GB of memory "
+      "despite --keep-last; with --rate {} it needs {:.1f} GB, and `register`, `queue` and `bank` "
+      "do not grow this way",
       bytes / gigabyte, rate, bytes_of_long_set(plan, rate) / gigabyte);
 }
 
@@ -132,17 +132,18 @@ void refuse_what_needs_everything(const RunPlan& plan, const Workload& workload)
     throw place_of(plan, "run.keep_last_ms").error(what, remedy);
   };
   if (plan.keep_last < std::max<Duration>(shortest_kept, plan.timeout)) {
-    refuse("--keep-last is shorter than a second, or than a request may take",
+    refuse("--keep-last is shorter than one second or than the request timeout",
            "try --keep-last 2m");
   }
   if (traits_of(plan.backend).is_deterministic) {
-    refuse("a run that repeats is compared by its whole history, so nothing can be dropped",
-           "leave --keep-last out; many seeds find more than one long run");
+    refuse("a deterministic run is compared by its whole history, so no operations can be dropped",
+           "omit --keep-last; many seeds find more bugs than one long run");
   }
   if (!workload.sieve) {
-    refuse(fmt::format("workload `{}` is judged by its whole history, so nothing can be dropped",
-                       plan.workload),
-           "--keep-last is for `register`, `set`, `queue`, and `bank` without --promise");
+    refuse(fmt::format(
+               "workload `{}` is checked on its whole history, so no operations can be dropped",
+               plan.workload),
+           "--keep-last works with `register`, `set`, `queue`, and `bank` without --consistency");
   }
   const std::pair<const char*, bool> others[] = {
       {"--capture", plan.capture},
@@ -152,7 +153,7 @@ void refuse_what_needs_everything(const RunPlan& plan, const Workload& workload)
       {"a script of operations", !plan.workload_script.empty()}};
   for (const auto& [name, is_given] : others) {
     if (is_given)
-      refuse(fmt::format("{} needs the whole run", name), "leave it or --keep-last out");
+      refuse(fmt::format("{} needs the whole run", name), "omit either it or --keep-last");
   }
 }
 
@@ -161,8 +162,8 @@ std::string why_too_long(const RunPlan& plan) {
   const std::int64_t operations = plan.duration.count() / 1'000 * plan.rate;
   if (plan.keep_last.count() > 0 || operations < many_operations) return "";
   return fmt::format(
-      "this run asks for {} million operations, all of which are in memory when it is judged; "
-      "--keep-last 2m judges and drops them on the way",
+      "this run will make {} million operations, all of which must fit in memory when it is "
+      "checked; --keep-last 2m checks and drops them during the run",
       operations / 1'000'000);
 }
 

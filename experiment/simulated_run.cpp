@@ -21,18 +21,18 @@ const SimulatedTarget& simulated_target_of(const RunPlan& plan, const TargetMani
   const SimulatedTarget* target = find_simulated_target(manifest);
   if (target != nullptr) return *target;
   throw place_of(plan, "run.backend")
-      .error(
-          fmt::format("target `{}` cannot be simulated: only its program is known", manifest.name),
-          fmt::format("use --backend local; simulated can be programs written with a kit "
-                      "(`faultrig init python`), and: {}",
-                      fmt::join(simulated_targets(), ", ")));
+      .error(fmt::format(
+                 "target `{}` cannot be simulated: it is only available as an ordinary program",
+                 manifest.name),
+             fmt::format("use --backend local; only programs written with a kit (`faultrig init "
+                         "python`) and these targets can be simulated: {}",
+                         fmt::join(simulated_targets(), ", ")));
 }
 
 void refuse_impossible(const RunPlan& plan, const TargetManifest& manifest) {
   if (plan.capture) {
     throw place_of(plan, "run.capture")
-        .error("a simulation has no packets to capture",
-               "leave --capture out, or use --backend local");
+        .error("a simulation has no packets to capture", "omit --capture, or use --backend local");
   }
   check_target(plan, manifest);
 }

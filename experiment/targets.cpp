@@ -90,10 +90,10 @@ void refuse_wild_clocks(const RunPlan& plan, const std::string& target,
       if (std::abs(drift) <= most_ppm) continue;
       throw table.error(
           "drift_ppm",
-          fmt::format("target `{}` stands clocks that drift by {} ppm, not by {}", target, most_ppm,
+          fmt::format("target `{}` tolerates a clock drift of {} ppm, but not {}", target, most_ppm,
                       std::abs(drift)),
-          "leases and intervals of time hold only while the drift has a known bound (Gray and "
-          "Cheriton, 1989; Corbett et al., 2012): drift less, or raise target.clock_ratio");
+          "leases and time intervals are safe only while clock drift has a known bound (Gray and "
+          "Cheriton, 1989; Corbett et al., 2012): reduce the drift, or raise target.clock_ratio");
     }
   }
 }

@@ -31,20 +31,20 @@ la_ssize_t append_to_string(archive* /*writer*/, void* text, const void* bytes, 
 
 [[noreturn]] void refuse_entry(const fs::path& name) {
   throw EnvironmentError("cannot unpack", "a file named " + name.string(), 0,
-                         "it would lie outside the folder");
+                         "it would be extracted outside the folder");
 }
 
 void make_unpacked_folder(const fs::path& path) {
   std::error_code error;
   fs::create_directories(path, error);
-  if (error) throw EnvironmentError("cannot make", path.string(), error.value());
+  if (error) throw EnvironmentError("could not create", path.string(), error.value());
 }
 
 // False if the archive ends within the file. Its owner may always read and remove it.
 bool unpack_file(archive* reader, const fs::path& path, mode_t mode) {
   const Descriptor output(::open(
       path.c_str(), O_CREAT | O_WRONLY | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, (mode & 0777) | 0600));
-  if (!output.is_open()) throw EnvironmentError("cannot make", path.string(), errno);
+  if (!output.is_open()) throw EnvironmentError("could not create", path.string(), errno);
   if (archive_read_data_into_fd(reader, output.get()) == ARCHIVE_OK) return true;
   const int error = archive_errno(reader);
   const bool is_disk = error == ENOSPC || error == EDQUOT || error == EFBIG || error == EIO;

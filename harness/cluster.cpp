@@ -30,11 +30,11 @@ std::chrono::nanoseconds Cluster::clock_offset(const NodeName& node) {
 }
 
 void Cluster::set_disk(const NodeName& node, const DiskRule&) {
-  refuse(*this, "cannot disturb the disk of node", node, Capability::disk);
+  refuse(*this, "cannot inject a disk fault on node", node, Capability::disk);
 }
 
 DiskCounters Cluster::disk_counters(const NodeName& node) {
-  refuse(*this, "cannot look at the disk of node", node, Capability::disk);
+  refuse(*this, "cannot inspect the disk of node", node, Capability::disk);
 }
 
 void Cluster::set_crash_points(const NodeName& node, const CrashPointRule&) {
@@ -50,11 +50,11 @@ std::uint64_t Cluster::flip_bits(const NodeName& node, std::uint64_t) {
 }
 
 void Cluster::tell_members(const NodeName& node, MemberChange) {
-  refuse(*this, "cannot change whether the system has node", node, Capability::members);
+  refuse(*this, "cannot change the cluster membership of node", node, Capability::members);
 }
 
 std::optional<std::string> Cluster::members_answer(const NodeName& node) {
-  refuse(*this, "cannot ask whether the system has node", node, Capability::members);
+  refuse(*this, "cannot query the cluster membership of node", node, Capability::members);
 }
 
 bool Cluster::terminate(const NodeName& node) {
@@ -116,7 +116,7 @@ std::string_view to_string(Capability capability) {
 std::string describe(const Connectivity& measured) {
   if (measured.broken.empty()) return "no pair could be probed";
   const Connectivity::Broken& first = measured.broken.front();
-  return fmt::format("{} of {} links, the first {} -> {}: {}", measured.broken.size(),
+  return fmt::format("{} of {} links, starting with {} -> {}: {}", measured.broken.size(),
                      measured.pairs, first.from, first.to, first.why);
 }
 

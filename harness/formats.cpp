@@ -14,9 +14,8 @@ constexpr std::string_view plan_words = "# faultrig plan, format ";
 
 void refuse(std::int64_t found, std::int64_t known, const std::string& file, int line) {
   if (found <= known) return;
-  throw UsageError(
-      fmt::format("format {} is newer than what this faultrig knows ({})", found, known),
-      "use the faultrig that wrote it, or a newer one", file, line, 1);
+  throw UsageError(fmt::format("format {} is newer than this faultrig supports ({})", found, known),
+                   "use the faultrig that wrote it, or a newer one", file, line, 1);
 }
 
 }  // namespace

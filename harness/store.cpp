@@ -21,11 +21,11 @@ namespace fs = std::filesystem;
 
 std::string hint_for(int error) {
   if (error == ENOSPC || error == EDQUOT) {
-    return "free space on that disk, or choose another folder for the runs; what was written "
-           "before is kept";
+    return "free some space on that disk, or choose another folder for the runs; what was already "
+           "written is kept";
   }
   if (error == EACCES || error == EPERM || error == EROFS) {
-    return "choose a folder you may write to";
+    return "choose a folder that you have permission to write to";
   }
   return "";
 }
@@ -52,7 +52,7 @@ void write_all(int descriptor, std::string_view bytes, const fs::path& path,
 void make_folders(const fs::path& path) {
   std::error_code problem;
   fs::create_directories(path, problem);
-  if (problem) refuse("cannot make the folder", path, problem.value());
+  if (problem) refuse("could not create the folder", path, problem.value());
 }
 
 // The number of a run folder "0007-name"; 0 for any other name.
@@ -92,7 +92,8 @@ std::string shortened(std::string line) {
 void point_latest_at(const fs::path& runs, const std::string& name) {
   const fs::path fresh = runs / fmt::format(".latest-{}", name);
   ::unlink(fresh.c_str());
-  if (::symlink(name.c_str(), fresh.c_str()) != 0) refuse("cannot make the link", fresh, errno);
+  if (::symlink(name.c_str(), fresh.c_str()) != 0)
+    refuse("could not create the link", fresh, errno);
   const fs::path latest = runs / "latest";
   if (::rename(fresh.c_str(), latest.c_str()) != 0) {
     const int error = errno;
@@ -130,7 +131,7 @@ RunFolder RunFolder::create(const fs::path& runs, const std::string& name) {
     const fs::path path = runs / folder;
     if (::mkdir(path.c_str(), 0777) != 0) {
       if (errno == EEXIST) continue;
-      refuse("cannot make the folder", path, errno);
+      refuse("could not create the folder", path, errno);
     }
     point_latest_at(runs, folder);
     return RunFolder(path);
@@ -191,7 +192,7 @@ std::string read_file(const fs::path& path) {
 
 std::string written_at(const fs::path& path) {
   struct stat facts {};
-  if (::stat(path.c_str(), &facts) != 0) refuse("cannot look at", path, errno);
+  if (::stat(path.c_str(), &facts) != 0) refuse("cannot stat", path, errno);
   std::tm parts{};
   ::gmtime_r(&facts.st_mtim.tv_sec, &parts);
   char text[32];

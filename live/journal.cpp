@@ -111,8 +111,8 @@ std::vector<Leftover> clean_leftovers(const fs::path& runs) {
       leftover.outcome = fmt::format("still running as process {}; left alone", leftover.launcher);
     } else {
       leftover.outcome = fmt::format(
-          "process {} is gone, and with it its namespaces, devices and processes, on other hosts "
-          "by their agents",
+          "process {} has exited, and its namespaces, devices and processes are gone (on other "
+          "hosts, their agents remove them)",
           leftover.launcher);
       // A line of its own, whatever the killed process had begun to write.
       LineFile file(folder / "journal.jsonl");

@@ -31,7 +31,8 @@ std::optional<std::string> answer_of(const NodeStatus& teller, const NodeName& n
   if (teller.state == NodeState::running || teller.state == NodeState::paused) return std::nullopt;
   std::string said = last_lines.empty() ? "" : last_lines.back();
   if (teller.state == NodeState::exited && teller.how == "exit 0") return said;
-  throw EnvironmentError("cannot tell the system of", "node " + node + ": " + teller.how, 0,
+  throw EnvironmentError("cannot change the cluster membership of",
+                         "node " + node + ": " + teller.how, 0,
                          said.empty() ? "see members.txt in its folder" : said);
 }
 

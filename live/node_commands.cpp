@@ -34,7 +34,7 @@ std::vector<std::string> names_of(const std::vector<NodePlace>& places) {
 std::string did_you_mean(const std::string& word, const std::vector<std::string>& known) {
   const std::string nearest = nearest_word(word, known);
   if (!nearest.empty()) return fmt::format("did you mean `{}`?", nearest);
-  return known.empty() ? "there are none" : fmt::format("known are {}", fmt::join(known, ", "));
+  return known.empty() ? "there are none" : fmt::format("known: {}", fmt::join(known, ", "));
 }
 
 void expect_known(const std::string& kind, const std::string& word,
@@ -78,7 +78,7 @@ std::string workload_option(const RunPlan& plan, const std::string& form) {
   const auto option = options.find(form.substr(0, equals));
   if (option != options.end()) return word_of(option->second.value);
   if (equals != std::string::npos) return form.substr(equals + 1);
-  throw UsageError(fmt::format("the plan does not say what {{workload:{}}} is", form),
+  throw UsageError(fmt::format("the plan gives no value for {{workload:{}}}", form),
                    fmt::format("write {{workload:{}=DEFAULT}}", form));
 }
 
@@ -392,7 +392,7 @@ void expect_executable(const NodeProgram& program, const TargetManifest& manifes
   const bool is_ours = has_life(manifest) && name.ends_with(std::string("/") + runner_program);
   if (is_ours && ::access(name.c_str(), X_OK) != 0) {
     throw EnvironmentError("cannot run", name + ", which starts the programs of a node", errno,
-                           "it is a part of faultrig: install or build all of it");
+                           "it is part of faultrig; install or build all of faultrig");
   }
   const std::string object =
       fmt::format("{}, the program of target {} (node {})", name, manifest.name, program.name);
@@ -401,7 +401,7 @@ void expect_executable(const NodeProgram& program, const TargetManifest& manifes
   if (file.empty()) throw EnvironmentError("cannot find", object + " in PATH", 0, hint);
   if (file.front() != '/') {
     throw EnvironmentError("cannot run", object, ENOENT,
-                           "a program beside its manifest is written {manifest}/NAME");
+                           "refer to a program next to the manifest as {manifest}/NAME");
   }
   struct stat about {};
   if (::stat(file.c_str(), &about) != 0) throw EnvironmentError("cannot run", object, errno, hint);

@@ -44,7 +44,7 @@ std::string probe_spawn_server() {
 std::string said_in_node(const std::string& command,
                          const std::function<void(NodeProgram&)>& give) {
   int ends[2];
-  if (::pipe2(ends, O_CLOEXEC) != 0) throw EnvironmentError("cannot make", "a pipe", errno);
+  if (::pipe2(ends, O_CLOEXEC) != 0) throw EnvironmentError("could not create", "a pipe", errno);
   const Descriptor input(ends[0]);
   Descriptor output(ends[1]);
   SpawnServer server;
@@ -107,24 +107,23 @@ std::vector<Inner> inner_probes() {
   };
   return {
       entry("node processes", "", "starting, killing and pausing nodes", true, probe_spawn_server),
-      entry("network namespaces", "", "networks of their own for the nodes", true,
+      entry("network namespaces", "", "a separate network for each node", true,
             probe_network_namespace),
       entry("tun devices", "sudo modprobe tun && sudo chmod 0666 /dev/net/tun",
-            "the faster network; veth devices with packet sockets take its place", false,
+            "the faster network; veth devices with packet sockets are used instead", false,
             probe_tun),
       entry("veth devices and packet sockets", "sudo modprobe veth af_packet",
-            "the network where there are no tun devices", false, probe_packet_ports),
-      entry("disks that can fail", "sudo modprobe fuse", "faults of disks and power", false,
+            "networking on hosts without tun devices", false, probe_packet_ports),
+      entry("fault-injecting disks", "sudo modprobe fuse", "disk and power faults", false,
             disks_cannot),
-      entry("clocks of their own", "sudo sysctl -w kernel.yama.ptrace_scope=1",
-            "faults of clocks: jump, drift, strobe, freeze", false, probe_clock),
-      entry(
-          "time namespaces", "",
-          "nodes that have been up for different times (needs Linux 5.6); a program that compares "
-          "the monotonic clocks of two nodes is not found out",
-          false, probe_boot_time),
+      entry("per-node clocks", "sudo sysctl -w kernel.yama.ptrace_scope=1",
+            "clock faults: jump, drift, strobe, freeze", false, probe_clock),
+      entry("time namespaces", "",
+            "different uptimes for the nodes (needs Linux 5.6); a program that compares the "
+            "monotonic clocks of two nodes will not be caught",
+            false, probe_boot_time),
       entry("tcp_rto_max_ms", "",
-            "quick recovery of TCP after a partition (needs Linux 6.15); the first answer after "
+            "quick recovery of TCP after a partition (needs Linux 6.15); the first response after "
             "healing may take several seconds longer",
             false, probe_retransmission_bound),
   };
@@ -170,7 +169,7 @@ void probe_sandbox(std::vector<Probe>& probes) {
   std::vector<std::string> lines;
   try {
     int ends[2];
-    if (::pipe2(ends, O_CLOEXEC) != 0) throw EnvironmentError("cannot make", "a pipe", errno);
+    if (::pipe2(ends, O_CLOEXEC) != 0) throw EnvironmentError("could not create", "a pipe", errno);
     const Descriptor input(ends[0]);
     Descriptor output(ends[1]);
     run_in_sandbox([&] { return run_inner(inner, output.get()); });
@@ -202,7 +201,7 @@ Probe probe_runs_folder(const fs::path& runs) {
   const fs::path folder = existing_part(fs::absolute(runs));
   Probe probe;
   probe.name = fmt::format("runs folder {}", runs.string());
-  probe.lost = "runs: they must be written somewhere";
+  probe.lost = "all runs, which need a writable folder";
   std::string pattern = (folder / "faultrig-probe-XXXXXX").string();
   const Descriptor file(::mkstemp(pattern.data()));
   if (!file.is_open()) {
@@ -233,7 +232,7 @@ Probe probe_agent() {
       (fs::read_symlink("/proc/self/exe", unknown).parent_path() / "faultrig_agent").string();
   Probe probe;
   probe.name = "agent for hosts that are reached by ssh";
-  probe.lost = "--backend ssh, but with hosts that have an agent installed";
+  probe.lost = "--backend ssh, except with hosts that already have an agent installed";
   probe.is_required = false;
   const pid_t child = ::fork();
   if (child == 0) {

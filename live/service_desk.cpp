@@ -236,8 +236,8 @@ void note_idle_links(RunRecord& record) {
   });
   if (!had_no_effect || record.messages->nodes > 0) return;
   record.hints.emplace_back(
-      "the nodes never sent each other a message, so a partition between them cuts nothing: "
-      "--faults partition-clients cuts clients off");
+      "the nodes never sent each other a message, so partitions between them have no effect; use "
+      "--faults partition-clients to cut off clients");
 }
 
 }  // namespace

@@ -91,7 +91,7 @@ std::vector<std::string> SwitchedCluster::remarks() {
   std::vector<std::string> remarks = clocks_.remarks();
   for (const auto& [node, log] : logs_) {
     if (log.cut() == 0) continue;
-    remarks.push_back(fmt::format("node {} printed so much that {} MiB of its log were left out",
+    remarks.push_back(fmt::format("node {} printed so much that {} MiB of its log were omitted",
                                   node, log.cut() >> 20));
   }
   return remarks;
@@ -106,14 +106,14 @@ const SwitchedCluster::Machine& SwitchedCluster::machine(const std::string& name
   if (found != machines_.end()) return found->second;
   std::vector<std::string> names = nodes_;
   names.insert(names.end(), clients_.begin(), clients_.end());
-  throw UsageError(fmt::format("there is no machine `{}` in this run", name),
-                   fmt::format("there are {}", fmt::join(names, ", ")));
+  throw UsageError(fmt::format("there is no host `{}` in this run", name),
+                   fmt::format("the hosts are {}", fmt::join(names, ", ")));
 }
 
 const NodeName& SwitchedCluster::known(const NodeName& node) const {
   if (std::find(nodes_.begin(), nodes_.end(), node) != nodes_.end()) return node;
   throw UsageError(fmt::format("there is no node `{}` in this run", node),
-                   fmt::format("there are {}", fmt::join(nodes_, ", ")));
+                   fmt::format("the nodes are {}", fmt::join(nodes_, ", ")));
 }
 
 NodeAddress SwitchedCluster::address_of(const std::string& node) const {
@@ -153,8 +153,8 @@ int SwitchedCluster::open_client_socket(int worker) {
     error = errno;
   });
   if (handle < 0) {
-    throw EnvironmentError("cannot open", fmt::format("a socket on client machine {}", client),
-                           error, error == EMFILE ? "raise the limit with `ulimit -n`" : "");
+    throw EnvironmentError("cannot open", fmt::format("a socket on client host {}", client), error,
+                           error == EMFILE ? "raise the limit with `ulimit -n`" : "");
   }
   return handle;
 }

@@ -141,7 +141,7 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
       // Refused below.
     }
     if (!question || !question->target.starts_with('/')) {
-      return write(text_of_answer(refusal(400, "This is no question of a browser."), true));
+      return write(text_of_answer(refusal(400, "This is not a valid HTTP request."), true));
     }
     write(text_of_answer(answer_to(*question), question->method != "HEAD"));
   }
@@ -149,9 +149,10 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
   WebAnswer answer_to(const HttpRequestHead& question) const {
     const bool is_ours = question.host == fmt::format("127.0.0.1:{}", port_) ||
                          question.host == fmt::format("localhost:{}", port_);
-    if (!is_ours) return refusal(403, "This server answers to 127.0.0.1 and localhost only.");
+    if (!is_ours)
+      return refusal(403, "This server accepts requests only for 127.0.0.1 and localhost.");
     if (question.method != "GET" && question.method != "HEAD") {
-      return refusal(405, "This server only shows.");
+      return refusal(405, "This server is read-only.");
     }
     try {
       return answer_(read_url_target(question.target));
@@ -228,7 +229,8 @@ WebServer::WebServer(std::uint16_t port, Answerer answer)
     static_cast<void>(parts_->acceptor.listen(tcp::acceptor::max_listen_connections, error));
   if (error) {
     throw EnvironmentError("cannot serve pages at", fmt::format("127.0.0.1:{}", port),
-                           error.value(), "another program may have this port: --port 0 takes any");
+                           error.value(),
+                           "another program may be using this port; --port 0 picks a free one");
   }
   parts_->port = parts_->acceptor.local_endpoint().port();
 }

@@ -28,7 +28,7 @@ SourcePlace place_of_faults(const RunPlan& plan) { return place_of(plan, "nemesi
 std::vector<std::string> selected_by(const std::string& word, const RunPlan& plan) {
   const FaultDescription* fault = find_fault(word);
   if (fault != nullptr && fault->use == FaultUse::scripted) {
-    throw place_of_faults(plan).error(fmt::format("fault `{}` cannot be drawn by chance", word),
+    throw place_of_faults(plan).error(fmt::format("fault `{}` cannot be chosen at random", word),
                                       "describe it in a [[nemesis.script]] step");
   }
   if (fault != nullptr) return {word};
@@ -180,7 +180,7 @@ std::vector<std::string> drawn_kinds(const RunPlan& plan, const FaultScene& scen
     }
     if (!kinds.empty()) continue;
     throw place_of_faults(plan).error(
-        fmt::format("no fault of family `{}` can do anything with {} node{}", family, count,
+        fmt::format("no fault of family `{}` can be injected with {} node{}", family, count,
                     count == 1 ? "" : "s"),
         "choose other faults, or more nodes");
   }
@@ -255,8 +255,8 @@ SwarmOptions read_swarm_options(const RunPlan& plan, const FaultScene& scene) {
     const FaultDescription* kind = find_fault(word);
     if (kind != nullptr && kind->use == FaultUse::unpromised && !is_in(word, options.allow)) {
       throw place_of_faults(plan).error(
-          fmt::format("a swarm leaves fault `{}` out unless it is allowed", word),
-          fmt::format("say allow = [\"{}\"] in [nemesis.swarm]", word));
+          fmt::format("a swarm excludes fault `{}` unless it is explicitly allowed", word),
+          fmt::format("set allow = [\"{}\"] in [nemesis.swarm]", word));
     }
     for (std::string& name : selected_by(word, plan)) {
       if (find_fault(name)->use == FaultUse::asked) options.allow.push_back(name);

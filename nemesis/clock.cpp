@@ -47,7 +47,7 @@ ClockPush clock_push(std::string_view kind, const Amounts& given, Time since) {
 std::string clock_words(std::string_view kind, const Amounts& given) {
   Amounts amounts = amounts_of(kind, given);
   const std::int64_t offset = amounts["offset_ms"], drift = amounts["drift_ppm"];
-  if (kind == "clock-freeze") return "clocks standing still";
+  if (kind == "clock-freeze") return "clocks frozen";
   if (kind == "clock-drift") {
     return fmt::format("clocks {} ppm too {}", std::abs(drift), drift < 0 ? "slow" : "fast");
   }

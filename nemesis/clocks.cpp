@@ -58,7 +58,7 @@ void StruckClocks::prove(FaultRecord& record, Time now) {
       record.evidence.push_back({seen.target, seen.what + " at the end"});
     }
   }
-  if (record.evidence.empty()) record.evidence.push_back({"", "moved no clock"});
+  if (record.evidence.empty()) record.evidence.push_back({"", "no clock was changed"});
 }
 
 void StruckClocks::release(const FaultRecord& record, Time now, Refusals& refused) {

@@ -159,9 +159,9 @@ void CrashPoints::prove(FaultRecord& record, Time) {
   }
   if (trap.hit.empty()) {
     if (record.evidence.empty()) {
-      record.evidence.push_back({"", total_seen().empty()
-                                         ? "no file operation was seen in the data directory"
-                                         : "no node reached a site that was still to be hit"});
+      record.evidence.push_back(
+          {"", total_seen().empty() ? "no file operation was seen in the data directory"
+                                    : "no node reached a crash site that had not been hit yet"});
     }
     return;
   }

@@ -34,7 +34,7 @@ FaultOrder StruckDisks::aim(const FaultDescription&, const FaultOrder& order, Fa
     what = "reads and writes fail";
   } else {
     strike.rule.sync_delay = std::chrono::milliseconds(amounts["sync_delay_ms"]);
-    what = fmt::format("synced writes take {} ms more", amounts["sync_delay_ms"]);
+    what = fmt::format("synced writes take {} ms longer", amounts["sync_delay_ms"]);
   }
   record.detail = fmt::format("{}: {}", aim_.detail_of(words, struck), what);
   return {"", order.kind, record.targets, std::move(amounts), {}, {}};
@@ -68,7 +68,7 @@ void StruckDisks::prove(FaultRecord& record, Time) {
     if (status.state == NodeState::exited) seen += fmt::format(", it ended ({})", status.how);
     record.evidence.push_back({node, seen});
   }
-  if (record.evidence.empty()) record.evidence.push_back({"", "struck no node"});
+  if (record.evidence.empty()) record.evidence.push_back({"", "affected no node"});
 }
 
 void StruckDisks::release(const FaultRecord& record, Time, Refusals& refused) {

@@ -91,7 +91,7 @@ Completion ClusterInjector::start(const FaultOrder& order, Time now) {
   const Strikable what = find(order.kind);
   if (what.fault == nullptr) return {Outcome::fail, Value(), "unknown fault " + order.kind};
   if (in_slot(order.slot) != active_.end()) {
-    return {Outcome::fail, Value(), fmt::format("a fault is in force in {}", order.slot)};
+    return {Outcome::fail, Value(), fmt::format("a fault is active in {}", order.slot)};
   }
   FaultRecord& record = records_.emplace_back();
   record.id = static_cast<int>(records_.size());
@@ -130,7 +130,7 @@ void ClusterInjector::aim(const Strikable& what, const FaultOrder& order, FaultR
     if (tries == most_draws / 2) wanted.targets = {"random"};
   }
   if (wanted != order && what.fault->seeks_leader) {
-    record.detail += "; any node, since a majority is to be left";
+    record.detail += "; any node, so that a majority remains";
   }
 }
 
@@ -198,7 +198,7 @@ Completion ClusterInjector::step(const FaultOrder& order) {
 
 Completion ClusterInjector::stop(const FaultOrder& order, Time now) {
   const auto fault = in_slot(order.slot);
-  if (fault == active_.end()) return {Outcome::ok, "nothing in force", std::nullopt};
+  if (fault == active_.end()) return {Outcome::ok, "no active fault", std::nullopt};
   Refusals refused;
   finish(fault, now, refused);
   if (refused.empty()) return {Outcome::ok, "ended", std::nullopt};
@@ -219,7 +219,7 @@ void ClusterInjector::heal(Time now) {
   attempt(refused, [&] { cluster_.await_started(); });
   if (!refused.empty()) {
     throw EnvironmentError("cannot undo every fault:", words_for(refused), 0,
-                           "the run's own tear-down removes what is left");
+                           "the run's teardown removes whatever is left");
   }
 }
 

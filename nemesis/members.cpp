@@ -15,11 +15,11 @@ constexpr std::size_t longest_answer = 160;
 // Until a deposed leader hears from its successor, it may claim that a node has already left. That
 // node would then lose its data while it is still a member.
 constexpr Duration time_to_step_down = std::chrono::seconds(3);
-constexpr const char* not_agreed = "the system had not agreed when the fault ended";
+constexpr const char* not_agreed = "the cluster had not agreed when the fault ended";
 
 std::string answer_words(const std::string& answer) {
   if (answer.empty()) return "";
-  return ", and the system said: " + answer.substr(0, longest_answer);
+  return ", and the cluster responded: " + answer.substr(0, longest_answer);
 }
 
 }  // namespace
@@ -108,7 +108,7 @@ void StruckMembers::prove(FaultRecord& record, Time) {
   const auto strike = strikes_.find(record.id);
   if (strike != strikes_.end()) collect_removals(strike->second, record);
   if (!record.took_effect) {
-    record.evidence.push_back({"", record.targets.empty() ? "struck no node" : not_agreed});
+    record.evidence.push_back({"", record.targets.empty() ? "affected no node" : not_agreed});
   }
 }
 

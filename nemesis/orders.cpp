@@ -42,7 +42,7 @@ Objection objection_to_link(const std::string& text, const FaultScene& scene) {
   };
   const std::optional<Link> link = link_from(text);
   if (!link || !is_known(link->from) || !is_known(link->to)) {
-    return {fmt::format("unknown link `{}`", text), "a link is two machines: \"n1 -> n2\""};
+    return {fmt::format("unknown link `{}`", text), "a link names two hosts, as in \"n1 -> n2\""};
   }
   const std::string why = scene.cannot(Capability::client_links);
   if (why.empty() || !(is_client(link->from) || is_client(link->to))) return {""};
@@ -122,8 +122,8 @@ void refuse_impossible(const std::string& word, const std::string& kind, const F
   const std::string why = why_impossible(kind, scene);
   if (why.empty()) return;
   throw place.error(
-      fmt::format("fault `{}` cannot be done on backend `{}`: {}", word, scene.backend, why),
-      "choose other faults, or a backend that can");
+      fmt::format("fault `{}` cannot be injected on backend `{}`: {}", word, scene.backend, why),
+      "choose other faults, or a backend that supports this one");
 }
 
 void refuse_unknown_links(const FaultOrder& order, const FaultScene& scene,
@@ -139,9 +139,10 @@ void refuse_too_few(const std::string& kind, const std::vector<std::string>& tar
   const std::size_t fewest = fewest_nodes(*find_fault(kind), targets);
   const std::size_t count = scene.nodes.size();
   if (count >= fewest) return;
-  throw place.error(fmt::format("fault `{}` can do nothing with {} node{}: it needs at least {}",
-                                kind, count, count == 1 ? "" : "s", fewest),
-                    "choose other faults, or more nodes");
+  throw place.error(
+      fmt::format("fault `{}` cannot be injected with {} node{}: it needs at least {}", kind, count,
+                  count == 1 ? "" : "s", fewest),
+      "choose other faults, or more nodes");
 }
 
 }  // namespace faultrig

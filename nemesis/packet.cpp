@@ -69,7 +69,7 @@ constexpr PacketEffect effects[] = {
     {"packet-delay",
      [](const Amounts& amounts, LinkRule& rule) { rule.delay = length_of(amounts, "delay_ms"); },
      [](const Amounts& amounts) {
-       return fmt::format("packets late by {} ms", amounts.at("delay_ms"));
+       return fmt::format("packets delayed by {} ms", amounts.at("delay_ms"));
      },
      &LinkCounters::delayed, "delayed"},
     {"packet-jitter",
@@ -78,7 +78,7 @@ constexpr PacketEffect effects[] = {
        rule.jitter = length_of(amounts, "jitter_ms");
      },
      [](const Amounts& amounts) {
-       return fmt::format("packets late by {} ms, give or take {} ms", amounts.at("delay_ms"),
+       return fmt::format("packets delayed by {} ms, with {} ms of jitter", amounts.at("delay_ms"),
                           amounts.at("jitter_ms"));
      },
      &LinkCounters::delayed, "delayed"},
@@ -93,7 +93,7 @@ constexpr PacketEffect effects[] = {
        rule.duplicate = share_of(amounts, "duplicate_percent");
      },
      [](const Amounts& amounts) {
-       return fmt::format("{} % of packets sent twice", amounts.at("duplicate_percent"));
+       return fmt::format("{} % of packets duplicated", amounts.at("duplicate_percent"));
      },
      &LinkCounters::duplicated, "duplicated"},
     {"packet-reorder",
@@ -102,7 +102,7 @@ constexpr PacketEffect effects[] = {
        rule.reorder = share_of(amounts, "reorder_percent");
      },
      [](const Amounts& amounts) {
-       return fmt::format("{} % of packets overtaking the rest, which are late by {} ms",
+       return fmt::format("{} % of packets overtake the rest, which are delayed by {} ms",
                           amounts.at("reorder_percent"), amounts.at("delay_ms"));
      },
      &LinkCounters::reordered, "reordered"},

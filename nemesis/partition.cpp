@@ -46,8 +46,9 @@ Partition leader_alone(const PartitionScene& scene, Random& random) {
   const Names& others = leadership.stand_ins.empty() ? scene.nodes : leadership.stand_ins;
   const std::string alone = known ? *leadership.leader : random.pick(others);
   Partition partition = two_sides(scene, {alone});
-  partition.detail += known ? "; the leader alone from its peers, in reach of every client"
-                            : "; " + leadership.note();
+  partition.detail += known
+                          ? "; the leader is isolated from its peers, but every client can reach it"
+                          : "; " + leadership.note();
   return partition;
 }
 
@@ -58,7 +59,7 @@ Partition one_direction(const PartitionScene& scene, const Names& given, Random&
   const Names& from = outward ? side : rest;
   const Names& to = outward ? rest : side;
   return {one_way(from, to), side,
-          fmt::format("{} -> {} is cut; the way back works", words(from, scene.nodes),
+          fmt::format("{} -> {} is cut; the reverse direction works", words(from, scene.nodes),
                       words(to, scene.nodes))};
 }
 
@@ -79,9 +80,8 @@ Partition bridged(const PartitionScene& scene, const Names& given, Random& rando
 
 Partition ring(const PartitionScene& scene, const Names&, Random& random) {
   const Names order = shuffled(scene.nodes, random);
-  return {
-      majorities_ring(order), scene.nodes,
-      fmt::format("ring {}: every node hears a majority, no two the same", fmt::join(order, " "))};
+  return {majorities_ring(order), scene.nodes,
+          fmt::format("ring {}: every node sees a different majority", fmt::join(order, " "))};
 }
 
 Partition clients_cut(const PartitionScene& scene, const Names& given, Random& random) {
@@ -200,7 +200,7 @@ Partition draw_partition(std::string_view kind, const PartitionScene& scene, con
   Partition partition = shape->with_side != nullptr ? shape->with_side(scene, side, random)
                         : side.empty()              ? shape->two_sided(scene, random)
                                                     : two_sides(scene, side);
-  if (partition.cut.empty()) partition.detail += "; too few to cut anything";
+  if (partition.cut.empty()) partition.detail += "; too few nodes to partition";
   return partition;
 }
 

@@ -45,7 +45,7 @@ struct Leadership {
   std::string why_unknown = "the leader is not known";
 
   // For the detail of a fault that struck a stand-in.
-  std::string note() const { return why_unknown + ", so a node at random"; }
+  std::string note() const { return why_unknown + ", so a random node was chosen"; }
 };
 
 // What a partition needs to know to be drawn.

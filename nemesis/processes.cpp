@@ -110,7 +110,7 @@ void StruckProcesses::take_down(const Strike& strike, FaultRecord& record,
     seen = count_words(static_cast<std::uint64_t>(loss.processes), "process", "es") + " ended";
   }
   if (strike.loses_power && !loss.is_counted) {
-    seen += ", and what was not synced is lost with the machine's memory";
+    seen += ", and unsynced data was lost with the host's memory";
   } else if (strike.loses_power) {
     seen +=
         fmt::format(", {} ({}) lost{}", count_words(loss.lost_writes, "write"),
@@ -196,13 +196,13 @@ void StruckProcesses::step(FaultRecord& record) {
   strike.to_restart.pop_back();
   take_down(strike, record, node);
   if (is_held(node)) {
-    record.evidence.back().what += ", held down by another fault";
+    record.evidence.back().what += ", kept down by another fault";
     return;
   }
   Refusals refused;
   settle(node, {}, refused);
   if (!refused.empty()) throw EnvironmentError(refused.front());
-  record.evidence.back().what += ", started again";
+  record.evidence.back().what += ", restarted";
 }
 
 void StruckProcesses::prove(FaultRecord& record, Time) {
@@ -223,7 +223,7 @@ void StruckProcesses::prove(FaultRecord& record, Time) {
         {"", fmt::format("not reached: {}", fmt::join(strike.to_restart, " "))});
   }
   if (!record.took_effect && record.evidence.empty())
-    record.evidence.push_back({"", "struck no node"});
+    record.evidence.push_back({"", "affected no node"});
 }
 
 void StruckProcesses::release(const FaultRecord& record, Time now, Refusals& refused) {
@@ -280,8 +280,9 @@ void StruckProcesses::wake_node(const std::string& node, int stopped) {
     woken = cluster_.resume(node);
   }
   if (woken >= stopped && cluster_.status(node).state != NodeState::paused) return;
-  throw EnvironmentError("cannot wake", "node " + node, 0,
-                         fmt::format("{} of its {} stopped processes run again", woken, stopped));
+  throw EnvironmentError(
+      "cannot resume", "node " + node, 0,
+      fmt::format("{} of its {} stopped processes are running again", woken, stopped));
 }
 
 bool StruckProcesses::is_held_down(const std::string& node) const {

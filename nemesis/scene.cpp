@@ -24,13 +24,13 @@ FaultScene with_manifest(FaultScene scene, const TargetManifest& manifest) {
   std::map<Capability, std::string> missing;
   if (!membership.is_given()) {
     missing[Capability::members] =
-        "the manifest does not say how a node joins and leaves the system ([membership] add and "
+        "the manifest does not say how a node joins and leaves the cluster ([membership] add and "
         "remove)";
   } else if (traits_of(scene.backend).is_simulated &&
              (membership.add.request.is_nil() || membership.remove.request.is_nil())) {
     missing[Capability::members] =
-        "the manifest tells the system by commands, and simulated nodes understand requests only "
-        "(add = { type = \"add_member\", ... })";
+        "the manifest changes the membership with commands, but simulated nodes accept only "
+        "requests (add = { type = \"add_member\", ... })";
   }
   scene.knows_leader = !manifest.leader_event.empty();
   if (!scene.knows_leader) {

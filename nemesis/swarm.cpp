@@ -120,11 +120,10 @@ void refuse_idle(const SwarmOptions& options, const FaultScene& scene, const Sou
         return is_possible(kind.order, can, scene.nodes.size(), options.allow);
       });
   if (!is_idle) return;
-  throw place.error(
-      fmt::format("a swarm has nothing to choose from: none of these faults can be done on backend "
-                  "`{}` with {} nodes",
-                  scene.backend, scene.nodes.size()),
-      "choose other faults, or more nodes");
+  throw place.error(fmt::format("the swarm has nothing to choose from: none of these faults can be "
+                                "injected on backend `{}` with {} nodes",
+                                scene.backend, scene.nodes.size()),
+                    "choose other faults, or more nodes");
 }
 
 std::vector<FaultStreamOptions> draw_swarm(const Random& random,

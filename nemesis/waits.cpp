@@ -194,10 +194,11 @@ std::optional<UnmetWait> ScriptClock::unmet() const {
   if (open == checkpoints_.end()) return std::nullopt;
   const ScriptWait& wait = waits_[open->wait];
   if (!timed_out_) {
-    return UnmetWait{"the run ended before the script had seen " + describe_wait(wait), "", {}};
+    return UnmetWait{
+        "the run ended while the script was still waiting for " + describe_wait(wait), "", {}};
   }
   return UnmetWait{
-      fmt::format("the script waited {:.3g} s in vain for {}",
+      fmt::format("the script timed out after {:.3g} s waiting for {}",
                   std::chrono::duration<double>(wait.timeout).count(), describe_wait(wait)),
       wait.required_by, *timed_out_};
 }

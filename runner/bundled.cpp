@@ -46,8 +46,8 @@ TargetManifest find_target(const std::string& name_or_path) {
     if (fs::exists(name_or_path)) refuse_path("./" + name_or_path);
     throw UsageError(fmt::format("unknown target `{}`", name_or_path),
                      did_you_mean(name_or_path, names,
-                                  "`faultrig list targets` shows the bundled ones; your own system "
-                                  "is named by the path of its target.toml"));
+                                  "`faultrig list targets` shows the bundled targets; for your own "
+                                  "system, give the path of its target.toml"));
   }
   return read_manifest_file(targets_folder() / name_or_path / "target.toml");
 }
@@ -70,11 +70,10 @@ RunPlan find_plan(const std::string& name_or_path, TargetComes target) {
   if (names_manifest(name_or_path)) return read_plan_file(name_or_path, target);
   const auto names = bundled_plans();
   if (std::find(names.begin(), names.end(), name_or_path) == names.end()) {
-    throw UsageError(
-        fmt::format("unknown plan `{}`", name_or_path),
-        did_you_mean(name_or_path, names,
-                     "`faultrig list plans` shows the shipped ones; your own is named by "
-                     "the path of its .toml file"));
+    throw UsageError(fmt::format("unknown plan `{}`", name_or_path),
+                     did_you_mean(name_or_path, names,
+                                  "`faultrig list plans` shows the bundled plans; for your own "
+                                  "plan, give the path of its .toml file"));
   }
   const fs::path name = name_or_path;
   return read_plan_file(targets_folder() / name.parent_path() / "plans" /

@@ -25,7 +25,7 @@ int with_exit_codes(const std::function<ExitCode()>& body) {
     if (error == 0) return static_cast<int>(code);
     // A verdict that nobody could read is no verdict; but an anomaly still wins.
     fmt::print(stderr,
-               "faultrig: cannot write to standard output, so what it said is not complete: {}\n",
+               "faultrig: cannot write to standard output, so the output is incomplete: {}\n",
                std::strerror(error));
     return static_cast<int>(worse(code, ExitCode::environment));
   } catch (const UsageError& error) {
@@ -37,10 +37,11 @@ int with_exit_codes(const std::function<ExitCode()>& body) {
   } catch (const std::bad_alloc&) {
     return fail(words_of_no_memory().c_str(), ExitCode::environment);
   } catch (const std::exception& error) {
-    return fail(fmt::format("internal error: {}; please report it with the command that led here",
-                            error.what())
-                    .c_str(),
-                ExitCode::internal);
+    return fail(
+        fmt::format("internal error: {}; please report it along with the command that you ran",
+                    error.what())
+            .c_str(),
+        ExitCode::internal);
   }
 }
 

@@ -62,10 +62,10 @@ void add_latency(Experiment& experiment) {
     return;
   }
   throw place_of(plan, "run.latency_ms")
-      .error(fmt::format("--latency is for programs that speak over standard input and output, and "
-                         "target `{}` has a network of its own",
+      .error(fmt::format("--latency applies only to programs that communicate over standard input "
+                         "and output, but target `{}` uses the network",
                          experiment.manifest.name),
-             "--faults packet-delay makes links of any system slow");
+             "use --faults packet-delay to slow down the links of any system");
 }
 
 // Some programs never talk to each other, and a partition between them shows nothing. So some

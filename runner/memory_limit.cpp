@@ -77,12 +77,12 @@ std::string words_of_no_memory() {
     rlimit bound{};
     if (getrlimit(resource, &bound) != 0 || bound.rlim_cur == RLIM_INFINITY) continue;
     return fmt::format(
-        "out of memory: this process may take {} MiB and no more; `ulimit {}` shows and changes "
-        "that",
+        "out of memory: this process is limited to {} MiB; use `ulimit {}` to show or change the "
+        "limit",
         bound.rlim_cur >> 20, flag);
   }
-  return "out of memory: the machine has no more to give; it may be enough for a smaller history, "
-         "a shorter run or fewer --threads";
+  return "out of memory: the host has no memory left; try a smaller history, a shorter run or "
+         "fewer --threads";
 }
 
 MemoryLimit::MemoryLimit(std::size_t bytes) {

@@ -44,7 +44,7 @@ bool fetch_packages(const std::vector<std::string>& names, Dependencies dependen
   const fs::path folder = package_folder(names);
   if (fs::exists(folder)) return true;
   if (live::find_program("apt-get").empty()) {
-    fmt::print(stderr, "this machine has no apt-get to fetch {} with\n", fmt::join(names, ", "));
+    fmt::print(stderr, "cannot fetch {}: this host has no apt-get\n", fmt::join(names, ", "));
     return false;
   }
   fmt::print(stderr, "fetching {} with apt into {}\n", fmt::join(names, ", "), folder.string());

@@ -110,7 +110,7 @@ std::string target_of_program(const std::string& program, std::vector<std::strin
     path = found_in_path(program);
     if (path.empty()) {
       throw UsageError(fmt::format("there is no program `{}` in PATH", program),
-                       fmt::format("one in this folder is ./{}", program));
+                       fmt::format("for a program in this folder, write ./{}", program));
     }
     const auto script = std::ranges::find_if(arguments, [](const std::string& word) {
       std::error_code error;
@@ -162,15 +162,16 @@ void refuse_path(const std::string& path) {
     throw UsageError(fmt::format("`{}` is a folder", path),
                      has_manifest
                          ? fmt::format("name its manifest: {}", (file / "target.toml").string())
-                         : "name the program in it that is a node, or its target.toml");
+                         : "name the node program inside it, or its target.toml");
   }
   if (is_program(file)) {
     throw UsageError(fmt::format("unknown target `{}`", file.filename().string()),
                      fmt::format("the program here is {}", path));
   }
   if (!fs::is_regular_file(file, error)) {
-    throw UsageError(fmt::format("there is no file `{}`", path),
-                     "a target is a bundled one, a target.toml, a compose.yaml or a program");
+    throw UsageError(
+        fmt::format("there is no file `{}`", path),
+        "a target is the name of a bundled target, a target.toml, a compose.yaml or a program");
   }
   struct Source {
     std::string_view ending, what_to_do;
@@ -194,7 +195,7 @@ void refuse_path(const std::string& path) {
   for (const Source& source : sources) {
     if (file.extension() == source.ending) what_to_do = source.what_to_do;
   }
-  throw UsageError(fmt::format("`{}` may not be executed", path),
+  throw UsageError(fmt::format("`{}` is not executable", path),
                    fmt::format(fmt::runtime(what_to_do), path));
 }
 

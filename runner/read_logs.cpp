@@ -110,12 +110,12 @@ std::string strange_trace_lines(const fs::path& run, const NodeName& node) {
   }
   if (count == 0) return "";
   if (count == 1) {
-    return fmt::format("a line of {}'s trace is no JSON object and was passed over: {}", node,
+    return fmt::format("a line of {}'s trace is not a JSON object and was skipped: {}", node,
                        first);
   }
   return fmt::format(
-      "{} lines of {}'s trace are no JSON objects and were passed over, the first: {}", count, node,
-      first);
+      "{} lines of {}'s trace are not JSON objects and were skipped, starting with: {}", count,
+      node, first);
 }
 
 std::optional<Time> wall_clock_at_zero(const fs::path& run) {

@@ -67,20 +67,20 @@ void write_reports(Report report, JudgedRun& run, const RunFolder& folder,
 std::vector<NextStep> next_steps(const Report& report, const std::string& program) {
   const RunRecord& record = *report.record;
   std::vector<NextStep> steps;
-  steps.push_back({"page", fmt::format("{} show {}", program, record.folder)});
+  steps.push_back({"report", fmt::format("{} show {}", program, record.folder)});
   const WayOn again = way_to_repeat(report);
   if (report.validity == Validity::invalid && again.is_exact) {
-    steps.push_back({"smaller", fmt::format("{} shrink {}", program, record.folder)});
+    steps.push_back({"minimize", fmt::format("{} shrink {}", program, record.folder)});
   }
   if (record.repeat_with.empty()) return steps;
   if (live::repeated_from_outside()) {
     // A seed gives another run once the VM image changes, and replay keeps to the stored image.
-    steps.push_back({"again", fmt::format("{} replay {}", program, record.folder)});
+    steps.push_back({"reproduce", fmt::format("{} replay {}", program, record.folder)});
   } else {
-    steps.push_back({again.is_exact ? "again" : "try again", again.command, again.remark});
+    steps.push_back({again.is_exact ? "reproduce" : "retry", again.command, again.remark});
   }
   if (const std::optional<WayOn> more = way_to_be_surer(report)) {
-    steps.push_back({"surer", more->command, more->remark});
+    steps.push_back({"more runs", more->command, more->remark});
   }
   return steps;
 }

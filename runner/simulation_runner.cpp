@@ -21,8 +21,8 @@ void doubt_what_does_not_repeat(const ReadySimulation& simulation, JudgedRun& ru
   const JudgedRun again = simulate(simulation, *run.record.plan.seed, {});
   if (again.record.simulation->digest == run.record.simulation->digest) return;
   doubt_anomalies(
-      "the same seed led to another history: a node looks at a clock, chance, a thread or a global "
-      "variable other than those it is given",
+      "the same seed produced a different history: a node depends on a clock, random numbers, a "
+      "thread or a global variable that the simulator does not control",
       run.judgement);
 }
 

@@ -27,7 +27,7 @@ void load_target(StoredRun& run, const std::string& given) {
   } catch (const UsageError& error) {
     if (!given.empty() || !error.file.empty() || target.find('/') == std::string::npos) throw;
     throw UsageError(
-        fmt::format("the target of `{}` is not here: {}", run.folder.string(), error.message),
+        fmt::format("the target of `{}` was not found: {}", run.folder.string(), error.message),
         "put the run folder below the project, name the target with `faultrig replay "
         "--target`, or use `faultrig bundle` where the run was made");
   }
@@ -43,8 +43,8 @@ StoredRun read_stored_run(const std::string& folder, const std::string& target) 
   StoredRun run;
   run.folder = folder;
   if (!fs::exists(run.folder / "plan.toml")) {
-    throw UsageError(fmt::format("`{}` is no run folder: it has no plan.toml", folder),
-                     "`faultrig list runs` shows the runs there are");
+    throw UsageError(fmt::format("`{}` is not a run folder: it has no plan.toml", folder),
+                     "`faultrig list runs` shows the stored runs");
   }
   // It names files beside it, and `latest` may soon lead to another run.
   run.plan = read_plan_file((fs::canonical(run.folder) / "plan.toml").string());
@@ -65,10 +65,11 @@ StoredRun read_stored_run(const std::string& folder, const std::string& target) 
 
 void expect_simulated(const StoredRun& run) {
   if (traits_of(run.plan.backend).is_simulated && run.plan.seed) return;
-  throw UsageError(fmt::format("`{}` is a run on backend `{}`, which cannot be repeated exactly",
+  throw UsageError(fmt::format("`{}` is a run on backend `{}`, which cannot be reproduced exactly",
                                run.folder.string(), run.plan.backend),
-                   run.repeat_with.empty() ? "only runs with --backend sim or --backend machine can"
-                                           : "its choices are repeated by: " + run.repeat_with);
+                   run.repeat_with.empty()
+                       ? "only runs with --backend sim or --backend vm are deterministic"
+                       : "to run it again with the same random choices: " + run.repeat_with);
 }
 
 bool is_of_another_release(const StoredRun& run) {
@@ -79,8 +80,8 @@ std::string only_its_release_can(const std::string& what, const StoredRun& run) 
   const std::string folder = run.folder.string();
   return fmt::format(
       "{0}: only faultrig {1} can {2} this run: it was stored by faultrig {1}, and this is {3}, "
-      "where the same seed takes another course\n"
-      "  judge what was recorded:    faultrig check {0}\n"
+      "where the same seed gives a different run\n"
+      "  check what was recorded:    faultrig check {0}\n"
       "  run its plan as a new run:  faultrig run --plan {0}/plan.toml\n",
       folder, run.version, what, version_text);
 }

@@ -103,7 +103,8 @@ class SubprocessRunner final : public Runner {
   static void start(ChildProcesses& child, const RunPlan& plan, const fs::path& folder) {
     std::error_code error;
     fs::create_directories(folder, error);
-    if (error) throw EnvironmentError("cannot make the folder", folder.string(), error.value());
+    if (error)
+      throw EnvironmentError("could not create the folder", folder.string(), error.value());
     const fs::path file = folder / "plan.toml";
     write_file(file, to_toml(keep_scripts(plan, folder)));
     child.start(0,

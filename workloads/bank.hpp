@@ -20,7 +20,8 @@ class BankCodec : public ClientCodec {
 };
 
 inline constexpr const char* bank_summary =
-    "accounts: transfers between two, reads of all in one transaction (Jepsen's bank)";
+    "bank accounts: transfers between two accounts, and reads of all accounts in one transaction "
+    "(Jepsen's bank)";
 
 // Throws UsageError for an option that is unknown or out of range.
 WorkloadMaker read_bank_workload(const RunPlan& plan);

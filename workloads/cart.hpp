@@ -20,7 +20,7 @@ class CartCodec : public ClientCodec {
 };
 
 inline constexpr const char* cart_summary =
-    "sets that grow: no acknowledged element is missing in the end (eventual consistency)";
+    "grow-only sets: no acknowledged element is missing at the end (eventual consistency)";
 
 // Throws UsageError for an option that is unknown or out of range.
 WorkloadMaker read_cart_workload(const RunPlan& plan);

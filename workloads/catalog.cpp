@@ -51,99 +51,103 @@ const std::vector<Entry>& table() {
       {{"causal_register",
         causal_register_summary,
         {"partition", "kill", "pause", "packet"},
-        "causal convergence, to clients that stay with their node",
+        "causal convergence, for clients that stay with one node",
         {"causal-convergence"}},
        read_causal_register_workload},
       {{"session",
         session_summary,
         {"partition", "kill", "pause", "packet"},
-        "the four session guarantees, to clients that stay with their node",
+        "the four session guarantees, for clients that stay with one node",
         {"read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads"}},
        read_session_workload},
       {{"bank",
         bank_summary,
         {"partition", "kill", "pause"},
-        "transfers and reads of all accounts are transactions; snapshot isolation or more",
+        "transfers and reads of all accounts are transactions; snapshot isolation or stronger",
         {"snapshot-isolation"}},
        read_bank_workload},
       {{"cart",
         cart_summary,
         {"partition", "kill", "pause", "packet"},
-        "what is added on both sides of a cut is merged, and all nodes agree in the end",
+        "additions on both sides of a partition are merged, and all nodes eventually agree",
         {"convergent"}},
        read_cart_workload},
       {{"delete",
         delete_summary,
         {"partition", "kill", "pause", "packet"},
-        "a deletion covers what its client wrote before, and is never undone",
+        "a deletion removes what its client wrote before, and is never undone",
         {"convergent", "deleted-stays-deleted"}},
        read_delete_workload},
       {{"set",
         set_summary,
         {"partition", "kill", "pause", "packet"},
-        "what one node acknowledged reaches all without further adds",
+        "an element that one node acknowledged reaches all nodes without further adds",
         {"convergent"}},
        read_set_workload},
       {{"queue",
         queue_summary,
         {"partition", "kill", "pause"},
-        "a dequeue that was answered with null found the queue empty",
+        "a dequeue returns null only if the queue is empty",
         {"linearizable"}},
        read_queue_workload},
       {{"counter",
         counter_summary,
         {"partition", "kill", "pause", "packet"},
-        "an add counts once, and in the end for all nodes",
+        "each add is counted once, and eventually on all nodes",
         {"convergent"}},
        read_counter_workload},
       {{"unique_ids",
         unique_ids_summary,
         {"kill", "pause", "clock"},
-        "no id is given out twice, whatever became of its node",
+        "no id is issued twice, whatever happens to its node",
         {"unique-ids"}},
        read_unique_ids_workload},
-      {{"echo", echo_summary, {"partition", "kill", "pause"}, "nothing but an answer", {}},
+      {{"echo",
+        echo_summary,
+        {"partition", "kill", "pause"},
+        "only that requests are answered",
+        {}},
        read_echo_workload},
       {{"long_fork",
         long_fork_summary,
         {"partition", "kill", "pause"},
-        "snapshot isolation or more, for transactions that only read",
+        "snapshot isolation or stronger, for read-only transactions",
         {"snapshot-isolation"}},
        read_long_fork_workload},
       {{"append",
         append_summary,
         {"partition", "kill", "pause"},
-        "transactions on lists; strict serializability, or what --promise names",
+        "transactions on lists; strict serializability, or the model given by --consistency",
         {"snapshot-isolation"}},
        read_append_workload},
       {{"txn",
         txn_summary,
         {"partition", "kill", "pause"},
-        "transactions on registers; strict serializability, or what --promise names",
+        "transactions on registers; strict serializability, or the model given by --consistency",
         {"snapshot-isolation"}},
        read_txn_workload},
       {{"kafka",
         kafka_summary,
         {"partition", "kill", "pause"},
-        "a log grows at its end alone, and keeps what it acknowledged",
+        "logs are append-only, and keep every acknowledged message",
         {"linearizable"}},
        read_kafka_workload},
       {{"fencing",
         fencing_summary,
         {"partition", "kill", "pause"},
-        "the tokens of a lock grow, and what it guards refuses old ones",
+        "a lock's tokens increase, and the resource it guards rejects old tokens",
         {"fencing"}},
        read_fencing_workload},
       {{"word_count",
         word_count_summary,
         {"partition", "kill", "pause"},
-        "a job gives what one process alone would have counted",
+        "a job returns the same counts as a single process would",
         {"deterministic"}},
        read_word_count_workload},
       {{"lock",
         lock_summary,
         {"partition", "kill", "pause"},
-        "a lock has one holder, and its tokens grow",
+        "a lock has one holder at a time, and its tokens increase",
         {"linearizable"}},
        read_lock_workload},
       {{"watch",
@@ -183,14 +187,14 @@ void refuse_promise(const RunPlan& plan, const Workload& usual) {
   if (!is_promise(plan.promise)) {
     std::vector<std::string> known = promise_names();
     known.emplace_back("none");
-    throw place.error(fmt::format("no promise is called `{}`", plan.promise),
+    throw place.error(fmt::format("unknown consistency model `{}`", plan.promise),
                       did_you_mean(plan.promise, known));
   }
   if (!usual.model.empty()) return;
-  throw place.error(fmt::format("workload `{}` cannot be held to a promise: its operations have no "
-                                "order that could be wrong",
+  throw place.error(fmt::format("workload `{}` cannot be checked against a consistency model: the "
+                                "order of its operations does not matter",
                                 plan.workload),
-                    "leave --promise out");
+                    "omit --consistency");
 }
 
 // Instead of the promise that the workload is usually held to. What else it is judged by (lost
@@ -215,8 +219,8 @@ void expect_judgement(const Entry& entry, bool sees_agreement, Workload& workloa
       });
   if (workload.judges_answers) return;
   const std::string gap = fmt::format(
-      "no answer was judged, since nothing is promised that workload {} looks at; --promise {} "
-      "judges it all the same",
+      "no response was checked, because the target declares no guarantee that workload {} tests; "
+      "use --consistency {} to check it anyway",
       entry.description.name, entry.description.promises.front());
   for (auto& checker : workload.checkers) checker = with_gap(std::move(checker), gap);
 }
@@ -266,7 +270,7 @@ RunPlan with_load_shape(RunPlan plan) {
   const auto unsupported = [&](const char* name) {
     return options.error(name,
                          fmt::format("workload `{}` does not support `{}`", plan.workload, name),
-                         "leave it out, or use the workload `register`");
+                         "omit it, or use the workload `register`");
   };
   if (read_value_bytes(plan) > 0 && !support.has_large_values) throw unsupported("value_bytes");
   if (!options.boolean("hot_key", false)) return plan;
@@ -282,9 +286,8 @@ const Entry& entry_of(const RunPlan& plan) {
     known.push_back(entry.description.name);
   }
   throw place_of(plan, "run.workload")
-      .error(
-          fmt::format("unknown workload `{}`", plan.workload),
-          did_you_mean(plan.workload, known, fmt::format("known are: {}", fmt::join(known, ", "))));
+      .error(fmt::format("unknown workload `{}`", plan.workload),
+             did_you_mean(plan.workload, known, fmt::format("known: {}", fmt::join(known, ", "))));
 }
 
 }  // namespace
@@ -348,11 +351,11 @@ WorkloadMaker read_workload(const RunPlan& plan) {
   };
   if (!plan.stop_on_anomaly || made().online) return made;
   throw place_of(plan, "check.stop_on_anomaly")
-      .error(fmt::format("workload `{}` cannot be judged while it runs, so not stop at the first "
-                         "anomaly",
-                         plan.workload),
-             "leave --stop-on-anomaly out; only linearizability of registers is judged while it "
-             "runs");
+      .error(
+          fmt::format("workload `{}` cannot be checked while it runs, so it cannot stop at the "
+                      "first anomaly",
+                      plan.workload),
+          "omit --stop-on-anomaly; only the linearizability of registers is checked during a run");
 }
 
 Workload make_workload(const RunPlan& plan) { return read_workload(plan)(); }

@@ -21,7 +21,7 @@ class CounterCodec : public ClientCodec {
 };
 
 inline constexpr const char* counter_summary =
-    "a sum: add, read (Maelstrom g-counter and pn-counter)";
+    "a counter: add, read (Maelstrom g-counter and pn-counter)";
 
 // Throws UsageError for an option that is unknown or out of range.
 WorkloadMaker read_counter_workload(const RunPlan& plan);

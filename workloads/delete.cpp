@@ -21,8 +21,10 @@ DeleteLoadOptions read_delete_load(const Options& options) {
   load.read_weight = read_weight(options, "read", load.read_weight);
   load.delete_weight = read_weight(options, "delete", load.delete_weight);
   if (load.write_weight == 0 || load.read_weight == 0 || load.delete_weight == 0) {
-    throw options.error("write_weight", "without writes, reads and deletions nothing can come back",
-                        "give write_weight, read_weight and delete_weight values above 0");
+    throw options.error(
+        "write_weight",
+        "this workload needs writes, reads and deletions to detect resurrected keys",
+        "give write_weight, read_weight and delete_weight values above 0");
   }
   return load;
 }

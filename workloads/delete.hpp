@@ -15,7 +15,7 @@
 namespace faultrig {
 
 inline constexpr const char* delete_summary =
-    "keys written, deleted and never used again: nothing comes back (resurrection)";
+    "keys are written, deleted and never reused: no deleted key reappears (resurrection)";
 
 // Throws UsageError for an option that is unknown or out of range.
 WorkloadMaker read_delete_workload(const RunPlan& plan);

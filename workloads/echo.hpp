@@ -16,7 +16,7 @@ class EchoCodec : public ClientCodec {
   bool is_idempotent(const Invocation&) const override { return true; }
 };
 
-inline constexpr const char* echo_summary = "messages that come back as they are: echo";
+inline constexpr const char* echo_summary = "messages that are returned unchanged: echo";
 
 // Throws UsageError for an option: there are none.
 WorkloadMaker read_echo_workload(const RunPlan& plan);

@@ -15,7 +15,8 @@
 
 namespace faultrig {
 
-inline constexpr const char* fencing_summary = "take locks, write to what they guard, free them";
+inline constexpr const char* fencing_summary =
+    "acquire locks, write to the resources they guard, release them";
 
 class FencingCodec final : public ClientCodec {
  public:

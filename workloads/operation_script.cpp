@@ -61,7 +61,7 @@ std::vector<ScriptedOperation> read_operation_script(const std::vector<Options>&
     operation.worker = static_cast<WorkerId>(step.integer("worker", 0, 0, clients - 1));
     operation.f = step.text("f", "");
     if (std::find(kinds.begin(), kinds.end(), operation.f) == kinds.end()) {
-      throw step.error("f", fmt::format("`{}` is no operation of this workload", operation.f),
+      throw step.error("f", fmt::format("`{}` is not an operation of this workload", operation.f),
                        did_you_mean(operation.f, kinds));
     }
     if (step.has("key")) operation.key = step.entries().at("key").value;

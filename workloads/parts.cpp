@@ -52,7 +52,7 @@ Promise read_promise(const Options& options, Promise fallback) {
   if (word.empty()) return fallback;
   if (word == "eventual") return Promise::eventual;
   if (word == "linearizable") return Promise::linearizable;
-  throw options.error("promise", fmt::format("promise `{}`", word),
+  throw options.error("promise", fmt::format("unknown consistency model `{}`", word),
                       "write eventual or linearizable");
 }
 

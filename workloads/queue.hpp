@@ -20,7 +20,7 @@ class QueueCodec : public ClientCodec {
   bool is_idempotent(const Invocation&) const override { return false; }
 };
 
-inline constexpr const char* queue_summary = "a queue that is drained in the end: enqueue, dequeue";
+inline constexpr const char* queue_summary = "a queue that is drained at the end: enqueue, dequeue";
 
 // Throws UsageError for an option that is unknown or out of range.
 WorkloadMaker read_queue_workload(const RunPlan& plan);

@@ -16,7 +16,7 @@
 namespace faultrig {
 
 inline constexpr const char* session_summary =
-    "hot registers: sessions that look at their own and others' writes (session guarantees)";
+    "hot registers: sessions that read their own and others' writes (session guarantees)";
 
 // Throws UsageError for an option that is unknown or out of range.
 WorkloadMaker read_session_workload(const RunPlan& plan);

@@ -29,7 +29,8 @@ SetOptions read_set_options(const Options& options) {
   SetOptions set;
   const std::string bodies = options.text("bodies", "g-set");
   if (bodies != "g-set" && bodies != "broadcast") {
-    throw options.error("bodies", "bodies `" + bodies + "`", "write g-set or broadcast");
+    throw options.error("bodies", "unknown value for bodies: `" + bodies + "`",
+                        "write g-set or broadcast");
   }
   set.is_broadcast = bodies == "broadcast";
   set.promise = read_promise(options, Promise::eventual);

@@ -37,7 +37,7 @@ class SetCodec : public ClientCodec {
 };
 
 inline constexpr const char* set_summary =
-    "a growing set: add, read (Maelstrom g-set and broadcast)";
+    "a grow-only set: add, read (Maelstrom g-set and broadcast)";
 
 // Throws UsageError for an option that is unknown or out of range.
 WorkloadMaker read_set_workload(const RunPlan& plan);

@@ -27,7 +27,7 @@ TransactionLoadOptions read_load_options(const Options& options, const char* wri
   load.writes_per_key = options.integer("writes_per_key", load.writes_per_key, 1, 100'000);
   const std::string distribution = options.text("distribution", "exponential");
   if (distribution != "exponential" && distribution != "uniform") {
-    throw options.error("distribution", fmt::format("distribution `{}`", distribution),
+    throw options.error("distribution", fmt::format("unknown distribution `{}`", distribution),
                         "write exponential or uniform");
   }
   load.is_uniform = distribution == "uniform";
@@ -41,8 +41,9 @@ std::optional<IsolationLevel> level_of(const RunPlan& plan) {
       isolation_from(plan.promise.empty() ? "strict-serializable" : std::string_view(plan.promise));
   if (level) return level;
   throw place_of(plan, "check.promise")
-      .error(fmt::format("workload `{}` cannot be held to `{}`", plan.workload, plan.promise),
-             did_you_mean(plan.promise, isolation_names()));
+      .error(
+          fmt::format("workload `{}` cannot be checked against `{}`", plan.workload, plan.promise),
+          did_you_mean(plan.promise, isolation_names()));
 }
 
 WorkloadMaker read_transaction_workload(const RunPlan& plan, const char* write) {

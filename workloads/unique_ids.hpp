@@ -18,7 +18,7 @@ class UniqueIdsCodec : public ClientCodec {
 };
 
 inline constexpr const char* unique_ids_summary =
-    "ids that are given out once: generate (Maelstrom unique-ids)";
+    "ids that must be unique: generate (Maelstrom unique-ids)";
 
 // Throws UsageError for an option that is unknown or out of range.
 WorkloadMaker read_unique_ids_workload(const RunPlan& plan);

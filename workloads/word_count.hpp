@@ -6,7 +6,7 @@
 
 namespace faultrig {
 
-inline constexpr const char* word_count_summary = "have the words of texts counted (MapReduce)";
+inline constexpr const char* word_count_summary = "count the words in texts (MapReduce)";
 
 class WordCountCodec final : public ClientCodec {
  public:

@@ -50,8 +50,9 @@ RunRole ExhaustiveStrategy::inspect(std::size_t, Trial& trial) {
 }
 
 std::string ExhaustiveStrategy::doubt() const {
-  return std::ranges::all_of(covered_, &OrdersCovered::is_finished) ? ""
-                                                                    : "not every order was run";
+  return std::ranges::all_of(covered_, &OrdersCovered::is_finished)
+             ? ""
+             : "not every order was explored";
 }
 
 }  // namespace faultrig

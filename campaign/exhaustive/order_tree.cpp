@@ -59,8 +59,9 @@ std::optional<OrderStep> OrderTree::choose(std::span<const OfferedStep> offered)
   if (depth_ < levels_.size()) {
     const Level& level = levels_[depth_];
     if (std::ranges::equal(level.offered, offered)) return level.taken;
-    differ(fmt::format("after the same {} steps {} could come in one run and {} in another", depth_,
-                       listed_steps(level.offered), listed_steps(offered)));
+    differ(fmt::format(
+        "after the same {} steps, the possible next steps were {} in one run and {} in another",
+        depth_, listed_steps(level.offered), listed_steps(offered)));
     return std::nullopt;
   }
   Level level = level_behind(offered);
@@ -77,9 +78,9 @@ void OrderTree::note(const StepOutcome& outcome) {
   Level& level = levels_[depth_++];
   if (level.outcome) {
     if (level.outcome->digest == outcome.digest) return;
-    return differ(
-        fmt::format("up to step {}, `{}`, nodes did other things in two runs of one order", depth_,
-                    to_text(level.taken)));
+    return differ(fmt::format(
+        "by step {}, `{}`, the nodes had behaved differently in two runs of the same order", depth_,
+        to_text(level.taken)));
   }
   level.outcome = outcome;
   if (level.taken.crash_point == 0) level.of_all = outcome;

@@ -96,8 +96,8 @@ SmallRun small_run(const ReadySimulation& asked, int operations, OrderBounds bou
   const RunPlan calm = with_one_key(without_faults(asked.plan));
   if (sim::read_order(calm)) {
     throw backend_options(calm, "sim")
-        .error("order_operations", "the plan has an order already",
-               "take it out, or run the plan without --exhaustive");
+        .error("order_operations", "the plan already specifies an order",
+               "remove it, or run the plan without --exhaustive");
   }
   if (!calm.workload_script.empty()) operations = static_cast<int>(calm.workload_script.size());
   const std::uint64_t seeds = keeps_seed || !calm.workload_script.empty() ? 1 : seeds_of_pilots;

@@ -159,7 +159,7 @@ class ClassRun {
       const bool goes_on = !judged.is_late && !is_machine && !give_up_item(judged, why);
       if (goes_on) return start(ended.number);
       const GivenUp late = lab_.tests ? GivenUp::late_tests : GivenUp::late;
-      give_up_rest(judged.grade, judged.is_late ? "the time was up" : why,
+      give_up_rest(judged.grade, judged.is_late ? "the time limit was reached" : why,
                    judged.is_late ? late : GivenUp::worker_ended);
     }
     told_(ended.number, judged.grade);
@@ -175,13 +175,13 @@ class ClassRun {
         std::find_if(judged.grade.items.begin(), judged.grade.items.end(),
                      [](const ItemGrade& one) { return one.standing == ItemStanding::waiting; });
     if (item == judged.grade.items.end()) return true;
-    item->for_staff.push_back("the process that judges it ended: " + why);
+    item->for_staff.push_back("the grading process ended: " + why);
     if (++judged.workers_for_item == most_workers_an_item) {
       judged.workers_for_item = 0;
       item->standing = ItemStanding::lost;
       item->finding = "floods the grader";
       item->reason =
-          "twice the grader ended while it ran your program, which sends or prints far too much";
+          "the grader died twice while running your program, which sends or prints far too much";
     }
     judged.text = grade_json(judged.grade);
     write_file(judged.file, judged.text);
@@ -217,7 +217,7 @@ std::vector<ClassWork> name_work(const std::vector<std::string>& paths) {
   std::set<std::string> taken = {"index.html", "grades.csv", "junit.xml", "mistakes.csv"};
   for (const std::string& path : paths) {
     if (!fs::exists(path)) {
-      throw UsageError(fmt::format("`{}` is not there", path),
+      throw UsageError(fmt::format("`{}` does not exist", path),
                        "name the folder of each submission");
     }
     const fs::path full = fs::canonical(path);

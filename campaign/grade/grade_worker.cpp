@@ -39,12 +39,11 @@ std::string without_folder(std::string text, const fs::path& file) {
 }
 
 std::string advice_on_kits(const Lab& lab) {
-  return std::string(
-             "it has threads or timers of its own, and is not written with a stepped kit. ") +
+  return std::string("it uses its own threads or timers, and is not written with a stepped kit. ") +
          (std::ranges::any_of(lab.programs, &LabProgram::has_threads)
-              ? "Hand in the kit for threads with it, as `faultrig init go-threads` or `faultrig "
-                "init python-threads` has written it."
-              : "This lab takes stepped programs only: `faultrig init python` writes one.");
+              ? "Include the kit for threads in your submission, as written by `faultrig init "
+                "go-threads` or `faultrig init python-threads`."
+              : "This lab accepts only stepped programs; `faultrig init python` creates one.");
 }
 
 class OneWork {
@@ -150,14 +149,14 @@ class OneWork {
   // Any work that names such a program would keep all points otherwise, be it empty.
   void leave_ungraded(const std::string& program) {
     grade_.refusal = fmt::format(
-        "Your work was not graded: this machine has no `{}`. That is no fault of yours, and staff "
-        "can read it here.\n",
+        "Your work was not graded because `{}` is not available on the grading host. This is not "
+        "your fault, and the course staff can see this message.\n",
         program);
     for (ItemGrade& item : grade_.items) item.reason = "not graded";
-    grade_.for_staff.push_back(fmt::format(
-        "not graded, and without points until it is: there is no `{}` here. Install it, "
-        "and grade this work again",
-        program));
+    grade_.for_staff.push_back(
+        fmt::format("not graded, so it has no points yet: `{}` is not available on this host. "
+                    "Install it, and grade this submission again",
+                    program));
     finish();
   }
 
@@ -178,7 +177,7 @@ class OneWork {
       const bool is_needed =
           std::find(item.needs.begin(), item.needs.end(), above.id) != item.needs.end();
       if (is_needed && above.standing == ItemStanding::lost) {
-        return fmt::format("it counts only with `{}`, which is lost", above.title);
+        return fmt::format("it counts only if `{}` passes, which it did not", above.title);
       }
       if (above.finding == forks_endlessly) return forked_before;
       if (above.finding == too_slow) ++slow;

@@ -75,8 +75,9 @@ bool is_left_by_us(const fs::path& folder, const fs::path& work, const fs::path&
 }
 
 std::string too_much_work() {
-  return fmt::format("Your work has more than {} files or {} MB. Hand in the source only.\n",
-                     most_files, most_bytes >> 20);
+  return fmt::format(
+      "Your submission has more than {} files or {} MB. Submit only the source code.\n", most_files,
+      most_bytes >> 20);
 }
 
 // Links, sockets and the like stay behind. What is too much for a student's work is said.
@@ -169,10 +170,10 @@ std::string what_is_missing(const Lab& lab, const fs::path& folder) {
   std::sort(there.begin(), there.end());
   if (there.size() > 20) there.resize(20);
   std::string text = fmt::format(
-      "Nothing to run was found: the lab looks for {}. Handed in: {}.\n", fmt::join(wanted, " or "),
+      "No program was found: the lab looks for {}. You submitted: {}.\n", fmt::join(wanted, " or "),
       there.empty() ? "nothing" : fmt::format("{}", fmt::join(there, ", ")));
   text += misspelt(wanted, there);
-  if (has_archive) text += "Hand in the files themselves, not an archive of them.\n";
+  if (has_archive) text += "Submit the files themselves, not an archive of them.\n";
   return text;
 }
 
@@ -277,7 +278,7 @@ void note_build(const std::string& name, const ConfinedRun& tried, HandedIn& in)
   in.refusal = fmt::format("Your work does not build: `{}` {}.\n\n{}\n", name,
                            tried.why_stopped.empty()
                                ? fmt::format("ended with exit code {}", tried.exit_code)
-                               : "was stopped, since " + tried.why_stopped,
+                               : "was stopped because " + tried.why_stopped,
                            tried.output);
 }
 
@@ -413,8 +414,7 @@ HandedIn take_in(const Lab& lab, const fs::path& given, const fs::path& folder,
   }
   const bool is_mit = program->kit == mit_kit;
   if (!is_mit && is_blank(work / program->file)) {
-    in.refusal =
-        fmt::format("{} is empty: did you save it before you handed it in?\n", program->file);
+    in.refusal = fmt::format("{} is empty: did you save it before submitting it?\n", program->file);
     return in;
   }
   const fs::path example = tools.shared / "kits" / program->kit / program->file;

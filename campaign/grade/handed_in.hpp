@@ -26,7 +26,7 @@ struct HandedIn {
 };
 
 // What is missing where no machine that repeats can start.
-inline constexpr const char* missing_machines = "--backend machine";
+inline constexpr const char* missing_machines = "--backend vm";
 
 // How much memory all processes of one submission may have together, of which so many runs go on
 // `at_once`.

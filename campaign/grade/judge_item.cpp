@@ -176,7 +176,7 @@ class OneItem {
     for (const auto& [name, scenario] : scenarios_) {
       if (scenario.conclusive > 0) continue;
       grade_.for_staff.push_back(fmt::format(
-          "scenario `{}` never came about in {}: {}", name, counted(scenario.runs, "run"),
+          "scenario `{}` never occurred in {}: {}", name, counted(scenario.runs, "run"),
           scenario.unmet_wait.empty() ? "the verdict was unknown" : scenario.unmet_wait));
     }
   }
@@ -191,14 +191,15 @@ class OneItem {
                !second.ends.refusal.empty()) {
       const bool tells_end = first.failure == node_ended && !first.ends.first.empty();
       grade_.for_staff.push_back(
-          fmt::format("seed {}: {}, but not when it was repeated; the machine may be too busy",
+          fmt::format("seed {}: {}, but not when it was run again; the host may be too busy",
                       first.seed, tells_end ? first.ends.first : first.failure));
     } else {
-      lose(not_repeatable, fmt::format("seed {} went another way when it was repeated", first.seed),
-           first.seed,
-           fmt::format("The first time: {}. The second time, with the same inputs: no failure.\n"
-                       "The program looks at something beside its inputs: a real clock, chance, "
-                       "threads, global\nvariables, or the order of a hash table.\n",
+      lose(not_repeatable,
+           fmt::format("seed {} behaved differently when it was run again", first.seed), first.seed,
+           fmt::format("First run: {}. Second run, with the same inputs: no failure.\n"
+                       "The program depends on something other than its inputs: a real clock, "
+                       "random numbers,\n"
+                       "threads, global variables, or the order of a hash table.\n",
                        first.failure));
     }
   }
@@ -211,8 +212,9 @@ class OneItem {
       const SeedLook next = look_at(again, item_);
       if (!next.failure.empty() && --missing == 0) return lose_by(again, next);
     }
-    grade_.for_staff.push_back(fmt::format("seed {}: {}, which did not repeat and costs nothing",
-                                           first.seed, first.failure));
+    grade_.for_staff.push_back(
+        fmt::format("seed {}: {}, which could not be reproduced and costs no points", first.seed,
+                    first.failure));
   }
 
   void lose_by(const JudgedRun& failed, const SeedLook& look) {
@@ -248,14 +250,14 @@ class OneItem {
     const NodeEnds ends = look_at(first, item_).ends;
     if (ends.first.empty()) {
       grade_.for_staff.push_back(fmt::format(
-          "seed {}: a node ended by itself, but not when the run was repeated", *first_end_));
+          "seed {}: a node exited unexpectedly, but not when the seed was run again", *first_end_));
       return true;
     }
     std::string ignored;
     lose(finding_with(ends, node_ended), "", *first_end_, story_of_failure(first, ignored));
     grade_.reason =
-        fmt::format("in {} of {} a node ended by itself, and the run showed nothing; {}", ended_,
-                    counted(grade_.seeds, "seed"), ends.first);
+        fmt::format("in {} of {} a node exited unexpectedly, and the run was inconclusive; {}",
+                    ended_, counted(grade_.seeds, "seed"), ends.first);
     return false;
   }
 
@@ -276,10 +278,9 @@ class OneItem {
       grade_.reason =
           is_declined
               ? fmt::format(
-                    "all {} requests `{}` that were answered in {} were answered with an "
-                    "error",
+                    "all {} `{}` requests that were answered in {} were answered with an error",
                     answers.answered, kind, seeds)
-              : fmt::format("{} of {} requests `{}` were answered in {}; at least {} % must be",
+              : fmt::format("{} of {} `{}` requests were answered in {}; at least {} % must be",
                             answers.answered, answers.asked, kind, seeds, item_.answered);
       if (!ends.first.empty()) grade_.reason += "; " + ends.first;
       return false;
@@ -296,18 +297,21 @@ class OneItem {
       lose("events are missing", "", first_seed_.value_or(1), "");
       grade_.reason =
           nodes.empty()
-              ? fmt::format("no node logged `{}` in {}: without it nothing was shown", event, seeds)
+              ? fmt::format(
+                    "no node logged `{}` in {}, and this item cannot be checked without that event",
+                    event, seeds)
               : fmt::format("only {} logged `{}` in {}: no other node ever took over",
                             *nodes.begin(), event, seeds);
       grade_.hint = fmt::format(
-          "Every node logs `{}` at the moment when it is so, with the fields that the lab names.",
+          "Every node must log `{}` at the moment it happens, with the fields that the lab "
+          "specifies.",
           event);
       return false;
     }
     if (logged_.empty() || untried_rule_.empty()) return true;
     lose("events are missing", "", first_seed_.value_or(1), "");
     grade_.reason = fmt::format("in {}, {}", counted(grade_.seeds, "seed"), untried_rule_);
-    grade_.hint = "Events have the fields that the lab names, in the same spelling.";
+    grade_.hint = "Events must have the fields that the lab specifies, spelled the same way.";
     return false;
   }
 
@@ -315,7 +319,7 @@ class OneItem {
     const std::uint64_t kb = look.disk_bytes / 1'000;
     if (item_.disk_kb == 0 || kb <= static_cast<std::uint64_t>(item_.disk_kb)) return true;
     lose("too much on the disk",
-         fmt::format("the files of a node took {} kB; {} are allowed", kb, item_.disk_kb),
+         fmt::format("a node's files took up {} kB; the limit is {} kB", kb, item_.disk_kb),
          look.seed, "");
     return false;
   }
@@ -329,7 +333,7 @@ class OneItem {
     if (few == answers_.end()) return true;
     lose("too few succeed", "", first_seed_.value_or(1), "");
     grade_.reason =
-        fmt::format("{} of {} requests `{}` succeeded in {}; at least {} % must", few->second.done,
+        fmt::format("{} of {} `{}` requests succeeded in {}; at least {} % must", few->second.done,
                     few->second.asked, few->first, counted(grade_.seeds, "seed"), item_.succeeded);
     return false;
   }
@@ -339,12 +343,12 @@ class OneItem {
     for (const auto& [kind, answers] : answers_) answered += answers.answered;
     const double each =
         static_cast<double>(messages_) / static_cast<double>(std::max<std::uint64_t>(1, answered));
-    figures_ = fmt::format("; {:.1f} messages for a request", each);
+    figures_ = fmt::format("; {:.1f} messages per request", each);
     if (item_.messages == 0 || each <= item_.messages) return true;
     lose("too many messages", "", first_seed_.value_or(1), "");
-    grade_.reason = fmt::format(
-        "nodes sent each other {:.1f} messages for each answered request; {} are allowed", each,
-        item_.messages);
+    grade_.reason =
+        fmt::format("nodes sent each other {:.1f} messages per answered request; the limit is {}",
+                    each, item_.messages);
     return false;
   }
 
@@ -364,16 +368,16 @@ class OneItem {
     const std::uint64_t telling = telling_seeds();
     if (telling == 0 || telling * fewest_judged < asked_for) return leave_open(telling);
     grade_.standing = ItemStanding::earned;
-    grade_.reason = fmt::format("no failure in {}: the rate is below {:.2g} %{}",
+    grade_.reason = fmt::format("no failure in {}: the failure rate is below {:.2g} %{}",
                                 counted(telling, "seed"), failure_rate(0, telling).high * 100,
                                 item_.guarantee == Guarantee::efficient ? figures_ : "");
     if (grade_.seeds < asked_for && is_out_of_time_) {
       grade_.for_staff.push_back(
-          fmt::format("time ended after {} of {} seeds", grade_.seeds, asked_for));
+          fmt::format("time ran out after {} of {} seeds", grade_.seeds, asked_for));
     }
     if (grade_.unknown * 2 > grade_.seeds) {
       grade_.for_staff.push_back(
-          fmt::format("{} of {} runs said neither yes nor no", grade_.unknown, grade_.seeds));
+          fmt::format("{} of {} runs were inconclusive", grade_.unknown, grade_.seeds));
     }
   }
 
@@ -382,13 +386,13 @@ class OneItem {
     grade_.reason = not_judged;
     if (is_out_of_time_) {
       grade_.for_staff.push_back(
-          fmt::format("time ended after {} of {} seeds", grade_.seeds, grade_.asked));
+          fmt::format("time ran out after {} of {} seeds", grade_.seeds, grade_.asked));
     } else if (grade_.seeds == 0) {
-      grade_.for_staff.emplace_back("no run could be judged");
+      grade_.for_staff.emplace_back("no run could be checked");
     } else {
       grade_.for_staff.push_back(
-          telling == 0 ? fmt::format("none of {} runs said yes or no", grade_.seeds)
-                       : fmt::format("only {} of {} runs said yes or no", telling, grade_.seeds));
+          telling == 0 ? fmt::format("none of {} runs was conclusive", grade_.seeds)
+                       : fmt::format("only {} of {} runs were conclusive", telling, grade_.seeds));
     }
   }
 
@@ -419,7 +423,7 @@ ItemGrade waiting_item(const LabItem& item) {
   grade.visibility = item.visibility;
   grade.most = item.points;
   grade.hint = item.hint;
-  grade.reason = "not judged yet";
+  grade.reason = "not graded yet";
   return grade;
 }
 

@@ -66,10 +66,8 @@ ItemGrade judge_tests(const LabItem& item, const TriedTests& tests,
         fmt::format("your tests pass with this bug, in {}", counted(planted.tried, "seed"));
     grade.repeat_with = home;
     if (!planted.first_unknown) return grade;
-    grade.reason = fmt::format(
-        "your tests do not find this bug in {}; in {} they say neither yes "
-        "nor no",
-        counted(planted.tried, "seed"), planted.unknown);
+    grade.reason = fmt::format("your tests do not find this bug in {}; in {} they are inconclusive",
+                               counted(planted.tried, "seed"), planted.unknown);
     // The story is that of the system without the bug, which is not to be given away.
     const JudgedRun unclear = run_test(*tests.clean, *planted.first_unknown, judging);
     if (tests.verdict(unclear) == Validity::unknown) {

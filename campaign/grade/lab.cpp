@@ -79,7 +79,7 @@ LabProgram read_program(const Options& options) {
                      options.texts("build", {}), options.texts("command", {}),
                      options.boolean("threads", false)};
   if (!program.command.empty()) return program;
-  throw options.error("command", "`program.command` is missing: how one node is started",
+  throw options.error("command", "`program.command` is missing: it specifies how to start a node",
                       "for example command = [\"python3\", \"register.py\"]");
 }
 
@@ -89,7 +89,7 @@ TestedTarget read_tests(const Options& options) {
                      required(options, "file", "\"plan.toml\"")};
   if (tests.file.ends_with(".toml") || tests.file.ends_with(".lua")) return tests;
   throw options.error("file", fmt::format("`tests.file` is \"{}\"", tests.file),
-                      "students' tests are a plan (plan.toml) or a model (model.lua)");
+                      "students' tests must be a plan (plan.toml) or a model (model.lua)");
 }
 
 Confinement read_limits(const Options& options) {
@@ -109,14 +109,14 @@ Guarantee read_guarantee(const Options& item, bool is_of_tests) {
   if (is_of_tests) {
     if (!item.has("guarantee")) return Guarantee::finds;
     throw item.error("guarantee", "students' tests are graded by the bugs that they find",
-                     "leave `guarantee` out");
+                     "remove `guarantee`");
   }
   const std::string word = required(item, "guarantee", "\"safe\"");
   const auto found = std::find(guarantee_words.begin(), guarantee_words.end(), word);
   if (found != guarantee_words.end()) {
     return static_cast<Guarantee>(found - guarantee_words.begin());
   }
-  throw item.error("guarantee", fmt::format("no guarantee is called `{}`", word),
+  throw item.error("guarantee", fmt::format("unknown guarantee `{}`", word),
                    did_you_mean(word, {guarantee_words.begin(), guarantee_words.end()}));
 }
 
@@ -184,8 +184,8 @@ LabItem read_item(const TomlTable& table, const TomlTable& root, const std::stri
   if (is_of_tests) item.bug = required(options, "bug", "\"raft-no-fsync\"");
   if (item.guarantee == Guarantee::efficient && item.messages == 0) {
     throw options.error("messages",
-                        fmt::format("item `{}` does not say what is efficient", item.id),
-                        "give messages = N, the most for an answered request");
+                        fmt::format("item `{}` does not define its efficiency limit", item.id),
+                        "set messages = N, the maximum number of messages per answered request");
   }
   item.judged_by = what_judges(table, root) + (item.crashes_fail ? "crashes_fail" : "");
   const std::string rules_of_all = root.table("check").options.text("rules", "");
@@ -219,7 +219,7 @@ void check_needs(const std::vector<LabItem>& items, const TomlTable& root) {
     const Options& options = root.list("item")[i].options;
     for (const std::string& need : items[i].needs) {
       if (std::find(above.begin(), above.end(), need) != above.end()) continue;
-      throw options.error("needs", fmt::format("no item above is called `{}`", need),
+      throw options.error("needs", fmt::format("no earlier item is called `{}`", need),
                           above.empty() ? "" : did_you_mean(need, above));
     }
     if (std::find(above.begin(), above.end(), items[i].id) != above.end()) {
@@ -251,7 +251,7 @@ std::vector<std::uint64_t> read_lab_seeds(const Options& options) {
     seeds.insert(seeds.end(), more.begin(), more.end());
   }
   if (!seeds.empty()) return seeds;
-  throw options.error("seeds", "`seeds` names no seed", "write seeds = \"1..200\" or [3, 7]");
+  throw options.error("seeds", "`seeds` is empty", "write seeds = \"1..200\" or [3, 7]");
 }
 
 std::vector<std::uint64_t> hidden_seeds(std::string_view toml, const std::string& folder) {
@@ -320,7 +320,8 @@ Lab read_lab(std::string_view toml, const std::string& folder, std::string_view 
   root.expect_only_tables(tables);
   root.options.expect_only(tables);
   if (!root.tables.contains("lab")) {
-    throw UsageError("the table [lab] is missing", "it says at least name = \"...\"", file, 1, 1);
+    throw UsageError("the table [lab] is missing", "it must contain at least name = \"...\"", file,
+                     1, 1);
   }
   Lab lab;
   lab.folder = folder;
@@ -346,10 +347,11 @@ Lab read_lab(std::string_view toml, const std::string& folder, std::string_view 
     lab.mistakes.push_back(read_mistake(mistake.plain(), lab.items));
   }
   if (lab.programs.empty() == !lab.tests.has_value() || lab.items.empty()) {
-    throw UsageError(lab.items.empty() ? "the lab has no [[item]]: what it is graded by"
-                                       : "the lab needs either [[program]], how work is run, or "
-                                         "[tests], which students' tests are tried on",
-                     "docs/grading.md shows a small one", file, 1, 1);
+    throw UsageError(lab.items.empty()
+                         ? "the lab has no [[item]] to grade"
+                         : "the lab needs either [[program]], which says how to run a submission, "
+                           "or [tests], which says what students' tests are run against",
+                     "see docs/grading.md for a small example", file, 1, 1);
   }
   return lab;
 }

@@ -37,7 +37,7 @@ std::vector<std::string> names_of_labs(const fs::path& labs) {
 void understand_plan(const RunPlan& plan) {
   if (plan.workload.empty()) {
     throw place_of(plan, "run")
-        .error("no workload is named: what clients do", "add workload = \"register\" to [run]");
+        .error("the lab does not specify a workload", "add workload = \"register\" to [run]");
   }
   read_workload(plan);
   read_faults(plan, scene_before("sim", plan.nodes, sim::sim_cannot));
@@ -64,7 +64,7 @@ Lab find_lab(const std::string& name_or_folder, const GradingTools& tools) {
     const fs::path labs = tools.shared / "labs";
     const std::vector<std::string> names = names_of_labs(labs);
     if (std::find(names.begin(), names.end(), name_or_folder) == names.end()) {
-      throw UsageError("`" + name_or_folder + "` is no lab: there is no lab.toml in it",
+      throw UsageError("`" + name_or_folder + "` is not a lab: it has no lab.toml",
                        did_you_mean(name_or_folder, names));
     }
     folder = labs / name_or_folder;

@@ -47,7 +47,7 @@ void lay_over(TomlTable& below, const TomlTable& above) {
 }
 
 void refuse_given(const Options& run, const char* key, const char* why) {
-  if (run.has(key)) throw run.error(key, std::string("a lab does not say `run.") + key + "`", why);
+  if (run.has(key)) throw run.error(key, std::string("a lab cannot set `run.") + key + "`", why);
 }
 
 // Later parts win.
@@ -68,9 +68,10 @@ RunPlan plan_of(const std::vector<const TomlTable*>& parts, const std::string& f
   }
   TomlTable& run = plan.tables.try_emplace("run").first->second;
   if (run.line == 0) run.options = Options(file, "run", item.line, item.column);
-  refuse_given(run.options, "target", "it is the program that was handed in");
-  refuse_given(run.options, "seed", "give lab.seeds, which hold for all items");
-  refuse_given(run.options, "backend", "labs are graded in virtual time, which is fair everywhere");
+  refuse_given(run.options, "target", "the target is always the submitted program");
+  refuse_given(run.options, "seed", "set lab.seeds, which applies to all items");
+  refuse_given(run.options, "backend",
+               "labs are graded in virtual time, so that grades do not depend on the host");
   run.options.set("target", "submission", run.line, run.column);
   run.options.set("backend", "sim", run.line, run.column);
   return read_plan(plan, file);

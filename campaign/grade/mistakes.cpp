@@ -16,28 +16,31 @@ struct Cause {
 // Ordered: the first that fits counts.
 constexpr Cause causes[] = {
     {"stale read",
-     "A client read a value that had been replaced before it asked. A common cause is a node that "
-     "answers from its own copy without checking that it is still the latest."},
+     "A client read a value that had been overwritten before the read began. A common cause is a "
+     "node that answers from its own copy without checking that it is still the latest."},
     {"lost write",
-     "A write was acknowledged and then forgotten. It may have been on too few nodes or "
-     "not on their disks, or a node that did not have it was allowed to decide."},
+     "A write was acknowledged, but a later read did not see it. The read may have used only one "
+     "node's own copy, the write may have reached too few nodes or not their disks, or a node that "
+     "did not have it was allowed to decide."},
     {"value went back",
-     "Clients saw a newer value and then an older one. A read has to leave behind what it "
-     "returned, so that no later read sees less."},
+     "Clients saw a newer value and then an older one. Before a read returns a value, it must make "
+     "sure that no later read can return an older one."},
     {"failed write took effect",
-     "A client was told that nothing had happened, and then it happened. Say `error` only when no "
-     "node can carry the request out any more; else do not answer, or use code 13."},
-    {"phantom value", "A read returned what nobody had written to that key."},
+     "A client was told that its request had failed, but the request took effect. Reply with "
+     "`error` only when no node can still execute the request; otherwise do not reply, or use code "
+     "13."},
+    {"phantom value", "A read returned a value that was never written to that key."},
     {"one value replaced twice",
-     "Two clients replaced the same value, and both were told that they had. Comparing and writing "
-     "have to be one step for all nodes."},
+     "Two clients replaced the same value, and both were told that they had succeeded. The "
+     "comparison and the write must be one atomic step across all nodes."},
     {"two held one lock", "Two clients held one lock at the same time."},
-    {"wrong total", "Money appeared or disappeared: a transfer took effect by half, or twice."},
-    {node_ended, "Your program ended in the middle of a run. Its last words are below."},
-    {too_slow, "Your program was still computing or sleeping when its time was over."},
+    {"wrong total",
+     "Money appeared or disappeared: a transfer was applied only in part, or twice."},
+    {node_ended, "Your program exited in the middle of a run. Its last output is below."},
+    {too_slow, "Your program was still computing or sleeping when its time ran out."},
     {floods,
-     "Your nodes send each other the same things again and again. Look for an answer that makes a "
-     "node send once more what calls forth the same answer."},
+     "Your nodes keep sending each other the same messages. Look for a reply that makes a node "
+     "resend the message that caused that reply."},
     {"not repeatable",
      "Your program behaved differently when it was run again with the same inputs."},
 };

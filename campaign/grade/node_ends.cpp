@@ -29,7 +29,7 @@ NodeEnds ends_of_nodes(const RunRecord& record) {
     add_end(node.down_at_end, ends);
     const std::string& first = node.deaths.empty() ? node.down_at_end : node.deaths.front();
     if (!ends.first.empty() || first.empty()) continue;
-    ends.first = fmt::format("{} ended by itself: {}", node.name, first);
+    ends.first = fmt::format("{} exited unexpectedly: {}", node.name, first);
   }
   return ends;
 }

@@ -24,7 +24,7 @@ ScratchRoom::ScratchRoom() {
   remove_left_rooms();
   std::string name = (fs::temp_directory_path() / (std::string(room_prefix) + "XXXXXX")).string();
   if (::mkdtemp(name.data()) == nullptr) {
-    throw EnvironmentError("cannot make the folder", name, errno);
+    throw EnvironmentError("could not create the folder", name, errno);
   }
   path_ = name;
   // To go through, not to look around: confined programs may be another user's.

@@ -21,10 +21,12 @@ inline constexpr const char* forks_endlessly = "starts processes without end";
 // Reasons of items that were not run: after others that were too slow, and through no fault of the
 // work.
 inline constexpr const char* too_slow_before =
-    "not run, since the work was too slow for the items above";
-inline constexpr const char* forked_before = "not run, since the work starts processes without end";
+    "not run, because the program was too slow for the items above";
+inline constexpr const char* forked_before =
+    "not run, because the program keeps starting processes";
 inline constexpr const char* not_judged =
-    "not judged, so without points yet: that is no fault of yours, and staff can see why";
+    "not graded, so it has no points yet; this is not your fault, and the course staff can see the "
+    "reason";
 
 struct Answers {
   std::uint64_t asked = 0;

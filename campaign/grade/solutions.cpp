@@ -71,7 +71,8 @@ std::vector<LabSolution> read_solutions(std::string_view toml, const std::string
     solutions.push_back(read_solution(one, items));
   }
   if (solutions.empty()) {
-    throw UsageError("there is no [[solution]]", "name the lab's right one first", file, 1, 1);
+    throw UsageError("there is no [[solution]]", "list the lab's correct solution first", file, 1,
+                     1);
   }
   return solutions;
 }
@@ -82,10 +83,10 @@ std::vector<WorkFile> changed_files(const LabSolution& solution, std::vector<Wor
     std::size_t found = 0;
     for (const WorkFile& file : files) found += count_in_text(file.text, change.replace);
     if (change.replace.empty() || found != 1) {
-      throw UsageError(fmt::format("the text that `{}` replaces is there {} times, not once",
-                                   solution.name, found),
-                       "copy it from the solution, with its spaces", solutions_file, change.line,
-                       1);
+      throw UsageError(
+          fmt::format("the text that `{}` replaces occurs {} times, but must occur exactly once",
+                      solution.name, found),
+          "copy it from the solution, with its spaces", solutions_file, change.line, 1);
     }
     for (WorkFile& file : files) {
       const std::size_t at = file.text.find(change.replace);
@@ -106,14 +107,14 @@ std::vector<std::string> faults_of_lab(const std::vector<LabSolution>& solutions
       const bool is_tried_in_part = item.seeds > 0 && item.seeds < item.asked;
       if (solution.loses.empty() && !item.is_judged() && is_tried_in_part) continue;
       if (item.standing == ItemStanding::unjudged || item.standing == ItemStanding::waiting) {
-        faults.push_back(fmt::format("item `{}` could not be judged for `{}`: {}", item.id,
+        faults.push_back(fmt::format("item `{}` could not be graded for `{}`: {}", item.id,
                                      solution.name, fmt::join(item.for_staff, "; ")));
       } else if (item.standing == ItemStanding::lost && solution.loses.empty()) {
-        faults.push_back(fmt::format("item `{}` fails `{}`, which is right: {}", item.id,
-                                     solution.name, item.reason));
+        faults.push_back(fmt::format("item `{}` fails `{}`, which is a correct solution: {}",
+                                     item.id, solution.name, item.reason));
       } else if (item.standing == ItemStanding::earned && is_meant) {
-        faults.push_back(fmt::format("item `{}` passes `{}`, which is wrong: {}", item.id,
-                                     solution.name, item.reason));
+        faults.push_back(fmt::format("item `{}` passes `{}`, which is an incorrect solution: {}",
+                                     item.id, solution.name, item.reason));
       }
     }
   }

@@ -49,7 +49,7 @@ std::map<std::string, std::string> starter_files(const Lab& lab, const std::stri
       if (fs::exists(tools.shared / "kits" / each.kit / "target.toml")) kits.insert(each.kit);
     }
     throw UsageError(fmt::format("the lab `{}` has no starter for `{}`", lab.name, kit),
-                     kits.empty() ? "its task.md says what to hand in"
+                     kits.empty() ? "its task.md says what to submit"
                                   : fmt::format("it has one for {}", fmt::join(kits, ", ")));
   }
   std::map<std::string, std::string> files;

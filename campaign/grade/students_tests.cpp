@@ -35,7 +35,7 @@ void refuse_endless(const RunPlan& plan) {
   for (const Limit& limit : limits) {
     if (limit.value <= limit.most) continue;
     throw place_of(plan, limit.key)
-        .error(fmt::format("`{}` is too much for a graded test", limit.key),
+        .error(fmt::format("`{}` is too large for a graded test", limit.key),
                fmt::format("at most {}", limit.most));
   }
 }

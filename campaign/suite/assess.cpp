@@ -30,7 +30,7 @@ bool shows(const CellResult& result, const std::string& anomaly) {
 
 std::string below_floor(const CellResult& result, const Floors& floors) {
   const auto words = [](std::uint64_t is, std::uint64_t least, const char* what) {
-    return fmt::format("only {} {}, at least {} are asked for", is, what, least);
+    return fmt::format("only {} {}, but at least {} are required", is, what, least);
   };
   if (result.operations < floors.operations) {
     return words(result.operations, floors.operations, "operations succeeded");
@@ -57,7 +57,7 @@ void judge_anomaly(CellResult& result, const Expectation& expectation) {
     result.reason = found + ", as expected";
   } else {
     result.standing = Standing::anomaly;
-    result.reason = fmt::format("expected `{}`, found {}", expectation.anomaly, found);
+    result.reason = fmt::format("expected `{}`, but found {}", expectation.anomaly, found);
   }
 }
 
@@ -65,7 +65,7 @@ void judge_valid(CellResult& result, const Expectation& expectation) {
   if (expectation.is_anomaly) {
     result.standing = Standing::missing_anomaly;
     result.reason = fmt::format(
-        "expected {}, and the run is valid",
+        "expected {}, but the run is valid",
         expectation.anomaly.empty() ? std::string("an anomaly") : "`" + expectation.anomaly + "`");
     return;
   }

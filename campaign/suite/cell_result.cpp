@@ -122,7 +122,7 @@ CellResult cell_result_with(const PlannedCell& cell, const RunResult& run,
     result.headline = shortened_text(error.substr(0, error.find('\n')), longest_headline);
   }
   if (breaks_promise_of_plan(result)) {
-    result.headline = "the plan promises another verdict, and the run did not show it";
+    result.headline = "the plan expects a different verdict than the run had";
   }
   return result;
 }

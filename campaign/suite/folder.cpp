@@ -72,7 +72,8 @@ std::vector<Value> journal_lines(const fs::path& file) {
 void make_folder_of_cells(const fs::path& folder) {
   std::error_code problem;
   fs::create_directories(folder, problem);
-  if (problem) throw EnvironmentError("cannot make the folder", folder.string(), problem.value());
+  if (problem)
+    throw EnvironmentError("could not create the folder", folder.string(), problem.value());
 }
 
 std::vector<fs::path> files_of_copies(const fs::path& suite) {

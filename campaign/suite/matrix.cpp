@@ -68,26 +68,30 @@ Expectation read_expectation(const Options& options, Expectation expectation) {
     const std::size_t name = text.find_first_not_of(": ", word.size());
     expectation.anomaly = name == std::string::npos ? "" : text.substr(name);
     if (!expectation.is_anomaly && !expectation.anomaly.empty()) {
-      throw options.error("expect", "a valid run has no anomaly to name", "write \"valid\"");
+      throw options.error("expect", "an anomaly cannot be named when the expected verdict is valid",
+                          "write \"valid\"");
     }
   }
   expectation.attempts = static_cast<std::uint64_t>(options.integer(
       "attempts", static_cast<std::int64_t>(expectation.attempts), 1, most_attempts));
   if (options.has("attempts") && !expectation.is_anomaly) {
-    throw options.error("attempts", "only an expected anomaly can take several seeds",
+    throw options.error("attempts",
+                        "`attempts` applies only to a cell that is expected to be invalid",
                         "add expect = \"invalid\"");
   }
   expectation.quarantine = options.text("quarantine", expectation.quarantine);
   expectation.until = options.text("until", expectation.until);
   if (options.has("quarantine") && expectation.quarantine.empty()) {
-    throw options.error("quarantine", "a quarantine needs a reason", "say what is waited for");
+    throw options.error("quarantine", "a quarantine needs a reason",
+                        "say why the cell is quarantined");
   }
   if (options.has("until") && !is_day(expectation.until)) {
-    throw options.error("until", fmt::format("`until` is \"{}\", no day", expectation.until),
-                        "write it like 2027-03-01");
+    throw options.error(
+        "until", fmt::format("`until` is \"{}\", which is not a valid date", expectation.until),
+        "write a date such as 2027-03-01");
   }
   if (!expectation.until.empty() && expectation.quarantine.empty()) {
-    throw options.error("until", "`until` ends a quarantine, and there is none",
+    throw options.error("until", "`until` is set, but the cell is not quarantined",
                         "add quarantine = \"the reason\"");
   }
   expectation.floors = read_floors(options, expectation.floors);
@@ -190,8 +194,7 @@ class Exception {
       seed_ = seed.is_string() ? seed.as_string() : seed.to_string();
     }
     if (options_.has("skip") && options_.text("skip", "").empty()) {
-      throw options_.error("skip", "a cell that is left out needs a reason",
-                           "write skip = \"the reason\"");
+      throw options_.error("skip", "a skipped cell needs a reason", "write skip = \"the reason\"");
     }
     read_expectation(options_, {true, "", "any", "", {}});  // refuses what it cannot read
   }
@@ -218,7 +221,7 @@ class Exception {
                  fmt::format("did you mean `{}`?", nearest))
           .what();
     }
-    return has_profiles ? "" : options_.error("", "this exception is about no cell").what();
+    return has_profiles ? "" : options_.error("", "this exception matches no cell").what();
   }
   std::string skip() const { return options_.text("skip", ""); }
   Expectation apply(const Expectation& before) const { return read_expectation(options_, before); }

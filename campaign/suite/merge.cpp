@@ -20,7 +20,7 @@ void refuse_others(const SuiteResults& a, const SuiteResults& b, const std::stri
     if (left == right) return;
     throw UsageError(fmt::format("{} and {} have different {}: `{}` and `{}`", a_name, b_name, what,
                                  left, right),
-                     "merge results of one suite file, one selection and one release");
+                     "merge only results from the same suite file, selection and faultrig release");
   };
   refuse("suites", a.suite, b.suite);
   refuse("profiles", a.profile, b.profile);

@@ -26,7 +26,7 @@ std::uint64_t kept_number(const Options& entry) {
                            : found->second.value.is_string() ? found->second.value.as_string()
                                                              : found->second.value.to_string();
   if (const auto number = whole<std::uint64_t>(text)) return *number;
-  throw entry.error("seed", "`seed` is missing, or no whole number", "write seed = 4711");
+  throw entry.error("seed", "`seed` is missing or is not an integer", "write seed = 4711");
 }
 
 std::vector<KeptSeed> read_kept_seeds(std::string_view toml, const std::string& file) {

@@ -282,8 +282,9 @@ void SuiteRun::take_cell(std::size_t number, const EndedRun& ended, bool is_stop
 
 void SuiteRun::take_result(CellResult result, std::size_t number) {
   if (result.exit_code != 0 && !folder_.has_room()) {
-    throw EnvironmentError("cannot keep the runs of failing cells in", folder_.path().string(),
-                           ENOSPC, "make room; the same command with --resume goes on from here");
+    throw EnvironmentError(
+        "cannot keep the runs of failing cells in", folder_.path().string(), ENOSPC,
+        "free some disk space, then run the same command with --resume to continue");
   }
   if (result.exit_code == static_cast<int>(ExitCode::environment) && !is_stopping_ &&
       ++tries_[number].refused < most_refusals) {

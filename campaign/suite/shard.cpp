@@ -17,9 +17,9 @@ constexpr std::array<std::string_view, 3> way_words = {"hash", "slice", "balance
 constexpr std::uint64_t most_shards = 100'000;
 
 UsageError no_shard(std::string_view text) {
-  return UsageError(fmt::format("--shard `{}` names no shard", text),
-                    "write --shard hash:2/4 for the second of four; slice: and balanced: are the "
-                    "other ways");
+  return UsageError(fmt::format("--shard `{}` is not a valid shard", text),
+                    "write --shard hash:2/4 for the second of four shards; the other methods are "
+                    "slice: and balanced:");
 }
 
 std::uint64_t part_of_shard(std::string_view digits, std::string_view shard) {
@@ -76,9 +76,9 @@ Shard parse_shard(std::string_view text) {
   shard.number = part_of_shard(rest.substr(0, slash), text);
   shard.of = part_of_shard(rest.substr(slash + 1), text);
   if (shard.number < 1 || shard.number > shard.of || shard.of > most_shards) {
-    throw UsageError(fmt::format("--shard `{}`: shards are counted from 1 to {}", text,
+    throw UsageError(fmt::format("--shard `{}`: shards are numbered from 1 to {}", text,
                                  std::clamp<std::uint64_t>(shard.of, 1, most_shards)),
-                     "where a system counts from 0, add 1");
+                     "if your CI system counts from 0, add 1");
   }
   return shard;
 }

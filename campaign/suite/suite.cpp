@@ -91,8 +91,9 @@ void read_head(const TomlTable& root, Suite& suite) {
     suite.name.resize(std::min<std::size_t>(suite.name.size(), 40));
   }
   if (suite.name.empty() || suite.name.size() > 40 || !is_run_name(suite.name)) {
-    throw head.error("name", fmt::format("`suite.name` is \"{}\", but names a folder", suite.name),
-                     "use up to 40 letters, digits, - and _");
+    throw head.error(
+        "name", fmt::format("`suite.name` is \"{}\", which is not a valid folder name", suite.name),
+        "use up to 40 letters, digits, - and _");
   }
 }
 
@@ -101,7 +102,8 @@ void refuse_twins(const Suite& suite) {
   for (const Cell& cell : suite.cells) {
     if (ids.insert(cell.id).second) continue;
     throw UsageError(fmt::format("two cells are called {}", cell.id),
-                     "take one of them out, or tell them apart by an axis", suite.file, 1, 1);
+                     "remove one of them, or add an axis that distinguishes them", suite.file, 1,
+                     1);
   }
 }
 

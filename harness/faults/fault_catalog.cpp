@@ -55,17 +55,18 @@ std::vector<FaultDescription> partitions() {
   std::vector<FaultDescription> all = {
       partition("partition-halves", "The first half of the nodes cannot reach the rest."),
       partition("partition-random-halves", "A random half cannot reach the other half."),
-      partition("partition-one", "One random node is alone."),
+      partition("partition-one", "One random node is isolated."),
       partition("partition-majority-minority",
-                "A random minority, as large as can be, cannot reach the majority."),
-      partial_partition("partition-majorities-ring",
-                        "Every node reaches a majority, and no two the same one.", 3),
-      partial_partition("partition-bridge", "Two halves that only one node can reach both of.", 3),
+                "The largest possible minority, chosen at random, cannot reach the majority."),
+      partial_partition(
+          "partition-majorities-ring",
+          "Every node can reach a majority, but no two nodes reach the same majority.", 3),
+      partial_partition("partition-bridge",
+                        "The cluster is split in two halves, and only one node can reach both.", 3),
       partition("partition-leader",
                 "The leader is cut off from its peers, but every client still reaches it."),
       partition("partition-one-way",
-                "Some nodes are no longer heard by the others, but still hear them (or the "
-                "reverse)."),
+                "Some nodes can receive from the others but cannot send to them (or the reverse)."),
       partial_partition("partition-clients",
                         "Some clients cannot reach some nodes; the nodes reach each other.", 1),
       partition("partition-cut",
@@ -108,14 +109,14 @@ FaultDescription of_processes(FaultFamily family, Capability need, std::string n
 FaultDescription kill(std::string name, std::string summary, Targets targets) {
   FaultDescription fault =
       of_processes(FaultFamily::kill, Capability::kill, std::move(name), std::move(summary),
-                   std::move(targets), {"down (killed)", "", "been started again"});
+                   std::move(targets), {"down (killed)", "", "been restarted"});
   fault.holds_down = true;
   return fault;
 }
 
 FaultDescription restart() {
   FaultDescription fault =
-      kill("restart", "Every node in turn is killed and started again at once.", {"all"});
+      kill("restart", "Each node in turn is killed and immediately restarted.", {"all"});
   fault.parameters = {{"step_ms", 0, 0, one_day_ms, 0, 0, false}};
   fault.in_turn = true;
   fault.phrases.state = "killed and restarted in turn";
@@ -126,14 +127,14 @@ FaultDescription restart() {
 FaultDescription power(std::string name, std::string summary, Targets targets) {
   FaultDescription fault =
       of_processes(FaultFamily::power, Capability::power, std::move(name), std::move(summary),
-                   std::move(targets), {"without power", "", "been started again"});
+                   std::move(targets), {"without power", "", "been restarted"});
   fault.holds_down = true;
   return fault;
 }
 
 FaultDescription pause(std::string name, std::string summary, Targets targets) {
   return of_processes(FaultFamily::pause, Capability::pause, std::move(name), std::move(summary),
-                      std::move(targets), {"standing still", "been standing still", "woken up"});
+                      std::move(targets), {"paused", "been paused", "resumed"});
 }
 
 // --- packets: nemesis/packet.cpp says what each does to a link ---
@@ -156,19 +157,19 @@ FaultDescription packet(std::string name, std::string summary,
 // in strikes of tens of milliseconds.
 std::vector<FaultDescription> packets() {
   std::vector<FaultDescription> all = {
-      packet("packet-delay", "Packets between nodes arrive late.",
+      packet("packet-delay", "Packets between nodes are delayed.",
              {{"delay_ms", 100, 1, 60'000, 1, 1'000}}),
-      packet("packet-jitter", "Packets between nodes arrive late by varying amounts.",
+      packet("packet-jitter", "Packets between nodes are delayed by varying amounts.",
              {{"delay_ms", 50, 0, 60'000, 1, 500}, {"jitter_ms", 50, 1, 60'000, 1, 500}}),
       packet("packet-loss", "Some packets between nodes are lost.",
              {{"loss_percent", 20, 1, 100, 5, 90}}),
-      packet("packet-duplicate", "Some packets between nodes arrive twice.",
+      packet("packet-duplicate", "Some packets between nodes are duplicated.",
              {{"duplicate_percent", 20, 1, 100, 10, 90}}),
-      packet("packet-reorder", "Some packets between nodes overtake others.",
+      packet("packet-reorder", "Some packets between nodes are reordered.",
              {{"delay_ms", 10, 1, 60'000, 8, 500}, {"reorder_percent", 20, 1, 100, 10, 90}}),
       packet("packet-corrupt", "Some packets between nodes have a bit flipped.",
              {{"corrupt_percent", 10, 1, 100, 5, 50}}),
-      packet("packet-rate", "Links between nodes are narrow.",
+      packet("packet-rate", "Links between nodes have limited bandwidth.",
              {{"rate_kbit", 256, 1, 10'000'000, 16, 256}}),
       packet("jam", "Packets to and from some nodes are held, and all delivered at the end.", {},
              Capability::jam),
@@ -205,11 +206,11 @@ std::vector<FaultDescription> clocks() {
   const FaultParameter swing{"offset_ms", 5'000, -one_day_ms, one_day_ms, 4, 262'144, true};
   const FaultParameter drift{"drift_ppm", 50'000, -900'000, 1'000'000, 1'000, 300'000, true};
   return {
-      clock("clock-jump", "Clocks are set ahead or back, and right again at the end.", {offset}),
+      clock("clock-jump", "Clocks jump forward or backward, and are reset at the end.", {offset}),
       clock("clock-drift", "Clocks run too fast or too slow.", {drift}),
-      clock("clock-strobe", "Clocks jump to and fro.",
+      clock("clock-strobe", "Clocks jump back and forth repeatedly.",
             {swing, {"period_ms", 100, 1, 60'000, 1, 1'000}}),
-      clock("clock-freeze", "Clocks stand still.", {}),
+      clock("clock-freeze", "Clocks are frozen.", {}),
   };
 }
 
@@ -220,14 +221,13 @@ std::vector<FaultDescription> disks() {
   slow.name = "disk-slow";
   slow.family = FaultFamily::disk;
   slow.subject = FaultSubject::disks;
-  slow.summary = "Synced writes take long.";
+  slow.summary = "Synced writes are slow.";
   slow.needs = {Capability::disk};
   slow.parameters = {{"sync_delay_ms", 100, 1, 60'000, 1, 2'000}};
-  FaultDescription flip = kill(
-      "disk-flip",
-      "A node is killed, bits of its files are flipped, and it is started again at the end; few "
-      "systems promise to survive this.",
-      {"random"});
+  FaultDescription flip = kill("disk-flip",
+                               "A node is killed, bits in its files are flipped, and it is "
+                               "restarted at the end; few systems are designed to survive this.",
+                               {"random"});
   flip.family = FaultFamily::disk;
   flip.needs = {Capability::disk, Capability::kill};
   flip.use = FaultUse::unpromised;
@@ -250,10 +250,9 @@ std::vector<FaultDescription> disks() {
   crash_point.needs = {Capability::crash_points, Capability::disk, Capability::kill};
   crash_point.usual_targets = {"all"};  // it kills the first of them that reaches a site
   return {slow, flip,
-          refusing("disk-full",
-                   "No file of a node can grow; if its program ends, it is started again."),
+          refusing("disk-full", "A node's disk is full; if its program exits, it is restarted."),
           refusing("disk-error",
-                   "Reads and writes of a node fail; if its program ends, it is started again."),
+                   "A node's disk reads and writes fail; if its program exits, it is restarted."),
           crash_point};
 }
 
@@ -276,14 +275,17 @@ FaultDescription membership(std::string name, std::string summary, Targets targe
 
 std::vector<FaultDescription> memberships() {
   FaultDescription leave = membership(
-      "leave", "A node leaves the system and stops; at the end it joins again, empty.", {"random"});
-  leave.phrases.state = "outside the system";
+      "leave", "A node leaves the cluster and stops; at the end it rejoins with no data.",
+      {"random"});
+  leave.phrases.state = "outside the cluster";
   leave.holds_down = true;
   FaultDescription join = membership(
-      "join", "The last node, which was taken out before, joins; at the end it leaves again.", {});
+      "join",
+      "The last node, which was removed beforehand, joins the cluster; at the end it leaves again.",
+      {});
   join.quorum = QuorumEffect::none;
   FaultDescription replace = membership(
-      "replace", "A node leaves the system, and an empty one joins in its place at once.",
+      "replace", "A node leaves the cluster, and an empty node immediately joins in its place.",
       {"random"});
   replace.phrases.state = "replaced by an empty one";
   replace.holds_down = true;
@@ -307,12 +309,12 @@ std::vector<FaultDescription> maintenance() {
   action.summary = "One of the manifest's operator actions is run, such as a step-down.";
   action.needs = {Capability::operator_actions};
   FaultDescription stop =
-      kill("stop", "One node is stopped by SIGTERM, and started again at the end.", {"random"});
+      kill("stop", "One node is stopped by SIGTERM, and restarted at the end.", {"random"});
   stop.needs.push_back(Capability::terminate);
   stop.phrases.state = "stopped by SIGTERM";
   FaultDescription upgrade = stop;
   upgrade.name = "upgrade";
-  upgrade.summary = "The next node is stopped by SIGTERM, and started again with the new build.";
+  upgrade.summary = "The next node is stopped by SIGTERM, and restarted with the new build.";
   upgrade.needs.push_back(Capability::upgrade);
   upgrade.phrases.state = "stopped for an upgrade";
   std::vector<FaultDescription> all = {action, stop, upgrade};
@@ -328,23 +330,26 @@ std::vector<FaultDescription> every_fault() {
   const auto add = [&](std::vector<FaultDescription> more) {
     std::ranges::move(more, std::back_inserter(all));
   };
-  add({kill("kill-one", "One random node is killed, and started again at the end.", {"random"}),
+  add({kill("kill-one", "One random node is killed, and restarted at the end.", {"random"}),
        kill("kill-minority", "A random minority is killed.", {"minority"}),
        kill("kill-majority", "A random majority is killed: no quorum is left.", {"majority"}),
        kill("kill-all", "Every node is killed at once.", {"all"}),
        kill("kill-leader", "The leader is killed.", {"leader"}), restart()});
-  add({power("power-one", "One random node loses power: what it had not synced is gone.",
+  add({power("power-one",
+             "One random node loses power, and with it all data that it had not synced.",
              {"random"}),
        power("power-minority", "A random minority loses power.", {"minority"}),
        power("power-majority", "A random majority loses power.", {"majority"}),
        power("power-all", "Every node loses power at once.", {"all"}),
        power("power-leader", "The leader loses power.", {"leader"})});
-  add({pause("pause-one", "One random node stands still; its kernel still acknowledges.",
+  add({pause("pause-one",
+             "One random node is paused (SIGSTOP); its kernel still acknowledges packets.",
              {"random"}),
-       pause("pause-minority", "A random minority stands still.", {"minority"}),
-       pause("pause-leader", "The leader stands still, and wakes up believing it leads.",
+       pause("pause-minority", "A random minority is paused.", {"minority"}),
+       pause("pause-leader",
+             "The leader is paused, and resumes believing that it is still the leader.",
              {"leader"}),
-       pause("pause-all", "Every node stands still.", {"all"})});
+       pause("pause-all", "Every node is paused.", {"all"})});
   add(packets());
   add(clocks());
   add(disks());

@@ -120,7 +120,7 @@ std::vector<std::string> drawable_kinds(std::string_view family);
 // The word by which a plan lets the seed choose among all kinds.
 inline constexpr std::string_view swarm_word = "swarm";
 inline constexpr std::string_view swarm_summary =
-    "The seed decides which faults a run has; other words restrict the choice.";
+    "The seed decides which faults a run has; any other faults listed restrict the choice.";
 // Every word that may stand in a plan's `faults`: the swarm, families and kinds.
 std::vector<std::string> fault_words();
 // Whether a run with these words may have faults that need it.

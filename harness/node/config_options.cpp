@@ -18,7 +18,7 @@ std::int64_t checked_number(const std::string& name, const Value& value, std::in
   if (value.is_integer() && value.as_integer() >= low && value.as_integer() <= high) {
     return value.as_integer();
   }
-  throw UsageError(fmt::format("`{} = {}`: expected a whole number from {} to {}", name,
+  throw UsageError(fmt::format("`{} = {}`: expected an integer from {} to {}", name,
                                value.to_string(), low, high));
 }
 

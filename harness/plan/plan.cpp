@@ -27,8 +27,9 @@ std::optional<std::uint64_t> read_seed(const Options& run) {
   const std::string text = run.text("seed", "");
   const auto seed = whole<std::uint64_t>(text);
   if (!seed) {
-    throw run.error("seed", fmt::format("`run.seed` is \"{}\", no whole number from 0 to {}", text,
-                                        UINT64_MAX));
+    throw run.error("seed",
+                    fmt::format("`run.seed` is \"{}\", which is not an integer from 0 to {}", text,
+                                UINT64_MAX));
   }
   return seed;
 }
@@ -57,12 +58,13 @@ void read_run(const Options& run, TargetComes target, RunPlan& plan) {
   run.expect_only(with_fields("run", {"name", "target", "seed"}));
   plan.name = run.text("name", plan.name);
   if (!is_run_name(plan.name)) {
-    throw run.error("name", fmt::format("`run.name` is \"{}\", but names a folder", plan.name),
-                    "use up to 64 letters, digits, - and _");
+    throw run.error(
+        "name", fmt::format("`run.name` is \"{}\", which is not a valid folder name", plan.name),
+        "use up to 64 letters, digits, - and _");
   }
   plan.target = run.text("target", "");
   if (plan.target.empty() && target == TargetComes::in_the_plan) {
-    throw run.error("target", "`run.target` is missing: the system to test",
+    throw run.error("target", "`run.target` is missing: it names the system to test",
                     "name a bundled target, or the path of a target.toml");
   }
   plan.seed = read_seed(run);
@@ -128,7 +130,7 @@ void read_expect(const Options& expect, RunPlan& plan) {
   if (!plan.expected_verdict.empty() && plan.expected_verdict != "valid" &&
       plan.expected_verdict != "invalid") {
     throw expect.error("verdict", fmt::format("`expect.verdict` is \"{}\"", plan.expected_verdict),
-                       "a plan can promise \"valid\" or \"invalid\"");
+                       "a plan can expect \"valid\" or \"invalid\"");
   }
   plan.expected_checker = expect.text("checker", "");
   read_fields(expect, plan);
@@ -263,8 +265,8 @@ RunPlan read_plan(const TomlTable& root, const std::string& file, TargetComes ta
   plan.file = file;
   const bool has_run = root.tables.contains("run") || root.options.has("run");
   if (!has_run && !root.lists.contains("run") && target_comes == TargetComes::in_the_plan) {
-    throw UsageError("the table [run] is missing", "a plan says at least [run] target = \"...\"",
-                     file, 1, 1);
+    throw UsageError("the table [run] is missing",
+                     "a plan must contain at least [run] target = \"...\"", file, 1, 1);
   }
   note_places(root, plan);
   read_run(root.table("run").plain(), target_comes, plan);

@@ -141,7 +141,7 @@ class Converter {
       const toml::date& date = day->get();
       return Value(fmt::format("{:04}-{:02}-{:02}", date.year, date.month, date.day));
     }
-    throw UsageError(fmt::format("`{}` is a date or time, which has no meaning here", path),
+    throw UsageError(fmt::format("`{}` is a date or time, which is not supported here", path),
                      "put it in quotes", file_, static_cast<int>(node.source().begin.line),
                      static_cast<int>(node.source().begin.column));
   }
@@ -189,12 +189,14 @@ const Options& TomlTable::plain() const {
   for (const auto& [name, inner] : tables) {
     if (options.has(name)) continue;  // inline: a value that happens to be a map
     throw inner.options.error(
-        "", fmt::format("`{}` takes no table `{}`, only plain values", options.table(), name));
+        "", fmt::format("`{}` cannot contain the table `{}`, only plain values", options.table(),
+                        name));
   }
   if (!lists.empty()) {
     const auto& [name, list] = *lists.begin();
     throw list.front().options.error(
-        "", fmt::format("`{}` takes no tables `{}`, only plain values", options.table(), name));
+        "", fmt::format("`{}` cannot contain the tables `{}`, only plain values", options.table(),
+                        name));
   }
   return options;
 }
@@ -252,15 +254,15 @@ TomlTable read_toml(std::string_view text, const std::string& file, Days days) {
     if (what.find("cannot redefine existing") != what.npos) {
       const std::size_t begin = what.find('\'') + 1;
       const std::string_view name = what.substr(begin, what.find('\'', begin) - begin);
-      throw UsageError(fmt::format("the table `{}` is there twice", name),
+      throw UsageError(fmt::format("the table `{}` is defined twice", name),
                        fmt::format("write [{0}] once, or [[{0}]] each time for a list", name), file,
                        std::max(1, static_cast<int>(place.line)), static_cast<int>(place.column));
     }
     const bool lacks_quotes = what.find("could not determine value type") != what.npos;
-    throw UsageError(std::string(what), lacks_quotes ? "text stands in quotes" : "", file,
+    throw UsageError(std::string(what), lacks_quotes ? "strings must be in quotes" : "", file,
                      std::max(1, static_cast<int>(place.line)), static_cast<int>(place.column));
   } catch (const Unforeseen&) {
-    throw UsageError("this is no TOML", "", file, line_of_unforeseen(text), 1);
+    throw UsageError("invalid TOML", "", file, line_of_unforeseen(text), 1);
   }
 }
 
@@ -271,16 +273,18 @@ std::string toml_key(std::string_view key) {
 std::string toml_value(const Value& value) {
   switch (value.kind()) {
     case Value::Kind::nil:
-      throw UsageError("null cannot be written to a plan: TOML has none", "leave the option out");
+      throw UsageError("null cannot be written to a plan, because TOML has no null",
+                       "omit the option");
     case Value::Kind::boolean:
     case Value::Kind::integer:
       return value.to_string();
     case Value::Kind::real:
       if (value.as_exact() != nullptr) {
-        throw UsageError(fmt::format("{} cannot be written to a plan: the numbers of TOML have 64 "
-                                     "bits",
-                                     value.to_string()),
-                         "put it in quotes");
+        throw UsageError(
+            fmt::format(
+                "{} cannot be written to a plan, because TOML integers are limited to 64 bits",
+                value.to_string()),
+            "put it in quotes");
       }
       return real(value.as_real());
     case Value::Kind::string:

@@ -31,8 +31,8 @@ void CalmBefore::see(const Event& event, const ClientCodec& codec) {
 
 std::string CalmBefore::why_unjudged(std::chrono::milliseconds timeout) {
   return fmt::format(
-      "progress cannot be judged: before any fault had struck, most requests were refused or took "
-      "longer than their {} ms; --timeout gives them more, if the network is not too slow for the "
+      "progress cannot be checked: even before the first fault, most requests were refused or "
+      "exceeded their timeout of {} ms; raise --timeout, unless the network is too slow for the "
       "system itself",
       timeout.count());
 }

@@ -53,7 +53,7 @@ void ProgressProbe::conclude(const CalmBefore& calm, RunRecord& run) const {
   if (has_failed && is_script_ && !was_let_down_) {
     run.warnings.emplace_back(
         "progress was not measured: the script sent no more requests that the healed majority "
-        "could carry out; keep `request` going, or set progress_ms = 0 in the plan");
+        "could execute; keep `request` going, or set progress_ms = 0 in the plan");
   } else if (has_failed && calm.served_few()) {
     run.warnings.push_back(CalmBefore::why_unjudged(run.plan.timeout));
   } else {

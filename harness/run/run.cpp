@@ -133,7 +133,7 @@ class RunInProgress {
     const std::chrono::duration<double> more =
         *record_.main_ended - *record_.ready - plan_.duration;
     record_.warnings.push_back(
-        fmt::format("the main phase went on for {:.1f} s, waiting for a {} fault to take effect",
+        fmt::format("the main phase continued for {:.1f} s, waiting for a {} fault to take effect",
                     more.count(), waited_for_));
   }
 
@@ -281,8 +281,9 @@ class RunInProgress {
     if (record_.recovery && !parts_.supervisor->has_corrupted_data()) {
       record_.recovery->not_listening = refusing_nodes();
     }
-    record_.warnings.push_back(fmt::format("the network was not whole {} ms after healing: {}",
-                                           patience.count(), describe(record_.connectivity)));
+    record_.warnings.push_back(
+        fmt::format("the network was not fully connected {} ms after healing: {}", patience.count(),
+                    describe(record_.connectivity)));
   }
 
   // The nodes that are reachable and do not listen, by the last probe.

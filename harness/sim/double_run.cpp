@@ -36,12 +36,12 @@ std::string describe_step(const std::vector<StepTrace>& a, const std::vector<Ste
     return fmt::format("one run took {} steps, the other {}", a.size(), b.size());
   }
   const StepTrace& step = a[at];
-  const char* what = step.at != b[at].at || step.node != b[at].node
-                         ? "another node, or another instant"
-                     : step.input != b[at].input ? "another input"
-                                                 : "the same input, other effects: the node is not "
-                                                   "deterministic (a hashed container's order, an "
-                                                   "address, a clock or chance of its own)";
+  const char* what =
+      step.at != b[at].at || step.node != b[at].node ? "a different node or a different time"
+      : step.input != b[at].input
+          ? "a different input"
+          : "the same input had different effects, so the node is not deterministic (it may depend "
+            "on the order of a hash table, an address, or its own clock or random numbers)";
   return fmt::format("step {}, node n{} at {:.6f} s: {}", at + 1, step.node + 1,
                      static_cast<double>(step.at.count()) / 1e9, what);
 }
@@ -58,8 +58,9 @@ std::string first_difference(const RunTrace& a, const RunTrace& b) {
   const std::size_t at = first_mismatch(a.draws_, b.draws_);
   if (!text.empty()) text += "\n";
   if (at >= a.draws_.size() || at >= b.draws_.size()) {
-    return text + fmt::format("one run drew {} times, the other {}; all draws before agree",
-                              a.draws_.size(), b.draws_.size());
+    return text +
+           fmt::format("one run drew {} random numbers, the other {}; all earlier draws agree",
+                       a.draws_.size(), b.draws_.size());
   }
   const RunTrace::Draw& left = a.draws_[at];
   const RunTrace::Draw& right = b.draws_[at];

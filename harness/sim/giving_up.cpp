@@ -43,7 +43,7 @@ std::string Simulation::name_of(const Packet& packet) const {
   const std::string type =
       packet.native != nullptr ? packet.native->to_value().string_or("type", "") : message.type();
   return fmt::format(
-      "{} from {} to {}", type.empty() ? "word of a connection" : "`" + printable(type, 40) + "`",
+      "{} from {} to {}", type.empty() ? "a connection event" : "`" + printable(type, 40) + "`",
       end(packet.from), packet.kind == PacketKind::service ? message.dest : end(packet.to));
 }
 
@@ -56,7 +56,7 @@ std::string Simulation::name_of(const Scheduled& event) const {
     case Happening::persisted:
       return "writes to the disk of " + names_[event.who];
     case Happening::deadline:
-      return "time limits of clients";
+      return "client timeouts";
   }
   return "";
 }

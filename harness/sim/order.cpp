@@ -85,7 +85,7 @@ std::optional<OrderSettings> read_order(const RunPlan& plan) {
   if (!sim.has("order_operations")) {
     for (const char* key : {"order", "order_from_ms"}) {
       if (!sim.has(key)) continue;
-      throw sim.error(key, "an order needs the number of its operations",
+      throw sim.error(key, "an order must specify its number of operations",
                       "add for example order_operations = 3");
     }
     return std::nullopt;
@@ -103,8 +103,8 @@ std::optional<OrderSettings> read_order(const RunPlan& plan) {
   for (const std::string& text : sim.texts("order", {})) {
     const std::optional<OrderStep> step = order_step_from(text);
     if (!step) {
-      throw sim.error("order", fmt::format("`{}` is no step of an order", text),
-                      "steps are like \"c0 asks\", \"n1 to n2\", \"n2 crashes\" and \"timer\"");
+      throw sim.error("order", fmt::format("`{}` is not a valid step of an order", text),
+                      "steps look like \"c0 asks\", \"n1 to n2\", \"n2 crashes\" and \"timer\"");
     }
     order.steps.push_back(*step);
   }

@@ -42,8 +42,8 @@ std::string Runaway::words(Time now) const {
   std::vector<std::string> told;
   for (const auto& [count, kind] : kinds) told.push_back(fmt::format("{} {}", count, kind));
   return fmt::format(
-      "the simulation does not get on: {} events came in {:.3f} ms of virtual time, at {:.3f} s; "
-      "of {} there were {}",
+      "the simulation is not making progress: {} events occurred within {:.3f} ms of virtual time, "
+      "at {:.3f} s; a sample of {} contained {}",
       spent_, std::chrono::duration<double, std::milli>(spent_in_).count(),
       std::chrono::duration<double>(now).count(), noted_, fmt::join(told, ", "));
 }

@@ -55,7 +55,7 @@ void set_ends(const std::optional<Duration>& given_shortest,
 void refuse_crossed(const Options& sim, const std::optional<Duration>& shortest,
                     const std::optional<Duration>& longest, const char* key, const char* what) {
   if (!shortest || !longest || *shortest <= *longest) return;
-  throw sim.error(key, fmt::format("the longest {} is below the shortest", what));
+  throw sim.error(key, fmt::format("the maximum {} is less than the minimum", what));
 }
 
 std::optional<SimulationSettings::Turn> read_turn(const Options& sim) {
@@ -78,12 +78,12 @@ std::vector<Branch> read_branches(const Options& sim) {
     const auto number =
         whole<std::uint64_t>(all.substr(std::min(end + before_number.size(), all.size())));
     if (!at || !number || *at < 0 || *at > last_branch_us) {
-      throw sim.error("branches", fmt::format("`{}` is no branch", text),
-                      "write for example \"3250000 us: 7\": at 3.25 s the future number 7");
+      throw sim.error("branches", fmt::format("`{}` is not a valid branch", text),
+                      "write for example \"3250000 us: 7\", which takes branch 7 at 3.25 s");
     }
     branches.push_back({std::chrono::microseconds(*at), *number});
     if (branches.size() > 1 && branches[branches.size() - 2].at > branches.back().at) {
-      throw sim.error("branches", "the branches are not in the order of their times");
+      throw sim.error("branches", "the branches are not in chronological order");
     }
   }
   return branches;

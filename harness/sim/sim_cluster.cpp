@@ -13,13 +13,14 @@ namespace faultrig::sim {
 std::string sim_cannot(Capability capability) {
   if (capability == Capability::terminate || capability == Capability::upgrade ||
       capability == Capability::operator_actions || capability == Capability::removal_at_leader) {
-    return "simulated nodes have no signals, builds or commands; `--backend local` runs programs";
+    return "simulated nodes do not support signals, upgrades or operator commands; use `--backend "
+           "local`";
   }
   if (capability == Capability::crash_points) {
     return "simulated nodes make no file system calls; use `--backend local`";
   }
   if (capability != Capability::disk_errors) return "";
-  return "simulated nodes are not told of errors; `--backend local` has programs that are";
+  return "simulated nodes cannot receive disk errors; use `--backend local`";
 }
 
 SimCluster::SimCluster(Simulation& simulation, const RunFolder* folder, Membership membership)

@@ -80,7 +80,7 @@ void Simulation::advance(Time limit) {
     try {
       carry_on(limit);
     } catch (const std::bad_alloc&) {
-      give_up("there was no memory left for the simulation");
+      give_up("the simulation ran out of memory");
     }
   }
   if (results_.empty()) now_ = std::max(now_, limit);

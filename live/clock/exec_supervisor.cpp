@@ -32,7 +32,7 @@ constexpr const char* ended_by_trap =
 
 Mapping map_follow_page(const ClockFiles& files) {
   return Mapping(nullptr, FollowPage::size, PROT_READ | PROT_WRITE, MAP_SHARED, files.follow,
-                 ImageLayout::follow, "the count of a node's execs");
+                 ImageLayout::follow, "the exec counter of a node");
 }
 
 void count_on(FollowPage& page, const std::string& why_not) {
@@ -196,7 +196,7 @@ void ExecSupervisor::follow(Asked asked) {
       close_after_failure(tracee, descriptor);
     }
   } else if (goes_on && (has_executed || traps_waits_)) {
-    count(fmt::format("it could not be handed the clock: {}{}", std::strerror(error),
+    count(fmt::format("the fake clock could not be passed to it: {}{}", std::strerror(error),
                       traps_waits_ ? not_executed : ""));
   }
   tracee.let_go();
@@ -207,7 +207,7 @@ std::string ExecSupervisor::give_clock(Tracee& tracee, std::uint64_t descriptor)
   if (!tracee.is_64_bit()) return "it is a 32-bit program";
   const std::optional<AuxiliaryVector> vector = find_vdso(tracee);
   if (!vector || !has_our_kind_of_vdso(tracee, vector->vdso)) {
-    return std::string("the kernel gave it another vDSO than ours, or none") +
+    return std::string("the kernel gave it a different vDSO than faultrig's, or none") +
            (traps_waits_ ? ended_by_trap : "");
   }
   const std::uint64_t instruction = vector->vdso + vdso_.system_call.value_or(0);
@@ -220,7 +220,7 @@ std::string ExecSupervisor::give_clock(Tracee& tracee, std::uint64_t descriptor)
     why = fmt::format("the clock cannot be mapped into it: {}", std::strerror(int(-start)));
   } else if (!fill_in(tracee, instruction, static_cast<std::uint64_t>(start), descriptor,
                       *vector)) {
-    why = "the clock cannot be filled in";
+    why = "the clock cannot be initialized";
   } else if (traps_waits_ && !become_handler(tracee, static_cast<std::uint64_t>(start))) {
     why = "the clock cannot be made to handle its waits";
   }

@@ -41,7 +41,7 @@ std::int64_t true_time() {
 
 void expect_possible(const std::string& node) {
   if (const std::string why = clocks_cannot(); !why.empty())
-    throw EnvironmentError("cannot make", "the clock of node " + node + ": " + why, 0);
+    throw EnvironmentError("could not create", "the clock of node " + node + ": " + why, 0);
 }
 
 // Every byte is written: of a hole on a disk that is full by then a program would die.
@@ -57,7 +57,7 @@ Descriptor make_file_in_memory(const std::string& node) {
   Descriptor file(::memfd_create(("clock-" + node).c_str(), MFD_CLOEXEC | MFD_ALLOW_SEALING));
   if (!fill(file, clock_image()) ||
       ::fcntl(file.get(), F_ADD_SEALS, F_SEAL_SHRINK | F_SEAL_GROW | F_SEAL_SEAL) != 0)
-    throw EnvironmentError("cannot make", "the clock of node " + node, errno);
+    throw EnvironmentError("could not create", "the clock of node " + node, errno);
   return file;
 }
 
@@ -65,7 +65,7 @@ Descriptor make_file(const std::filesystem::path& path, std::string_view start, 
   Descriptor file(::open(path.c_str(), O_CREAT | O_EXCL | O_RDWR | O_CLOEXEC, mode));
   // Whatever the umask is.
   if (!fill(file, start) || ::fchmod(file.get(), mode) != 0)
-    throw EnvironmentError("cannot make", path.string(), errno);
+    throw EnvironmentError("could not create", path.string(), errno);
   return file;
 }
 
@@ -83,15 +83,15 @@ std::string_view clock_image() {
 }
 
 std::string clocks_cannot() {
-  if (clock_image().empty())
-    return "clocks of programs are set on x86-64 only, and this machine is another";
+  if (clock_image().empty()) return "clock faults are supported only on x86-64 hosts";
   if (own_vdso() == nullptr || !read_elf_image(own_vdso()).system_call)
-    return "this machine's kernel gives programs no vDSO, through which they read their clocks";
+    return "this host's kernel provides no vDSO, which clock faults need";
   if (first_line("/proc/sys/kernel/seccomp/actions_avail").find("user_notif") == std::string::npos)
-    return "this machine's kernel cannot tell us of execs (seccomp user notification, Linux 5.14)";
+    return "this host's kernel cannot report execs (this needs seccomp user notification, Linux "
+           "5.14)";
   if (first_line("/proc/sys/kernel/yama/ptrace_scope") == "3")
-    return "nobody may trace programs here (sysctl kernel.yama.ptrace_scope is 3), not even for "
-           "the moment in which they are given their clock";
+    return "ptrace is disabled on this host (sysctl kernel.yama.ptrace_scope is 3), and clock "
+           "faults need it briefly when a program starts";
   return "";
 }
 
@@ -138,11 +138,11 @@ NodeClock::NodeClock(const std::string& node, Descriptor file, Descriptor follow
   if (::mprotect(start, ImageLayout::page, PROT_READ | PROT_EXEC) != 0 ||
       ::mmap(start + ImageLayout::page, ClockPage::size, PROT_READ, MAP_SHARED | MAP_FIXED,
              file_.get(), ImageLayout::page) == MAP_FAILED)
-    throw EnvironmentError("cannot map", what, errno,
-                           follow_.is_open() && errno == EACCES
-                               ? "is the runs folder on a file system without programs (noexec)? "
-                                 "try another, by --runs"
-                               : "");
+    throw EnvironmentError(
+        "cannot map", what, errno,
+        follow_.is_open() && errno == EACCES
+            ? "the runs folder may be on a file system mounted noexec; choose another with --runs"
+            : "");
   const std::uint64_t function = read_elf_image(start).find("__vdso_clock_gettime");
   read_clock_ = reinterpret_cast<int (*)(int, timespec*)>(start + function);
 }

@@ -16,8 +16,9 @@ bool has_clock_faults(const RunPlan& plan) {
 NodeClock& NodeClocks::of(const NodeName& node) {
   const auto found = clocks_.find(node);
   if (found != clocks_.end()) return found->second;
-  throw EnvironmentError("cannot set", fmt::format("the clock of node {}", node), 0,
-                         "name a fault of clocks in the plan: only then are nodes given their own");
+  throw EnvironmentError(
+      "cannot set", fmt::format("the clock of node {}", node), 0,
+      "add a clock fault to the plan; nodes get their own clocks only if it has one");
 }
 
 int NodeClocks::descriptor(const NodeName& node) const {

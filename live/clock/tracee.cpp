@@ -40,7 +40,8 @@ Tracee::Tracee(pid_t thread, pid_t process, Ended ended)
 }
 
 std::string Tracee::why_not() const {
-  return error_ == EPERM ? "it is traced by another, or may not be traced" : std::strerror(error_);
+  return error_ == EPERM ? "it is already being traced, or tracing it is not permitted"
+                         : std::strerror(error_);
 }
 
 // The next news of this thread; others that ended are passed on. A thread that executes a program

@@ -40,7 +40,7 @@ constexpr unsigned foreign_calls = 0x40000000;  // of the x32 interface
 constexpr unsigned this_machine = AUDIT_ARCH_AARCH64;
 constexpr unsigned foreign_calls = 0xffffffff;
 #else
-#error "which system calls does this machine have?"
+#error "unknown system call architecture on this host"
 #endif
 
 // Those that nobody needs who keeps a few values.

@@ -28,10 +28,11 @@ std::string disks_cannot() {
 #ifdef FAULTRIG_HAS_FUSE
   const Descriptor fuse(::open("/dev/fuse", O_RDWR | O_CLOEXEC));
   if (fuse.is_open()) return "";
-  return "there is no /dev/fuse that we may open (`modprobe fuse`); `--backend sim` needs none";
+  return "/dev/fuse is missing (`modprobe fuse`) or cannot be opened; `--backend sim` does not "
+         "need it";
 #else
-  return "this build has no libfuse3 (install libfuse3-dev and build again); `--backend sim` needs "
-         "none";
+  return "this build has no libfuse3 (install libfuse3-dev and build again); `--backend sim` does "
+         "not need it";
 #endif
 }
 
@@ -40,7 +41,7 @@ NodeDisk::NodeDisk(const NodeName& node, const std::filesystem::path& folder, st
     : node_(node) {
   int ends[2];
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) {
-    throw EnvironmentError("cannot make", "a pair of sockets", errno);
+    throw EnvironmentError("could not create", "a pair of sockets", errno);
   }
   line_ = Descriptor(ends[0]);
   const Descriptor theirs(ends[1]);
@@ -58,7 +59,7 @@ NodeDisk::NodeDisk(const NodeName& node, const std::filesystem::path& folder, st
   if (error != 0) throw EnvironmentError("cannot run", words[0], error);
   const std::string said = ask("");
   if (said != "ready") {
-    throw EnvironmentError("cannot give a disk that can fail to", "node " + node, 0, said);
+    throw EnvironmentError("cannot set up a fault-injecting disk for", "node " + node, 0, said);
   }
 }
 

@@ -22,9 +22,9 @@ void NodeDisks::add(const RunPlan& plan, const NodeName& node, const std::filesy
 NodeDisk& NodeDisks::of(const NodeName& node) {
   const auto found = disks_.find(node);
   if (found != disks_.end()) return found->second;
-  throw EnvironmentError("cannot strike", fmt::format("the disk of node {}", node), 0,
-                         "name a fault of disks or power in the plan: only then are nodes given "
-                         "one that can fail");
+  throw EnvironmentError(
+      "cannot inject a fault into", fmt::format("the disk of node {}", node), 0,
+      "add a disk or power fault to the plan; nodes get a fault-injecting disk only if it has one");
 }
 
 }  // namespace faultrig::live

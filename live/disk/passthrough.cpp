@@ -497,8 +497,8 @@ MountedDisk::MountedDisk(DiskState& state, const std::string& place, bool is_for
   if (session_ != nullptr && ::fuse_session_mount(session_, place.c_str()) == 0) return;
   const int error = errno;
   if (session_ != nullptr) ::fuse_session_destroy(session_);
-  throw EnvironmentError("cannot mount a disk that can fail over", place, error,
-                         "it takes /dev/fuse: see `faultrig doctor`");
+  throw EnvironmentError("cannot mount a fault-injecting disk over", place, error,
+                         "this requires /dev/fuse; see `faultrig doctor`");
 }
 
 void MountedDisk::serve() {

@@ -34,7 +34,7 @@ namespace {
 SyncDetector::SyncDetector(const std::string& mount_point) {
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) {
-    throw EnvironmentError("cannot make", "a pair of sockets", errno);
+    throw EnvironmentError("could not create", "a pair of sockets", errno);
   }
   socket_ = Descriptor(ends[0]);
   const Descriptor theirs(ends[1]);
@@ -48,7 +48,7 @@ SyncDetector::SyncDetector(const std::string& mount_point) {
 Descriptor SyncDetector::make_file() {
   Descriptor file(::memfd_create(file_name, MFD_CLOEXEC));
   if (file.is_open() && ::ftruncate(file.get(), 1) == 0) return file;
-  throw EnvironmentError("cannot make", "the file of the sync detector", errno);
+  throw EnvironmentError("could not create", "the file of the sync detector", errno);
 }
 
 bool SyncDetector::arm() {

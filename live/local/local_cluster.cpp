@@ -149,7 +149,7 @@ void Local::plan_nodes(const RunPlan& plan, const RunFolder& folder, const fs::p
     NodePlace place{node, address_of(node), fs::absolute(folder.node(node))};
     std::error_code error;
     fs::create_directories(place.data(), error);
-    if (error) throw EnvironmentError("cannot make", place.data().string(), error.value());
+    if (error) throw EnvironmentError("could not create", place.data().string(), error.value());
     if (options_.has_disk_faults) disks().add(plan, node, place.data(), programs);
     follow(place);
     places_.emplace(node, place);

@@ -25,7 +25,7 @@ constexpr std::uint64_t largest_file = UINT32_MAX;  // the format has 32 bits fo
 struct stat status_of(const fs::path& file) {
   struct stat status {};
   if (::lstat(file.c_str(), &status) != 0) {
-    throw EnvironmentError("cannot look at", file.string(), errno);
+    throw EnvironmentError("cannot stat", file.string(), errno);
   }
   return status;
 }
@@ -71,7 +71,7 @@ void ArchiveWriter::add_file(const ArchiveEntry& entry, const fs::path& source) 
   if (!input.is_open()) throw EnvironmentError("cannot open", source.string(), errno);
   const auto size = static_cast<std::uint64_t>(status_of(fs::canonical(source)).st_size);
   if (size > largest_file) {
-    throw EnvironmentError("cannot pack", source.string() + ", which has more than 4 GB", 0);
+    throw EnvironmentError("cannot pack", source.string() + ", which is larger than 4 GB", 0);
   }
   begin(entry, size);
   std::string chunk;
@@ -113,7 +113,8 @@ ArchiveWriter::Sink file_sink(const fs::path& file) {
   return [output, file](std::string_view bytes) {
     while (!bytes.empty()) {
       const ssize_t size = ::write(output->get(), bytes.data(), bytes.size());
-      if (size < 0) throw EnvironmentError("cannot write", file.string(), errno, "make room there");
+      if (size < 0)
+        throw EnvironmentError("cannot write", file.string(), errno, "free some disk space there");
       bytes.remove_prefix(static_cast<std::size_t>(size));
     }
   };

@@ -121,7 +121,7 @@ Emulator::Emulator(EmulatorStart start, int memory_mb, const fs::path& folder, c
     : folder_(folder) {
   int ends[2];
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) {
-    throw EnvironmentError("cannot make", "a socket", errno);
+    throw EnvironmentError("could not create", "a socket", errno);
   }
   Descriptor ours(ends[0]);
   const Descriptor theirs(ends[1]);
@@ -134,7 +134,7 @@ Emulator::Emulator(EmulatorStart start, int memory_mb, const fs::path& folder, c
   try {
     monitor_ = std::make_unique<Qmp>(std::move(ours));
     if (fs::is_symlink(folder / (std::string(changes_name) + "1"))) {
-      throw EnvironmentError("cannot restore", "the memory of the machine", 0);
+      throw EnvironmentError("cannot restore", "the memory of the VM", 0);
     }
     // The file of the memory is the memory; only the rest is in the state.
     const Value::List wanted = {capability("x-ignore-shared"), capability("events")};
@@ -143,7 +143,7 @@ Emulator::Emulator(EmulatorStart start, int memory_mb, const fs::path& folder, c
   } catch (const EnvironmentError& error) {
     end();
     throw EnvironmentError(error.action, error.object, error.error,
-                           "QEMU says: " + read_file(folder / files::log));
+                           "QEMU reported: " + read_file(folder / files::log));
   }
 }
 
@@ -178,7 +178,7 @@ void Emulator::migrate(const char* command, const Descriptor& state, const char*
 
 void Emulator::go_on() {
   const Descriptor state(::open((folder_ / files::state).c_str(), O_RDONLY | O_CLOEXEC));
-  migrate("migrate-incoming", state, "restore the machine");
+  migrate("migrate-incoming", state, "restore the VM");
   monitor_->ask("cont");
 }
 
@@ -191,7 +191,7 @@ void Emulator::save() {
   const fs::path place = folder_ / files::state;
   fs::remove(place);
   const Descriptor state(::open(place.c_str(), O_CREAT | O_EXCL | O_WRONLY | O_CLOEXEC, 0644));
-  migrate("migrate", state, "keep the machine");
+  migrate("migrate", state, "snapshot the VM");
   monitor_->ask("quit");
   if (!has_ended(std::chrono::minutes(1))) throw EnvironmentError("cannot end", "QEMU", 0);
 }

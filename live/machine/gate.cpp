@@ -120,7 +120,7 @@ void bring_up_to_date(std::span<char> memory) {
     struct stat link {};
     if (lstat(name, &link) != 0) return;
     if (!faultrig::live::apply_changes_in(name, memory)) {
-      std::fprintf(stderr, "%s of a kept machine is damaged; remove it from the cache\n", name);
+      std::fprintf(stderr, "%s of a VM snapshot is damaged; remove it from the cache\n", name);
       _exit(1);
     }
     unlink(name);

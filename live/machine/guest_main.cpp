@@ -192,7 +192,7 @@ void live_through_run() {
 
 int main() {
   if (::getpid() != 1) {
-    fmt::print(stderr, "faultrig_guest is the first process of a machine of --backend machine\n");
+    fmt::print(stderr, "faultrig_guest is the init process of the VMs of --backend vm\n");
     return 254;
   }
   sigset_t children;

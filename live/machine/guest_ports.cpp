@@ -24,7 +24,7 @@ namespace {
 class PortRights {
  public:
   PortRights() {
-    if (::iopl(3) != 0) throw EnvironmentError("cannot use", "the ports of the machine", errno);
+    if (::iopl(3) != 0) throw EnvironmentError("cannot use", "the ports of the VM", errno);
   }
   ~PortRights() { ::iopl(0); }
   PortRights(const PortRights&) = delete;
@@ -68,7 +68,7 @@ std::string read_request() {
     return read_item(static_cast<std::uint16_t>(number_in(entry.substr(4, 2))),
                      number_in(entry.substr(0, 4)));
   }
-  throw EnvironmentError("cannot find", "what is to run", 0);
+  throw EnvironmentError("cannot find", "the command to run", 0);
 }
 
 #else  // only x86-64 has I/O ports, and --backend machine is refused elsewhere

@@ -168,7 +168,7 @@ class Preemption {
 
 void begin_preemption() {
   std::array<int, 2> ends{};
-  if (::pipe(ends.data()) != 0) throw EnvironmentError("cannot make", "a pipe", errno);
+  if (::pipe(ends.data()) != 0) throw EnvironmentError("could not create", "a pipe", errno);
   const Descriptor heard(ends[0]);
   Descriptor ready(ends[1]);
   if (::fork() == 0) {
@@ -184,7 +184,7 @@ void begin_preemption() {
   }
   ready.reset();
   char word = 0;
-  if (::read(heard.get(), &word, 1) != 1) throw EnvironmentError("cannot hold up", "programs", 0);
+  if (::read(heard.get(), &word, 1) != 1) throw EnvironmentError("cannot preempt", "programs", 0);
 }
 
 }  // namespace faultrig::live

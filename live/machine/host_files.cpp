@@ -69,8 +69,9 @@ HostFiles::HostFiles() {
     all =
         said_by({"dpkg-query", "-W", "-f", "${Package}|${Provides}|${Pre-Depends}, ${Depends}\n"});
   } catch (const EnvironmentError& error) {
-    throw EnvironmentError("cannot ask", "dpkg-query which files a program needs", error.error,
-                           "--backend machine packs programs of Debian, and needs one");
+    throw EnvironmentError(
+        "cannot ask", "dpkg-query which files a program needs", error.error,
+        "--backend vm copies programs from Debian packages, so it needs a Debian host");
   }
   for (const std::string_view line : split(all, '\n')) {
     const std::size_t first = line.find('|'), second = line.find('|', first + 1);

@@ -186,7 +186,7 @@ void add_faultrig(const ImageParts& parts, HostFiles& host, ImageFiles& files) {
   }
   const fs::path guest = parts.programs / "faultrig_guest";
   if (!fs::exists(guest)) {
-    throw EnvironmentError("cannot find", guest.string(), 0, "it is a part of faultrig: build it");
+    throw EnvironmentError("cannot find", guest.string(), 0, "it is part of faultrig; build it");
   }
   files.add_as("/init", fs::canonical(guest), false);
   files.add_tree("/opt/faultrig/share/faultrig/targets", parts.targets, false);

@@ -89,7 +89,7 @@ Descriptor turn_to_make(const fs::path& beside, const std::function<std::string(
   if (!lock.is_open()) throw EnvironmentError("cannot open", beside.string(), errno);
   while (::flock(lock.get(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
     const std::string why = should_stop ? should_stop() : "";
-    if (!why.empty()) throw EnvironmentError("cannot keep a machine:", why, 0);
+    if (!why.empty()) throw EnvironmentError("cannot snapshot the VM:", why, 0);
     std::this_thread::sleep_for(between_looks);
   }
   return lock;
@@ -135,15 +135,16 @@ void await_stop(Emulator& emulator, const fs::path& folder, const MachineCourse&
   const auto deadline = std::chrono::steady_clock::now() + boot_patience;
   while (!emulator.has_stopped(between_looks)) {
     const std::string why = should_stop ? should_stop() : "";
-    if (!why.empty()) throw EnvironmentError("cannot keep a machine:", why, 0);
+    if (!why.empty()) throw EnvironmentError("cannot snapshot the VM:", why, 0);
     const bool has_ended = emulator.has_ended(std::chrono::milliseconds(0));
     if (!has_ended && std::chrono::steady_clock::now() < deadline) continue;
     if (course.empty()) {
-      throw EnvironmentError("the machine does not boot; its console says", console_of(folder), 0);
+      throw EnvironmentError("the VM does not boot; its console shows", console_of(folder), 0);
     }
     throw EnvironmentError(
-        "cannot keep a machine:", "no client was answered, or the run ended before the moment", 0,
-        "--set machine.start=new shows how the cluster starts");
+        "cannot snapshot the VM:",
+        "no client received a response, or the run ended before the snapshot was due", 0,
+        "use --set vm.start=new to see how the cluster starts");
   }
 }
 
@@ -272,7 +273,7 @@ MachineEnd run_machine(const MachineParts& parts, const MachineCourse& course,
     end.exit_code = std::stoi(read_file(code));
     fs::remove(code);
   } else if (end.why.empty()) {
-    end.why = "the machine ended before it had handed out its results";
+    end.why = "the VM stopped before it had delivered its results";
   }
   return end;
 }

@@ -57,10 +57,10 @@ std::int64_t available_memory_mb() {
 
 std::string way_to_memory(int memory_mb, int machines, std::int64_t available) {
   const std::int64_t fit = available / (memory_mb + emulator_mb);
-  if (machines > 1 && fit > 0) return fmt::format("run fewer at a time: --threads {}", fit);
+  if (machines > 1 && fit > 0) return fmt::format("run fewer VMs at a time with --threads {}", fit);
   const std::int64_t smaller = (available - emulator_mb) / 256 * 256;
-  if (smaller < least_memory) return "end other programs, or give their container more";
-  return fmt::format("end other programs, or give it less: --set machine.memory_mb={}",
+  if (smaller < least_memory) return "stop other programs, or give the container more memory";
+  return fmt::format("stop other programs, or give the VM less memory with --set vm.memory_mb={}",
                      std::min<std::int64_t>(smaller, usual_machine_mb));
 }
 
@@ -75,7 +75,7 @@ std::string version_of_emulator() {
 // Why there is no emulator that can do it; empty when there is.
 std::string emulator_missing() {
 #ifndef __x86_64__
-  return "--backend machine works only on x86-64 hosts";
+  return "--backend vm works only on x86-64 hosts";
 #endif
   if (find_program(emulator_program).empty()) {
     return fmt::format("there is no program {} in PATH", emulator_program);
@@ -83,12 +83,12 @@ std::string emulator_missing() {
   const int version = std::atoi(version_of_emulator().c_str());
   if (version > newest_version && std::getenv("FAULTRIG_TRY_QEMU") == nullptr) {
     return fmt::format(
-        "{} is of version {}, and faultrig knows only versions {} to {}; set FAULTRIG_TRY_QEMU=1 "
+        "{} is version {}, but faultrig supports only versions {} to {}; set FAULTRIG_TRY_QEMU=1 "
         "to try it anyway",
         emulator_program, version, oldest_version, newest_version);
   }
   if (version >= oldest_version) return "";
-  return fmt::format("{} is of version {}, and {} or later is needed", emulator_program, version,
+  return fmt::format("{} is version {}, but {} or later is required", emulator_program, version,
                      oldest_version);
 }
 
@@ -108,7 +108,8 @@ MachineOptions machine_options(const RunPlan& plan) {
   const std::string start = given.text("start", "new");
   options.starts_healthy = start == "healthy";
   if (start != "new" && start != "healthy") {
-    throw given.error("start", fmt::format("there is no start `{}`", start), "new or healthy");
+    throw given.error("start", fmt::format("`{}` is not a valid value for vm.start", start),
+                      "write new or healthy");
   }
   return options;
 }
@@ -120,8 +121,8 @@ std::string machine_cannot(Capability capability) {
 
 std::vector<Probe> probe_machine_backend(const fs::path& programs) {
   Probe probe;
-  probe.name = "virtual machines that repeat";
-  probe.lost = "--backend machine";
+  probe.name = "deterministic VMs";
+  probe.lost = "--backend vm";
   probe.is_required = false;
   probe.why = emulator_missing();
   probe.remedy = remedy;
@@ -131,7 +132,7 @@ std::vector<Probe> probe_machine_backend(const fs::path& programs) {
   }
   if (probe.why.empty() &&
       (find_program("apt-get").empty() || find_program("dpkg-query").empty())) {
-    probe.why = "the machine's kernel and programs come from Debian's packages";
+    probe.why = "the VM's kernel and programs come from Debian packages";
     probe.remedy = "use Debian 12 or 13, in a container for instance";
   }
   probe.ok = probe.why.empty();
@@ -144,22 +145,21 @@ std::string doubt_about_emulator() {
     if (version.starts_with(tested)) return "";
   }
   return fmt::format(
-      "QEMU is of version {}, and runs are known to repeat with 7.2 and 10.0; "
-      "`faultrig replay RUN --compare` shows whether they do here",
+      "QEMU is version {}, but runs are known to be deterministic only with 7.2 and 10.0; "
+      "`faultrig replay RUN --compare` shows whether they are here",
       version.substr(0, version.find(' ')));
 }
 
 void expect_room_for_machine(int memory_mb, int machines, const fs::path& cache) {
   const std::string missing = emulator_missing();
-  if (!missing.empty()) throw EnvironmentError("cannot start a machine:", missing, 0, remedy);
+  if (!missing.empty()) throw EnvironmentError("cannot start a VM:", missing, 0, remedy);
   const std::int64_t needed = machines * (memory_mb + emulator_mb);
   const std::int64_t available = available_memory_mb();
   if (available < needed) {
     throw EnvironmentError(
-        "too little memory:",
+        "not enough memory:",
         fmt::format("{} MB are free, and {} {} MB", available,
-                    machines == 1 ? "a machine needs" : fmt::format("{} machines need", machines),
-                    needed),
+                    machines == 1 ? "a VM needs" : fmt::format("{} VMs need", machines), needed),
         0, way_to_memory(memory_mb, machines, available));
   }
   std::error_code error;
@@ -170,10 +170,11 @@ void expect_room_for_machine(int memory_mb, int machines, const fs::path& cache)
   const std::int64_t needed_mb = std::int64_t{2} * memory_mb;
   if (free_mb >= needed_mb) return;
   throw EnvironmentError(
-      "too little room:",
-      fmt::format("{} MB are free in {}, and a machine needs {} MB there", free_mb, cache.string(),
+      "not enough disk space:",
+      fmt::format("{} MB are free in {}, and a VM needs {} MB there", free_mb, cache.string(),
                   needed_mb),
-      0, "remove that folder, which is made again when needed, or name another by XDG_CACHE_HOME");
+      0,
+      "remove that folder, which is recreated when needed, or choose another with XDG_CACHE_HOME");
 }
 
 unsigned machines_at_once(int memory_mb) {

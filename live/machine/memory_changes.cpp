@@ -67,7 +67,8 @@ class PieceWriter {
   void finish() {
     write();
     output_.close();
-    if (!output_) throw EnvironmentError("cannot write", file_.string(), errno, "make room there");
+    if (!output_)
+      throw EnvironmentError("cannot write", file_.string(), errno, "free some disk space there");
   }
 
  private:
@@ -92,8 +93,8 @@ void write_changes(const fs::path& first, const std::vector<fs::path>& earlier, 
   bool fits = was.size() == is.size() && is.size() % memory_page == 0;
   for (const fs::path& file : earlier) fits = fits && apply_changes_in(file.c_str(), was);
   if (!fits) {
-    throw EnvironmentError("a kept machine is damaged:", first.parent_path().string(), 0,
-                           "remove that folder, which is made again when needed");
+    throw EnvironmentError("a VM snapshot is damaged:", first.parent_path().string(), 0,
+                           "remove that folder, which is recreated when needed");
   }
   // Most of a memory is never used, and to read a hole would give it room. `now` began as a copy.
   std::vector<bool> used(is.size() / memory_page);

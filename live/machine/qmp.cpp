@@ -23,7 +23,7 @@ constexpr std::chrono::milliseconds patience = std::chrono::minutes(1);
 
 Qmp::Qmp(Descriptor socket) : socket_(std::move(socket)) {
   if (read(patience).is_nil()) {
-    throw EnvironmentError("cannot start", "QEMU", 0, "what it says stands above");
+    throw EnvironmentError("cannot start", "QEMU", 0, "see its output above");
   }
   ask("qmp_capabilities");
 }
@@ -81,13 +81,13 @@ void Qmp::give(const std::string& name, const Descriptor& file) {
 Value Qmp::answer_to(const std::string& command) {
   while (true) {
     Value answer = read(patience);
-    if (answer.is_nil()) throw EnvironmentError("no answer from", "QEMU to " + command, 0);
+    if (answer.is_nil()) throw EnvironmentError("no response from", "QEMU to " + command, 0);
     if (answer.find("event") != nullptr) {
       events_.push_back(std::move(answer));
       continue;
     }
     if (const Value* error = answer.find("error")) {
-      throw EnvironmentError("QEMU refuses", command + ": " + error->string_or("desc", ""), 0);
+      throw EnvironmentError("QEMU rejected", command + ": " + error->string_or("desc", ""), 0);
     }
     const Value* result = answer.find("return");
     return result == nullptr ? Value() : *result;

@@ -37,7 +37,7 @@ WorkFolder::WorkFolder(const fs::path& parent) {
   fs::create_directories(parent, error);
   std::string name = (fs::absolute(parent) / work_prefix).string() + "XXXXXX";
   if (::mkdtemp(name.data()) == nullptr) {
-    throw EnvironmentError("cannot make a folder in", parent.string(), errno);
+    throw EnvironmentError("could not create a folder in", parent.string(), errno);
   }
   path_ = name;
   lock_ = open_folder(path_);
@@ -92,7 +92,7 @@ void copy_with_holes(const fs::path& from, const fs::path& to) {
         continue;
       }
       throw EnvironmentError("cannot write", to.string(), errno,
-                             errno == ENOSPC ? "make room there" : "");
+                             errno == ENOSPC ? "free some disk space there" : "");
     }
   }
 }

@@ -117,7 +117,7 @@ Child start(const std::string& name, const std::vector<std::string>& command,
   Descriptor theirs;
   if (through_us) {
     int ends[2];
-    if (::pipe2(ends, O_CLOEXEC) != 0) throw EnvironmentError("cannot make", "a pipe", errno);
+    if (::pipe2(ends, O_CLOEXEC) != 0) throw EnvironmentError("could not create", "a pipe", errno);
     child.output = Descriptor(ends[0]);
     theirs = Descriptor(ends[1]);
     // A process that a program leaves behind may keep the other end open. Nobody waits for that.
@@ -188,8 +188,8 @@ class Life {
     if (!exit_code_) {
       throw EnvironmentError(
           "cannot set up the node:",
-          fmt::format("{} did not end within {} ms", life_.setup[0], life_.setup_within.count()), 0,
-          "give it more time with setup.within");
+          fmt::format("{} did not finish within {} ms", life_.setup[0], life_.setup_within.count()),
+          0, "give it more time with setup.within");
     }
     if (*exit_code_ != 0) {
       throw EnvironmentError("cannot set up the node:",

@@ -77,7 +77,7 @@ ChildProgram::ChildProgram(int proc) : proc_(proc) {
 void ChildProgram::execute(const std::vector<std::string>& command, const ClockFiles& clock,
                            const std::function<bool()>& prepare) {
   int ends[2];
-  if (::pipe2(ends, O_CLOEXEC) != 0) throw EnvironmentError("cannot make", "a pipe", errno);
+  if (::pipe2(ends, O_CLOEXEC) != 0) throw EnvironmentError("could not create", "a pipe", errno);
   Descriptor failure_in(ends[0]);
   Descriptor failure_out(ends[1]);
   auto [ours, theirs] = make_message_pair();
@@ -97,7 +97,7 @@ void ChildProgram::begin_to_supervise(int child, const ClockFiles& clock) {
   std::optional<WireMessage> message = receive_message(child);
   if (!message) return;  // it has ended; the pipe tells
   if (message->descriptors.empty()) {
-    count_unfollowed(clock, fmt::format("the kernel does not tell of its execs: {}",
+    count_unfollowed(clock, fmt::format("the kernel does not report its execs: {}",
                                         std::strerror(message->error)));
     return;
   }

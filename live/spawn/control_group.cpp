@@ -76,15 +76,16 @@ ControlGroup::ControlGroup(const fs::path& above, std::uint64_t memory_mb) {
   remove_abandoned(above);
   std::string name = (above / (std::string(our_groups) + "XXXXXX")).string();
   if (::mkdtemp(name.data()) == nullptr) {
-    throw EnvironmentError("cannot make a control group in", above.string(), errno);
+    throw EnvironmentError("could not create a control group in", above.string(), errno);
   }
   folder_ = name;
   lock_ = open_folder(folder_);
   ::flock(lock_.get(), LOCK_EX);
   if (limit_memory(folder_, memory_mb)) return;
   end_and_remove(folder_);
-  throw EnvironmentError("cannot limit memory below the control group", above.string(), 0,
-                         "name one whose memory controller is passed on to groups below it");
+  throw EnvironmentError(
+      "cannot limit memory below the control group", above.string(), 0,
+      "choose a control group that delegates the memory controller to its children");
 }
 
 ControlGroup::~ControlGroup() { end_and_remove(folder_); }

@@ -223,7 +223,7 @@ std::string namespace_remedy(int error) {
   if (first_word("/proc/sys/kernel/apparmor_restrict_unprivileged_userns") == "1") {
     std::error_code unknown;
     const auto folder = std::filesystem::read_symlink("/proc/self/exe", unknown).parent_path();
-    return "AppArmor restricts user namespaces on this machine, as Ubuntu does. Allow them for "
+    return "AppArmor restricts user namespaces on this host, as Ubuntu does. Allow them for "
            "faultrig with `echo 'abi <abi/4.0>, profile faultrig-local \"" +
            (folder / "faultrig").string() +
            "\" flags=(unconfined) { userns, }' | sudo tee /etc/apparmor.d/faultrig-local | sudo "
@@ -234,14 +234,15 @@ std::string namespace_remedy(int error) {
     return "allow it with `sudo sysctl -w kernel.unprivileged_userns_clone=1`, or run as root";
   if (error == ENOSPC || first_word("/proc/sys/user/max_user_namespaces") == "0")
     return "allow it with `sudo sysctl -w user.max_user_namespaces=15000`, or run as root";
-  return "run as root; in a container, start that with --privileged";
+  return "run as root; if this is a container, start it with --privileged";
 }
 
 int run_in_sandbox(const std::function<int()>& body) {
   std::cout.flush();
   std::fflush(nullptr);  // or both halves would write what is buffered
   int report_ends[2];
-  if (::pipe2(report_ends, O_CLOEXEC) != 0) throw EnvironmentError("cannot make", "a pipe", errno);
+  if (::pipe2(report_ends, O_CLOEXEC) != 0)
+    throw EnvironmentError("could not create", "a pipe", errno);
   Descriptor report_in(report_ends[0]);
   Descriptor report_out(report_ends[1]);
   Lifeline lifeline = make_lifeline();
@@ -253,7 +254,7 @@ int run_in_sandbox(const std::function<int()>& body) {
   const pid_t init = static_cast<pid_t>(::syscall(SYS_clone, flags | SIGCHLD, 0, 0, 0, 0));
   if (init < 0) {
     throw EnvironmentError(
-        own_user ? "cannot make a user namespace for" : "cannot make namespaces for",
+        own_user ? "could not create a user namespace for" : "could not create namespaces for",
         "the sandbox of the run", errno, namespace_remedy(errno));
   }
   if (init == 0) {

@@ -15,7 +15,7 @@ namespace faultrig::live {
 
 Lifeline make_lifeline() {
   int ends[2];
-  if (::pipe2(ends, O_CLOEXEC) != 0) throw EnvironmentError("cannot make", "a pipe", errno);
+  if (::pipe2(ends, O_CLOEXEC) != 0) throw EnvironmentError("could not create", "a pipe", errno);
   return {Descriptor(ends[0]), Descriptor(ends[1])};
 }
 

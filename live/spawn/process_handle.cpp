@@ -14,7 +14,7 @@ Descriptor hold_process(pid_t process, const std::string& whose) {
   const int error = errno;
   // For a thread, older kernels say EINVAL and newer ones ENOENT.
   if (handle.is_open() || error == ESRCH || error == EINVAL || error == ENOENT) return handle;
-  throw EnvironmentError("cannot take hold of the process of", whose, error);
+  throw EnvironmentError("cannot get a handle on the process of", whose, error);
 }
 
 }  // namespace faultrig::live

@@ -84,7 +84,8 @@ WireMessage SpawnServer::ask(WireMessage request) {
   const std::string node = request.texts.at(0);
   send_message(control_.get(), request);
   std::optional<WireMessage> reply = receive_message(control_.get());
-  if (!reply) throw EnvironmentError("cannot go on without", "the spawn server: it has ended", 0);
+  if (!reply)
+    throw EnvironmentError("cannot continue without", "the spawn server: it has ended", 0);
   if (reply->kind == MessageKind::refused) {
     const bool not_allowed = reply->error == EPERM || reply->error == ENOSPC;
     throw EnvironmentError(reply->texts.at(0),

@@ -100,7 +100,7 @@ class Server {
     ServedNode& node = nodes_[request.texts.at(0)];
     look_after(node);
     if (node.init > 0)
-      throw EnvironmentError("cannot start", "the program: it is running already", 0);
+      throw EnvironmentError("cannot start", "the program: it is already running", 0);
     auto [ours, theirs] = make_message_pair();
     const pid_t init = clone_init();
     if (init == 0) become_init(request, theirs.get());
@@ -117,7 +117,8 @@ class Server {
   pid_t clone_init() {
     constexpr int flags = CLONE_NEWPID | CLONE_NEWNS | CLONE_NEWUTS | CLONE_NEWIPC | SIGCHLD;
     const auto init = static_cast<pid_t>(::syscall(SYS_clone, flags, 0, 0, 0, 0));
-    if (init < 0) throw EnvironmentError("cannot make namespaces", "(pid, mount, uts, ipc)", errno);
+    if (init < 0)
+      throw EnvironmentError("could not create namespaces", "(pid, mount, uts, ipc)", errno);
     return init;
   }
 

@@ -141,7 +141,7 @@ std::optional<WireMessage> receive_message(int socket, int wait_ms) {
 std::pair<Descriptor, Descriptor> make_message_pair() {
   int ends[2];
   if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0)
-    throw EnvironmentError("cannot make", "a pair of sockets", errno);
+    throw EnvironmentError("could not create", "a pair of sockets", errno);
   return {Descriptor(ends[0]), Descriptor(ends[1])};
 }
 

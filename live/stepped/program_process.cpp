@@ -41,7 +41,8 @@ struct Pipe {
 
 Pipe make_pipe() {
   std::array<int, 2> ends{};
-  if (::pipe2(ends.data(), O_CLOEXEC) != 0) throw EnvironmentError("cannot make", "a pipe", errno);
+  if (::pipe2(ends.data(), O_CLOEXEC) != 0)
+    throw EnvironmentError("could not create", "a pipe", errno);
   return {Descriptor(ends[0]), Descriptor(ends[1])};
 }
 
@@ -163,9 +164,10 @@ ProgramProcess::ProgramProcess(const std::vector<std::string>& command, Home hom
   if (::read(report.reads.get(), &error, sizeof error) == sizeof error) {
     ::waitpid(pid_, nullptr, 0);
     pid_ = -1;
-    const char* const advice = error == ENOEXEC  ? "a script begins with #! and its interpreter"
-                               : error == ENOENT ? "is it built, or its interpreter installed?"
-                                                 : "";
+    const char* const advice = error == ENOEXEC ? "a script must begin with #! and its interpreter"
+                               : error == ENOENT
+                                   ? "check that it is built and that its interpreter is installed"
+                                   : "";
     throw EnvironmentError("cannot run", command.front(), error, advice);
   }
   input_ = std::move(input.writes);

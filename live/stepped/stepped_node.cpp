@@ -159,7 +159,7 @@ void SteppedNode::take_effects(Effects& effects) {
         throw NotStepped(fmt::format("{} does not answer `init` with \"stepped\": true, so it "
                                      "cannot be simulated",
                                      command_.front()),
-                         "run it live: --backend local");
+                         "run it live with --backend local");
       }
       was_introduced_ = true;
       continue;

@@ -28,7 +28,7 @@ timer_t start_timer() {
   event._sigev_un._tid = static_cast<pid_t>(::syscall(SYS_gettid));
   timer_t timer{};
   if (::timer_create(CLOCK_MONOTONIC, &event, &timer) != 0) {
-    throw EnvironmentError("cannot make", "a timer", errno);
+    throw EnvironmentError("could not create", "a timer", errno);
   }
   const timespec interval{0, interval_ns};
   const itimerspec times{interval, interval};

@@ -14,7 +14,7 @@ PortId Forwarding::add_port(std::string name, Ipv4 address) {
   const PortId id = static_cast<PortId>(names_.size());
   if (!port_of_.emplace(address, id).second) {
     throw EnvironmentError("cannot attach", fmt::format("{} at {}", name, to_string(address)), 0,
-                           "another machine of the switch has this address");
+                           "another host on the switch has this address");
   }
   names_.push_back(std::move(name));
   links_.emplace_back();

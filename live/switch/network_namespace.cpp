@@ -71,7 +71,7 @@ NetworkNamespace NetworkNamespace::create(const std::string& machine) {
   maker.join();
   if (error != 0) {
     throw EnvironmentError(action, machine, error,
-                           "it takes root or a user namespace: see `faultrig doctor`");
+                           "this requires root or a user namespace; see `faultrig doctor`");
   }
   NetworkNamespace space(created.release());
   space.inside([&] { Device("lo", machine).bring_up(true); });
@@ -113,7 +113,7 @@ void inside_namespace(int space, const std::function<void()>& body) {
   const auto come_back = [&] {
     if (setns(home.get(), CLONE_NEWNET) == 0) return;
     // Going on in the wrong network would be worse than ending.
-    std::perror("faultrig: cannot return to the own network namespace");
+    std::perror("faultrig: cannot return to the original network namespace");
     std::abort();
   };
   try {

@@ -36,7 +36,7 @@ class PacketPort : public Port {
     // ENETDOWN: the machine took its device down; it may bring it up again.
     if (errno == EAGAIN || errno == EINTR || errno == ENETDOWN) return 0;
     throw EnvironmentError("cannot read from", "the packet socket of " + machine_, errno,
-                           "was the device deleted inside the machine?");
+                           "was the device deleted inside the node's network namespace?");
   }
 
   bool write(std::span<const std::byte> packet) override {

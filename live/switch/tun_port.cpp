@@ -25,7 +25,7 @@ class TunPort : public Port {
     if (size >= 0) return static_cast<std::size_t>(size);
     if (errno == EAGAIN || errno == EINTR) return 0;
     throw EnvironmentError("cannot read from", "the TUN device of " + machine_, errno,
-                           "was the device deleted inside the machine?");
+                           "was the device deleted inside the node's network namespace?");
   }
 
   // Fails with EIO while the machine has its device down: as good as a full queue.
@@ -48,7 +48,7 @@ std::unique_ptr<Port> make_tun_port(const NetworkNamespace& space, const std::st
     device = Descriptor(open("/dev/net/tun", O_RDWR | O_NONBLOCK | O_CLOEXEC));
     if (!device.is_open()) {
       throw EnvironmentError("cannot open /dev/net/tun for", machine, errno,
-                             "packet ports work without it");
+                             "packet sockets work without it");
     }
     ifreq request{};
     request.ifr_flags = IFF_TUN | IFF_NO_PI;

@@ -41,16 +41,16 @@ std::vector<std::string> hints_about_other_seeds(const RunRecord& record) {
   constexpr std::size_t few = 2;
   const RunPlan& plan = record.plan;
   if (!plan.bugs.empty()) {
-    return {
-        fmt::format("The planted bug did not show with seed {}: `{} --until-anomaly` tries others.",
-                    *plan.seed, record.repeat_with)};
+    return {fmt::format(
+        "The planted bug did not show up with seed {}; `{} --until-anomaly` tries other seeds.",
+        *plan.seed, record.repeat_with)};
   }
   std::set<std::string> kinds;
   for (const FaultRecord& fault : record.faults) kinds.insert(fault.kind);
   if (std::ranges::count(plan.faults, swarm_word) == 0 || kinds.size() > few) return {};
   return {
-      fmt::format("Seed {} drew {}; others draw other faults.", *plan.seed,
-                  kinds.empty() ? "no faults" : fmt::format("{} alone", fmt::join(kinds, ", ")))};
+      fmt::format("Seed {} chose {}; other seeds choose other faults.", *plan.seed,
+                  kinds.empty() ? "no faults" : fmt::format("only {}", fmt::join(kinds, ", ")))};
 }
 
 // The known bugs that the failure resembles, by the signatures that come with the target.
@@ -67,8 +67,17 @@ void add_untried_faults_hint(JudgedRun& run) {
   if (run.judgement.validity != Validity::valid || !run.record.hints.empty()) return;
   const std::vector<std::string> untried = untried_families(run.record.plan);
   if (untried.empty()) return;
-  run.record.hints.push_back(fmt::format("faults of {} were not tried: --faults {}",
-                                         listed(untried), fmt::join(untried, ",")));
+  // The run's own faults stay in the list, or the next run's hint would lead back to them.
+  const std::vector<std::string> families = fault_families();
+  std::vector<std::string> suggested;
+  for (const std::string& word : run.record.plan.faults) {
+    if (find_fault(word) != nullptr || std::ranges::count(families, word) > 0) {
+      suggested.push_back(word);
+    }
+  }
+  suggested.insert(suggested.end(), untried.begin(), untried.end());
+  run.record.hints.push_back(fmt::format("{} faults were not tried; add them with --faults {}",
+                                         listed(untried), fmt::join(suggested, ",")));
 }
 
 void add_simulation_hints(JudgedRun& run, const TargetManifest& manifest, const RunNotes& notes) {
@@ -83,7 +92,7 @@ void add_simulation_hints(JudgedRun& run, const TargetManifest& manifest, const 
   sightings.add(notes, run.record.faults, long_waits(run.history.operations()));
   for (const NeverSeen& never : sightings.never_of_named(1)) {
     hints.insert(hints.begin() + position,
-                 fmt::format("never: {} (try {})", never.what, never.reached_by));
+                 fmt::format("never seen: {} (try {})", never.what, never.reached_by));
   }
 }
 

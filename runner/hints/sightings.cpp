@@ -24,11 +24,11 @@ constexpr CircumstanceWords circumstance_words[Sightings::circumstance_count] = 
     {"partition", "during a partition", "--faults partition"},
     {"kill", "while a node was down", "--faults kill"},
     {"power", "while a node was without power", "--faults power"},
-    {"pause", "while a node stood still", "--faults pause"},
-    {"packet", "while packets were held up or lost", "--faults packet"},
+    {"pause", "while a node was paused", "--faults pause"},
+    {"packet", "while packets were delayed or lost", "--faults packet"},
     {"clock", "while clocks were wrong", "--faults clock"},
     {"disk", "while a disk was slow", "--faults disk"},
-    {"membership", "while a node was outside the system", "--faults membership"},
+    {"membership", "while a node was outside the cluster", "--faults membership"},
 };
 
 // One bit for each of circumstance_words.

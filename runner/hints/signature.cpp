@@ -118,9 +118,9 @@ std::vector<std::string> hint_words(const std::vector<Likeness>& likely,
     const auto bug = std::find_if(manifest.bugs.begin(), manifest.bugs.end(),
                                   [&](const PlantedBug& b) { return b.name == likeness.bug; });
     if (bug == manifest.bugs.end()) continue;
-    const char* lead = !hints.empty()          ? "Or like"
+    const char* lead = !hints.empty()          ? "It may also be"
                        : likeness.share >= 0.7 ? "This looks like"
-                                               : "This may be like";
+                                               : "This may be";
     hints.push_back(fmt::format("{} `{}`: {}", lead, bug->name,
                                 bug->teaches.empty() ? bug->summary : bug->teaches));
   }

@@ -98,15 +98,15 @@ void LongRun::take_over(Sifted sifted) {
   dropped_.operations += sifted.dropped;
   for (const std::string& doubt : sifted.doubts) {
     if (dropped_.doubts.size() == most_doubts) break;
-    dropped_.doubts.push_back(
-        fmt::format("what was dropped at {} had not been decided: {}", seconds(judged_), doubt));
+    dropped_.doubts.push_back(fmt::format(
+        "the operations dropped at {} could not be fully checked: {}", seconds(judged_), doubt));
   }
 }
 
 std::string LongRun::state() const {
-  if (!anomaly_.empty()) return "an anomaly has ended the run: " + anomaly_;
-  if (judged_ == Time{}) return "nothing has been judged yet";
-  return fmt::format("no certain anomaly up to {}; {} judged and dropped", seconds(judged_),
+  if (!anomaly_.empty()) return "an anomaly ended the run: " + anomaly_;
+  if (judged_ == Time{}) return "nothing has been checked yet";
+  return fmt::format("no definite anomaly up to {}; {} checked and dropped", seconds(judged_),
                      counted(static_cast<std::uint64_t>(dropped_.operations), "operation"));
 }
 

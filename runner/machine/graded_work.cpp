@@ -41,7 +41,8 @@ fs::path keep_for_machines(const fs::path& folder, const std::string& name) {
     if (error) throw EnvironmentError("cannot copy the work to", copy.string(), error.value());
     for (const auto& entry : fs::recursive_directory_iterator(copy)) give_same_time(entry.path());
     fs::rename(copy, place, error);  // unless another grader of the same work was first
-    if (!fs::exists(place)) throw EnvironmentError("cannot make", place.string(), error.value());
+    if (!fs::exists(place))
+      throw EnvironmentError("could not create", place.string(), error.value());
   }
   live::keep_last_used(place, ".work", most_kept_works);
   return place / "node";

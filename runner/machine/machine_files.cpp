@@ -32,8 +32,8 @@ live::MachineKernel machine_kernel() {
   if (!kernel.package.empty()) return kernel;
   const std::string metapackage = "linux-image-cloud-amd64";
   const std::string remedy =
-      "--backend machine needs the package sources of Debian 12 or 13; on another distribution, "
-      "run faultrig in a Debian container";
+      "--backend vm needs the package sources of Debian 12 or 13; on another distribution, run "
+      "faultrig in a Debian container";
   const std::string name = package_behind(metapackage);
   if (name.empty()) throw EnvironmentError("cannot find", "the package " + metapackage, 0, remedy);
   unpacked_packages({name}, remedy);
@@ -123,7 +123,8 @@ void take_folder_of(const fs::path& file, live::ImageParts& parts) {
     std::error_code error;
     if (fs::is_regular_file(below, error)) bytes += fs::file_size(below, error);
     if (bytes <= largest_folder) continue;
-    throw EnvironmentError("cannot take along", folder.string() + ", which has more than 1 GB", 0,
+    throw EnvironmentError("cannot copy into the VM",
+                           folder.string() + ", which is larger than 1 GB", 0,
                            fmt::format("give {} a folder of its own", file.filename().string()));
   }
   parts.folders.push_back(folder);
@@ -163,7 +164,7 @@ bool asks_for_other_processor(const std::vector<std::string>& words, std::size_t
 
 // As far as its commands tell.
 void refuse_what_machine_lacks(const std::vector<std::string>& command) {
-  const std::string remedy = "leave that out of the manifest, or use --backend local";
+  const std::string remedy = "remove that from the manifest, or use --backend local";
   std::vector<std::string> words;
   for (const std::string& word : command) {
     std::istringstream parts(word);
@@ -171,14 +172,15 @@ void refuse_what_machine_lacks(const std::vector<std::string>& command) {
   }
   for (std::size_t at = 0; at < words.size(); ++at) {
     if (asks_for_other_processor(words, at)) {
-      throw UsageError("a command asks taskset for a second processor, and a machine has one",
-                       remedy);
+      throw UsageError(
+          "a command uses taskset to request a second processor, but the VM has only one", remedy);
     }
     for (const std::string& name : names_in(words[at])) {
       if (!name.starts_with("/dev/") || is_device_of_machine(name)) continue;
-      throw UsageError(fmt::format("a command names the device `{}`, which a machine does not have",
-                                   visible_line(name)),
-                       remedy);
+      throw UsageError(
+          fmt::format("a command refers to the device `{}`, which the VM does not have",
+                      visible_line(name)),
+          remedy);
     }
   }
 }

@@ -132,7 +132,8 @@ void warn_if_image_changed(const RunPlan& plan, const live::MachineImage& image)
   if (file.filename() != "plan.toml") return;
   const Value stored = stored_value(file.parent_path() / "machine.json");
   if (!stored.is_map() || stored.string_or("image", image.digest) == image.digest) return;
-  fmt::print(stderr, "the VM image has changed since that run, so its seed may give another run\n");
+  fmt::print(stderr,
+             "the VM image has changed since that run, so its seed may give a different run\n");
 }
 
 }  // namespace
@@ -154,9 +155,9 @@ live::MachineParts machine_for(const Experiment& experiment, int machines) {
   const auto least_mb = static_cast<int>(2 * (parts.image.bytes >> 20) + 128);
   if (parts.memory_mb < least_mb) {
     throw UsageError(
-        fmt::format("a machine of {} MB cannot boot with {} MB of programs", parts.memory_mb,
+        fmt::format("a VM with {} MB of memory cannot boot with {} MB of programs", parts.memory_mb,
                     parts.image.bytes >> 20),
-        fmt::format("leave machine.memory_mb out, and it gets {}", memory_for(parts.image)));
+        fmt::format("omit vm.memory_mb to use the default of {}", memory_for(parts.image)));
   }
   live::expect_room_for_machine(parts.memory_mb, machines, parts.cache);
   return parts;
@@ -175,7 +176,7 @@ MachineOutcome carry_out(const MachineTask& task,
   watch.should_stop = [&]() -> std::string {
     if (Clock::now() < deadline) return should_stop();
     return fmt::format(
-        "the machine did not end within {} s; --set machine.budget_s=N gives it more",
+        "the VM did not finish within {} s; use --set vm.budget_s=N to give it more time",
         budget.count());
   };
   outcome.course = course_of(task);
@@ -183,8 +184,8 @@ MachineOutcome carry_out(const MachineTask& task,
   // Else a node that the kernel has killed looks as if it had crashed.
   if (outcome.end.console.find("Out of memory") != std::string::npos) {
     fmt::print(stderr,
-               "seed {}: the machine ran out of memory and killed a program; "
-               "--set machine.memory_mb={} gives it more\n",
+               "seed {}: the VM ran out of memory and killed a program; use --set vm.memory_mb={} "
+               "to give it more\n",
                *task.plan.seed, 2 * task.parts.memory_mb);
   }
   const fs::path junit = task.folder / junit_name;

@@ -89,7 +89,7 @@ std::string difference_of_folders(const fs::path& stored, const fs::path& now) {
   }
   std::ranges::sort(others);
   if (others.empty()) return "";
-  return fmt::format("the history is the same, and these files are not: {}",
+  return fmt::format("the history is identical, but these files differ: {}",
                      fmt::join(others, ", "));
 }
 
@@ -100,7 +100,7 @@ MachineOutcome repeat_into(const fs::path& folder, const live::MachineParts& par
        stages_in(stored.folder, "course")},
       [](std::string_view) {}, [&] { return interruption.cancellation().reason().why; });
   if (!outcome.end.why.empty() && interruption.cancellation().reason().why.empty()) {
-    throw EnvironmentError("cannot repeat the run:", outcome.end.why, 0);
+    throw EnvironmentError("cannot reproduce the run:", outcome.end.why, 0);
   }
   return outcome;
 }
@@ -167,21 +167,22 @@ live::MachineCourse course_in_machine(const StoredRun& stored, const live::Machi
   live::MachineCourse course = stages_in(stored.folder, "course");
   if (!course.empty()) return course;
   if (!past_in_machine(stored.folder).empty()) {
-    throw UsageError(fmt::format("`{}` does not say all that its machine was asked",
+    throw UsageError(fmt::format("`{}` does not record all the inputs of its VM",
                                  visible_line(stored.folder.string())),
-                     "name the run that it comes from");
+                     "name the original run instead");
   }
   return past_until(live::MachineMoment::max(), parts, stored.plan, stored.repeat_with);
 }
 
 std::string other_ingredients(const StoredRun& stored, const live::MachineParts& parts) {
   const Value was = ingredients_of(stored.folder);
-  if (!was.is_map()) return "the stored run does not say what it depended on\n";
+  if (!was.is_map()) return "the stored run does not record what it depended on\n";
   std::string text;
   for (const auto& [name, now] : live::ingredients(parts)) {
     const std::string then = was.string_or(name, "unknown");
     if (then == now) continue;
-    text += fmt::format("its {} was {}, and is {}\n", name, visible_line(then), visible_line(now));
+    text +=
+        fmt::format("its {} was {}, and is now {}\n", name, visible_line(then), visible_line(now));
   }
   return text;
 }
@@ -195,8 +196,10 @@ ExitCode replay_in_machine(const StoredRun& stored, bool compare, const OutputOp
   const std::string name = visible_line(stored.folder.string());
   const std::string others = compare ? "" : other_ingredients(stored, parts);
   if (!others.empty()) {
-    fmt::print(stderr, "{} may take another course here:\n{}{}\n", name, others,
-               way_to_same_machine);
+    fmt::print(stderr,
+               "{} may run differently here:\n"
+               "{}{}\n",
+               name, others, way_to_same_machine);
   }
   const live::WorkFolder again(parts.cache), once_more(parts.cache);
   const Interruption interruption;
@@ -212,8 +215,8 @@ ExitCode replay_in_machine(const StoredRun& stored, bool compare, const OutputOp
   }
   const std::string difference = difference_of_folders(before, again.path());
   if (!difference.empty()) {
-    fmt::print("{}: {}: {}\n{}", name, compare ? "two runs of one seed differ" : "another run",
-               difference, others);
+    fmt::print("{}: {}: {}\n{}", name,
+               compare ? "two runs of one seed differ" : "the replay differs", difference, others);
     return compare ? ExitCode::anomaly : ExitCode::unknown;
   }
   fmt::print(

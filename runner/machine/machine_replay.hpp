@@ -25,7 +25,7 @@ live::MachineCourse course_in_machine(const StoredRun& stored, const live::Machi
 // What the run depended on and `parts` have otherwise, a line for each; empty when it will repeat.
 std::string other_ingredients(const StoredRun& stored, const live::MachineParts& parts);
 inline constexpr const char* way_to_same_machine =
-    "`faultrig bundle RUN`, where the run was made, brings its image and kernel; "
+    "run `faultrig bundle RUN` where the run was made to get its image and kernel; "
     "snapshot.debian.org has every version of QEMU";
 
 // Kernel and image are those that the run names, where they are still here or can be fetched or

@@ -53,7 +53,7 @@ class VmRunner final : public Runner {
       experiment_.command += " --set machine.start=healthy";
     } catch (const EnvironmentError& error) {
       if (cancellation.is_requested()) return;
-      fmt::print(stderr, "every seed starts a cluster of its own: {}\n", error.object);
+      fmt::print(stderr, "every seed starts its own cluster: {}\n", error.object);
     }
   }
 
@@ -93,7 +93,7 @@ class VmRunner final : public Runner {
     if (others.empty()) trial.request_log = course_in_machine(stored, parts_);
     if (others.empty() || !must_repeat) return trial;
     others.pop_back();
-    throw EnvironmentError(fmt::format("`{}` does not repeat here, so it has no other futures:",
+    throw EnvironmentError(fmt::format("`{}` cannot be reproduced here, so it cannot be branched:",
                                        visible_line(stored.folder.string())),
                            others, 0, way_to_same_machine);
   }
@@ -195,7 +195,7 @@ std::unique_ptr<Runner> make_vm_runner(Experiment experiment, OutputOptions outp
   if (runs_at_once > 0) {
     live::kept_machine(parts, {});  // it boots once, outside the time budget of any run
   } else if (!output.quiet) {
-    fmt::print(stderr, "a machine of {} MB with {} MB of programs\n", parts.memory_mb,
+    fmt::print(stderr, "a VM with {} MB of memory and {} MB of programs\n", parts.memory_mb,
                parts.image.bytes >> 20);
   }
   return std::make_unique<VmRunner>(std::move(experiment), std::move(output), std::move(parts));

@@ -26,7 +26,7 @@ void fit_to_machines(RunPlan& plan, std::optional<int> machines, bool count_is_g
   throw place_of(plan, "run.nodes")
       .error(fmt::format("{} nodes, but backend `{}` has {} hosts", plan.nodes, plan.backend,
                          *machines),
-             fmt::format("name more hosts, or --nodes {}", *machines));
+             fmt::format("name more hosts, or use --nodes {}", *machines));
 }
 
 // An emulated processor pays for every request and every node, so it is given fewer.

@@ -43,8 +43,8 @@ void refuse_unknown_bugs(const RunPlan& plan, const TargetManifest& manifest) {
   for (const std::string& bug : plan.bugs) {
     const auto at = bug.find('@');
     if (bugs.empty()) {
-      throw place.error(
-          fmt::format("target `{}` has no planted bugs, so not `{}`", manifest.name, bug));
+      throw place.error(fmt::format("target `{}` has no planted bugs, so `{}` cannot be enabled",
+                                    manifest.name, bug));
     }
     refuse_unknown("planted bug", bug.substr(0, at), bugs, place);
     if (at != std::string::npos) refuse_unknown("node", bug.substr(at + 1), nodes, place);
@@ -60,7 +60,7 @@ void refuse_node_count(const RunPlan& plan, const TargetManifest& manifest) {
   throw place_of(plan, "run.nodes")
       .error(fmt::format("target `{}` has {} node{}, not {}", manifest.name, count,
                          count == "1" ? "" : "s", plan.nodes),
-             "its manifest says so");
+             "the number of nodes is set by its manifest");
 }
 
 // What comes back from a system that does not speak a workload looks like one that serves nobody.
@@ -68,8 +68,9 @@ void refuse_unserved_workload(const RunPlan& plan, const TargetManifest& manifes
   const std::vector<std::string>& served = manifest.workloads;
   if (served.empty() || is_among(plan.workload, served) || is_script_name(plan.workload)) return;
   throw place_of(plan, "run.workload")
-      .error(fmt::format("target `{}` does not serve workload `{}`", manifest.name, plan.workload),
-             fmt::format("its manifest says it serves {}", fmt::join(served, ", ")));
+      .error(
+          fmt::format("target `{}` does not support workload `{}`", manifest.name, plan.workload),
+          fmt::format("its manifest lists {}", fmt::join(served, ", ")));
 }
 
 // The run can be made and judged all the same, so such plans go on working.

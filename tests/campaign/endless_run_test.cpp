@@ -23,7 +23,7 @@ TEST(EndlessRun, IsUnknownWithItsCauseAndAccusesNobody) {
   for (const Verdict& verdict : run.judgement.verdicts) {
     EXPECT_NE(verdict.validity, Validity::invalid) << verdict.checker;
   }
-  EXPECT_NE(run.record.interrupted.find("does not get on"), std::string::npos)
+  EXPECT_NE(run.record.interrupted.find("is not making progress"), std::string::npos)
       << run.record.interrupted;
   const JudgedRun again = simulate(endless_plan(), raft_kv_manifest());
   EXPECT_EQ(again.record.simulation->digest, run.record.simulation->digest);
@@ -33,7 +33,7 @@ TEST(EndlessRun, IsOneUnknownSeedAmongOthers) {
   const auto [tally, results] = simulate_seeds(endless_plan(), {1, 2});
   EXPECT_EQ(tally.unknown, 2u);
   EXPECT_TRUE(tally.weak_seeds.empty());
-  EXPECT_TRUE(results.front().reason().starts_with("the simulation does not get on"))
+  EXPECT_TRUE(results.front().reason().starts_with("the simulation is not making progress"))
       << results.front().reason();
 }
 

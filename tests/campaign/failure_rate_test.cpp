@@ -76,14 +76,13 @@ TEST(FailureRate, many_runs_are_no_trouble) {
 }
 
 TEST(FailureRate, words) {
-  EXPECT_EQ(failure_rate_words(0, 0),
-            "nothing was tested, so nothing is known of the rate of failure");
-  EXPECT_EQ(failure_rate_words(0, 1), "no failure in 1 run, which says little of the rate");
+  EXPECT_EQ(failure_rate_words(0, 0), "nothing was tested, so the failure rate is unknown");
+  EXPECT_EQ(failure_rate_words(0, 1), "no failure in 1 run, too few to estimate the failure rate");
   EXPECT_EQ(failure_rate_words(0, 1000),
             "no failure in 1000 runs: rate below 0.30 % (95 % confidence)");
   EXPECT_EQ(failure_rate_words(3, 200),
             "3 failures in 200 runs: rate 1.5 %, between 0.31 % and 4.3 % (95 % confidence)");
-  EXPECT_EQ(failure_rate_words(1, 1), "1 failure in 1 run, which says little of the rate");
+  EXPECT_EQ(failure_rate_words(1, 1), "1 failure in 1 run, too few to estimate the failure rate");
 }
 
 }  // namespace

@@ -66,14 +66,15 @@ TEST(Futures, what_needs_no_fault_and_what_does_not_come_back_are_told) {
   const auto always = [](const Future&) -> std::optional<bool> { return true; };
   const TurningPoint sure = turning_point(run.past, always, {});
   EXPECT_EQ(sure.too_late, run.past.begun);
-  EXPECT_TRUE(sentences(sure, run.past, "linearizable").front().starts_with("It needs no fault"));
+  EXPECT_TRUE(
+      sentences(sure, run.past, "linearizable").front().starts_with("The failure needs no fault"));
   const auto by_chance = [](const Future& future) -> std::optional<bool> {
     return future.seed % 2 == 0;
   };
   const TurningPoint unsure = turning_point(run.past, by_chance, {});
   EXPECT_EQ(to_string(unsure.at_end), "5 of 10");
   EXPECT_TRUE(
-      sentences(unsure, run.past, "linearizable").front().starts_with("What decided it is not"));
+      sentences(unsure, run.past, "linearizable").front().starts_with("The cause is unknown"));
 }
 
 TEST(Futures, one_fault_that_decides_at_once_takes_few_futures) {

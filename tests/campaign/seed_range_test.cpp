@@ -26,13 +26,13 @@ TEST(SeedRanges, that_are_none_are_refused_as_they_were_written) {
   for (const char* text :
        {"", "x", "1..", "..3", "5..3", "1...3", "1-3", " 1", "-1", "18446744073709551616"}) {
     EXPECT_EQ(refusal_of(text),
-              "--seeds `" + std::string(text) + "` is no seed and no range of seeds");
+              "--seeds `" + std::string(text) + "` is not a valid seed or range of seeds");
   }
   EXPECT_EQ(refusal_of("1..1000"), "");
   EXPECT_EQ(refusal_of("0..1000"),
-            "--seeds `0..1000` is too long: at most 1000 seeds are possible");
+            "--seeds `0..1000` is too large a range: the maximum is 1000 seeds");
   EXPECT_EQ(refusal_of("0..18446744073709551615"),
-            "--seeds `0..18446744073709551615` is too long: at most 1000 seeds are possible");
+            "--seeds `0..18446744073709551615` is too large a range: the maximum is 1000 seeds");
 }
 
 TEST(SeedRanges, of_a_file_are_numbers_texts_or_a_list_of_both) {
@@ -49,8 +49,8 @@ TEST(SeedRanges, of_a_file_are_numbers_texts_or_a_list_of_both) {
     FAIL() << "it is no range";
   } catch (const UsageError& error) {
     EXPECT_EQ(std::string(error.what()),
-              "suite.toml:4:9: seeds `3..1` is no seed and no range of seeds; "
-              "write seeds = \"1..10\" or seeds = [3, 7]");
+              "suite.toml:4:9: seeds `3..1` is not a valid seed or range of seeds; write seeds = "
+              "\"1..10\" or seeds = [3, 7]");
   }
 }
 

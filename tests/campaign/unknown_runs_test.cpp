@@ -20,7 +20,7 @@ TEST(UnknownRuns, the_cause_decides_what_is_counted_together) {
   runs.add({UnknownCause::silent_node, "n2"}, "n2 was asked 17 times");
   runs.add({UnknownCause::never_ready}, "not ready", 2);
   runs.add({UnknownCause::never_ready}, "not ready");
-  EXPECT_EQ(runs.counts(), (RunCounts{{"like this: n1 was asked 17 times", 2},
+  EXPECT_EQ(runs.counts(), (RunCounts{{"for example: n1 was asked 17 times", 2},
                                       {"n2 was asked 17 times", 1},
                                       {"not ready", 3}}));
 }

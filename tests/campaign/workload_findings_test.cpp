@@ -114,8 +114,8 @@ TEST(Promises, what_is_judged_and_not_promised_is_said_in_the_record) {
   const auto queue = warnings("causal_kv", "queue");
   ASSERT_EQ(queue.size(), 1u);
   EXPECT_EQ(queue.front(),
-            "workload queue judges more than causal_kv promises: it needs linearizable (a dequeue "
-            "that was answered with null found the queue empty), and the manifest promises "
+            "workload queue checks more than causal_kv guarantees: it needs linearizable (a "
+            "dequeue returns null only if the queue is empty), but the manifest declares "
             "causal-convergence, convergent, unique-ids");
   EXPECT_EQ(warnings("dynamo", "set", "[workload]\npromise = \"linearizable\"\n").size(), 1u);
 

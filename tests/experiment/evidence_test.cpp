@@ -75,7 +75,7 @@ TEST(JudgeService, ARunThatTriedEverythingIsValidAndSaysHowMuch) {
 TEST(JudgeService, AKindThatNeverSucceededAfterTheFirstFaultIsAGap) {
   Observed run = good_run();
   run.service.kinds["write"] = {true, 40, 0, 0};
-  EXPECT_EQ(gaps(run), Reasons{"no write succeeded after the first fault had struck at 2.000 s"});
+  EXPECT_EQ(gaps(run), Reasons{"no write succeeded after the first fault was injected at 2.000 s"});
   run.record.faults.clear();
   EXPECT_EQ(gaps(run), Reasons{}) << "there was none";
 }
@@ -87,7 +87,7 @@ TEST(JudgeService, WhatOneKindWritesAnotherMayHaveWritten) {
   run.service.kinds["write"] = {true, 40, 0, 0};
   run.service.kinds["cas"] = {true, 12, 0, 0};
   EXPECT_EQ(gaps(run),
-            Reasons{"no cas or write succeeded after the first fault had struck at 2.000 s"});
+            Reasons{"no cas or write succeeded after the first fault was injected at 2.000 s"});
   run.service.kinds["cas"] = {true, 12, 3, 0};
   EXPECT_EQ(gaps(run), Reasons{});
 }
@@ -97,14 +97,14 @@ TEST(JudgeService, ACasThatMetOtherValuesWasTriedUnlessItAlwaysDoes) {
   run.service.kinds["cas"] = {true, 12, 0, 0, 30};
   EXPECT_EQ(gaps(run), Reasons{});
   run.service.kinds["cas"] = {true, 12, 0, 0, 100};
-  EXPECT_EQ(gaps(run), Reasons{"no cas succeeded after the first fault had struck at 2.000 s"});
+  EXPECT_EQ(gaps(run), Reasons{"no cas succeeded after the first fault was injected at 2.000 s"});
 }
 
 TEST(JudgeService, SilenceUnderFaultsIsAGapOnlyWhereAMajorityWasLeft) {
   Observed run = good_run();
   for (auto& [name, kind] : run.service.kinds) kind.under_faults = 0;
-  EXPECT_EQ(gaps(run), Reasons{"no operation succeeded while a fault was in force, though a "
-                               "majority was left for 4.000 s"});
+  EXPECT_EQ(gaps(run), Reasons{"no operation succeeded while a fault was active, although a "
+                               "majority was available for 4.000 s"});
   run.record.faults = {kill_of({"n1", "n2", "n3"}, 2, 6)};
   EXPECT_EQ(gaps(run), Reasons{}) << "it was to stop everybody";
   run.record.faults = {kill_of({"n1"}, 2, 6), kill_of({"n2"}, 2, 5)};
@@ -123,7 +123,7 @@ TEST(JudgeService, SilenceUnderFaultsIsAGapOnlyWhereAMajorityWasLeft) {
 TEST(JudgeService, ANodeThatNeverAnsweredIsAGapUnlessFaultsKeptItAway) {
   Observed run = good_run();
   run.service.nodes["n3"] = {412, 0};
-  EXPECT_EQ(gaps(run), Reasons{"n3 never answered, though it was asked 412 times"});
+  EXPECT_EQ(gaps(run), Reasons{"n3 never responded, although it was contacted 412 times"});
   run.record.faults.push_back(kill_of({"n3"}, 1, 9));
   EXPECT_EQ(gaps(run), Reasons{});
   run = good_run();
@@ -183,10 +183,10 @@ TEST(Judge, NextToNoChangesAreTooLittle) {
   EXPECT_EQ(doubts(writes(99, 5)), Reasons{}) << "few were tried";
   const Reasons few = doubts(writes(100, 9));
   ASSERT_EQ(few.size(), 1u);
-  EXPECT_TRUE(few.front().starts_with("only 9 of 100 changes succeeded, and at least 10 are"));
+  EXPECT_TRUE(few.front().starts_with("only 9 of 100 updates succeeded, but at least 10 are"));
   const Reasons early = doubts(writes(100, 11));
   ASSERT_EQ(early.size(), 1u);
-  EXPECT_TRUE(early.front().starts_with("changes succeeded in only 1 of 10 s, and more than 1 "));
+  EXPECT_TRUE(early.front().starts_with("updates succeeded in only 1 of 10 s, but more than 1 "));
   EXPECT_EQ(doubts(writes(100, 13)), Reasons{}) << "in two seconds";
 }
 

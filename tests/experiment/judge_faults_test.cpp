@@ -61,14 +61,14 @@ TEST(JudgeFaults, a_fault_without_effect_is_no_gap_while_its_family_had_some) {
 TEST(JudgeFaults, a_family_that_never_took_effect_is_unknown) {
   RunRecord record = finished_run();
   record.faults[1].took_effect = false;
-  EXPECT_TRUE(first_gap(record).starts_with("no partition fault took effect: 2 struck"));
+  EXPECT_TRUE(first_gap(record).starts_with("no partition fault took effect: 2 injected"));
 }
 
 TEST(JudgeFaults, a_family_that_never_struck_is_unknown) {
   RunRecord record = finished_run();
   record.plan.faults = {"pause-leader"};
   EXPECT_EQ(first_gap(record),
-            "faults of family pause were asked for, but the run was over before one struck");
+            "faults of family pause were requested, but the run ended before any was injected");
   record.plan.faults = {"jam"};
   EXPECT_TRUE(first_gap(record).starts_with("faults of family packet"));
 }
@@ -79,7 +79,7 @@ TEST(JudgeFaults, the_family_of_a_fault_does_not_depend_on_its_name) {
   record.faults = {fault_of(1, "packet", "wifi", true)};
   EXPECT_EQ(judge_faults(record).validity, Validity::valid);
   record.faults.front().took_effect = false;
-  EXPECT_TRUE(first_gap(record).starts_with("no packet fault took effect: 1 struck"));
+  EXPECT_TRUE(first_gap(record).starts_with("no packet fault took effect: 1 injected"));
   for (const FaultDescription& fault : fault_catalog()) {
     record.plan.faults = {fault.name};
     record.faults = {fault_of(1, fault.family_name(), fault.name, true)};
@@ -102,10 +102,10 @@ TEST(JudgeFaults, a_swarm_is_unknown_only_when_no_fault_at_all_took_effect) {
   record.faults[1].took_effect = false;
   EXPECT_EQ(judge_faults(record).validity, Validity::valid) << "another family did";
   for (FaultRecord& fault : record.faults) fault.took_effect = false;
-  EXPECT_TRUE(first_gap(record).starts_with("no fault took effect: 3 struck, the last was"));
+  EXPECT_TRUE(first_gap(record).starts_with("no fault took effect: 3 injected, the last was"));
   record.faults.clear();
   EXPECT_EQ(first_gap(record),
-            "a swarm of faults was asked for, but the run was over before one struck");
+            "a swarm of faults was requested, but the run ended before any was injected");
 }
 
 TEST(JudgeFaults, without_faults_there_is_nothing_to_prove) {
@@ -141,20 +141,20 @@ TEST(JudgeFaults, every_way_of_not_finishing_is_unknown) {
     spoil(record);
     return first_gap(record);
   };
-  EXPECT_EQ(gap([](RunRecord& r) { r.ready.reset(); }), "the target never got ready");
+  EXPECT_EQ(gap([](RunRecord& r) { r.ready.reset(); }), "the target never became ready");
   EXPECT_EQ(gap([](RunRecord& r) { r.main_ended.reset(); }),
-            "the run ended before its main phase did");
+            "the run ended before its main phase was complete");
   EXPECT_EQ(gap([](RunRecord& r) { r.interrupted = "SIGINT"; }), "the run was cut short: SIGINT");
   EXPECT_EQ(gap([](RunRecord& r) { r.environment_error = "disk full"; }),
-            "the machine refused: disk full");
+            "environment error: disk full");
   EXPECT_EQ(gap([](RunRecord& r) { r.recovered.reset(); }),
             "no operation succeeded after healing, within 20.000 s");
   EXPECT_EQ(gap([](RunRecord& r) {
               r.connected.reset();
               r.connectivity.broken = {{"n1", "n2", "timed out"}};
             }),
-            "connectivity was never whole after healing: 1 of 70 pairs failed, for example n1 -> "
-            "n2: timed out");
+            "connectivity was never fully restored after healing: 1 of 70 pairs failed, for "
+            "example n1 -> n2: timed out");
 }
 
 // A run that was cut short claims nothing of what it did not get to.
@@ -172,7 +172,7 @@ TEST(JudgeFaults, what_was_not_measured_is_not_claimed) {
                                       "recovery was not measured: the run was interrupted"}));
   EXPECT_EQ(gaps([](RunRecord& r) { r.environment_error = "disk full"; }),
             (std::vector<std::string>{
-                "the machine refused: disk full",
+                "environment error: disk full",
                 "recovery was not measured: the machine refused something before that"}));
   EXPECT_EQ(gaps([](RunRecord& r) {
               for (NodeRecord& node : r.nodes) node.down_at_end = "exit 1";
@@ -187,10 +187,10 @@ TEST(JudgeFaults, a_node_that_died_and_stays_dead_is_unknown_one_that_runs_again
   EXPECT_EQ(judge_faults(record).validity, Validity::valid);
   record.nodes[1].down_at_end = "exit 1";
   EXPECT_EQ(first_gap(record),
-            "node n2 ended by itself (exit 1 at 3.2 s) and did not run at the end");
+            "node n2 exited unexpectedly (exit 1 at 3.2 s) and was not running at the end");
   record.nodes[1].deaths.clear();
   record.nodes[1].down_at_end = "stopped";
-  EXPECT_EQ(first_gap(record), "node n2 did not run at the end (stopped)");
+  EXPECT_EQ(first_gap(record), "node n2 was not running at the end (stopped)");
 }
 
 }  // namespace

@@ -54,7 +54,8 @@ TEST(ServiceLimits, errors_are_a_share_and_rates_count_successes) {
 
 TEST(ServiceLimits, one_that_is_missed_is_named_with_its_figure) {
   const Verdict verdict = judged("errors < 50%, read p90 < 20ms");
-  EXPECT_EQ(verdict.reasons, std::vector<std::string>{"read p90 < 20ms was missed: it is 90.0 ms"});
+  EXPECT_EQ(verdict.reasons,
+            std::vector<std::string>{"read p90 < 20ms was not met: the measured value is 90.0 ms"});
 }
 
 TEST(ServiceLimits, what_nobody_asked_for_is_unknown) {

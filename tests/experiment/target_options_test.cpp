@@ -37,7 +37,7 @@ TEST(TargetOptions, dynamo_needs_as_many_nodes_as_owners_and_quorums_among_them)
   for (const char* name : {"n", "r", "w"}) {
     EXPECT_EQ(
         refusal("dynamo", std::string("[target]\n") + name + " = 0\n"),
-        std::string("target `dynamo`: `") + name + " = 0`: expected a whole number from 1 to 1024");
+        std::string("target `dynamo`: `") + name + " = 0`: expected an integer from 1 to 1024");
   }
 }
 
@@ -60,7 +60,7 @@ TEST(TargetOptions, values_that_contradict_each_other_are_refused) {
   EXPECT_EQ(refusal("raft_kv", "[target]\nheartbeat_ms = 500\n"),
             "target `raft_kv`: --heartbeat-ms 500 is not below --election-min-ms 150");
   EXPECT_EQ(refusal("causal_kv", "[target]\nsync_ms = 0\n"),
-            "target `causal_kv`: `sync_ms = 0`: expected a whole number from 1 to 600000");
+            "target `causal_kv`: `sync_ms = 0`: expected an integer from 1 to 600000");
 }
 
 }  // namespace

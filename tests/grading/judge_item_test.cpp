@@ -51,7 +51,7 @@ ItemGrade judged(const LabItem& item, std::size_t seeds) {
 TEST(JudgeItem, what_does_not_fail_says_how_much_that_means) {
   const ItemGrade grade = judged(item_with(Guarantee::safe, "\"partition-leader\""), 10);
   EXPECT_EQ(grade.standing, ItemStanding::earned) << grade.reason << grade.story;
-  EXPECT_EQ(grade.reason, "no failure in 10 seeds: the rate is below 26 %");
+  EXPECT_EQ(grade.reason, "no failure in 10 seeds: the failure rate is below 26 %");
   EXPECT_EQ(grade.points(), 10);
 }
 
@@ -64,7 +64,7 @@ TEST(JudgeItem, without_a_verdict_is_not_called_free_of_failures) {
   const ItemGrade grade = judged(item, 3);
   EXPECT_EQ(grade.standing, ItemStanding::unjudged) << grade.reason;
   EXPECT_EQ(grade.points(), 0);
-  EXPECT_EQ(grade.for_staff, std::vector<std::string>{"none of 3 runs said yes or no"});
+  EXPECT_EQ(grade.for_staff, std::vector<std::string>{"none of 3 runs was conclusive"});
 }
 
 TEST(JudgeItem, judged_by_one_seed_of_many_is_not_judged) {
@@ -76,7 +76,7 @@ TEST(JudgeItem, judged_by_one_seed_of_many_is_not_judged) {
   const LabItem item = item_with(Guarantee::works, "");
   const ItemGrade grade = judge_item(item, ready(item), seeds, judging);
   EXPECT_EQ(grade.standing, ItemStanding::unjudged) << grade.reason;
-  EXPECT_EQ(grade.for_staff, std::vector<std::string>{"time ended after 2 of 100 seeds"});
+  EXPECT_EQ(grade.for_staff, std::vector<std::string>{"time ran out after 2 of 100 seeds"});
 }
 
 TEST(JudgeItem, whose_nodes_log_no_leader_has_shown_no_election) {
@@ -146,7 +146,7 @@ TEST(JudgeItem, is_not_lost_by_a_run_outside_that_does_not_repeat) {
             ItemStanding::lost);
   const ItemGrade once = judged_outside({true, true, false, false, false, false}, false);
   EXPECT_EQ(once.standing, ItemStanding::unjudged);
-  EXPECT_NE(once.for_staff.at(0).find("did not repeat"), std::string::npos);
+  EXPECT_NE(once.for_staff.at(0).find("could not be reproduced"), std::string::npos);
 }
 
 TEST(JudgeItem, seeds_take_turns_among_schedules) {
@@ -296,7 +296,7 @@ TEST(JudgeItem, tests_find_a_bug_only_when_they_pass_without_it) {
             "your tests pass with this bug, in 2 seeds");
   tests.verdict = [](const JudgedRun&) { return Validity::unknown; };
   EXPECT_EQ(judge_tests(with_bug, tests, {1, 2}, {}).reason,
-            "your tests do not find this bug in 2 seeds; in 2 they say neither yes nor no");
+            "your tests do not find this bug in 2 seeds; in 2 they are inconclusive");
 }
 
 }  // namespace

@@ -100,7 +100,7 @@ loses = ["works", "frugal"]
 )toml");
   const Result result = check({"--seeds", "1..1", "--solution", "keeps-all"});
   EXPECT_EQ(result.exit_code, 0) << result.output;
-  EXPECT_NE(result.output.find("lost frugal: seed 1: the files of a node took"), std::string::npos)
+  EXPECT_NE(result.output.find("lost frugal: seed 1: a node's files took up"), std::string::npos)
       << result.output;
   EXPECT_EQ(check({"--solution", "rihgt"}).exit_code, 254);
 }
@@ -118,7 +118,8 @@ loses = ["works", "slow"]
   const Result result = check({"--seeds", "1..1"});
   EXPECT_EQ(result.exit_code, 1) << result.output;
   for (const char* item : {"works", "slow"}) {
-    const std::string fault = "item `" + std::string(item) + "` passes `harmless`, which is wrong";
+    const std::string fault =
+        "item `" + std::string(item) + "` passes `harmless`, which is an incorrect solution";
     EXPECT_NE(result.output.find(fault), std::string::npos) << result.output;
   }
 }

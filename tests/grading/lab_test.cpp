@@ -120,13 +120,13 @@ TEST(Lab, an_item_about_recovery_has_no_rules_but_its_own) {
 
 TEST(Lab, what_is_wrong_is_refused_with_its_place) {
   expect_refusal(with(small, "guarantee = \"safe\"", "guarantee = \"save\""),
-                 "here/lab.toml:18:1: no guarantee is called `save`; did you mean `safe`?");
+                 "here/lab.toml:18:1: unknown guarantee `save`; did you mean `safe`?");
   expect_refusal(with(small, "points = 3", "point = 3"), "did you mean `points`?");
   expect_refusal(with(small, "nodes = 5", "nodes = 500"), "here/lab.toml:30:1:");
   expect_refusal(with(small, "id = \"two\"", "id = \"one\""), "two items are called `one`");
   expect_refusal(with(small, "points = 4", "points = 4\nneeds = [\"on\"]"), "did you mean `one`?");
-  expect_refusal(with(small, "\"1..3\"", "\"3..1\""), "is no seed and no range of seeds");
-  expect_refusal(with(small, "nodes = 3", "seed = 3"), "a lab does not say `run.seed`");
+  expect_refusal(with(small, "\"1..3\"", "\"3..1\""), "is not a valid seed or range of seeds");
+  expect_refusal(with(small, "nodes = 3", "seed = 3"), "a lab cannot set `run.seed`");
   expect_refusal(small + "[limits]\nsent_mb = 0\n", "sent_mb");
   expect_refusal("", "the table [lab] is missing");
   expect_refusal(

@@ -31,7 +31,7 @@ TEST(NodeEnds, know_their_causes_and_the_first_in_words) {
   EXPECT_TRUE(plain.any);
   EXPECT_TRUE(plain.causes.empty());
   EXPECT_EQ(plain.refusal, "");
-  EXPECT_EQ(plain.first, "n2 ended by itself: it ended with exit code 1");
+  EXPECT_EQ(plain.first, "n2 exited unexpectedly: it ended with exit code 1");
 }
 
 TEST(NodeEnds, tell_what_the_machine_refused) {

@@ -78,8 +78,8 @@ TEST_F(ScenarioWaits, postpone_the_start_and_the_end_of_faults) {
 TEST_F(ScenarioWaits, that_time_out_cost_nothing_and_are_reported_to_the_staff) {
   const std::string output = grade(R"({ at_ms = 100, wait = "rang", targets = ["n2"] },)").output;
   EXPECT_NE(output.find("No failure in 1 seed"), std::string::npos) << output;
-  EXPECT_NE(output.find("scenario `scenario` never came about in 1 run: the script waited 10 s in "
-                        "vain for `rang` on n2"),
+  EXPECT_NE(output.find("scenario `scenario` never occurred in 1 run: the script timed out after "
+                        "10 s waiting for `rang` on n2"),
             std::string::npos)
       << output;
 }

@@ -115,7 +115,7 @@ TEST_F(StoreTest, a_full_disk_is_named_with_what_to_do) {
   const std::string message = said_by([&] { file.append("x"); });
   EXPECT_NE(message.find("cannot write /dev/full: No space left on device"), std::string::npos)
       << message;
-  EXPECT_NE(message.find("free space"), std::string::npos) << message;
+  EXPECT_NE(message.find("free some space"), std::string::npos) << message;
 }
 
 TEST_F(StoreTest, a_line_file_that_cannot_be_opened_is_named) {

@@ -141,7 +141,7 @@ function judge(run) share("one", 1, 1) end
   }
   EXPECT_EQ(result.exit_code, 1) << result.output;
   EXPECT_TRUE(is_said("`one` is 1, and its limit is at most 0.5", result)) << result.output;
-  EXPECT_TRUE(is_said("the plan promised invalid and no seed showed it", result)) << result.output;
+  EXPECT_TRUE(is_said("the plan expected invalid, but no seed showed it", result)) << result.output;
   EXPECT_NE(read_file(scratch.path() / "out.xml").find("<failure"), std::string::npos);
   EXPECT_TRUE(fs::exists(scratch.path() / "out.html"));
 }
@@ -176,14 +176,15 @@ self = "{self}")",
       fs::perms::owner_all);
   const Result old = with_path();
   EXPECT_EQ(old.exit_code, 3) << old.output;
-  EXPECT_TRUE(is_said("is of version 6, and 7 or later is needed", old)) << old.output;
+  EXPECT_TRUE(is_said("is version 6, but 7 or later is required", old)) << old.output;
   scratch.write("qemu-system-x86_64", "#!/bin/sh\necho QEMU emulator version 99.0.0\n");
   const Result unknown = with_path();
   EXPECT_EQ(unknown.exit_code, 3) << unknown.output;
   EXPECT_TRUE(is_said("set FAULTRIG_TRY_QEMU=1", unknown)) << unknown.output;
   scratch.write("qemu-system-x86_64", "#!/bin/sh\necho 'QEMU emulator version 9.1.0 (new)'\n");
   const Result untried = with_path();  // which comes no further without dpkg
-  EXPECT_TRUE(is_said("QEMU is of version 9.1.0, and runs are known to repeat with 7.2", untried))
+  EXPECT_TRUE(is_said("QEMU is version 9.1.0, but runs are known to be deterministic only with 7.2",
+                      untried))
       << untried.output;
   EXPECT_FALSE(fs::exists(scratch.path() / "runs"));
 }
@@ -199,16 +200,16 @@ TEST_F(MachineRun, too_little_memory_or_disk_is_said_before_it_starts) {
                            scratch.path());
   };
   const Result disk = in_container("max", "");
-  if (!is_said("mounted", disk) || is_said("too little memory", disk)) {
+  if (!is_said("mounted", disk) || is_said("not enough memory", disk)) {
     GTEST_SKIP() << "NOT TESTED, it needs user namespaces and 1.5 GB:\n" << disk.output;
   }
   const std::vector<std::pair<Result, std::string>> refusals = {
-      {disk, "too little room: 20 MB are free in"},
+      {disk, "not enough disk space: 20 MB are free in"},
       {in_container("1073741824", ""),
-       "1024 MB are free, and a machine needs 1424 MB; end other programs, or give it less: "
-       "--set machine.memory_mb=512"},
+       "1024 MB are free, and a VM needs 1424 MB; stop other programs, or give the VM less memory "
+       "with --set vm.memory_mb=512"},
       {in_container("1073741824", "--set machine.memory_mb=512 --seeds 1..9 --threads 3"),
-       "3 machines need 2736 MB; run fewer at a time: --threads 1"}};
+       "3 VMs need 2736 MB; run fewer VMs at a time with --threads 1"}};
   for (const auto& [result, words] : refusals) {
     EXPECT_EQ(result.exit_code, 3) << result.output;
     EXPECT_TRUE(is_said(words, result)) << result.output;
@@ -236,7 +237,7 @@ TEST_F(MachineRun, one_that_does_not_end_is_stopped_and_leaves_a_folder) {
     GTEST_SKIP() << "NOT TESTED, it needs Debian's kernel:\n" << result.output;
   }
   EXPECT_EQ(result.exit_code, 3) << result.output;
-  EXPECT_NE(read_file(scratch.path() / "runs/latest/report.html").find("did not end within 1 s"),
+  EXPECT_NE(read_file(scratch.path() / "runs/latest/report.html").find("did not finish within 1 s"),
             std::string::npos);
 }
 

@@ -81,7 +81,7 @@ TEST(Injector, AFrozenClockIsReadAtTheEnd) {
   Scene scene;
   scene.start("clock-freeze", {"n2"}, "a");
   EXPECT_EQ(scene.cluster.clock("n2"), (ClockSetting{{}, 0, {}, {}, true}));
-  EXPECT_EQ(scene.record().detail, "n2: clocks standing still");
+  EXPECT_EQ(scene.record().detail, "n2: clocks frozen");
   EXPECT_FALSE(scene.record().took_effect);
   scene.start("clock-jump", {"n2"}, "jump", {{"offset_ms", 9'000}});  // a second later
   EXPECT_EQ(scene.cluster.clock("n2"), (ClockSetting{seconds(8), 0, {}, {}, true}));

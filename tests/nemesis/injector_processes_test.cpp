@@ -128,9 +128,10 @@ TEST(Injector, ADeadNodeIsNotCalledTheLeader) {
       const FaultRecord& record = scene.record(1);
       ASSERT_EQ(record.targets.size(), 1u);
       EXPECT_NE(record.targets.front(), "n2") << kind << ": a running node stands in";
-      const std::string note = "; n2, the last known leader, is stopped, so a node at random";
+      const std::string note =
+          "; n2, the last known leader, is stopped, so a random node was chosen";
       EXPECT_TRUE(record.detail.ends_with(note)) << record.detail;
-      EXPECT_EQ(record.detail.find("the leader alone"), std::string::npos) << record.detail;
+      EXPECT_EQ(record.detail.find("the leader is isolated"), std::string::npos) << record.detail;
       scene.stop("first");
       scene.start("partition-leader", {}, "third");
       EXPECT_EQ(scene.record(2).targets, std::vector<std::string>{"n2"}) << "it runs again";
@@ -145,7 +146,8 @@ TEST(Injector, AProcessThatStaysStoppedAfterAPauseIsAnErrorUntilItWakes) {
   scene.start("pause-one", {"n2"});
   const Completion completion = scene.stop();
   EXPECT_EQ(completion.outcome, Outcome::info);
-  EXPECT_EQ(completion.error, "cannot wake node n2; 2 of its 3 stopped processes run again");
+  EXPECT_EQ(completion.error,
+            "cannot resume node n2; 2 of its 3 stopped processes are running again");
   EXPECT_EQ(to_text(scene.record().evidence.back()), "refused at the end: " + *completion.error);
   EXPECT_THROW(scene.injector.heal(scene.now), EnvironmentError);
   scene.cluster.sleepers = 0;
@@ -201,7 +203,7 @@ TEST(Injector, WhatAPowerFailureTookMayBeUnknown) {
   scene.start("power-one", {"n1"});
   EXPECT_TRUE(scene.record().took_effect);
   EXPECT_EQ(to_text(scene.record().evidence.front()),
-            "n1: 2 processes ended, and what was not synced is lost with the machine's memory");
+            "n1: 2 processes ended, and unsynced data was lost with the host's memory");
 }
 
 TEST(Injector, AHealedClusterHasNoNodeThatIsYetToStart) {

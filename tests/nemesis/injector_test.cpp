@@ -96,7 +96,7 @@ TEST(Injector, AMinorityOfTwoNodesIsNobodyAndDoesNotBite) {
   scene.stop();
   EXPECT_FALSE(scene.record().took_effect);
   EXPECT_EQ(scene.record().detail, "no minority among 2 nodes");
-  EXPECT_EQ(to_text(scene.record().evidence.front()), "struck no node");
+  EXPECT_EQ(to_text(scene.record().evidence.front()), "affected no node");
 }
 
 TEST(Injector, ACutTakesTheLinksItIsTold) {

@@ -56,7 +56,8 @@ TEST(Members, who_leaves_is_stopped_once_the_system_agrees_and_joins_at_the_end)
   scene.tend();
   EXPECT_EQ(scene.take_orders(), Orders({"kill n2"}));
   EXPECT_TRUE(scene.injector.records().front().took_effect);
-  EXPECT_EQ(to_text(scene.lines.back().evidence), "n2: left, and the system said: agreed on n2");
+  EXPECT_EQ(to_text(scene.lines.back().evidence),
+            "n2: left, and the cluster responded: agreed on n2");
 
   scene.stop("leave");
   scene.tend();

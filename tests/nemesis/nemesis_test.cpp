@@ -77,8 +77,8 @@ TEST_F(NemesisTest, AFaultTheBackendCannotDoIsRefusedWithTheReason) {
   cluster_.impossible[Capability::jam] = "this switch cannot hold packets";
   plan_.faults = {"partition", "jam"};
   EXPECT_EQ(refusal(),
-            "fault `jam` cannot be done on backend `fake`: this switch cannot hold packets; choose "
-            "other faults, or a backend that can");
+            "fault `jam` cannot be injected on backend `fake`: this switch cannot hold packets; "
+            "choose other faults, or a backend that supports this one");
   plan_.faults = {"partition"};
   EXPECT_EQ(refusal(), "accepted");
 }
@@ -91,7 +91,7 @@ TEST_F(NemesisTest, AFamilyMeansOnlyTheKindsThatSoFewNodesAllow) {
                                                "pause-leader", "pause-all"}));
   plan_.faults = {"packet"};
   EXPECT_EQ(refusal(),
-            "no fault of family `packet` can do anything with 1 node; choose other faults, or more "
+            "no fault of family `packet` can be injected with 1 node; choose other faults, or more "
             "nodes");
   cluster_ = FakeCluster(2);
   EXPECT_EQ(kinds(300).size(), 8u) << "all but packet-corrupt, which few systems survive";
@@ -107,12 +107,12 @@ TEST_F(NemesisTest, AKindThatCanDoNothingWithSoFewNodesIsRefused) {
   cluster_ = FakeCluster(1);
   plan_.faults = {"partition", "partition-one"};
   EXPECT_EQ(refusal(),
-            "fault `partition-one` can do nothing with 1 node: it needs at least 2; choose other "
-            "faults, or more nodes");
+            "fault `partition-one` cannot be injected with 1 node: it needs at least 2; choose "
+            "other faults, or more nodes");
   cluster_ = FakeCluster(2);
   EXPECT_EQ(refusal(), "accepted");
   plan_.faults = {"kill-minority"};
-  EXPECT_TRUE(refusal().starts_with("fault `kill-minority` can do nothing with 2 nodes"));
+  EXPECT_TRUE(refusal().starts_with("fault `kill-minority` cannot be injected with 2 nodes"));
   Options options("plan.toml", "nemesis.kill");
   options.set("targets", Value::list({"n1"}));
   plan_.fault_options = {options};
@@ -122,8 +122,8 @@ TEST_F(NemesisTest, AKindThatCanDoNothingWithSoFewNodesIsRefused) {
   Options step("plan.toml", "nemesis.script");
   step.set("fault", "partition-bridge", 7, 1);
   plan_.fault_script = {step};
-  EXPECT_TRUE(
-      refusal().starts_with("plan.toml:7:1: fault `partition-bridge` can do nothing with 2 nodes"));
+  EXPECT_TRUE(refusal().starts_with(
+      "plan.toml:7:1: fault `partition-bridge` cannot be injected with 2 nodes"));
 }
 
 TEST_F(NemesisTest, UnknownOptionsAndTargetsAreRefused) {
@@ -187,15 +187,15 @@ TEST_F(NemesisTest, PowerClockAndDiskAreRefusedWhereTheyCannotBeDone) {
   }
   plan_.faults = {"partition", "clock"};
   EXPECT_EQ(refusal(),
-            "fault `clock` cannot be done on backend `fake`: only in simulations; choose other "
-            "faults, or a backend that can");
+            "fault `clock` cannot be injected on backend `fake`: only in simulations; choose other "
+            "faults, or a backend that supports this one");
   plan_.faults = {"power-all"};
-  EXPECT_TRUE(refusal().starts_with("fault `power-all` cannot be done")) << refusal();
+  EXPECT_TRUE(refusal().starts_with("fault `power-all` cannot be injected")) << refusal();
   plan_.faults.clear();
   Options step("plan.toml", "nemesis.script");
   step.set("fault", "disk-slow", 7, 1);
   plan_.fault_script = {step};
-  EXPECT_TRUE(refusal().starts_with("plan.toml:7:1: fault `disk-slow` cannot be done"))
+  EXPECT_TRUE(refusal().starts_with("plan.toml:7:1: fault `disk-slow` cannot be injected"))
       << refusal();
   cluster_.impossible.clear();
   EXPECT_EQ(refusal(), "accepted");
@@ -217,20 +217,20 @@ TEST_F(NemesisTest, ASwarmChoosesFromWhatTheWordsBesideItName) {
                                            "pause-all", "kill-one"}));
   cluster_.impossible[Capability::pause] = "no";
   plan_.faults = {"swarm", "pause"};
-  EXPECT_TRUE(refusal().starts_with("fault `pause` cannot be done")) << refusal();
+  EXPECT_TRUE(refusal().starts_with("fault `pause` cannot be injected")) << refusal();
   plan_.faults = {"swarm"};
   EXPECT_EQ(refusal(), "accepted") << "of everything it takes what can be done";
   cluster_ = FakeCluster(1);
   plan_.faults = {"swarm", "packet"};
-  EXPECT_TRUE(refusal().starts_with("a swarm has nothing to choose from")) << refusal();
+  EXPECT_TRUE(refusal().starts_with("the swarm has nothing to choose from")) << refusal();
   plan_.faults = {"swarm", "partition-one"};
-  EXPECT_TRUE(refusal().starts_with("fault `partition-one` can do nothing with 1 node"));
+  EXPECT_TRUE(refusal().starts_with("fault `partition-one` cannot be injected with 1 node"));
 }
 
 TEST_F(NemesisTest, ASwarmLeavesOutWhatIsNotAllowed) {
   plan_.faults = {"swarm", "disk-flip"};
   EXPECT_EQ(refusal(),
-            "a swarm leaves fault `disk-flip` out unless it is allowed; say allow = "
+            "a swarm excludes fault `disk-flip` unless it is explicitly allowed; set allow = "
             "[\"disk-flip\"] in [nemesis.swarm]");
   Options options("plan.toml", "nemesis.swarm");
   options.set("allow", Value::list({"disk-flip"}));
@@ -247,7 +247,7 @@ TEST_F(NemesisTest, ASwarmLeavesOutWhatIsNotAllowed) {
 
 TEST_F(NemesisTest, ACutNeedsAScriptAndLinks) {
   plan_.faults = {"partition-cut"};
-  EXPECT_TRUE(refusal().starts_with("fault `partition-cut` cannot be drawn by chance"));
+  EXPECT_TRUE(refusal().starts_with("fault `partition-cut` cannot be chosen at random"));
   plan_.faults = {"swarm"};
   Options step("plan.toml", "nemesis.script");
   step.set("fault", "partition-cut");

@@ -57,7 +57,7 @@ TEST(DoubleRun, a_node_that_counts_outside_of_itself_is_named_with_its_step) {
   EXPECT_TRUE(text.starts_with("first step that differs: step " +
                                std::to_string(first - steps.begin() + 1) + ", node n2 at 0.01"))
       << text;
-  EXPECT_TRUE(says(text, "the same input, other effects")) << text;
+  EXPECT_TRUE(says(text, "the same input had different effects")) << text;
 }
 
 // The order of a container that sorts or hashes by address: here the addresses are ours to choose.
@@ -115,7 +115,7 @@ TEST(DoubleRun, the_first_draw_that_differs_is_named_with_its_stream) {
             "first draw that differs: number 1, 0000000000000005 of stream run/disk in one run, "
             "0000000000000005 of stream run/network in the other");
   EXPECT_EQ(first_difference(draws({{"disk", 5}}), draws({{"disk", 5}, {"disk", 6}})),
-            "one run drew 1 times, the other 2; all draws before agree");
+            "one run drew 1 random numbers, the other 2; all earlier draws agree");
 }
 
 TEST(DoubleRun, a_recorded_stream_tells_every_draw_and_draws_the_same) {
@@ -129,7 +129,7 @@ TEST(DoubleRun, a_recorded_stream_tells_every_draw_and_draws_the_same) {
   Random rest = Random(7, &again).fork("x");
   for (int i = 0; i < 10; ++i) rest.next();
   EXPECT_EQ(first_difference(trace, again),
-            "one run drew 11 times, the other 10; all draws before agree");
+            "one run drew 11 random numbers, the other 10; all earlier draws agree");
 }
 
 TEST(DoubleRun, a_step_too_many_is_told) {
@@ -143,8 +143,8 @@ TEST(DoubleRun, another_input_and_another_node_are_told_from_other_effects) {
   a.on_step({milliseconds(1), 0, 1, 1});
   input.on_step({milliseconds(1), 0, 2, 1});
   node.on_step({milliseconds(1), 1, 1, 1});
-  EXPECT_TRUE(says(first_difference(a, input), "another input"));
-  EXPECT_TRUE(says(first_difference(a, node), "another node, or another instant"));
+  EXPECT_TRUE(says(first_difference(a, input), "a different input"));
+  EXPECT_TRUE(says(first_difference(a, node), "a different node or a different time"));
 }
 
 }  // namespace

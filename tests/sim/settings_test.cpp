@@ -68,10 +68,10 @@ TEST(SimSettings, what_makes_no_sense_is_refused_with_its_place) {
   EXPECT_NE(refusal_of("[sim]\nlatency_mn_us = 5\n").find("latency_min_us"), std::string::npos);
   EXPECT_NE(refusal_of("[sim]\nlatency_min_us = -1\n").find("plan.toml:7:1"), std::string::npos);
   EXPECT_NE(refusal_of("[sim]\nlatency_min_us = 50\nlatency_max_us = 40\n")
-                .find("the longest latency is below the shortest"),
+                .find("the maximum latency is less than the minimum"),
             std::string::npos);
   EXPECT_NE(refusal_of("[sim]\nsync_min_us = 50\nsync_max_us = 40\n")
-                .find("the longest sync is below the shortest"),
+                .find("the maximum sync is less than the minimum"),
             std::string::npos);
 }
 

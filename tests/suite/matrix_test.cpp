@@ -93,7 +93,7 @@ TEST(Matrix, an_exception_that_is_about_no_cell_may_be_misspelt) {
   EXPECT_EQ(doubts("faults = \"partitoin\"\n"),
             Ids{"s.toml:5:1: no cell has faults = \"partitoin\"; did you mean `partition`?"});
   EXPECT_EQ(doubts("faults = \"partition\"\n"), Ids{});
-  EXPECT_EQ(doubts("seed = 77\n"), Ids{"s.toml:4:1: this exception is about no cell"});
+  EXPECT_EQ(doubts("seed = 77\n"), Ids{"s.toml:4:1: this exception matches no cell"});
   EXPECT_EQ(doubts("seed = 77\n", "[profile.nightly]\n"), Ids{}) << "its cells may be meant";
 }
 
@@ -179,7 +179,8 @@ TEST(Matrix, what_cannot_be_understood_is_refused_where_it_stands) {
   EXPECT_EQ(refusal_of(head + "expect = \"broken\"").substr(0, 11), "s.toml:3:1:");
   EXPECT_EQ(refusal_of(head + "until = 2027-03-01").substr(0, 11), "s.toml:3:1:");
   EXPECT_EQ(refusal_of(head + "seeds = \"9..1\"").substr(0, 11), "s.toml:3:1:");
-  EXPECT_NE(refusal_of(head + "seeds = \"1..99999999999\"").find("too long"), std::string::npos);
+  EXPECT_NE(refusal_of(head + "seeds = \"1..99999999999\"").find("too large a range"),
+            std::string::npos);
   EXPECT_NE(refusal_of(head + "seeds = [1, 1]").find("two cells are called a/seed=1"),
             std::string::npos);
   EXPECT_NE(refusal_of(head, "nightly").find("there is no profile `nightly`"), std::string::npos);

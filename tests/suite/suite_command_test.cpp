@@ -84,7 +84,7 @@ TEST(Suite, an_expected_anomaly_passes_and_its_absence_does_not) {
   folder.write("absent.toml", clean + "[[matrix.except]]\nseed = 2\nexpect = \"invalid\"\n");
   const auto absent = faultrig({"suite", "absent.toml"}, folder.path());
   EXPECT_EQ(absent.exit_code, 2) << absent.output;
-  EXPECT_NE(absent.output.find("expected an anomaly, and the run is valid"), std::string::npos);
+  EXPECT_NE(absent.output.find("expected an anomaly, but the run is valid"), std::string::npos);
 }
 
 TEST(Suite, refuses_what_cannot_run_before_anything_starts) {

@@ -19,7 +19,7 @@ double as_number(const Value& value) {
 FigureLimit read_limit(const std::string& figure, const std::string& kind, const Value& bound) {
   FigureLimit limit{figure, kind};
   if (!bound.is_number()) {
-    throw std::invalid_argument(fmt::format("limit `{}` of `{}` is no number", kind, figure));
+    throw std::invalid_argument(fmt::format("limit `{}` of `{}` is not a number", kind, figure));
   }
   limit.bound = as_number(bound);
   if (kind == "most" || kind == "least") return limit;
@@ -31,7 +31,8 @@ FigureLimit read_limit(const std::string& figure, const std::string& kind, const
     return limit;
   }
   throw std::invalid_argument(fmt::format(
-      "`{}` is no limit for `{}`: write most, least, or a percentile such as p99", kind, figure));
+      "`{}` is not a valid limit for `{}`: write most, least, or a percentile such as p99", kind,
+      figure));
 }
 
 // The smallest sample that is not below `percent` of them.
@@ -66,7 +67,8 @@ std::vector<FigureLimit> read_limits(const Value& limits) {
   std::vector<FigureLimit> all;
   const bool is_empty = limits.is_nil() || (limits.is_list() && limits.as_list().empty());
   if (is_empty) return all;
-  if (!limits.is_map()) throw std::invalid_argument("`limits` has no names of figures");
+  if (!limits.is_map())
+    throw std::invalid_argument("the keys of `limits` must be the names of figures");
   for (const auto& [figure, bounds] : limits.as_map()) {
     if (!bounds.is_map()) {
       throw std::invalid_argument(
@@ -122,7 +124,7 @@ Verdict judge_limits(const Figures& figures, const std::vector<FigureLimit>& lim
     verdict.validity = worst(verdict.validity, is_alone ? Validity::unknown : Validity::invalid);
     verdict.reasons.push_back(
         words_of_excess(limit, found) +
-        (is_alone ? "; one run says little: --seeds 1..100 judges many" : ""));
+        (is_alone ? "; one run is a small sample: use --seeds 1..100 to measure many" : ""));
   }
   return verdict;
 }

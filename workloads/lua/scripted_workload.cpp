@@ -39,14 +39,15 @@ Duration read_quiet(const Value* quiet, const ScriptFile& file) {
   if (seconds >= 0 && seconds <= 600) {
     return std::chrono::duration_cast<Duration>(std::chrono::duration<double>(seconds));
   }
-  throw ScriptError(file.name, 0, "`quiet` is a time in seconds, from 0 to 600");
+  throw ScriptError(file.name, 0, "`quiet` must be a time in seconds, from 0 to 600");
 }
 
 AboutScript read_about(ScriptFile file) {
   const Value said = open_script(file, workload_words)->call("faultrig_about", {});
   if (!says(said, "asks")) {
-    throw ScriptError(file.name, 0,
-                      "it has no function `request(client)`, which says what clients ask");
+    throw ScriptError(
+        file.name, 0,
+        "it has no function `request(client)`, which generates the clients' requests");
   }
   AboutScript about;
   about.judges = says(said, "judges");
@@ -75,7 +76,8 @@ class LoadChecker final : public Checker {
   Verdict check(const History&, const CheckBudget&) const override {
     PropertyFindings findings;
     if (!clients_->failure().empty()) findings.leave_open(clients_->failure());
-    return std::move(findings).verdict(name(), "whether clients could go on asking", {});
+    return std::move(findings).verdict(name(), "whether clients could keep generating requests",
+                                       {});
   }
 
  private:
@@ -108,7 +110,7 @@ Workload make_scripted_workload(const AboutScript& about, const WorkloadSettings
   } else {
     workload.checkers.push_back(with_gap(
         std::move(activity),
-        "no answer was judged, since " + about.file.name + " has no function `judge(run)`"));
+        "no response was checked, because " + about.file.name + " has no function `judge(run)`"));
   }
   workload.checkers.push_back(std::make_unique<LoadChecker>(clients));
   return workload;
@@ -121,13 +123,14 @@ WorkloadMaker read_scripted_workload(const RunPlan& plan) {
   const ScriptFile file = read_named_script(plan.workload, place_of(plan, "run.workload"));
   if (plan.stop_on_anomaly) {
     throw place_of(plan, "check.stop_on_anomaly")
-        .error("a workload in a file is judged when the run has ended, not while it runs",
-               "leave --stop-on-anomaly out");
+        .error("a workload in a file is checked after the run has ended, not while it runs",
+               "omit --stop-on-anomaly");
   }
   if (!plan.promise.empty() && plan.promise != "none") {
     throw place_of(plan, "check.promise")
-        .error("a workload in a file judges by its own function, not by a promise",
-               "leave --promise out");
+        .error(
+            "a workload in a file is checked by its own function, not against a consistency model",
+            "omit --consistency");
   }
   try {
     return

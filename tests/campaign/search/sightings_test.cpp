@@ -33,12 +33,12 @@ TEST(Sightings, what_never_met_is_told_with_what_brings_it_about) {
   Sightings sightings("leads", {});
   sightings.add(change_at(50), {pause_from(100, 200)}, {});
   const std::vector<NeverSeen> never = sightings.never(9);
-  EXPECT_TRUE(has(never, "a leader change while a node stood still"));
-  EXPECT_EQ(std::ranges::find(never, "a leader change while a node stood still", &NeverSeen::what)
+  EXPECT_TRUE(has(never, "a leader change while a node was paused"));
+  EXPECT_EQ(std::ranges::find(never, "a leader change while a node was paused", &NeverSeen::what)
                 ->reached_by,
             "--faults pause");
   sightings.add(change_at(150), {pause_from(100, 200)}, {});
-  EXPECT_FALSE(has(sightings.never(9), "a leader change while a node stood still"));
+  EXPECT_FALSE(has(sightings.never(9), "a leader change while a node was paused"));
 }
 
 TEST(Sightings, what_a_node_says_when_it_starts_takes_a_kill_as_well) {
@@ -49,9 +49,9 @@ TEST(Sightings, what_a_node_says_when_it_starts_takes_a_kill_as_well) {
   Sightings sightings("", {});
   sightings.add(taker.take(), {pause_from(100, 200)}, {});
   const std::vector<NeverSeen> expected = {
-      {"a node starts while a node stood still", "--faults kill,pause"},
-      {"`leads` while a node stood still", "--faults pause"},
-      {"`recovers` while a node stood still", "--faults kill,pause"}};
+      {"a node starts while a node was paused", "--faults kill,pause"},
+      {"`leads` while a node was paused", "--faults pause"},
+      {"`recovers` while a node was paused", "--faults kill,pause"}};
   EXPECT_EQ(sightings.never(9), expected);
 }
 

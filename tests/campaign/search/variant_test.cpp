@@ -164,7 +164,7 @@ TEST(RunVariant, a_wrong_branch_is_refused_with_its_place) {
     return refusal(simulated_plan("", "[sim]\nbranches = " + branches + "\n"), raft_kv_manifest());
   };
   EXPECT_EQ(refused("[\"1000000 us: 7\", \"1000000 us: 8\"]"), "");
-  EXPECT_NE(refused("[\"7\"]").find("`7` is no branch"), std::string::npos);
+  EXPECT_NE(refused("[\"7\"]").find("`7` is not a valid branch"), std::string::npos);
   EXPECT_NE(refused("[\"-1 us: 7\"]"), "");
   EXPECT_NE(refused("[\"x us: 7\"]"), "");
   EXPECT_NE(refused("[\"2 us: 7\", \"1 us: 7\"]"), "");

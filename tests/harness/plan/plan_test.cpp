@@ -162,19 +162,20 @@ TEST(Plan, says_what_is_wrong_and_where) {
       {"[run]\ntarget = 'x'\nseed = -1",
        "plan.toml:3:1: `run.seed` is -1, outside 0 to 9223372036854775807"},
       {"[run]\ntarget = 'x'\nseed = '12x'",
-       "plan.toml:3:1: `run.seed` is \"12x\", no whole number from 0 to 18446744073709551615"},
+       "plan.toml:3:1: `run.seed` is \"12x\", which is not an integer from 0 to "
+       "18446744073709551615"},
       {"[run]\ntarget = 'x'\ncapture = 1",
        "plan.toml:3:1: `run.capture` must be true or false, not 1 (integer)"},
       {"[run]\ntarget = 7", "plan.toml:2:1: `run.target` must be a string, not 7 (integer)"},
       {"[run]\nnodes = 3",
-       "plan.toml:1:1: `run.target` is missing: the system to test; name a bundled target, or the "
-       "path of a target.toml"},
+       "plan.toml:1:1: `run.target` is missing: it names the system to test; name a bundled "
+       "target, or the path of a target.toml"},
       {"",
-       "plan.toml:1:1: the table [run] is missing; a plan says at least [run] target = "
+       "plan.toml:1:1: the table [run] is missing; a plan must contain at least [run] target = "
        "\"...\""},
       {"[run]\ntarget='x'\nname = 'a/b'",
-       "plan.toml:3:1: `run.name` is \"a/b\", but names a folder; use up to 64 letters, digits, - "
-       "and _"},
+       "plan.toml:3:1: `run.name` is \"a/b\", which is not a valid folder name; use up to 64 "
+       "letters, digits, - and _"},
       {"[run]\ntarget='x'\n[nemisis]\nfaults=[]",
        "plan.toml:3:1: unknown table `nemisis`; did you mean `nemesis`?"},
       {"target = 'x'\n[run]\ntarget='x'",
@@ -190,7 +191,7 @@ TEST(Plan, says_what_is_wrong_and_where) {
        "[[nemesis.script]]"},
       {"[[run]]\ntarget='x'", "plan.toml:1:1: `run` may be given only once; write [run]"},
       {"[run]\ntarget='x'\n[workload.inner]\na=1",
-       "plan.toml:3:1: `workload` takes no table `inner`, only plain values"},
+       "plan.toml:3:1: `workload` cannot contain the table `inner`, only plain values"},
       {"[run]\ntarget='x'\n[check]\nmegabytes = 0",
        "plan.toml:4:1: `check.megabytes` is 0, outside 1 to 1048576"},
       {"[run]\ntarget='x'\n[check]\nthreads = 0",
@@ -200,10 +201,10 @@ TEST(Plan, says_what_is_wrong_and_where) {
       {"[run]\ntarget='x'\n[expect]\nattempts = 0",
        "plan.toml:4:1: `expect.attempts` is 0, outside 1 to 10000"},
       {"[run]\ntarget='x'\n[expect]\nverdict = 'perhaps'",
-       "plan.toml:4:1: `expect.verdict` is \"perhaps\"; a plan can promise \"valid\" or "
+       "plan.toml:4:1: `expect.verdict` is \"perhaps\"; a plan can expect \"valid\" or "
        "\"invalid\""},
       {"[run]\ntarget='x'\n[workload]\nsince = 1979-05-27",
-       "plan.toml:4:9: `workload.since` is a date or time, which has no meaning here; put it in "
+       "plan.toml:4:9: `workload.since` is a date or time, which is not supported here; put it in "
        "quotes"},
   };
   for (const auto& [toml, message] : cases) EXPECT_EQ(plan_complaint(toml), message) << toml;

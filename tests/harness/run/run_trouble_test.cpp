@@ -79,8 +79,8 @@ TEST(Run, a_network_that_stays_broken_is_a_warning) {
   EXPECT_FALSE(record.connectivity.whole());
   ASSERT_EQ(record.warnings.size(), 1u);
   EXPECT_EQ(record.warnings[0],
-            "the network was not whole 1500 ms after healing: 1 of 3 links, the first c1 -> n3: "
-            "connection refused");
+            "the network was not fully connected 1500 ms after healing: 1 of 3 links, starting "
+            "with c1 -> n3: connection refused");
   EXPECT_TRUE(record.recovered);  // the final reads are tried all the same
 }
 
@@ -184,7 +184,7 @@ TEST(Run, a_full_disk_ends_the_run_after_healing) {
   const RunRecord record = experiment.run();
   EXPECT_TRUE(holds(record.environment_error, "history.jsonl: No space left on device"))
       << record.environment_error;
-  EXPECT_TRUE(holds(record.environment_error, "free space")) << record.environment_error;
+  EXPECT_TRUE(holds(record.environment_error, "free some space")) << record.environment_error;
   EXPECT_TRUE(record.healed);
   EXPECT_LT(*record.ended, milliseconds(200));
 }

@@ -28,7 +28,8 @@ TEST(ExecSupervisor, who_is_traced_by_another_runs_on_with_the_true_clock_and_is
     ASSERT_TRUE(rig.await_said(-1, 1)) << rig.output();
     EXPECT_EQ(rig.clock.counts().followed, 1u) << "the tracer";
     EXPECT_EQ(rig.clock.counts().not_followed, 1u);
-    EXPECT_EQ(rig.clock.counts().why_not, "it is traced by another, or may not be traced");
+    EXPECT_EQ(rig.clock.counts().why_not,
+              "it is already being traced, or tracing it is not permitted");
     rig.clock.set({1h});
     const std::size_t lines = lines_of(rig.output());
     ASSERT_TRUE(await([&] { return lines_of(rig.output()) > lines + 3; }));

@@ -77,8 +77,8 @@ TEST(TrappedPrograms, are_not_executed_when_another_traces_them_and_that_is_said
     EXPECT_EQ(rig.clock.counts().followed, 1u) << "the tracer";
     EXPECT_EQ(rig.clock.counts().not_followed, 1u);
     EXPECT_EQ(rig.clock.counts().why_not,
-              "it is traced by another, or may not be traced; it was not executed, since waits "
-              "are trapped");
+              "it is already being traced, or tracing it is not permitted; it was not executed, "
+              "since waits are trapped");
   });
 }
 

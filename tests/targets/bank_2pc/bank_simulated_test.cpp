@@ -39,9 +39,9 @@ TEST(BankSimulatedTarget, RefusesWhatTheProgramWouldRefuse) {
   EXPECT_EQ(refusal({{}, {{"account", 5}}}),
             "bank_2pc has no option `account`; did you mean `accounts`?");
   EXPECT_EQ(refusal({{}, {{"accounts", 0}}}),
-            "`accounts = 0`: expected a whole number from 1 to 10000");
+            "`accounts = 0`: expected an integer from 1 to 10000");
   EXPECT_EQ(refusal({{}, {{"total", "5"}}}),
-            "`total = \"5\"`: expected a whole number from 0 to 1000000000000");
+            "`total = \"5\"`: expected an integer from 0 to 1000000000000");
   EXPECT_NE(refusal({{}, {{"resend_ms", 700}}}).find("is above --request-ms 500"),
             std::string::npos);
 }

@@ -36,10 +36,9 @@ TEST(CausalSimulatedTarget, RefusesWhatTheProgramWouldRefuse) {
             "unknown bug `cb-no-bufer`; did you mean `cb-no-buffer`?");
   EXPECT_EQ(refusal({{}, {{"sync_m", 5}}}),
             "causal_kv has no option `sync_m`; did you mean `sync_ms`?");
-  EXPECT_EQ(refusal({{}, {{"sync_ms", 0}}}),
-            "`sync_ms = 0`: expected a whole number from 1 to 600000");
+  EXPECT_EQ(refusal({{}, {{"sync_ms", 0}}}), "`sync_ms = 0`: expected an integer from 1 to 600000");
   EXPECT_EQ(refusal({{}, {{"sync_ms", "5"}}}),
-            "`sync_ms = \"5\"`: expected a whole number from 1 to 600000");
+            "`sync_ms = \"5\"`: expected an integer from 1 to 600000");
 }
 
 }  // namespace

@@ -39,7 +39,7 @@ TEST(DynamoSimulatedTarget, RefusesWhatTheProgramWouldRefuse) {
             "unknown bug `dynamo-hint-volatil`; did you mean `dynamo-hint-volatile`?");
   EXPECT_EQ(refusal({{}, {{"sync_m", 5}}}),
             "dynamo has no option `sync_m`; did you mean `sync_ms`?");
-  EXPECT_EQ(refusal({{}, {{"n", 0}}}), "`n = 0`: expected a whole number from 1 to 1024");
+  EXPECT_EQ(refusal({{}, {{"n", 0}}}), "`n = 0`: expected an integer from 1 to 1024");
   EXPECT_EQ(refusal({{}, {{"conflict", "sibling"}}}),
             "unknown conflict rule `sibling`; did you mean `siblings`?");
 }

@@ -33,8 +33,7 @@ TEST(MvccSimulatedTarget, RefusesWhatTheProgramWouldRefuse) {
   EXPECT_EQ(refusal({{"mvcc-g1"}, {}}), "unknown bug `mvcc-g1`; did you mean `mvcc-g1c`?");
   EXPECT_EQ(refusal({{}, {{"tick_m", 5}}}),
             "mvcc_kv has no option `tick_m`; did you mean `tick_ms`?");
-  EXPECT_EQ(refusal({{}, {{"lock_ms", 0}}}),
-            "`lock_ms = 0`: expected a whole number from 1 to 600000");
+  EXPECT_EQ(refusal({{}, {{"lock_ms", 0}}}), "`lock_ms = 0`: expected an integer from 1 to 600000");
   EXPECT_EQ(refusal({{}, {{"isolation", "serialisable"}}}),
             "unknown isolation `serialisable`; did you mean `serializable`?");
 }

@@ -42,9 +42,9 @@ TEST(SimulatedTarget, RefusesWhatTheProgramWouldRefuse) {
   EXPECT_EQ(refusal({{}, {{"heartbeat_m", 5}}}),
             "raft_kv has no option `heartbeat_m`; did you mean `heartbeat_ms`?");
   EXPECT_EQ(refusal({{}, {{"heartbeat_ms", 0}}}),
-            "`heartbeat_ms = 0`: expected a whole number from 1 to 60000");
+            "`heartbeat_ms = 0`: expected an integer from 1 to 60000");
   EXPECT_EQ(refusal({{}, {{"heartbeat_ms", "5"}}}),
-            "`heartbeat_ms = \"5\"`: expected a whole number from 1 to 60000");
+            "`heartbeat_ms = \"5\"`: expected an integer from 1 to 60000");
   EXPECT_NE(refusal({{}, {{"heartbeat_ms", 150}}}).find("not below"), std::string::npos);
   EXPECT_EQ(refusal({{}, {{"reads", "leese"}}}),
             "unknown way of reading `leese`; did you mean `lease`?");
