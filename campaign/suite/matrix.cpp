@@ -70,7 +70,7 @@ Expectation read_expectation(const Options& options, Expectation expectation) {
     const std::size_t name = text.find_first_not_of(": ", word.size());
     expectation.anomaly = name == std::string::npos ? "" : text.substr(name);
     if (!expectation.is_anomaly && !expectation.anomaly.empty()) {
-      throw options.error("expect", "an expected verdict of valid cannot name an anomaly",
+      throw options.error("expect", "an anomaly cannot be named when the expected verdict is valid",
                           "write \"valid\"");
     }
   }
@@ -78,22 +78,22 @@ Expectation read_expectation(const Options& options, Expectation expectation) {
       "attempts", static_cast<std::int64_t>(expectation.attempts), 1, most_attempts));
   if (options.has("attempts") && !expectation.is_anomaly) {
     throw options.error("attempts",
-                        "`attempts` only applies to cells that are expected to be invalid",
+                        "`attempts` applies only to a cell that is expected to be invalid",
                         "add expect = \"invalid\"");
   }
   expectation.quarantine = options.text("quarantine", expectation.quarantine);
   expectation.until = options.text("until", expectation.until);
   if (options.has("quarantine") && expectation.quarantine.empty()) {
     throw options.error("quarantine", "a quarantine needs a reason",
-                        "describe the problem that is waiting for a fix");
+                        "say why the cell is quarantined");
   }
   if (options.has("until") && !is_day(expectation.until)) {
     throw options.error(
         "until", fmt::format("`until` is \"{}\", which is not a valid date", expectation.until),
-        "use the form 2027-03-01");
+        "write a date such as 2027-03-01");
   }
   if (!expectation.until.empty() && expectation.quarantine.empty()) {
-    throw options.error("until", "`until` can only be used with `quarantine`",
+    throw options.error("until", "`until` is set, but the cell is not quarantined",
                         "add quarantine = \"the reason\"");
   }
   expectation.floors = read_floors(options, expectation.floors);
@@ -259,7 +259,7 @@ class Exception {
                  fmt::format("did you mean `{}`?", nearest))
           .what();
     }
-    return has_profiles ? "" : options_.error("", "this exception does not match any cell").what();
+    return has_profiles ? "" : options_.error("", "this exception matches no cell").what();
   }
   std::string skip() const { return options_.text("skip", ""); }
   Expectation apply(const Expectation& before) const { return read_expectation(options_, before); }

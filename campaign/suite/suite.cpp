@@ -121,8 +121,9 @@ void refuse_twins(const Suite& suite) {
   std::set<std::string_view> ids;
   for (const Cell& cell : suite.cells) {
     if (ids.insert(cell.id).second) continue;
-    throw UsageError(fmt::format("two cells have the id {}", cell.id),
-                     "remove one of them, or make them differ on an axis", suite.file, 1, 1);
+    throw UsageError(fmt::format("two cells are called {}", cell.id),
+                     "remove one of them, or add an axis that distinguishes them", suite.file, 1,
+                     1);
   }
 }
 
