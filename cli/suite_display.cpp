@@ -16,14 +16,8 @@ constexpr std::size_t most_told_passes =
     500;  // of a suite with more cells, passes are only counted
 
 std::string word_of(const CellResult& result) {
-  switch (result.standing) {
-    case Standing::passed:
-      return "ok";
-    case Standing::anomaly:
-      return "ANOMALY";
-    default:
-      return std::string(to_string(result.standing));
-  }
+  if (result.standing == Standing::anomaly) return "INVALID";
+  return std::string(outcome_name(result.standing));
 }
 
 std::string figures(const CellResult& result) {

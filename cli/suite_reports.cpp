@@ -79,7 +79,7 @@ std::vector<SuiteProblem> all_to_tell(const SuiteResults& results) {
 }
 
 void say_problem(const SuiteProblem& problem) {
-  std::string_view title = to_string(problem.standing);
+  std::string_view title = outcome_name(problem.standing);
   const auto say_line = [&](const std::string& text) {
     fmt::print("  {:<15} {}\n", title, text);
     title = "";
@@ -142,7 +142,8 @@ void say_suite(const SuiteResults& results, const std::filesystem::path& folder,
     fmt::print("\n{}\n{}\n{}\n", visible((*first)->id), visible((*first)->repeat_with),
                (*first)->story);
   }
-  std::string verdict(verdict_of(results));
+  // Scripts read the word of --quiet, so it keeps its old names.
+  std::string verdict(is_quiet ? verdict_of(results) : outcome_name(results));
   std::transform(verdict.begin(), verdict.end(), verdict.begin(),
                  [](unsigned char c) { return static_cast<char>(std::toupper(c)); });
   fmt::print("{}: {} in {}  ({})\n", verdict, counts_in_words(results),

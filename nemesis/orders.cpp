@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "harness/plan/spellings.hpp"
 #include "nemesis/crash_points.hpp"
 #include "nemesis/parameters.hpp"
 #include "nemesis/targets.hpp"
@@ -46,7 +47,8 @@ Objection objection_to_link(const std::string& text, const FaultScene& scene) {
   }
   const std::string why = scene.cannot(Capability::client_links);
   if (why.empty() || !(is_client(link->from) || is_client(link->to))) return {""};
-  return {fmt::format("link `{}` cannot be cut on backend `{}`: {}", text, scene.backend, why)};
+  return {fmt::format("link `{}` cannot be cut on backend `{}`: {}", text,
+                      shown_backend(scene.backend), why)};
 }
 
 std::vector<std::string> read_links(const Options& options, const FaultScene& scene) {
@@ -121,9 +123,9 @@ void refuse_impossible(const std::string& word, const std::string& kind, const F
                        const SourcePlace& place) {
   const std::string why = why_impossible(kind, scene);
   if (why.empty()) return;
-  throw place.error(
-      fmt::format("fault `{}` cannot be injected on backend `{}`: {}", word, scene.backend, why),
-      "choose other faults, or a backend that supports this one");
+  throw place.error(fmt::format("fault `{}` cannot be injected on backend `{}`: {}", word,
+                                shown_backend(scene.backend), why),
+                    "choose other faults, or a backend that supports this one");
 }
 
 void refuse_unknown_links(const FaultOrder& order, const FaultScene& scene,

@@ -90,7 +90,7 @@ std::string class_chapter(const Grade& grade, std::size_t number) {
     // What holds for all of them was said above.
     if (item.standing != ItemStanding::lost || !grade.refusal.empty()) continue;
     text += fmt::format(
-        "<details><summary><span class='bad'>{}: {} lost.</span> {}</summary><pre>{}"
+        "<details><summary><span class='bad'>{}: invalid, {} lost.</span> {}</summary><pre>{}"
         "</pre></details>\n",
         escape_markup(item.title), counted(static_cast<std::uint64_t>(item.most), "point"),
         markup_with_code(capital(item.reason)), markup_with_code(explanation_of(item)));

@@ -127,7 +127,7 @@ std::string summary_of(const Grade& grade) {
     text += fmt::format(", graded on {}% of the seeds", share);
   }
   if (lost > 0) {
-    text += fmt::format(", {} lost", counted(static_cast<std::uint64_t>(lost), "item"));
+    text += fmt::format(", {} invalid", counted(static_cast<std::uint64_t>(lost), "item"));
   }
   const std::size_t doubts = for_staff_of(grade).size();
   if (doubts > 0) text += fmt::format(", {} for staff", counted(doubts, "note"));

@@ -7,6 +7,7 @@
 
 #include "checkers/history/shown_text.hpp"
 #include "checkers/transactions/transaction_checker.hpp"
+#include "harness/plan/spellings.hpp"
 #include "reports/crash_story.hpp"
 #include "reports/fault_activity.hpp"
 #include "reports/hours.hpp"
@@ -261,7 +262,7 @@ std::string experiment_words(const RunRecord& record) {
   std::string text = fmt::format("{}, workload {}, {}, {}, {} on {}", plan.target, plan.workload,
                                  counted(static_cast<std::uint64_t>(plan.nodes), "node"),
                                  counted(static_cast<std::uint64_t>(plan.clients), "client"),
-                                 seconds(Time(plan.duration)), plan.backend);
+                                 seconds(Time(plan.duration)), shown_backend(plan.backend));
   if (plan.seed) text += fmt::format(", seed {}", *plan.seed);
   if (!plan.bugs.empty()) text += ", planted: " + listed(plan.bugs);
   if (!record.varied_options.empty()) text += ", with " + listed(record.varied_options);

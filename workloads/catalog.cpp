@@ -236,7 +236,8 @@ std::vector<std::string> needs_of(const Entry& entry, const RunPlan& plan, const
     }
     return needs;
   }
-  if (plan.workload_options.text("promise", "") == "linearizable")
+  const Options& options = plan.workload_options;
+  if (options.text("consistency", options.text("promise", "")) == "linearizable")
     needs.emplace_back("linearizable");
   std::erase_if(needs, [&](const std::string& promise) {
     return std::any_of(usual.checkers.begin(), usual.checkers.end(),

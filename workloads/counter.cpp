@@ -22,11 +22,11 @@ struct CounterOptions {
 };
 
 CounterOptions read_counter_options(const Options& options) {
-  expect_workload_options(options, {"most", "negative", "promise", "add_weight", "read_weight",
-                                    "quiet_ms", "final_reads"});
+  expect_workload_options(options, {"max", "most", "negative", "consistency", "promise",
+                                    "add_weight", "read_weight", "quiet_ms", "final_reads"});
   const Deltas usual;
   return {read_weights(options, {{"add", 2}, {"read", 1}}),
-          {options.integer("most", usual.most, 1, 1'000'000'000),
+          {options.integer(options.has("max") ? "max" : "most", usual.most, 1, 1'000'000'000),
            options.boolean("negative", usual.negative)},
           read_promise(options, Promise::eventual),
           read_quiet(options),

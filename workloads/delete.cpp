@@ -14,7 +14,7 @@ namespace {
 
 DeleteLoadOptions read_delete_load(const Options& options) {
   expect_workload_options(options, {"keys", "write_weight", "read_weight", "delete_weight",
-                                    "promise", "quiet_ms", "final_reads"});
+                                    "consistency", "promise", "quiet_ms", "final_reads"});
   DeleteLoadOptions load;
   load.keys = static_cast<int>(options.integer("keys", load.keys, 1, 1'000));
   load.write_weight = read_weight(options, "write", load.write_weight);

@@ -48,11 +48,12 @@ const std::string& draw_kind(const std::vector<KindWeight>& kinds, Random& rando
 }
 
 Promise read_promise(const Options& options, Promise fallback) {
-  const std::string word = options.text("promise", "");
+  const char* const key = options.has("consistency") ? "consistency" : "promise";
+  const std::string word = options.text(key, "");
   if (word.empty()) return fallback;
   if (word == "eventual") return Promise::eventual;
   if (word == "linearizable") return Promise::linearizable;
-  throw options.error("promise", fmt::format("unknown consistency model `{}`", word),
+  throw options.error(key, fmt::format("unknown consistency model `{}`", word),
                       "write eventual or linearizable");
 }
 

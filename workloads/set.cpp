@@ -24,8 +24,8 @@ struct SetOptions {
 };
 
 SetOptions read_set_options(const Options& options) {
-  expect_workload_options(
-      options, {"bodies", "promise", "add_weight", "read_weight", "quiet_ms", "final_reads"});
+  expect_workload_options(options, {"bodies", "consistency", "promise", "add_weight", "read_weight",
+                                    "quiet_ms", "final_reads"});
   SetOptions set;
   const std::string bodies = options.text("bodies", "g-set");
   if (bodies != "g-set" && bodies != "broadcast") {

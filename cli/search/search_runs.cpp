@@ -52,7 +52,8 @@ std::pair<Tally, double> run_with_progress(Runner& runner, Strategy& strategy,
                flags.budget ? "" : fmt::format(" of {}", tally.rules.max_runs), tally.invalid,
                tally.unknown - tally.unknown_variants, rate,
                flags.budget ? fmt::format("{:.0f} s of {}", now, *flags.budget)
-                            : fmt::format("{:.0f} s left", left),
+               : flags.until_anomaly && !flags.seeds ? fmt::format("{:.0f} s so far", now)
+                                                     : fmt::format("{:.0f} s left", left),
                is_live ? "" : "\n");
   };
   const unsigned threads =

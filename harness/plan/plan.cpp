@@ -10,6 +10,7 @@
 #include "harness/formats.hpp"
 #include "harness/plan/plan_fields.hpp"
 #include "harness/plan/plan_tables.hpp"
+#include "harness/plan/spellings.hpp"
 #include "harness/plan/toml_reader.hpp"
 #include "harness/store.hpp"
 
@@ -259,6 +260,9 @@ RunPlan read_plan(const TomlTable& root, const std::string& file, TargetComes ta
   std::vector<std::string> tables = {"run",     "target", "client", "workload",
                                      "nemesis", "check",  "expect"};
   tables.insert(tables.end(), backend_names().begin(), backend_names().end());
+  for (const std::string& backend : backend_names()) {
+    if (shown_backend(backend) != backend) tables.push_back(shown_backend(backend));
+  }
   root.expect_only_tables(tables);
   root.options.expect_only(tables);  // a plain value of such a name is refused by table()
   RunPlan plan;
@@ -277,9 +281,12 @@ RunPlan read_plan(const TomlTable& root, const std::string& file, TargetComes ta
   plan.client_options = root.table("client").plain();
   read_workload(root.table("workload"), plan);
   for (const std::string& backend : backend_names()) {
-    if (root.tables.contains(backend) || root.options.has(backend) ||
-        root.lists.contains(backend)) {
-      plan.backend_options.emplace(backend, root.table(backend).plain());
+    for (const std::string& name : {backend, shown_backend(backend)}) {
+      if (!root.tables.contains(name) && !root.options.has(name) && !root.lists.contains(name)) {
+        continue;
+      }
+      const Options& options = root.table(name).plain();
+      plan.backend_options.try_emplace(backend, options).first->second.take(options);
     }
   }
   read_nemesis(root.table("nemesis"), plan);

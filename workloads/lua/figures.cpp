@@ -22,7 +22,8 @@ FigureLimit read_limit(const std::string& figure, const std::string& kind, const
     throw std::invalid_argument(fmt::format("limit `{}` of `{}` is not a number", kind, figure));
   }
   limit.bound = as_number(bound);
-  if (kind == "most" || kind == "least") return limit;
+  if (kind == "max" || kind == "min") limit.kind = kind == "max" ? "most" : "least";
+  if (limit.kind == "most" || limit.kind == "least") return limit;
   const char* const end = kind.data() + kind.size();
   const bool is_percentile = kind.starts_with('p');
   const auto [rest, error] = std::from_chars(kind.data() + 1, end, limit.percentile);
@@ -30,9 +31,9 @@ FigureLimit read_limit(const std::string& figure, const std::string& kind, const
       limit.percentile <= 100) {
     return limit;
   }
-  throw std::invalid_argument(fmt::format(
-      "`{}` is not a valid limit for `{}`: write most, least, or a percentile such as p99", kind,
-      figure));
+  throw std::invalid_argument(
+      fmt::format("`{}` is not a valid limit for `{}`: write max, min, or a percentile such as p99",
+                  kind, figure));
 }
 
 // The smallest sample that is not below `percent` of them.

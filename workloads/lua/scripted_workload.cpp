@@ -108,9 +108,9 @@ Workload make_scripted_workload(const AboutScript& about, const WorkloadSettings
     workload.checkers.push_back(std::make_unique<ScriptedJudge>(about.file, about.limits));
     workload.checkers.push_back(std::move(activity));
   } else {
-    workload.checkers.push_back(with_gap(
-        std::move(activity),
-        "no response was checked, because " + about.file.name + " has no function `judge(run)`"));
+    workload.checkers.push_back(
+        with_gap(std::move(activity), "no response was checked, because " + about.file.name +
+                                          " has no function `check_history(run)`"));
   }
   workload.checkers.push_back(std::make_unique<LoadChecker>(clients));
   return workload;

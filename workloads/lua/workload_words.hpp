@@ -7,19 +7,19 @@ inline constexpr const char* workload_words = R"lua(
 local seed = math.randomseed
 local accusations, doubts, figures, faults = {}, {}, {}, {}
 
-function accuse(name, words, ...)
+function report_violation(name, words, ...)
   local numbers, are_operations = {}, select("#", ...) > 0
   for place, operation in ipairs({...}) do
     numbers[place] = type(operation) == "table" and math.type(operation.number) and operation.number
     are_operations = are_operations and numbers[place]
   end
   if type(name) ~= "string" or type(words) ~= "string" or not are_operations then
-    error('write accuse("its name", "what is wrong", operation, ...): the operations show it', 2)
+    error('write report_violation("name", "what is wrong", operation, ...)', 2)
   end
   accusations[#accusations + 1] = {name = name, words = words, operations = numbers}
 end
 
-function doubt(words)
+function report_unknown(words)
   doubts[#doubts + 1] = tostring(words)
 end
 
@@ -45,7 +45,7 @@ function sample(name, value)
 end
 
 -- The first fault that struck the node, or a link of it, between the two times; nil: none did.
-function struck(node, from, to)
+function find_fault(node, from, to)
   for _, fault in ipairs(faults) do
     if fault.started <= (to or from) and (not fault.ended or fault.ended >= from) then
       for _, one in ipairs(fault.nodes) do
@@ -69,7 +69,7 @@ function only_down(from, to)
 end
 
 function faultrig_about()
-  return {asks = type(request) == "function", judges = type(judge) == "function",
+  return {asks = type(request) == "function", judges = type(judge or check_history) == "function",
           ends = type(final) == "function", reads = reads, limits = limits, quiet = quiet}
 end
 
@@ -95,9 +95,12 @@ function faultrig_final(client)
   return {expect_request(asked)}
 end
 
+accuse, doubt, struck = report_violation, report_unknown, find_fault  -- their old names
+
 function faultrig_judge(run)
   faults = run.faults
-  judge(run)
+  local check = judge or check_history
+  check(run)
   return {accusations = accusations, doubts = doubts, figures = figures}
 end
 )lua";
