@@ -33,7 +33,7 @@ TEST_F(Branches, the_moment_that_decided_a_run_stands_in_its_story_and_on_its_pa
   EXPECT_TRUE(tells(result.output, words)) << result.output;
   EXPECT_TRUE(tells(file("runs/latest/story.txt"), words));
   EXPECT_TRUE(tells(file("runs/latest/report.html"), words));
-  EXPECT_TRUE(tells(file("runs/latest/report.html"), "What decided it"));
+  EXPECT_TRUE(tells(file("runs/latest/report.html"), "What triggered it"));
   // Asked again, it does not stand there twice.
   EXPECT_EQ(call({"branch", "runs/latest"}).exit_code, 1);
   const std::string story = file("runs/latest/story.txt");
@@ -58,10 +58,10 @@ TEST_F(Branches, a_future_that_ends_otherwise_is_kept_and_repeats) {
 TEST_F(Branches, what_cannot_be_asked_is_refused_with_what_can) {
   ASSERT_EQ(call({"run", "raft_kv", "--backend", "sim", "--seed", "1"}).exit_code, 0);
   const std::vector<std::pair<std::vector<std::string>, std::string>> wrong = {
-      {{}, "nothing decided it"},
-      {{"--at", "99s"}, "outside the time in which clients asked"},
-      {{"--at", "soon"}, "no duration"},
-      {{"--without", "99"}, "no fault of that number"},
+      {{}, "no failure to locate"},
+      {{"--at", "99s"}, "outside the period in which clients sent requests"},
+      {{"--at", "soon"}, "not a valid duration"},
+      {{"--without", "99"}, "no fault with that number"},
       {{"--with", "plague"}, "unknown fault `plague`"}};
   for (const auto& [flags, words] : wrong) {
     std::vector<std::string> command = {"branch", "runs/latest"};

@@ -86,7 +86,7 @@ TEST_F(CheckImports, a_counter_may_lag_until_its_final_reads) {
             ":workload :g-counter",
             {"0\t:invoke\t:add\t4", "0\t:ok\t:add\t4", "1\t:invoke\t:read\tnil", "1\t:ok\t:read\t0",
              "1\t:invoke\t:read\tnil", fmt::format("1\t:ok\t:read\t{}", last)}));
-    EXPECT_TRUE(gives({"test"}, last == 4 ? 0 : 1, "--promise eventual"));
+    EXPECT_TRUE(gives({"test"}, last == 4 ? 0 : 1, "--consistency eventual"));
   }
 }
 
@@ -198,7 +198,7 @@ TEST_F(CheckImports, reads_the_requests_and_watches_of_an_etcd_report) {
   put("report/client-3/watch.json", R"({"Request":{"Key":"/","Revision":1,"WithPrefix":true},)"
                                     R"("Responses":[{"IsProgressNotify":true,"Revision":2}]})");
   EXPECT_TRUE(gives({"report"}, 1, "missing watch event"));
-  EXPECT_TRUE(text_gives(create(2, "a") + create(4, "b"), 2, "lacks some revisions"));
+  EXPECT_TRUE(text_gives(create(2, "a") + create(4, "b"), 2, "is missing some revisions"));
 }
 
 TEST_F(CheckImports, reads_the_events_of_porcupine) {
@@ -264,7 +264,7 @@ TEST_F(CheckImports, reads_tables_as_spreadsheets_save_them) {
       times(',', {"1/2/2024", "1/2/2024", "2/1/2024", "2/1/2024"}, 254, "day or the month"));
   EXPECT_TRUE(
       times(',', {"30 Apr 2024", "30-Apr-24 23:00", "May 1, 2024 1:00 AM", "1 May 2024 2:00"}, 1));
-  EXPECT_TRUE(times(',', {"May 1", "May 2", "May 3", "May 4"}, 254, "cannot be read as a time"));
+  EXPECT_TRUE(times(',', {"May 1", "May 2", "May 3", "May 4"}, 254, "is not a valid time"));
 }
 
 }  // namespace

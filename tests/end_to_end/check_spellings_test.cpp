@@ -139,7 +139,7 @@ INSTANTIATE_TEST_SUITE_P(
               {},
               R"({"client":1,"op":"write","value":1,"start":"half past","end":5})",
               254,
-              "`half past` cannot be read as a time"},
+              "`half past` is not a valid time"},
         Paste{
             "times of Go",
             {},
@@ -153,7 +153,7 @@ INSTANTIATE_TEST_SUITE_P(
     Gaps, Pastes,
     testing::Values(
         Paste{"none", {}, lines_with(""), 1},
-        Paste{"dots", {}, lines_with("..."), 2, "left out in line 3"},
+        Paste{"dots", {}, lines_with("..."), 2, "omitted on line 3"},
         Paste{"dots in brackets", {}, lines_with("[...]"), 2, "left out"},
         Paste{"one character", {}, lines_with("…"), 2, "left out"},
         Paste{"a word", {}, lines_with("(snip)"), 2, "left out"},
@@ -212,7 +212,7 @@ INSTANTIATE_TEST_SUITE_P(
               "1\t:ok\t:read\t1\n",
               1,
               "",
-              "says little"},
+              "weak evidence"},
         Paste{"rows with names",
               {},
               "alice |--write 1--|\nbob                 |--read 2--|\n",

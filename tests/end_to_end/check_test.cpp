@@ -114,8 +114,8 @@ TEST_F(Check, a_limit_in_seconds_ends_reading_that_would_never_end) {
   const std::string check = "$FAULTRIG check --check-limit 1s --junit all.xml ";
   const Result alone = shell("mkfifo silent; " + check + "- <> silent");
   EXPECT_EQ(alone.exit_code, 2) << alone.output;
-  EXPECT_TRUE(says(alone, "unknown (the time was up while it was read")) << alone.output;
-  EXPECT_NE(read_file(scratch.path() / "all.xml").find("the time was up"), std::string::npos);
+  EXPECT_TRUE(says(alone, "unknown (reading the history timed out")) << alone.output;
+  EXPECT_NE(read_file(scratch.path() / "all.xml").find("timed out"), std::string::npos);
 }
 
 constexpr const char* one_write =

@@ -56,7 +56,7 @@ TEST_F(CommandLine, a_limit_in_seconds_ends_a_check_that_would_take_years) {
   scratch.write("hard.edn", history);
   const Result result = call({"check", "hard.edn", "--model", "counter", "--check-limit", "1s"});
   EXPECT_EQ(result.exit_code, 2) << result.output;
-  EXPECT_TRUE(says(result, "the time was up")) << result.output;
+  EXPECT_TRUE(says(result, "timed out")) << result.output;
 }
 
 TEST_F(CommandLine, a_queue_may_hand_out_a_value_again_where_that_is_promised) {
@@ -83,7 +83,8 @@ TEST_F(CommandLine, usage_errors_exit_254_and_name_the_nearest_word) {
   EXPECT_TRUE(says(flag, "unknown flag `--node`; did you mean `--nodes`?")) << flag.output;
   const Result two = call({"run", "raft_kv", "causal_kv"});
   EXPECT_EQ(two.exit_code, 254);
-  EXPECT_TRUE(says(two, "one word too many: `causal_kv`; see `faultrig run --help`")) << two.output;
+  EXPECT_TRUE(says(two, "unexpected argument `causal_kv`; see `faultrig run --help`"))
+      << two.output;
   const Result target = call({"run", "raft_kb"});
   EXPECT_EQ(target.exit_code, 254);
   EXPECT_TRUE(says(target, "did you mean `raft_kv`?")) << target.output;
@@ -93,7 +94,7 @@ TEST_F(CommandLine, usage_errors_exit_254_and_name_the_nearest_word) {
   EXPECT_EQ(call({"run", "raft_kv", "--name", "a/b"}).exit_code, 254);
   const Result workload = call({"run", "causal_kv", "--workload", "queue", "--backend", "sim"});
   EXPECT_EQ(workload.exit_code, 254);
-  EXPECT_TRUE(says(workload, "does not serve workload `queue`")) << workload.output;
+  EXPECT_TRUE(says(workload, "does not support workload `queue`")) << workload.output;
   const Result backend = call({"run", "raft_kv", "--backend", "dokcer"});
   EXPECT_EQ(backend.exit_code, 254);
   EXPECT_TRUE(says(backend, "did you mean `docker`?")) << backend.output;
@@ -101,7 +102,7 @@ TEST_F(CommandLine, usage_errors_exit_254_and_name_the_nearest_word) {
   const Result disk = call({"run", "raft_kv", "--nodes", "1", "--backend", "ssh", "--hosts", hosts,
                             "--faults", "partition,disk"});
   EXPECT_EQ(disk.exit_code, 254);
-  EXPECT_TRUE(says(disk, "fault `disk` cannot be done on backend `ssh`")) << disk.output;
+  EXPECT_TRUE(says(disk, "fault `disk` cannot be injected on backend `ssh`")) << disk.output;
   const Result fault = call({"run", "raft_kv", "--faults", "partiton"});
   EXPECT_EQ(fault.exit_code, 254);
   EXPECT_TRUE(says(fault, "did you mean `partition`?")) << fault.output;
@@ -137,7 +138,7 @@ TEST_F(CommandLine, a_wrong_word_in_the_table_of_a_backend_is_refused_whichever_
 
 TEST_F(CommandLine, workloads_are_listed_with_what_they_need_on_a_narrow_terminal) {
   const Result result = call({"list", "workloads"});
-  EXPECT_TRUE(says(result, "needs: a deletion covers what its client wrote before"));
+  EXPECT_TRUE(says(result, "needs: a deletion removes what its client wrote before"));
   EXPECT_TRUE(says(result, "faults: kill, pause, clock"));
   std::istringstream lines(result.output);
   for (std::string line; std::getline(lines, line);) EXPECT_LE(line.size(), 80u) << line;
@@ -178,7 +179,7 @@ TEST_F(CommandLine, check_holds_histories_against_single_properties) {
   const Result lost = call({"check", "--checker", "total-queue", "queue.jsonl"});
   EXPECT_EQ(lost.exit_code, 1);
   EXPECT_TRUE(says(lost, "queue.jsonl: invalid (4 operations, value by value)")) << lost.output;
-  EXPECT_TRUE(says(lost, "lost: 2 was acknowledged and never came out")) << lost.output;
+  EXPECT_TRUE(says(lost, "lost: 2 was acknowledged and never dequeued")) << lost.output;
   EXPECT_EQ(call({"check", "--checker", "unique-ids", "queue.jsonl"}).exit_code, 2);
   for (const auto& checker : {"set-full", "counter", "monotonic", "long-fork"}) {
     EXPECT_EQ(call({"check", "--checker", checker, "queue.jsonl"}).exit_code, 2) << checker;
@@ -227,7 +228,7 @@ TEST_F(CommandLine, check_holds_a_history_against_weaker_promises) {
   scratch.write("stale.txt", stale_read_drawing);
   const Result ladder = call({"check", "stale.txt", "--ladder", "--quiet"});
   EXPECT_EQ(ladder.exit_code, 1) << "linearizable is what was asked for";
-  EXPECT_TRUE(says(ladder, "the strongest that holds: sequential")) << ladder.output;
+  EXPECT_TRUE(says(ladder, "strongest model that holds: sequential")) << ladder.output;
   EXPECT_EQ(call({"check", "stale.txt", "--consistency", "causal-memory"}).exit_code, 0);
   scratch.write("own.txt",
                 "check linearizable model=register initial=0\n"
@@ -265,7 +266,7 @@ TEST_F(CommandLine, doctor_prints_a_line_for_every_probe) {
 TEST_F(CommandLine, without_a_command_the_help_is_shown) {
   const Result result = call({});
   EXPECT_EQ(result.exit_code, 254);
-  EXPECT_TRUE(says(result, "Deploy a target")) << result.output;
+  EXPECT_TRUE(says(result, "Start a cluster")) << result.output;
 }
 
 TEST_F(CommandLine, help_has_an_example_of_each_command_and_no_long_lines) {

@@ -17,7 +17,7 @@ TEST(LongRun, drops_what_it_has_judged_and_can_be_judged_again) {
                                   "none", "--rate", "100", "--duration", "6s", "--keep-last", "1s"},
                                  scratch.path());
   ASSERT_EQ(result.exit_code, 0) << result.output;
-  EXPECT_NE(result.output.find("earlier operations judged and dropped"), std::string::npos);
+  EXPECT_NE(result.output.find("earlier operations checked and discarded"), std::string::npos);
   const std::filesystem::path run = scratch.path() / "runs/latest";
   const Value record = parse_json(read_file(run / "run.json"));
   const std::int64_t dropped = record.find("dropped")->integer_or("operations", 0);

@@ -59,8 +59,8 @@ TEST_F(Maelstrom, messages_are_counted_as_authors_do) {
   ProgramRun run("flood.py", {"-w", "broadcast", "--nodes", "25", "--rate", "20"});
   const Result result = run.wait();
   ASSERT_EQ(result.exit_code, 0) << result.output;
-  expect_said(result, "an operation between servers");
-  expect_said(result, "until all see what was added: median");
+  expect_said(result, "per operation between servers");
+  expect_said(result, "until an addition is visible everywhere: median");
   const Value judged = run.verdict();
   const std::int64_t broadcasts = judged.find("operations")->find("broadcast")->integer_or("ok", 0);
   EXPECT_GT(broadcasts, 10);
@@ -131,7 +131,7 @@ TEST_F(Maelstrom, programs_that_do_not_start_are_told_why) {
   const std::vector<WrongProgram> programs = {
       {"echo hello; cat", "`hello`"},
       {"echo no module >&2; exit 3", "it ended with exit code 3"},
-      {"sleep 1000", "the program has said nothing for 5 s"},
+      {"sleep 1000", "the program has printed nothing for 5 s"},
       {"read line; echo '{\"src\":\"n1\",\"dest\":\"faultrig\",\"body\":{\"type\":\"init_ok\","
        "\"in_reply_to\":7}}'; cat",
        "its in_reply_to is not the msg_id of `init`"},

@@ -60,7 +60,7 @@ TEST(NodeLogs, TraceLinesThatAreNoObjectsAreShownAsTheyAreAndNamed) {
   EXPECT_EQ(logs.lines[0].text, "null");
   EXPECT_EQ(logs.lines[4].text, "[{\"event\":1}]");
   EXPECT_EQ(strange_trace_lines(folder.path, "n1"),
-            "6 lines of n1's trace are no JSON objects and were passed over, the first: null");
+            "6 lines of n1's trace are not JSON objects and were skipped, starting with: null");
   folder.write("nodes/n1/trace.jsonl", "{\"event\":\"a\"}\n{\"eve");
   EXPECT_EQ(strange_trace_lines(folder.path, "n1"), "") << "torn by a kill";
   EXPECT_EQ(strange_trace_lines(folder.path, "n2"), "");

@@ -330,7 +330,7 @@ TEST_F(OwnManifest, a_run_in_which_no_answer_is_judged_says_so) {
   };
   const Lines told = warnings(head + "[\"convergent\"]\n");
   ASSERT_EQ(told.size(), 1u);
-  EXPECT_TRUE(told.front().starts_with("no answer was judged: ")) << told.front();
+  EXPECT_TRUE(told.front().starts_with("no response was checked: ")) << told.front();
   EXPECT_EQ(warnings(head + "[\"causal-convergence\"]\n"), Lines{});
   EXPECT_EQ(warnings(head + "[\"linearizable\"]\n"), Lines{});
 }

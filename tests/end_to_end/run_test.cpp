@@ -192,7 +192,7 @@ TEST_F(Run, a_plan_of_a_planted_bug_finds_it) {
   const Result result = call({"run", "--plan", "raft_kv/raft-no-fsync"});
   EXPECT_EQ(result.exit_code, 1) << result.output;
   EXPECT_TRUE(says(result, "planted: raft-no-fsync") ||
-              says(result, "Planted on purpose in this run: raft-no-fsync"))
+              says(result, "Bugs planted in this run: raft-no-fsync"))
       << result.output;
 }
 

@@ -22,7 +22,7 @@ TEST_F(Searched, a_find_is_told_and_replayed) {
   const Result found = call({"run", "raft_kv", "--backend", "sim", "--bug", "raft-double-vote",
                              "--search", "--until-anomaly"});
   EXPECT_EQ(found.exit_code, 1) << found.output;
-  EXPECT_TRUE(has_words(found, "the first that failed")) << found.output;
+  EXPECT_TRUE(has_words(found, "first failure")) << found.output;
   EXPECT_TRUE(has_words(found, "again")) << found.output;
   EXPECT_EQ(call({"replay", "runs/latest"}).exit_code, 1);
   const std::string history = read_file(scratch.path() / "runs/latest/history.jsonl");

@@ -93,7 +93,7 @@ TEST_F(Simulated, the_ladder_tells_of_all_and_of_each_object) {
   const Result run = call({"run", "raft_kv", "--backend", "sim", "--seed", "1", "--faults",
                            "partition", "--set", "workload.cas_weight=0", "--ladder"});
   EXPECT_EQ(run.exit_code, 0) << run.output;
-  EXPECT_TRUE(said(run, "the strongest that holds: linearizable")) << run.output;
+  EXPECT_TRUE(said(run, "strongest model that holds: linearizable")) << run.output;
   EXPECT_TRUE(said(run, "by themselves: linearizable")) << run.output;
 }
 
@@ -156,9 +156,9 @@ TEST_F(Simulated, words_that_do_not_exist_name_the_nearest) {
   refused({"run", "raft_kv", "--backend", "sim", "--faults", "swarn"}, "did you mean `swarm`?");
   refused({"run", "raft_kv", "--backend", "sim", "--capture"}, "no packets to capture");
   refused({"run", "raft_kv", "--seeds", "1..5"}, "--backend sim");
-  refused({"run", "raft_kv", "--backend", "sim", "--seeds", "5..1"}, "the lowest first");
-  refused({"replay", "nowhere"}, "is no run folder");
-  refused({"shrink", "nowhere"}, "is no run folder");
+  refused({"run", "raft_kv", "--backend", "sim", "--seeds", "5..1"}, "the lower seed first");
+  refused({"replay", "nowhere"}, "is not a run folder");
+  refused({"shrink", "nowhere"}, "is not a run folder");
 }
 
 // Its history has lines that no client wrote: what the clocks showed.
@@ -208,7 +208,7 @@ TEST_F(OldRun, that_takes_another_course_here_names_the_release_that_can_repeat_
   const Result replayed = call({"replay", "runs/latest"});
   EXPECT_EQ(replayed.exit_code, 2) << replayed.output;
   EXPECT_TRUE(said(replayed, "only faultrig 0.0.9 can repeat this run")) << replayed.output;
-  EXPECT_FALSE(said(replayed, "another run")) << replayed.output;
+  EXPECT_FALSE(said(replayed, "the replay differs")) << replayed.output;
 
   // It failed there and does not here.
   write_file(scratch.path() / "runs/latest/verdict.json", R"({"validity":"invalid"})");
@@ -239,7 +239,7 @@ TEST_F(Simulated, shrinking_ends_at_the_first_interruption) {
 
   const Result late = call({"shrink", "runs/latest", "--budget", "1ms"});
   EXPECT_EQ(late.exit_code, 2) << late.output;
-  EXPECT_TRUE(said(late, "the budget ended before the run had failed")) << late.output;
+  EXPECT_TRUE(said(late, "the budget ran out before the failure was reproduced")) << late.output;
 }
 
 }  // namespace

@@ -173,7 +173,7 @@ TEST(JudgeFaults, what_was_not_measured_is_not_claimed) {
   EXPECT_EQ(gaps([](RunRecord& r) { r.environment_error = "disk full"; }),
             (std::vector<std::string>{
                 "environment error: disk full",
-                "recovery was not measured: the machine refused something before that"}));
+                "recovery was not measured: an environment error ended the run before that"}));
   EXPECT_EQ(gaps([](RunRecord& r) {
               for (NodeRecord& node : r.nodes) node.down_at_end = "exit 1";
             }).front(),

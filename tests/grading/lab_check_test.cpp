@@ -73,7 +73,8 @@ TEST_F(LabCheck, tries_right_solutions_with_all_seeds) {
   const Result result = check({"--seeds", "1..5"});
   EXPECT_EQ(result.exit_code, 0) << result.output;
   EXPECT_NE(result.output.find("works: no failure in 5 seeds"), std::string::npos) << result.output;
-  EXPECT_NE(result.output.find("fair to its 2 solutions"), std::string::npos) << result.output;
+  EXPECT_NE(result.output.find("grades its 2 solutions as expected"), std::string::npos)
+      << result.output;
 }
 
 TEST_F(LabCheck, is_done_with_a_wrong_solution_that_has_lost_an_item) {
@@ -147,7 +148,7 @@ TEST_F(LabCheck, calls_no_lab_fair_when_the_time_was_up) {
   EXPECT_EQ(result.exit_code, 2) << result.output;
   EXPECT_NE(result.output.find("item `works` was judged with 1 of 500 seeds"), std::string::npos)
       << result.output;
-  EXPECT_EQ(result.output.find("fair to"), std::string::npos) << result.output;
+  EXPECT_EQ(result.output.find("as expected"), std::string::npos) << result.output;
 }
 
 }  // namespace

@@ -102,7 +102,7 @@ TEST_F(MitLabs, take_a_tree_of_2025_and_check_what_its_clerk_promises) {
   expect_grade("mit-raft", "b-agree", {"10 of 10 points"});
   expect_grade("mit-kv", "unreliable", {"20 of 20 points"}, "1..2");
   replace("kvraft1/kvraft.go", "return \"ErrMaybe\"", "return \"ErrVersion\"");
-  expect_grade("mit-kv", "unreliable", {"0 of 20 points, 1 item lost", "INVALID"}, "1..8");
+  expect_grade("mit-kv", "unreliable", {"0 of 20 points, 1 item invalid", "INVALID"}, "1..8");
 }
 
 TEST_F(MitLabs, name_the_line_that_does_not_build) {

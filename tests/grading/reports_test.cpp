@@ -62,10 +62,10 @@ TEST(Grades, of_hidden_items_are_not_summed_up_for_students) {
   Grade grade = nasty_grade();
   grade.is_complete = true;
   const std::string all = parse_json(gradescope_json(grade)).string_or("output", "");
-  EXPECT_EQ(all, "0 of 45 points, 30 not judged, 1 item lost, 1 note for staff");
+  EXPECT_EQ(all, "0 of 45 points, 30 not graded, 1 item invalid, 1 note for staff");
   grade.items[1].visibility = "hidden";
   const std::string some = parse_json(gradescope_json(grade)).string_or("output", "");
-  EXPECT_EQ(some, "0 of 30 points, 15 not judged, 1 item lost, without the hidden items");
+  EXPECT_EQ(some, "0 of 30 points, 15 not graded, 1 item invalid, without the hidden items");
 }
 
 TEST(Grades, of_a_class_are_text_in_every_form) {

@@ -89,7 +89,7 @@ TEST_F(ScenarioWaits, count_from_since_and_lose_the_item_if_required) {
       R"({ at_ms = 2600, wait = "rang", required_by = "it rings", since_ms = )";
   EXPECT_NE(grade(step + "1500 }").output.find("No failure in 2 seeds"), std::string::npos);
   const std::string output = grade(step + "2500 }").output;
-  EXPECT_NE(output.find("1 item lost"), std::string::npos) << output;
+  EXPECT_NE(output.find("1 item invalid"), std::string::npos) << output;
   EXPECT_NE(output.find("it rings"), std::string::npos) << output;
 }
 

@@ -92,7 +92,7 @@ TEST_F(GradedThreads, keep_their_points_live_and_lose_them_by_what_repeats) {
   std::string text = read_file(folder_.path() / "work/ids.py");
   folder_.write("work/ids.py", text.replace(text.find(" + 1"), 4, ""));
   const Result wrong = grade({}, {"--live", "--seeds", "1..1"});
-  EXPECT_NE(wrong.output.find("0 of 10 points, 1 item lost"), std::string::npos) << wrong.output;
+  EXPECT_NE(wrong.output.find("0 of 10 points, 1 item invalid"), std::string::npos) << wrong.output;
   EXPECT_NE(wrong.output.find("--item once --seed 1 --live"), std::string::npos) << wrong.output;
 }
 

@@ -50,7 +50,7 @@ points = 10
   const Result result =
       faultrig({"grade", "./lab", "work", "--gradescope", "results.json"}, folder.path());
   EXPECT_EQ(result.exit_code, 3) << result.output;
-  EXPECT_NE(result.output.find("0 of 10 points, 10 not judged"), std::string::npos)
+  EXPECT_NE(result.output.find("0 of 10 points, 10 not graded"), std::string::npos)
       << result.output;
   const fs::path file = folder.path() / "grades/work/grade.json";
   const Grade grade = read_grade_json(read_file(file), file.string());

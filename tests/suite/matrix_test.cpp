@@ -175,7 +175,7 @@ TEST(Matrix, what_cannot_be_understood_is_refused_where_it_stands) {
   EXPECT_EQ(refusal_of(head + "options = [{ noeds = 3 }]"),
             "s.toml:3:14: unknown key `matrix.options.noeds`; did you mean `nodes`?");
   EXPECT_EQ(refusal_of(head + "options = [{ nodes = 300 }]"),
-            "s.toml:3:14: `run.nodes` is 300, outside 1 to 99");
+            "s.toml:3:14: `run.nodes` is 300, but must be between 1 and 99");
   EXPECT_EQ(refusal_of(head + "expect = \"broken\"").substr(0, 11), "s.toml:3:1:");
   EXPECT_EQ(refusal_of(head + "until = 2027-03-01").substr(0, 11), "s.toml:3:1:");
   EXPECT_EQ(refusal_of(head + "seeds = \"9..1\"").substr(0, 11), "s.toml:3:1:");
@@ -184,8 +184,8 @@ TEST(Matrix, what_cannot_be_understood_is_refused_where_it_stands) {
   EXPECT_NE(refusal_of(head + "seeds = [1, 1]").find("two cells are called a/seed=1"),
             std::string::npos);
   EXPECT_NE(refusal_of(head, "nightly").find("there is no profile `nightly`"), std::string::npos);
-  EXPECT_NE(refusal_of("[matrix]\nseeds = 1").find("names no target"), std::string::npos);
-  EXPECT_NE(refusal_of("").find("names no target"), std::string::npos);
+  EXPECT_NE(refusal_of("[matrix]\nseeds = 1").find("has no targets"), std::string::npos);
+  EXPECT_NE(refusal_of("").find("has no targets"), std::string::npos);
 }
 
 TEST(Matrix, too_many_cells_are_refused_before_they_are_made) {

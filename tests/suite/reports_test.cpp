@@ -73,7 +73,7 @@ TEST(SuiteMarkdown, leaves_out_stories_before_it_grows_too_long) {
   for (const std::size_t longest : {1'000u, 20'000u, 900'000u}) {
     const std::string text = suite_markdown(results, nullptr, longest);
     EXPECT_LE(text.size(), longest);
-    EXPECT_NE(text.find("More is in suite.json"), std::string::npos);
+    EXPECT_NE(text.find("See suite.json for the rest"), std::string::npos);
     EXPECT_EQ(count_in_text(text, "<details>"), count_in_text(text, "</details>"));
   }
 }

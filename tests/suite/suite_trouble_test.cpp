@@ -281,7 +281,7 @@ TEST(SuiteTrouble, a_shard_that_was_killed_goes_on_where_it_was) {
   }  // killed here
   const auto killed = faultrig({"merge", "shard1/latest"}, folder.path());
   EXPECT_EQ(killed.exit_code, 254);
-  EXPECT_TRUE(holds(killed.output, "was killed before its end")) << killed.output;
+  EXPECT_TRUE(holds(killed.output, "was killed before it finished")) << killed.output;
   faultrig(shard("2"), folder.path());
   const auto early = faultrig({"merge", "shard2/latest"}, folder.path());
   EXPECT_EQ(early.exit_code, 1) << "an anomaly wins over a missing shard: " << early.output;

@@ -252,7 +252,8 @@ TEST(vm_run, a_machine_that_reboots_is_named_and_the_others_are_healed) {
     EXPECT_EQ(end.exit_code, 3) << end.output;
     EXPECT_TRUE(says(end, "host 10.78.0.3 (node n3)")) << end.output;
     EXPECT_TRUE(fs::exists(folder / "verdict.json"));
-    EXPECT_EQ(machines.faultrig({"check", "runs/latest"}).exit_code, 0) << "the history is whole";
+    EXPECT_EQ(machines.faultrig({"check", "runs/latest"}).exit_code, 0)
+        << "the history is complete";
     for (const int other : {0, 1}) EXPECT_EQ(machines.leftovers_on(other), "");
     machines.await_ssh(2);
     EXPECT_NE(boot(), before);

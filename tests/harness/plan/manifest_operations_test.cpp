@@ -43,7 +43,7 @@ TEST(ManifestOperations, mistakes_are_refused_with_their_line) {
       {"[[operator]]\nname = 'a'", "either"},
       {"[[operator]]\nname = 'a'\ncommand = ['x']\nrequest = { type = 'x' }", "either"},
       {"[[operator]]\nname = 'a'\nrequest = {}", "no `type`"},
-      {"[[operator]]\nname = 'a/b'\ncommand = ['x']", "not a valid name"},
+      {"[[operator]]\nname = 'a/b'\ncommand = ['x']", "not a valid action name"},
       {"[[operator]]\nname = 'a'\non = 'leader'\ncommand = ['x']", "identify the leader"},
       {"[[operator]]\nname = 'a'\ncommand = ['{nobody}']", "unknown placeholder"}};
   for (const auto& [lines, message] : cases) {

@@ -87,7 +87,7 @@ TEST(Manifest, refuses_what_makes_no_sense_around_a_program) {
   EXPECT_TRUE(complaint(head + "nodes = 0\n" + node).starts_with("target.toml:3:"));
   EXPECT_NE(complaint(head + node + "[ready]\nlog = '('").find("no regular expression"),
             std::string::npos);
-  EXPECT_NE(complaint(head + node + "[setup]\nwithin = '5'").find("no duration"),
+  EXPECT_NE(complaint(head + node + "[setup]\nwithin = '5'").find("not a valid duration"),
             std::string::npos);
   EXPECT_NE(complaint(head + node + "[ready]\nwithin = 60").find("write for example \"60s\""),
             std::string::npos);
@@ -130,16 +130,16 @@ TEST(Manifest, what_is_left_out_has_its_default) {
 
 TEST(Manifest, says_what_is_wrong_and_where) {
   const std::vector<std::pair<std::string, std::string>> cases = {
-      {"workloads = ['a']\n" + node,
-       "target.toml:1:1: `name` is missing: what the system is called"},
+      {"workloads = ['a']\n" + node, "target.toml:1:1: `name` is missing: the name of the system"},
       {"name = 'x'\n" + node,
-       "target.toml:1:1: `workloads` is missing: what clients can do with the system; for example "
+       "target.toml:1:1: `workloads` is missing: the workloads that the system supports; for "
+       "example "
        "workloads = [\"register\"]"},
       {head + "[node]\nport = 1",
        "target.toml:3:1: `node.command` is missing: the program of one node, and its arguments; "
        "for example command = [\"{bin}/my_server\", \"--listen\", \"{address}:{port}\"]"},
       {head + "[node]\ncommand = ['x']\nport = 65536",
-       "target.toml:5:1: `node.port` is 65536, outside 1 to 65535"},
+       "target.toml:5:1: `node.port` is 65536, but must be between 1 and 65535"},
       {head + "[node]\ncommand = ['x', '{adress}']",
        "target.toml:4:1: unknown placeholder {adress}; did you mean {address}?"},
       {head + "[node]\ncommand = ['x', '{']",
@@ -163,7 +163,7 @@ TEST(Manifest, says_what_is_wrong_and_where) {
       {head + node + "[options]\nnode = 3",
        "target.toml:6:1: `options.node` would hide the placeholder {node}; choose another name"},
       {head + node + "[ready]\nhttp = 'x'",
-       "target.toml:6:1: unknown key `ready.http`; known: tcp, command, log, within"},
+       "target.toml:6:1: unknown key `ready.http`; expected one of: tcp, command, log, within"},
   };
   for (const auto& [toml, message] : cases) EXPECT_EQ(complaint(toml), message) << toml;
 }
@@ -199,7 +199,8 @@ TEST(Manifest, tells_of_placeholders_that_stay_text) {
                       "target.toml"));
   };
   EXPECT_EQ(note("{peers:ADDRESS}"),
-            "`options.servers` has {peers}, which stays text: write it into the command itself");
+            "`options.servers` contains {peers}, but placeholders in options are not expanded; put "
+            "it in the command itself");
   EXPECT_EQ(note("{packages}/bin {peer} {node"), "");
 }
 

@@ -61,11 +61,12 @@ TEST(PlanFields, read_what_they_wrote) {
 }
 
 TEST(PlanFields, refuse_what_lies_outside_by_the_name_of_the_flag) {
-  EXPECT_EQ(refusal("--nodes", "100"), "--nodes is 100, outside 1 to 99");
-  EXPECT_EQ(refusal("--nodes", "5x"), "--nodes `5x` is no whole number");
+  EXPECT_EQ(refusal("--nodes", "100"), "--nodes is 100, but must be between 1 and 99");
+  EXPECT_EQ(refusal("--nodes", "5x"), "--nodes `5x` is not an integer");
   EXPECT_EQ(refusal("--nodes", "99999999999999999999"),
-            "--nodes `99999999999999999999` is no whole number");
-  EXPECT_EQ(refusal("--duration", "5"), "--duration `5` is no duration between 1 ms and a day");
+            "--nodes `99999999999999999999` is not an integer");
+  EXPECT_EQ(refusal("--duration", "5"),
+            "--duration `5` is not a valid duration between 1 ms and one day");
   EXPECT_EQ(refusal("--duration", "1.5s"), "");
 }
 

@@ -163,12 +163,12 @@ TEST(Options, refuse_with_place_and_nearest_word) {
   options.set("zz", 1, 4, 2);
   options.set("key", 1, 9, 3);
   EXPECT_EQ(message_of([&] { options.integer("zz", 0, 2, 5); }),
-            "plan.toml:4:2: `workload.zz` is 1, outside 2 to 5");
+            "plan.toml:4:2: `workload.zz` is 1, but must be between 2 and 5");
   EXPECT_EQ(message_of([&] { options.text("zz", ""); }),
             "plan.toml:4:2: `workload.zz` must be a string, not 1 (integer)");
   // The first in the file, not in the alphabet.
   EXPECT_EQ(message_of([&] { options.expect_only({"keys"}); }),
-            "plan.toml:4:2: unknown key `workload.zz`; known: keys");
+            "plan.toml:4:2: unknown key `workload.zz`; expected one of: keys");
   EXPECT_EQ(message_of([&] {
               options.expect_only({"keys", "zz"});
             }),

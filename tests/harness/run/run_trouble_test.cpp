@@ -28,7 +28,7 @@ TEST(Run, a_death_that_no_fault_caused_is_recorded) {
   EXPECT_TRUE(record.nodes[1].deaths[0].starts_with("exit 1 at 0.")) << record.nodes[1].deaths[0];
   EXPECT_TRUE(record.nodes[0].deaths.empty());
   ASSERT_FALSE(record.warnings.empty());
-  EXPECT_EQ(record.warnings[0], "node n2 does not run after healing: exit 1");
+  EXPECT_EQ(record.warnings[0], "node n2 is not running after the faults were healed: exit 1");
   EXPECT_EQ(record.nodes[0].down_at_end, "");
   EXPECT_EQ(record.nodes[1].down_at_end, "exit 1");
   EXPECT_TRUE(record.environment_error.empty());
