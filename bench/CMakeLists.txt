@@ -12,6 +12,7 @@ target_link_libraries(bench_search PRIVATE faultrig_allocator ${lua_library})
 if(FAULTRIG_LUA)
   target_compile_definitions(bench_search PRIVATE FAULTRIG_HAS_LUA)
 endif()
+target_compile_definitions(bench_linearizability PRIVATE SOURCE_FOLDER="${PROJECT_SOURCE_DIR}")
 target_compile_definitions(bench_collections PRIVATE SOURCE_FOLDER="${PROJECT_SOURCE_DIR}")
 # Engines and hosts to measure against are those of the tests.
 target_link_libraries(bench_docker PRIVATE faultrig_test_support)

@@ -6,15 +6,19 @@
 // instant of its interval, reads, writes and cas in equal parts; a cas looks for the value its
 // client expects from among those in use. A stale read returns in the last quarter a value that
 // was written once, in the first quarter.
+//
+// With `--porcupine CHECKOUT` it compares the two checkers instead.
 #include <fmt/format.h>
 
 #include <chrono>
 #include <cstdint>
+#include <ctime>
 #include <fstream>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "bench/porcupine_column.hpp"
 #include "checkers/linearizability/linearizability_checker.hpp"
 #include "harness/random.hpp"
 
@@ -204,40 +208,41 @@ std::string describe(const Shape& shape) {
 }
 
 // Milliseconds; the ratio to `before` is printed where there is one.
-double row(const Shape& shape, double before = 0, unsigned threads = 1,
-           std::string_view others = "") {
+double row(const Shape& shape, double before = 0, unsigned threads = 1) {
   const Measured measured = measure(shape, threads);
   std::string verdict(to_string(measured.verdict.validity));
   if (measured.core > 0) verdict += fmt::format(" core {}", measured.core);
   const std::string expected = shape.stale_read ? "invalid" : "valid";
   if (!verdict.starts_with(expected)) verdict += " WRONG";
   const auto procedure = measured.verdict.procedure.find(": ");
-  fmt::print("{:<58} {:>15} {:>9.1f} ms {:>6} {:>7.0f} MB  {}{}\n", describe(shape), verdict,
+  fmt::print("{:<58} {:>15} {:>9.1f} ms {:>6} {:>7.0f} MB  {}\n", describe(shape), verdict,
              measured.milliseconds,
              before > 0 ? fmt::format("x{:.1f}", measured.milliseconds / before) : "",
-             measured.megabytes, others,
-             others.empty() ? measured.verdict.procedure.substr(procedure + 2) : "");
+             measured.megabytes, measured.verdict.procedure.substr(procedure + 2));
   std::fflush(stdout);
   return measured.milliseconds;
 }
 
 void title(std::string_view text) { fmt::print("\n{}\n", text); }
 
-// The rows that other checkers were measured with, on a machine of two cores.
-void comparison() {
-  title("against Porcupine (Go) | Knossos wgl / linear (JVM)");
-  row({.operations = 10'000}, 0, 2, "0.15 s, 0.12 GB | 0.5 s / 1.6 s");
-  row({.operations = 100'000}, 0, 2, "28 s, 9.3 GB | 5.5 s / 8.2 s");
-  row({.operations = 100'000, .stale_read = true}, 0, 2, "out of memory | unknown / 11 s");
-  row({.operations = 10'000, .clients = 20}, 0, 2, "over 30 s | 3.8 s / unknown");
-  row({.operations = 10'000, .clients = 30}, 0, 2, "over 60 s | unknown / unknown");
-  row({.operations = 10'000, .clients = 100}, 0, 2, "over 60 s | unknown / unknown");
-  row({.operations = 1'000, .unknown = {1, 100}, .stale_read = true}, 0, 2,
-      "over 30 s | unknown / unknown");
-  row({.operations = 100'000, .clients = 100, .keys = 10, .values = 0}, 0, 2,
-      "out of memory | 82 s / -");
-  row({.operations = 1'000'000, .clients = 30, .keys = 1'000}, 0, 2,
-      "1.4 s (a Rust port: 0.5 s) | 13 s / -");
+// CPU time of both checkers on the same histories, each on one thread.
+void comparison(const PorcupineColumn& porcupine) {
+  constexpr int max_seconds = 20;
+  title("CPU time of faultrig and of Porcupine");
+  for (const Shape& shape : {Shape{.operations = 10'000}, Shape{.operations = 100'000},
+                             Shape{.operations = 100'000, .stale_read = true},
+                             Shape{.operations = 10'000, .clients = 20},
+                             Shape{.operations = 1'000, .unknown = {1, 100}, .stale_read = true},
+                             Shape{.operations = 1'000'000, .clients = 30, .keys = 1'000}}) {
+    const History history = HistoryMaker(shape, 1).make();
+    const std::clock_t start = std::clock();
+    const Validity validity = measure_once(history, 1).verdict.validity;
+    const double ours = static_cast<double>(std::clock() - start) / CLOCKS_PER_SEC;
+    const auto theirs = porcupine.register_seconds(history, !shape.stale_read, max_seconds);
+    fmt::print("{:<58} {:>8} {:>8.3f} s  {}\n", describe(shape), to_string(validity), ours,
+               theirs ? fmt::format("{:.3f} s  x{:.0f}", *theirs, *theirs / ours)
+                      : fmt::format("no verdict within {} s and 8 GB", max_seconds));
+  }
 }
 
 void growth() {
@@ -278,8 +283,13 @@ void growth() {
 }  // namespace
 }  // namespace faultrig
 
-int main() {
-  faultrig::comparison();
+int main(int argc, char** argv) {
+  if (argc == 3 && std::string_view(argv[1]) == "--porcupine") {
+    const faultrig::PorcupineColumn porcupine(argv[2], SOURCE_FOLDER "/bench");
+    if (!porcupine.is_there()) return 1;
+    faultrig::comparison(porcupine);
+    return 0;
+  }
   faultrig::growth();
   return 0;
 }

@@ -1,8 +1,8 @@
 // Porcupine's verdicts on the histories of a benchmark, by the models that it publishes. Nothing of
 // it is here: somebody names the folder of a checkout, and Go has to be there.
 //
-// Porcupine has a model for one of the objects in toy_objects.hpp: a key that is got, put and
-// appended to.
+// Porcupine has models for a register with compare-and-set, and for one of the objects in
+// toy_objects.hpp: a key that is got, put and appended to.
 #pragma once
 
 #include <fmt/format.h>
@@ -15,6 +15,7 @@
 #include <filesystem>
 #include <fstream>
 #include <limits>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -73,7 +74,40 @@ class PorcupineColumn {
     return fmt::format("{:.2f} s", spent() - before);
   }
 
+  // CPU seconds of the check alone, on one thread. Nothing if it exceeds `seconds` or 8 GB, or
+  // gives the wrong verdict.
+  std::optional<double> register_seconds(const History& history, bool is_right, int seconds) const {
+    write_register(history);
+    const int code = run(fmt::format(
+        "ulimit -t {}; ulimit -d 8000000; FAULTRIG_HISTORY=history GOMAXPROCS=1 ./judge "
+        "-test.run TestFaultrigRegister >answer 2>&1",
+        seconds));
+    std::string word, verdict;
+    double spent = 0;
+    std::ifstream(folder_ / "answer") >> word >> verdict >> spent;
+    if (code != 0 || verdict != (is_right ? "true" : "false")) return std::nullopt;
+    return spent;
+  }
+
  private:
+  void write_register(const History& history) const {
+    std::ofstream file(folder_ / "history");
+    const auto number = [](const Value& value) {
+      return value.is_integer() ? value.as_integer() : 0;
+    };
+    for (const Operation& operation : history.operations()) {
+      const int kind = operation.f == "read" ? 0 : operation.f == "write" ? 1 : 2;
+      const bool is_unknown = operation.outcome == Outcome::info;
+      if (operation.outcome == Outcome::fail || (is_unknown && kind == 0)) continue;
+      const Value::List arguments =
+          kind == 2 ? operation.input.as_list() : Value::List{operation.input, Value()};
+      file << fmt::format(
+          "{} {} {} {} {} {} {} {}\n", number(operation.key.value_or(Value())), kind,
+          number(arguments[0]), number(arguments[1]), number(operation.output), is_unknown,
+          operation.invoked_at,
+          is_unknown ? std::numeric_limits<std::int64_t>::max() : operation.completed_at);
+    }
+  }
   int run(const std::string& command) const {
     return std::system(fmt::format("cd '{}' && {}", folder_.string(), command).c_str());
   }
