@@ -150,7 +150,7 @@ TEST_F(CommandLine, every_list_shows_something) {
     EXPECT_EQ(result.exit_code, 0) << what;
     EXPECT_GT(result.output.size(), 20u) << what;
   }
-  EXPECT_TRUE(says(call({"list", "targets"}), "raft-no-fsync"));
+  EXPECT_TRUE(says(call({"list", "targets", "raft_kv"}), "raft-no-fsync"));
   EXPECT_EQ(call({"list", "runs"}).exit_code, 4);
 }
 
@@ -263,6 +263,19 @@ TEST_F(CommandLine, doctor_prints_a_line_for_every_probe) {
   EXPECT_TRUE(says(result, "ok ")) << result.output;
 }
 
+TEST_F(CommandLine, old_names_of_flags_work_and_are_not_in_the_help) {
+  const std::string help = call({"run", "--help"}).output;
+  for (const char* flag : {"--promise", "--consistency"}) {
+    const Result result =
+        call({"run", "raft_kv", "--backend", "sim", "--seed", "1", flag, "sequential"});
+    EXPECT_TRUE(says(result, "sequential")) << result.output;
+    EXPECT_EQ(result.exit_code, 0) << result.output;
+  }
+  EXPECT_EQ(help.find("--promise"), std::string::npos);
+  EXPECT_EQ(help.find("--most-runs"), std::string::npos);
+  EXPECT_LT(help.find("Common options:"), help.find("--max-runs"));
+}
+
 TEST_F(CommandLine, without_a_command_the_help_is_shown) {
   const Result result = call({});
   EXPECT_EQ(result.exit_code, 254);
@@ -272,7 +285,7 @@ TEST_F(CommandLine, without_a_command_the_help_is_shown) {
 TEST_F(CommandLine, help_has_an_example_of_each_command_and_no_long_lines) {
   for (const char* command : {"run", "check", "grade", "suite", "show", "lab", "client"}) {
     const Result result = call({command, "--help"});
-    EXPECT_TRUE(says(result, fmt::format("For example\n  faultrig {}", command))) << result.output;
+    EXPECT_TRUE(says(result, fmt::format("Examples:\n  faultrig {}", command))) << result.output;
     std::istringstream lines(result.output);
     for (std::string line; std::getline(lines, line);) EXPECT_LE(line.size(), 100u) << line;
   }

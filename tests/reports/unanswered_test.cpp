@@ -17,6 +17,18 @@ bool advises(const std::vector<Operation>& operations, const char* words) {
   return advice_on_failures(operations).find(words) != std::string::npos;
 }
 
+TEST(DominantFailure, is_named_if_most_requests_share_it_apart_from_numbers) {
+  std::vector<Operation> operations(10, make_operation(0, "read", {}, 1, Outcome::ok, 1, 2, "n1"));
+  operations.resize(20, failed_with("write", "temporarily-unavailable: MOVED 381 a:6379"));
+  EXPECT_EQ(dominant_failure(operations), "");
+  operations.push_back(failed_with("write", "temporarily-unavailable: MOVED 7 a:6380"));
+  EXPECT_EQ(
+      dominant_failure(operations),
+      "11 of 21 requests failed for the same reason: temporarily-unavailable: MOVED 381 a:6379");
+  operations.resize(100, failed_with("cas", "precondition-failed: the value is 3"));
+  EXPECT_EQ(dominant_failure(operations), "");
+}
+
 TEST(Advice, a_missing_operation_is_named_whatever_faults_did_to_others_of_its_kind) {
   const Operation read = make_operation(0, "read", {}, 1, Outcome::ok, 1, 2, "n1");
   std::vector<Operation> operations(20, failed_with("cas", "not-sent: connection refused"));

@@ -36,6 +36,30 @@ std::string refusal_of(const std::string& toml, const std::string& profile = "")
   return "";
 }
 
+TEST(Matrix, settings_are_spelled_as_in_a_plan_and_a_profile_overrides_single_keys) {
+  const Suite suite = read_suite(R"(
+run.workload.keys = 1
+workload.read_weight = 2
+nemesis.partition.duration_ms = 500
+check.consistency = "causal"
+gate.min_faults = 3
+profile.p.workload.keys = 4
+[matrix]
+targets = "raft_kv"
+options = [{ target.mode = "5" }]
+seeds = "1"
+)",
+                                 "s.toml", "p");
+  ASSERT_EQ(ids_of(suite), Ids{"raft_kv/target.mode=5/1"});
+  const Cell& cell = suite.cells.front();
+  EXPECT_EQ(cell.settings, (Ids{"workload.keys=4", "workload.read_weight=2",
+                                "nemesis.partition.duration_ms=500", "target.mode=\"5\""}));
+  EXPECT_EQ(cell.fields.at("--consistency"), "causal");
+  EXPECT_EQ(cell.expectation.floors.faults, 3U);
+  EXPECT_NE(refusal_of("matrix.targets = 'x'\nnemesis.faults = ['kill']").find("axis"),
+            std::string::npos);
+}
+
 TEST(Matrix, every_combination_is_a_cell_with_a_name_of_its_own) {
   const Suite suite = read_suite(R"(
 [matrix]
