@@ -1,19 +1,19 @@
-# Runs a suite of faultrig. The job's summary gets the results, with up to five annotations, and an artifact
-# the run folders of cells that did not pass. The job ends as the suite does.
+# Runs a faultrig suite. The results go to the job summary, with up to five annotations. An artifact holds
+# the run folders of cells that did not pass. The job fails if the suite fails.
 name: faultrig suite
-description: Run a suite of fault-injection experiments and gate the job by it
+description: Run a suite of fault-injection tests, and fail the job if the suite fails
 inputs:
   file:
-    description: The suite
+    description: Path of the suite file
     default: suite.toml
   profile:
-    description: One of its profiles; empty for the one that the file names
+    description: Profile to run; leave empty for the suite file's default
     default: ''
   shard:
-    description: Only one part of the cells, as hash:2/4
+    description: Run only one shard of the cells, for example hash:2/4
     default: ''
   budget:
-    description: Time for all, as 9m; empty for that of the profile
+    description: Total time limit, for example 9m; leave empty for the profile's budget
     default: ''
   package:
     description: Path or URL of faultrig's archive or Debian package; not needed if faultrig is on PATH
@@ -32,12 +32,12 @@ outputs:
     description: valid, anomaly, unknown, environment or usage
     value: ${{ steps.suite.outputs.verdict }}
   results:
-    description: The folder of the results, with suite.json and index.html
+    description: The results folder, which contains suite.json and index.html
     value: ${{ steps.suite.outputs.results }}
 runs:
   using: composite
   steps:
-    - name: Choose where faultrig comes from
+    - name: Choose how to get faultrig
       id: origin
       shell: bash
       env:

@@ -1,5 +1,5 @@
-# Fault injection for every pull request, and more of it at night. `faultrig init` wrote this file; change it
-# as you like. The jobs run on the runner itself, so your toolchains are there.
+# Fault injection for every pull request, with longer runs at night. `faultrig init` wrote this file; change it
+# as you like. The jobs run on the runner itself, so your toolchains are available.
 name: faultrig
 on:
   pull_request:
@@ -10,7 +10,7 @@ permissions:
   contents: read
 env:
   # Path or URL of faultrig's archive or Debian package. Pull requests from forks get no repository variables: if you
-  # have forks, write it here.
+  # accept them, write the value here.
   FAULTRIG_PACKAGE: ${{ vars.FAULTRIG_PACKAGE }}
   # Without a package, faultrig is built from this git repository and cached. URL#TAG pins a release.
   FAULTRIG_SOURCE: ${{ vars.FAULTRIG_SOURCE || '{source}' }}

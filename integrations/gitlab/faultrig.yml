@@ -1,8 +1,8 @@
-# Fault injection for every merge request, and more of it in scheduled pipelines. `faultrig init` wrote this file;
+# Fault injection for every merge request, with longer runs in scheduled pipelines. `faultrig init` wrote this file;
 # change it as you like.
 #
-# FAULTRIG_IMAGE is an image with faultrig inside; the project's Dockerfile makes one. Live nodes need
-# a runner that starts privileged containers. Simulated ones need nothing.
+# FAULTRIG_IMAGE is an image that contains faultrig; faultrig's Dockerfile builds one. Live nodes need
+# a runner that starts privileged containers. Simulated nodes run on any runner.
 .faultrig:
   image:
     name: $FAULTRIG_IMAGE

@@ -1,4 +1,4 @@
-// Ids that are given out once: the first node counts, and the others call it.
+// Unique IDs: the first node keeps a counter, and the others call it.
 package main
 
 import (
@@ -23,7 +23,7 @@ func main() {
 		mutex.Lock()
 		defer mutex.Unlock()
 		last++
-		node.Save("last", []byte(strconv.Itoa(last))) // before anybody hears of it
+		node.Save("last", []byte(strconv.Itoa(last))) // persist before responding
 		reply.ID = last
 	})
 

@@ -174,7 +174,7 @@ public final class Faultrig {
   }
 
   private static Object read(Matcher tokens) {
-    if (!tokens.find()) throw new IllegalArgumentException("JSON that ends too early");
+    if (!tokens.find()) throw new IllegalArgumentException("unexpected end of JSON input");
     String token = tokens.group();
     if (token.equals("]") || token.equals("}")) return END;
     if (token.equals("[")) {

@@ -181,7 +181,7 @@ function run(main) {
     for (const line of lines) {
       const given = JSON.parse(line);
       if (given.body?.type === "init") {
-        if (!given.body.stepped) throw new Error("start it with faultrig run ./target.toml --backend sim");
+        if (!given.body.stepped) throw new Error("start this program with: faultrig run ./target.toml --backend sim");
         node = new Node(given);
         node.reply(given, { type: "init_ok", stepped: true });
         main(node);

@@ -1,4 +1,4 @@
-"""Ids that are given out once: the first node counts, and the others call it."""
+"""Unique IDs: the first node keeps a counter, and the others call it."""
 
 import threading
 
@@ -12,7 +12,7 @@ lock = threading.Lock()
 def next_id(_request):
     with lock:
         last = node.load("last", 0) + 1
-        node.save("last", last)  # before anybody hears of it
+        node.save("last", last)  # persist before responding
     return {"type": "generate_ok", "id": last}
 
 

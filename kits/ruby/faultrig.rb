@@ -163,7 +163,7 @@ module Faultrig
       given = JSON.parse(line)
       if given.dig("body", "type") == "init"
         unless given["body"].key?("stepped")
-          abort "this program is run by faultrig: faultrig run ./target.toml --backend sim"
+          abort "start this program with: faultrig run ./target.toml --backend sim"
         end
         node = Node.new(given)
         node.reply(given, "type" => "init_ok", "stepped" => true)

@@ -98,10 +98,10 @@ func findRaft() string {
 		return nil
 	}))
 	if len(folders) == 0 {
-		refuse("There is no folder raft or raft1 with a function Make. Hand in the lab's whole tree, or its folder src.")
+		refuse("There is no folder raft or raft1 with a Make function. Hand in the lab's whole tree, or its src folder.")
 	}
 	if len(folders) > 1 {
-		refuse("There are several Rafts: %s. Hand in only one tree.", strings.Join(folders, ", "))
+		refuse("Several Raft implementations were found: %s. Hand in only one tree.", strings.Join(folders, ", "))
 	}
 	return folders[0]
 }

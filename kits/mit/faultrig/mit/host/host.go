@@ -133,7 +133,7 @@ const (
 // BeginService is Begin for the services on top of Raft. It returns their `maxraftstate`. RPCs
 // time out sooner than in the Raft lab, because a clerk tries one server after the other.
 func BeginService() (maxRaftState int) {
-	flag.IntVar(&maxRaftState, "maxraftstate", -1, "snapshot when Raft's state has so many bytes")
+	flag.IntVar(&maxRaftState, "maxraftstate", -1, "take a snapshot when Raft's state reaches this many bytes")
 	flag.Parse()
 	Begin(time.Second)
 	return maxRaftState

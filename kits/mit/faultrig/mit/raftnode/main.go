@@ -15,7 +15,7 @@ import (
 // The course's network delays replies by up to 2.2 s.
 const rpcTimeout = 2500 * time.Millisecond
 
-var snapshotEvery = flag.Int("snapshot-every", 0, "call Snapshot after so many entries; 0: never")
+var snapshotEvery = flag.Int("snapshot-every", 0, "call Snapshot after this many entries; 0 means never")
 
 type peer interface {
 	host.Stateful
