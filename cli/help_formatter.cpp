@@ -52,8 +52,8 @@ class HelpFormatter final : public CLI::Formatter {
     return wrapped(app->get_description(), "", width_);
   }
 
-  // Commands come before flags.
-  std::string make_groups(const CLI::App* app, CLI::AppFormatMode /*mode*/) const override {
+  // Commands come before flags, so both are listed here.
+  std::string make_subcommands(const CLI::App* app, CLI::AppFormatMode /*mode*/) const override {
     std::vector<HelpEntry> commands, flags;
     for (const CLI::App* command : app->get_subcommands({})) {
       commands.push_back(
@@ -67,9 +67,9 @@ class HelpFormatter final : public CLI::Formatter {
     return grouped(app->get_name(), std::move(commands), "Commands") +
            grouped(app->get_name(), std::move(flags), "Options");
   }
-  std::string make_subcommands(const CLI::App* /*app*/,
-                               CLI::AppFormatMode /*mode*/) const override {
-    return "";
+  std::string make_group(std::string title, bool is_positional,
+                         std::vector<const CLI::Option*> options) const override {
+    return is_positional ? Formatter::make_group(std::move(title), true, std::move(options)) : "";
   }
 
   // A flag's first long name is its usual one; further ones are old names, which stay hidden.
