@@ -12,8 +12,10 @@
 #include "live/clients/command.hpp"
 #include "live/clients/etcd.hpp"
 #include "live/clients/http.hpp"
+#include "live/clients/json_lines.hpp"
 #include "live/clients/mysql.hpp"
 #include "live/clients/nats.hpp"
+#include "live/clients/node_lookup.hpp"
 #include "live/clients/postgres.hpp"
 #include "live/clients/redis.hpp"
 #include "live/node_commands.hpp"
@@ -70,6 +72,7 @@ ClientSettings settings_of(const TargetManifest& manifest, const RunPlan& plan) 
   settings.runs_already = !manifest.units.empty();
   settings.port =
       static_cast<std::uint16_t>(settings.options.integer("port", manifest.port, 1, 65'535));
+  read_node_addresses(settings);
   if (plan.workload == "bank") {
     settings.accounts =
         static_cast<int>(plan.workload_options.integer("accounts", settings.accounts, 1, 10'000));
@@ -117,7 +120,7 @@ void expect_own_keys(const ClientSettings& settings, const std::string& protocol
 ClientSetup read_program(const TargetManifest& manifest, const RunPlan& plan,
                          const ClientSettings& settings) {
   const Options& options = settings.options;
-  options.expect_only({"command", "port"});
+  options.expect_only({"command", "port", "ports", "hosts"});
   ClientProgram program{options.texts("command", {}), {}, option_values(plan, manifest), {}};
   if (program.command.empty()) throw options.error("command", "`client.command` is empty");
   program.values["manifest"] = std::filesystem::absolute(manifest.file).parent_path().string();
@@ -163,7 +166,8 @@ const std::vector<ClientProtocol>& client_protocols() {
       {"redis",
        "Redis and Valkey, alone, with Sentinel or as a cluster",
        {},
-       {"sentinel", "sentinel_port", "cluster", "password", "refusals", "unknown"},
+       {"sentinel", "sentinel_port", "sentinel_user", "sentinel_password", "cluster", "user",
+        "password", "refusals", "unknown"},
        make_redis,
        "libhiredis-dev"},
       {"postgres", "PostgreSQL", sql_workloads, sql, make_postgres, "libpq-dev"},
@@ -192,12 +196,13 @@ ClientSetup read_clients(const TargetManifest& manifest, const RunPlan& plan) {
   expect_own_keys(settings, name);
   if (options.has("command")) return read_program(manifest, plan, settings);
   if (name == "json") {
-    options.expect_only({"protocol"});
-    return nullptr;
+    options.expect_only({"protocol", "port", "ports", "hosts"});
+    if (options.entries().size() == (options.has("protocol") ? 1U : 0U)) return nullptr;
+    return [settings](const std::filesystem::path&) { return json_lines_client(settings); };
   }
   const ClientProtocol& protocol = protocol_named(name, options);
   std::vector<std::string> known = protocol.options;
-  known.insert(known.end(), {"protocol", "port"});
+  known.insert(known.end(), {"protocol", "port", "ports", "hosts"});
   options.expect_only(known);
   const std::vector<std::string>& workloads = protocol.workloads;
   if (!workloads.empty() && std::ranges::count(workloads, plan.workload) == 0) {

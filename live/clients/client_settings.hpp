@@ -24,12 +24,16 @@ struct ClientSettings {
   // The cluster was there before the run. It keeps the data of earlier runs, so the prefix is a new
   // one, and it may have members that nobody allowed us to touch.
   bool runs_already = false;
+  std::map<std::string, std::uint16_t> ports = {};  // by node; the others have `port`
+  std::map<std::string, std::string> hosts = {};    // more host names, each with its node
 };
 
 // The address of a node, with the port for clients.
 inline NodeAddress client_address(const ClientPlace& place, const ClientSettings& settings,
                                   const std::string& node) {
-  return {place.network.address_of(node).ip, settings.port};
+  const auto own = settings.ports.find(node);
+  return {place.network.address_of(node).ip,
+          own == settings.ports.end() ? settings.port : own->second};
 }
 
 }  // namespace faultrig::live

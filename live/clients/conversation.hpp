@@ -46,7 +46,8 @@ class Conversation {
   // For the next request, beside the usual time limit.
   virtual std::chrono::milliseconds extra_time() const { return {}; }
 
-  void begin() {
+  void begin(ProcessId process) {
+    process_ = process;
     may_have_left_ = false;
     server_.clear();
     lacks("nothing could be sent");
@@ -58,12 +59,14 @@ class Conversation {
   const std::string& server() const { return server_; }
 
  protected:
+  ProcessId process() const { return process_; }
   void goes_to(std::string node) { server_ = std::move(node); }
   void lacks(const char* what) { missing_ = what; }
   // To be called before the first byte that could make the operation happen.
   void leaves() { may_have_left_ = true; }
 
  private:
+  ProcessId process_ = 0;
   bool may_have_left_ = false;
   const char* missing_ = "";
   std::string server_;

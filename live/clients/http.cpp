@@ -8,6 +8,7 @@
 #include "harness/plan/manifest.hpp"
 #include "live/clients/conversation.hpp"
 #include "live/clients/http_exchange.hpp"
+#include "live/clients/node_lookup.hpp"
 #include "live/clients/outcomes/outcomes.hpp"
 #include "live/url_text.hpp"
 
@@ -127,7 +128,10 @@ class HttpConversation final : public Conversation {
                          printable(answer.location));
     }
     Value::Map body = refusal(error_of(meaning), text).as_map();
-    if (!answer.location.empty()) body.emplace_back("leader", answer.location);
+    if (!answer.location.empty()) {
+      const std::string leader = node_at(place_, settings_, answer.location);
+      body.emplace_back("leader", leader.empty() ? answer.location : leader);
+    }
     return Value(std::move(body));
   }
 

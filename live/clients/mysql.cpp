@@ -119,6 +119,7 @@ class MysqlSession final : public SqlSession {
     return "'" + escaped + "'";
   }
   std::string standby_question() override { return "SELECT @@read_only NOT IN ('0', 'OFF')"; }
+  std::string generated_key() override { return "BIGINT AUTO_INCREMENT PRIMARY KEY"; }
   std::string upsert(const std::string& table, const std::string& key,
                      const std::string& value) override {
     return fmt::format("INSERT INTO {0} VALUES ({1}, {2}) ON DUPLICATE KEY UPDATE v = VALUES(v)",

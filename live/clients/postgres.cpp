@@ -99,6 +99,10 @@ class PostgresSession final : public SqlSession {
     return literal;
   }
   std::string standby_question() override { return "SELECT pg_is_in_recovery()::int"; }
+  // Logical replication does not copy sequences, so serial keys would collide between writers.
+  std::string generated_key() override {
+    return "TEXT PRIMARY KEY DEFAULT md5(random()::text || clock_timestamp()::text)";
+  }
   std::string upsert(const std::string& table, const std::string& key,
                      const std::string& value) override {
     return fmt::format(

@@ -4,7 +4,7 @@
 #include <hiredis/hiredis.h>
 
 #include <algorithm>
-#include <charconv>
+#include <boost/asio/ip/address_v4.hpp>
 #include <chrono>
 #include <memory>
 #include <utility>
@@ -13,6 +13,7 @@
 #include "checkers/history/whole.hpp"
 #include "harness/errors.hpp"
 #include "live/clients/conversation.hpp"
+#include "live/clients/node_lookup.hpp"
 #include "live/clients/outcomes/outcomes.hpp"
 #include "live/clients/wire.hpp"
 
@@ -96,6 +97,18 @@ class RedisWire {
       ::redisReaderFeed(reader_.get(), more.data(), more.size());
     }
   }
+  // A server that has no password serves us anyway.
+  asio::awaitable<void> log_in(Words command) {
+    try {
+      co_await run(std::move(command));
+    } catch (const RedisRefusal& error) {
+      const std::string_view text = error.what();
+      if (text.find("without any password") == text.npos &&
+          text.find("no password is set") == text.npos) {
+        throw;
+      }
+    }
+  }
   void close() { wire_.close(); }
 
  private:
@@ -137,15 +150,33 @@ Value each_stored(const Value& told) {
   return Value(std::move(values));
 }
 
-// Where "MOVED 3999 10.77.1.2:6379" leads; nothing for any other refusal.
-std::optional<NodeAddress> moved_to(std::string_view refused) {
-  if (!refused.starts_with("MOVED ")) return std::nullopt;
+// A server that a redirect or a Sentinel has named.
+struct RedisServer {
+  std::string host;  // an address or a name
+  std::uint16_t port = 0;
+};
+
+// Where "MOVED 3999 n2:6379" or "ASK 3999 :6380" leads. An empty host is that of the server that
+// responded, and "?" is one whose name it does not know.
+std::optional<RedisServer> redirect_in(std::string_view refused, const std::string& responder) {
   const std::string_view place = refused.substr(refused.rfind(' ') + 1);
   const std::size_t colon = place.rfind(':');
-  if (colon == std::string_view::npos || colon == 0) return std::nullopt;
+  if (colon == std::string_view::npos || place.starts_with("?:")) return std::nullopt;
   const auto port = whole<std::uint16_t>(place.substr(colon + 1));
   if (!port) return std::nullopt;
-  return NodeAddress{std::string(place.substr(0, colon)), *port};
+  return RedisServer{colon == 0 ? responder : std::string(place.substr(0, colon)), *port};
+}
+
+// Empty without a user and a password.
+Words auth_command(const std::string& user, const std::string& password) {
+  if (!user.empty()) return {"AUTH", user, password};
+  return password.empty() ? Words() : Words{"AUTH", password};
+}
+
+Words sentinel_auth_command(const Options& options) {
+  const bool has_own = options.has("sentinel_password");
+  return auth_command(options.text("sentinel_user", has_own ? "" : options.text("user", "")),
+                      options.text(has_own ? "sentinel_password" : "password", ""));
 }
 
 class RedisConversation final : public Conversation {
@@ -154,7 +185,9 @@ class RedisConversation final : public Conversation {
       : place_(place),
         settings_(std::move(settings)),
         sentinel_(settings_.options.text("sentinel", "")),
-        password_(settings_.options.text("password", "")),
+        login_(auth_command(settings_.options.text("user", ""),
+                            settings_.options.text("password", ""))),
+        sentinel_login_(sentinel_auth_command(settings_.options)),
         is_cluster_(settings_.options.boolean("cluster", false)),
         // A cluster keeps keys with the same word in braces together, as scripts need them.
         prefix_(is_cluster_ ? "{" + settings_.prefix + "}:" : settings_.prefix + ":"),
@@ -165,25 +198,35 @@ class RedisConversation final : public Conversation {
   asio::awaitable<Value> ask(const std::string& node, const Value& body) override {
     const Words words = words_for(body);
     if (words.empty()) co_return not_served(body);
+    std::optional<RedisServer> server = std::exchange(importer_, std::nullopt);
+    // The importing server would serve any key of the slot, also one that has not reached it yet.
+    const bool follows_ask =
+        server && field(body, "key") == migrated_key_ && body.find("txn") == nullptr;
+    NodeAddress address = client_address(place_, settings_, node);
     std::string refused;
     try {
-      const NodeAddress address = co_await find_primary(node);
-      if (known_primary_) goes_to(node_at(address));
+      if (!follows_ask) server = co_await find_primary(node);
+      if (server) address = locate(*server);
       const bool is_new = co_await primary_.connect(address);
-      if (is_new && !password_.empty()) {
-        const Words login = {"AUTH", password_};
-        co_await primary_.run(login);
-      }
+      if (is_new && !login_.empty()) co_await primary_.log_in(login_);
+      const Words asking = {"ASKING"};
+      if (follows_ask) co_await primary_.run(asking);
       leaves();
       const Value told = co_await primary_.run(words);
       co_return answer_of(body, told);
     } catch (const RedisRefusal& error) {
       refused = error.what();
     }
-    // It may not be the primary any more; the next request asks anew.
-    known_primary_ = is_cluster_ ? moved_to(refused) : std::nullopt;
-    const Meaning meaning = outcomes_.of({refused.substr(0, refused.find(' '))});
-    co_return refusal(may_have_left() ? error_of(meaning) : ErrorCode::abort, refused);
+    const std::string code = refused.substr(0, refused.find(' '));
+    if (is_cluster_ && code == "ASK") {
+      importer_ = redirect_in(refused, address.ip);
+      migrated_key_ = field(body, "key");
+    } else {  // it may no longer be the primary, so the next request looks again
+      known_primary_ =
+          is_cluster_ && code == "MOVED" ? redirect_in(refused, address.ip) : std::nullopt;
+    }
+    if (!may_have_left()) primary_.close();  // it may not be logged in
+    co_return refusal(may_have_left() ? error_of(outcomes_.of({code})) : ErrorCode::abort, refused);
   }
   void hang_up() override {
     primary_.close();
@@ -191,36 +234,54 @@ class RedisConversation final : public Conversation {
   }
 
  private:
-  // Empty: it is no node's of the run.
-  std::string node_at(const NodeAddress& address) const {
-    for (const std::string& node : settings_.nodes) {
-      if (place_.network.address_of(node).ip == address.ip) return node;
-    }
-    if (!settings_.runs_already) return "";
-    throw EnvironmentError("cannot follow the cluster to its primary", address.ip, 0,
-                           "that host is not in the file of hosts; name all members there");
+  NodeAddress locate(const RedisServer& server) {
+    const std::string node = node_at(place_, settings_, server.host, server.port);
+    goes_to(node);
+    if (!node.empty()) return {place_.network.address_of(node).ip, server.port};
+    boost::system::error_code is_name;
+    asio::ip::make_address_v4(server.host, is_name);
+    if (!is_name && !settings_.runs_already) return {server.host, server.port};
+    throw EnvironmentError(
+        "cannot follow the cluster to its primary", printable(server.host), 0,
+        fmt::format("that host is not a node of this run; {}if it is another name of a node, map "
+                    "it to that node in `client.hosts`",
+                    settings_.runs_already ? "list all members in the hosts file, or " : ""));
   }
 
-  asio::awaitable<NodeAddress> find_primary(std::string node) {
-    NodeAddress address = client_address(place_, settings_, node);
+  // Nothing: the client's own node is asked.
+  asio::awaitable<std::optional<RedisServer>> find_primary(std::string node) {
     const auto now = std::chrono::steady_clock::now();
     const bool has_paused = now - std::exchange(last_request_, now) >= pause_to_forget_primary;
     if (has_paused && !sentinel_.empty()) known_primary_.reset();
-    if (known_primary_) co_return *known_primary_;
-    if (sentinel_.empty()) co_return address;
+    if (known_primary_ || sentinel_.empty()) co_return known_primary_;
+    const Value told = co_await ask_sentinel(node);
+    const bool is_pair = told.is_list() && told.as_list().size() == 2 &&
+                         std::ranges::all_of(told.as_list(), &Value::is_string);
+    const auto port = is_pair ? whole<std::uint16_t>(told.as_list()[1].as_string()) : std::nullopt;
+    if (!port) {
+      throw RedisRefusal(
+          fmt::format("the Sentinel of {} does not know a primary named {}", node, sentinel_));
+    }
+    known_primary_ = RedisServer{told.as_list()[0].as_string(), *port};
+    co_return known_primary_;
+  }
+
+  // Logs in only on demand: many Sentinels have no password, and would reject that of the servers.
+  asio::awaitable<Value> ask_sentinel(std::string node) {
+    NodeAddress address = client_address(place_, settings_, node);
     address.port =
         static_cast<std::uint16_t>(settings_.options.integer("sentinel_port", 26'379, 1, 65'535));
     co_await watcher_.connect(address);
     const Words question = {"SENTINEL", "get-master-addr-by-name", sentinel_};
-    const Value told = co_await watcher_.run(question);
-    if (!told.is_list() || told.as_list().size() != 2) {
-      throw RedisRefusal(fmt::format("the Sentinel of {} knows no primary {}", node, sentinel_));
+    try {
+      co_return co_await watcher_.run(question);
+    } catch (const RedisRefusal& error) {
+      const std::string_view text = error.what();
+      const bool needs_login = text.starts_with("NOAUTH") || text.starts_with("NOPERM");
+      if (!needs_login || sentinel_login_.empty()) throw;
     }
-    const std::string port = told.as_list()[1].as_string();
-    NodeAddress primary{told.as_list()[0].as_string(), 0};
-    std::from_chars(port.data(), port.data() + port.size(), primary.port);
-    known_primary_ = primary;
-    co_return primary;
+    co_await watcher_.log_in(sentinel_login_);
+    co_return co_await watcher_.run(question);
   }
 
   // Empty: none.
@@ -312,12 +373,16 @@ class RedisConversation final : public Conversation {
 
   ClientPlace place_;
   ClientSettings settings_;
-  std::string sentinel_, password_;
+  std::string sentinel_;
+  Words login_, sentinel_login_;
   bool is_cluster_;
   std::string prefix_;  // of all keys
   Outcomes outcomes_;
   RedisWire primary_, watcher_;
-  std::optional<NodeAddress> known_primary_;
+  std::optional<RedisServer> known_primary_;
+  // After ASK: the server to which `migrated_key_` has moved, ahead of the rest of its slot.
+  std::optional<RedisServer> importer_;
+  Value migrated_key_;
   std::chrono::steady_clock::time_point last_request_;
 };
 
@@ -326,6 +391,8 @@ class RedisConversation final : public Conversation {
 ClientMaker redis_client(const ClientSettings& settings) {
   settings.options.text("sentinel", "");  // refused here, with their places
   settings.options.text("password", "");
+  settings.options.text("user", "");
+  sentinel_auth_command(settings.options);
   if (settings.options.boolean("cluster", false) && settings.options.has("sentinel")) {
     throw settings.options.error("cluster",
                                  "`client.cluster` and `client.sentinel` exclude each other");

@@ -1,11 +1,7 @@
 // Clients of Redis and what speaks its protocol. Values are stored as JSON text, below faultrig:...
 //
-//   sentinel = "NAME"       who is the primary is asked of the node's own Sentinel, at
-//   sentinel_port
-//                           (26379); without it a client asks its node
-//   password = "..."
-//
-// A redirect (MOVED) is told, never followed.
+// With `sentinel = "NAME"` a client asks its node's Sentinel for the primary. With `cluster` it
+// follows MOVED and ASK with its next request; the redirected request fails and is not sent again.
 #pragma once
 
 #include "live/clients/client_settings.hpp"

@@ -282,13 +282,12 @@ class SqlConversation final : public Conversation {
     std::vector<std::string> statements = {
         "CREATE TABLE IF NOT EXISTS {}_register (k VARCHAR(200) PRIMARY KEY, v TEXT)",
         "CREATE TABLE IF NOT EXISTS {}_list (k VARCHAR(200) PRIMARY KEY, v TEXT)",
-        "CREATE TABLE IF NOT EXISTS {}_set (e TEXT)",
+        // Some servers require a primary key. It is not the element, which may arrive twice.
+        "CREATE TABLE IF NOT EXISTS {}_set (id " + session_->generated_key() + ", e TEXT)",
         "CREATE TABLE IF NOT EXISTS {}_counter (id INT PRIMARY KEY, sum BIGINT)",
         "CREATE TABLE IF NOT EXISTS {}_bank (account INT PRIMARY KEY, balance BIGINT)",
-        "CREATE TABLE IF NOT EXISTS {}_ready (id INT PRIMARY KEY)",
-        "BEGIN",
-        "INSERT INTO {}_ready VALUES (1)",
-        "INSERT INTO {}_counter VALUES (1, 0)"};
+        "CREATE TABLE IF NOT EXISTS {}_ready (id INT PRIMARY KEY)", "BEGIN",
+        "INSERT INTO {}_ready VALUES (1)", "INSERT INTO {}_counter VALUES (1, 0)"};
     for (std::string& statement : statements) {
       statement = fmt::format(fmt::runtime(statement), settings_.prefix);
     }

@@ -1,10 +1,10 @@
 // The workloads in SQL, for every database that speaks it: what is sent in which order. How a
 // statement travels, and the few words in which databases differ, are a session's affair.
 //
-// Tables faultrig_register (k, v), faultrig_list (k, v), faultrig_set (e), faultrig_bank (account,
-// balance) and faultrig_counter (sum) are made by the first client that misses them; values are
-// JSON text. A transfer reads both balances, computes, and writes them, within one transaction: so
-// it shows what the isolation level allows.
+// Tables faultrig_register (k, v), faultrig_list (k, v), faultrig_set (id, e), faultrig_bank
+// (account, balance) and faultrig_counter (sum) are made by the first client that misses them;
+// values are JSON text. A transfer reads both balances, computes, and writes them, within one
+// transaction: so it shows what the isolation level allows.
 //
 // A transaction of `txn`, `append` or `long_fork` is one of the database, a statement a step. Every
 // key is a row, so what only touches other keys never conflicts (a write skew is possible), and a
@@ -55,6 +55,8 @@ class SqlSession {
   virtual std::string quoted(std::string_view text) = 0;  // as a literal
   // A statement that finds 1 on a server that takes no writes, else 0.
   virtual std::string standby_question() = 0;
+  // The definition of a primary key whose values the server generates.
+  virtual std::string generated_key() = 0;
   // Inserts the row, or replaces the value that the key has.
   virtual std::string upsert(const std::string& table, const std::string& key,
                              const std::string& value) = 0;

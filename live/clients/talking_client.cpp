@@ -26,9 +26,9 @@ class TalkingClient final : public NodeClient {
     state_->drop();
   }
 
-  void call(ProcessId, const std::string& node, const Value& body, Done done) override {
+  void call(ProcessId process, const std::string& node, const Value& body, Done done) override {
     if (state_->done) throw std::logic_error("talking client: a request is in flight already");
-    state_->start(state_, node, body, std::move(done));
+    state_->start(state_, process, node, body, std::move(done));
   }
   void disconnect() override { state_->forget(); }
   std::string server() const override { return state_->server; }
@@ -43,10 +43,10 @@ class TalkingClient final : public NodeClient {
     State(const ClientPlace& where, ConversationMaker make)
         : place(where), maker(std::move(make)), timer(where.loop) {}
 
-    void start(const std::shared_ptr<State>& self, const std::string& node, const Value& body,
-               Done when_done) {
+    void start(const std::shared_ptr<State>& self, ProcessId process, const std::string& node,
+               const Value& body, Done when_done) {
       if (conversation == nullptr) conversation = maker(place);
-      conversation->begin();
+      conversation->begin(process);
       done = std::move(when_done);
       const std::uint64_t id = ++request;
       timer.expires_after(place.timeout + conversation->extra_time());

@@ -45,6 +45,7 @@ class RoleSession final : public SqlSession {
   void close() override { node_.clear(); }
   std::string quoted(std::string_view text) override { return std::string(text); }
   std::string standby_question() override { return "STANDBY?"; }
+  std::string generated_key() override { return "KEY"; }
   std::string upsert(const std::string&, const std::string&, const std::string&) override {
     return "";
   }
@@ -82,6 +83,24 @@ TEST(SqlPrimary, is_sought_node_by_node_and_again_after_a_failover) {
   const std::string insert = ": INSERT INTO run7_set (e) VALUES (5)";
   EXPECT_EQ(servers.writes,
             (std::vector<std::string>{"n3" + insert, "n3" + insert, "n1" + insert}));
+}
+
+TEST(ClientPorts, are_given_for_each_node) {
+  LoopbackServer server([](Peer& peer, int) { peer.write(answer_to(peer.read_line(), "add_ok")); });
+  const auto clients = [](const std::string& ports) {
+    RunPlan plan;
+    plan.workload = "set";
+    return read_clients(
+        read_manifest(
+            "name = 'x'\nworkloads = ['set']\nnode.command = ['x']\nclient.ports = " + ports,
+            "t.toml"),
+        plan);
+  };
+  const ClientSetup setup = clients(fmt::format("{{ n1 = {} }}", server.address_of("n1").port));
+  EXPECT_EQ(AskingClient(setup({}), server).told(add_five), R"({"in_reply_to":1,"type":"add_ok"})");
+  for (const char* wrong : {"7001", "{ n1 = 0 }", "{ n1 = 'x' }", "{ db = 7001 }"}) {
+    EXPECT_THROW(clients(wrong), UsageError) << wrong;
+  }
 }
 
 ClientSetup clients_of_units(const std::string& client) {

@@ -1,5 +1,6 @@
 // The words of each protocol, as servers see them, and what their answers mean.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <gtest/gtest.h>
 
 #include <atomic>
@@ -291,6 +292,82 @@ TEST(RedisClient, goes_where_a_cluster_has_moved_its_keys_but_not_to_strangers) 
   EXPECT_EQ(client.server(), "n4");
   EXPECT_EQ(parse_code(client.told(write_three)), 14);
   EXPECT_THROW(client.told(write_three), EnvironmentError);
+}
+
+// Responds to each command with the next of these, and records the commands.
+struct RedisScript {
+  explicit RedisScript(std::vector<std::string> responses)
+      : server([this, all = std::move(responses)](Peer& peer, int) {
+          for (const std::string& response : all) {
+            seen.push_back(fmt::format("{}", fmt::join(read_command(peer), " ")));
+            peer.write(response + "\r\n");
+          }
+          peer.wait_for_end();
+        }) {}
+  std::uint16_t port() const { return server.address_of("n1").port; }
+  std::vector<std::string> seen;
+  LoopbackServer server;
+};
+
+TEST(RedisClient, resolves_host_names_within_the_run) {
+  for (const char* host : {"b", "B.cluster.local", "alias", "127.0.0.1", "published", ""}) {
+    RedisScript second({"+OK"});
+    RedisScript first({fmt::format("-MOVED 1 {}:{}", host, second.port())});
+    ClientSettings settings = settings_for(first.server);
+    settings.options.set("cluster", true);
+    settings.nodes = {"n1", "b"};
+    settings.ports = {{"b", second.port()}};
+    settings.hosts = {{"alias", "b"}};
+    AskingClient client(redis_client(settings), first.server);
+    EXPECT_EQ(parse_code(client.told(write_three)), 14) << host;
+    EXPECT_EQ(client.told(write_three), R"({"type":"write_ok"})") << host;
+    EXPECT_EQ(client.server(), "b") << host;
+  }
+}
+
+TEST(RedisClient, does_not_look_up_unknown_names) {
+  RedisScript script({"-MOVED 1 localhost:1"});
+  ClientSettings settings = settings_for(script.server);
+  settings.options.set("cluster", true);
+  settings.nodes = {"n1"};
+  AskingClient client(redis_client(settings), script.server);
+  EXPECT_EQ(parse_code(client.told(write_three)), 14);
+  EXPECT_THROW(client.told(write_three), EnvironmentError);
+}
+
+TEST(RedisClient, follows_ask_only_for_the_key_that_has_moved) {
+  RedisScript importer({"+OK", "+OK"});
+  const std::string ask = fmt::format("-ASK 1 n1:{}", importer.port());
+  RedisScript owner({ask, "$-1", ask});
+  ClientSettings settings = settings_for(owner.server);
+  settings.options.set("cluster", true);
+  settings.nodes = {"n1"};
+  {
+    AskingClient client(redis_client(settings), owner.server);
+    EXPECT_EQ(parse_code(client.told(write_three)), 14);
+    client.told(Value::map({{"type", "read"}, {"key", 4}}));
+    EXPECT_EQ(parse_code(client.told(write_three)), 14);
+    EXPECT_EQ(client.told(write_three), R"({"type":"write_ok"})");
+  }
+  EXPECT_EQ(owner.seen.at(1), "GET {faultrig}:4");
+  EXPECT_EQ(importer.seen, (std::vector<std::string>{"ASKING", "SET {faultrig}:3 7"}));
+}
+
+TEST(RedisClient, logs_in_to_a_sentinel_that_asks_for_it) {
+  RedisScript primary({"+OK", "+OK"});
+  RedisScript sentinel(
+      {"-NOAUTH Authentication required.", "+OK", fmt::format("*2\r\n+n1\r\n+{}", primary.port())});
+  ClientSettings settings = settings_for(primary.server);
+  settings.nodes = {"n1"};
+  settings.options.set("sentinel", "primary");
+  settings.options.set("sentinel_port", sentinel.port());
+  settings.options.set("sentinel_password", "other");
+  settings.options.set("user", "app");
+  settings.options.set("password", "word");
+  EXPECT_EQ(AskingClient(redis_client(settings), primary.server).told(write_three),
+            R"({"type":"write_ok"})");
+  EXPECT_EQ(sentinel.seen.at(1), "AUTH other");
+  EXPECT_EQ(primary.seen.at(0), "AUTH app word");
 }
 #endif
 

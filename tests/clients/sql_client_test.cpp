@@ -47,6 +47,7 @@ class SaidSession final : public SqlSession {
   void close() override { never_.cancel(); }
   std::string quoted(std::string_view text) override { return "'" + std::string(text) + "'"; }
   std::string standby_question() override { return "STANDBY?"; }
+  std::string generated_key() override { return "KEY"; }
   std::string upsert(const std::string&, const std::string& key,
                      const std::string& value) override {
     return "SET " + key + " " + value;

@@ -1,0 +1,28 @@
+// Finds the node that a server means when it names a host and a port, as in a redirect.
+//
+// Names are resolved within the run and never by this host's DNS, which could lead a client to a
+// server that is not under test.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "live/clients/client_settings.hpp"
+
+namespace faultrig::live {
+
+// Reads `client.ports` and `client.hosts` into the settings, whose nodes are known. Throws
+// UsageError.
+void read_node_addresses(ClientSettings& settings);
+
+// `host` may be a node's address, its name with or without a domain, or a name in `client.hosts`.
+// The port decides if several nodes share the host, or if only one node has it in `client.ports`.
+// Returns an empty string if no node is meant.
+std::string node_at(const ClientPlace& place, const ClientSettings& settings, std::string_view host,
+                    std::uint16_t port);
+
+// The same for "host:port" or a URL.
+std::string node_at(const ClientPlace& place, const ClientSettings& settings, std::string_view url);
+
+}  // namespace faultrig::live
