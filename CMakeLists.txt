@@ -86,8 +86,9 @@ foreach(client IN ITEMS hiredis:redis pq:postgres mariadb:mysql)
     list(APPEND clients_left_out live/clients/${protocol}.cpp)
   endif()
 endforeach()
+find_library(FAULTRIG_SSL ssl REQUIRED)
 faultrig_layer(clients live/clients EXCLUDE ${clients_left_out}
-               DEPENDS faultrig_live Boost::filesystem ${client_libraries})
+               DEPENDS faultrig_live Boost::filesystem ${FAULTRIG_SSL} ${FAULTRIG_CRYPTO} ${client_libraries})
 target_compile_definitions(faultrig_clients PRIVATE ${client_definitions})
 if(FAULTRIG_PQ)
   find_path(FAULTRIG_PQ_HEADERS libpq-fe.h PATH_SUFFIXES postgresql REQUIRED)
@@ -147,6 +148,7 @@ faultrig_layer(campaign campaign DEPENDS faultrig_runner Boost::filesystem)
 faultrig_layer(commands cli EXCLUDE cli/main.cpp cli/allocator.cpp cli/launcher.cpp cli/stdio_node.cpp
                APART cli/branch/branch_options.cpp cli/command_line.cpp cli/grade/grade_options.cpp  # they read CLI11
                      cli/help_formatter.cpp cli/manual_pages.cpp cli/search/search_flags.cpp cli/suite_options.cpp
+                     cli/init_options.cpp cli/try_options.cpp
                DEPENDS faultrig_campaign CLI11::CLI11)
 
 # The program alone, which is all that a run on this machine takes; `faultrig` is it with its helpers.

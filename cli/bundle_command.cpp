@@ -13,6 +13,7 @@
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
 #include "harness/stored_value.hpp"
+#include "live/clients/secrets.hpp"
 #include "live/machine/archive.hpp"
 #include "live/machine/sha256.hpp"
 #include "live/machine/work_folder.hpp"
@@ -74,9 +75,20 @@ std::map<fs::path, fs::path> target_files(const StoredRun& stored, const fs::pat
                          "give the target a folder of its own");
 }
 
+// A bundle has the target's files, and a VM's image cannot be changed without changing the run.
+void refuse_secrets(const StoredRun& stored) {
+  for (const Options& client : {stored.manifest.client, stored.plan.client_options}) {
+    const std::string option = live::option_with_stored_secret(client);
+    if (option.empty()) continue;
+    throw UsageError(fmt::format("the bundle would contain the secret of `client.{}`", option),
+                     "reproduce the run without a login, and bundle that run");
+  }
+}
+
 ExitCode pack(const BundleFlags& flags) {
   const StoredRun stored = read_stored_run(flags.what);
   if (!was_in_machine(stored)) expect_simulated(stored);
+  refuse_secrets(stored);
   const fs::path run = fs::canonical(stored.folder);
   std::map<fs::path, fs::path> files;
   if (!fs::exists(run / bundled_target_folder)) files = target_files(stored, run);

@@ -20,13 +20,15 @@ MakeClients clients_of_manifest(const std::string& file, std::string& workload) 
   const TargetManifest manifest = read_manifest_file(file);
   if (workload.empty()) workload = manifest.workloads.front();
   if (!manifest.client.has("command") && manifest.client.text("protocol", "json") == "json") {
-    throw manifest.client.error("command", "the manifest names no client program",
-                                "nodes that answer JSON lines need none");
+    throw manifest.client.error("command", "the manifest has no client program",
+                                "nodes that speak JSON lines do not need one");
   }
   return [manifest, workload](const live::NodeAddress& node) {
     RunPlan plan;
     plan.workload = workload;
     plan.client_options.set("port", node.port);
+    plan.client_options.set("ports", Value(Value::Map()));
+    plan.client_options.set("hosts", Value(Value::Map()));
     return live::read_clients(manifest, plan)({});
   };
 }
@@ -55,21 +57,21 @@ void print_step(const live::TrialStep& step) {
 ExitCode client_test_command(const ClientTestFlags& flags) {
   if (flags.command.empty()) {
     throw UsageError(
-        "no client program to try",
-        "write faultrig client test python3 client.py {node} {address}:{port}, or name "
+        "no client program was given",
+        "run `faultrig client test python3 client.py {node} {address}:{port}`, or give "
         "a target.toml");
   }
   live::Trial trial;
   trial.workload = flags.workload;
   trial.server = flags.server;
-  trial.patience = parse_duration(flags.patience, "--patience");
+  trial.patience = parse_duration(flags.patience, "--timeout");
   const bool is_manifest = flags.command.size() == 1 && names_manifest(flags.command.front());
   trial.maker = is_manifest ? clients_of_manifest(flags.command.front(), trial.workload)
                             : clients_of_command(flags.command);
   trial.tell = print_step;
   const bool is_well = live::try_clients(trial);
   fmt::print("{}\n", is_well ? "this client can be used in runs"
-                             : "this client would make verdicts wrong, or runs useless");
+                             : "this client would cause wrong verdicts or useless runs");
   return is_well ? ExitCode::valid : ExitCode::anomaly;
 }
 

@@ -24,6 +24,7 @@
 #include "cli/search/search_flags.hpp"
 #include "cli/serve_command.hpp"
 #include "cli/suite_command.hpp"
+#include "cli/try_command.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/plan_fields.hpp"
 #include "runner/output.hpp"
@@ -348,6 +349,7 @@ int run_command_line(int argc, char** argv) {
   app.require_subcommand(1);
   Selected selected;
   add_run(app, selected);
+  add_try_command(app, selected.command);
   add_check(app, selected);
   add_selftest(app, selected);
   add_again(app, selected);
@@ -357,6 +359,7 @@ int run_command_line(int argc, char** argv) {
   add_suite_commands(app, selected.command);
   add_grade_commands(app, selected.command);
   add_init(app, selected);
+  add_init_options(*app.get_subcommand("init"), selected.init);
   add_client(app, selected);
   show_examples(app);
   if (const auto text = text_for_tools(app, argc, argv)) {

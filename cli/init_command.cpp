@@ -4,15 +4,19 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <iomanip>
 #include <map>
+#include <sstream>
 
 #include "campaign/grade/lab_files.hpp"
 #include "campaign/grade/starter.hpp"
 #include "cli/grade/lending.hpp"
 #include "cli/init_suite.hpp"
 #include "harness/errors.hpp"
+#include "harness/plan/toml_reader.hpp"
 #include "harness/store.hpp"
 #include "runner/bundled.hpp"
+#include "runner/shell_words.hpp"
 
 namespace faultrig {
 namespace {
@@ -32,7 +36,7 @@ std::string build_command(const fs::path& manifest) {
 void make_folder(const fs::path& folder) {
   std::error_code error;
   fs::create_directories(folder, error);
-  if (error) throw EnvironmentError("cannot make", folder.string(), error.value());
+  if (error) throw EnvironmentError("cannot create", folder.string(), error.value());
 }
 
 std::map<std::string, std::string> files_to_write(const InitFlags& flags) {
@@ -54,6 +58,72 @@ std::map<std::string, std::string> files_to_write(const InitFlags& flags) {
   return files;
 }
 
+constexpr std::string_view http_manifest =
+    R"toml(# How faultrig starts your service and talks to it. docs/manifest.md lists all keys.
+name = {name}
+workloads = ["register"]  # clients read and write integers under a few keys
+nodes = 3
+
+[node]
+# Each node has its own address, and must listen on it or on all addresses.
+# {{manifest}} is the folder of this file. {{data}} is a folder that survives kills.
+command = {command}
+port = {port}
+environment = {{ NODE = "{{node}}", PORT = "{{port}}", DATA = "{{data}}", PEERS = "{{peers:http://ADDRESS:PORT}}" }}
+
+[client]
+protocol = "http"
+# A method, a path and an optional body. Status 404 means that the key does not exist.
+read = "GET /items/{{key}}"
+write = 'PUT /items/{{key}} {{"value": {{value}}}}'
+answer = "value"  # the field of the response that holds the value; remove it for the whole body
+# For compare-and-set through ETags:
+# cas = 'PUT /items/{{key}} {{"value": {{to}}}}'
+# cas_headers = {{ If-Match = "{{etag}}" }}
+# For a login and TLS, see docs/clients.md:
+# token_env = "API_TOKEN"
+# ca_file = "ca.pem"
+)toml";
+
+// A node does not run in the manifest's folder, so the files there get their full paths.
+Value start_command(const InitFlags& flags) {
+  if (!flags.command) return Value::list({"python3", "{manifest}/server.py"});
+  Value::List words;
+  std::istringstream text(*flags.command);
+  for (std::string word; text >> std::quoted(word);) {
+    std::error_code none;
+    const bool is_beside =
+        fs::path(word).is_relative() && fs::is_regular_file(fs::path(flags.folder) / word, none);
+    words.emplace_back(is_beside ? "{manifest}/" + fs::path(word).lexically_normal().string()
+                                 : word);
+  }
+  if (words.empty()) throw UsageError("--command is empty");
+  return Value(std::move(words));
+}
+
+void write_unless_there(const fs::path& file, const std::string& text) {
+  make_folder(file.parent_path());
+  const bool is_there = fs::exists(fs::symlink_status(file));
+  if (!is_there) write_file(file, text);
+  fmt::print("{:<8} {}\n", is_there ? "kept" : "written", file.lexically_normal().string());
+}
+
+ExitCode init_http(const InitFlags& flags) {
+  if (!flags.lab.empty()) throw UsageError("--lab needs a language, not `http`");
+  const fs::path file = fs::path(flags.folder) / "target.toml";
+  const std::string folder = fs::absolute(file).lexically_normal().parent_path().filename();
+  write_unless_there(
+      file,
+      fmt::format(http_manifest, fmt::arg("name", toml_value(folder.empty() ? "service" : folder)),
+                  fmt::arg("command", toml_value(start_command(flags))),
+                  fmt::arg("port", flags.port.value_or(8080))));
+  fmt::print(
+      "\nAdapt the command, the environment and the requests in it to your service. Then:\n"
+      "  faultrig try {0}\n  faultrig run {0}\n",
+      shell_word(file.string()));
+  return ExitCode::valid;
+}
+
 }  // namespace
 
 std::vector<std::string> kit_languages() {
@@ -68,6 +138,10 @@ std::vector<std::string> kit_languages() {
 }
 
 ExitCode init_command(const InitFlags& flags) {
+  if (flags.language == "http") return init_http(flags);
+  if (flags.command || flags.port) {
+    throw UsageError("--command and --port only apply to `faultrig init http`");
+  }
   if (flags.language.empty()) {
     if (!flags.lab.empty()) {
       throw UsageError("--lab needs a language",
@@ -77,18 +151,15 @@ ExitCode init_command(const InitFlags& flags) {
     return ExitCode::valid;
   }
   const std::vector<std::string> languages = kit_languages();
-  const std::string known = fmt::format("there are {}", fmt::join(languages, ", "));
+  const std::string known =
+      fmt::format("the kits are {}; `http` writes a manifest", fmt::join(languages, ", "));
   if (std::find(languages.begin(), languages.end(), flags.language) == languages.end()) {
     throw UsageError(fmt::format("there is no kit for `{}`", flags.language),
                      did_you_mean(flags.language, languages, known));
   }
   const fs::path folder = flags.folder, kit = kits_folder() / flags.language;
   for (const auto& [name, text] : files_to_write(flags)) {
-    const fs::path copy = folder / name;
-    make_folder(copy.parent_path());
-    const bool is_there = fs::exists(copy);
-    if (!is_there) write_file(copy, text);
-    fmt::print("{:<8} {}\n", is_there ? "kept" : "written", copy.lexically_normal().string());
+    write_unless_there(folder / name, text);
   }
   fmt::print("\nNext:\n");
   if (folder != ".") fmt::print("  cd {}\n", folder.string());

@@ -52,6 +52,31 @@ class LiveRunObserver final : public RunObserver {
   const std::set<std::string>& unasked_;
 };
 
+// A rejected handshake or login is a mistake in the configuration before the first fault. It also
+// stops the run where a system that serves nobody would be reported, since a token or a certificate
+// may have expired.
+class ClientSetupWatch final : public RunObserver {
+ public:
+  explicit ClientSetupWatch(live::ClientRun& clients) : clients_(clients) {}
+  void follow(RunParts& parts, RunCallbacks& callbacks) override {
+    callbacks.progress.join([this](const RunProgress& progress) { phase_ = progress.phase; });
+    clients_.is_setup_suspect = [this, &injector = parts.injector] {
+      return injector.records().empty() || phase_ == RunPhase::progress ||
+             phase_ == RunPhase::recovery;
+    };
+  }
+  void note_in(RunRecord& record) override {
+    clients_.is_setup_suspect = nullptr;
+    if (clients_.has_response || clients_.likely_cause.empty()) return;
+    if (!record.environment_error.empty()) return;
+    record.warnings.push_back("the likely cause of the failed requests: " + clients_.likely_cause);
+  }
+
+ private:
+  live::ClientRun& clients_;
+  RunPhase phase_ = RunPhase::starting;
+};
+
 class LiveRunner final : public InProcessRunner {
  public:
   using InProcessRunner::InProcessRunner;
@@ -74,6 +99,15 @@ class LiveRunner final : public InProcessRunner {
         fmt::format("judge it with `{} check {}/latest`", output_.program, output_.runs_folder));
   }
 
+  RunRecord run_unchecked(const LiveTap& tap, const Cancellation& cancellation) {
+    const RunFolder folder = RunFolder::create(output_.runs_folder, experiment_.plan.name);
+    Workload workload = experiment_.workload();
+    RunRecord record = drive(experiment_, plan_for({.seed = *experiment_.plan.seed}), workload,
+                             folder, cancellation, nullptr, tap);
+    tidy_node_data(folder, experiment_.manifest);
+    return record;
+  }
+
  private:
   JudgedRun execute(const RunRequest& request, const RunFolder* stored,
                     const Cancellation& cancellation) override {
@@ -87,8 +121,10 @@ class LiveRunner final : public InProcessRunner {
     const std::vector<std::string> events = events_of(read_rules(experiment.manifest, plan));
     std::optional<LongRun> long_run;
     if (plan.keep_last.count() > 0) long_run.emplace(plan, workload, folder, output_.quiet);
-    RunRecord record =
-        drive(experiment, plan, workload, folder, cancellation, long_run ? &*long_run : nullptr);
+    const auto clients = std::make_shared<live::ClientRun>();
+    RunRecord record = drive(experiment, plan, workload, folder, cancellation,
+                             long_run ? &*long_run : nullptr, {.clients = clients});
+    clients->secrets.mask_capture(folder.file("capture.pcapng"));
     if (long_run) long_run->close_logs(record);
     for (const NodeRecord& node : record.nodes) {
       std::string strange = strange_trace_lines(folder.path(), node.name);
@@ -114,7 +150,8 @@ class LiveRunner final : public InProcessRunner {
 
   // Sets the cluster up, runs the plan on it and tears it down again.
   RunRecord drive(const Experiment& experiment, const RunPlan& plan, Workload& workload,
-                  const RunFolder& folder, const Cancellation& cancellation, LongRun* long_run) {
+                  const RunFolder& folder, const Cancellation& cancellation, LongRun* long_run,
+                  const LiveTap& tap) {
     const auto start = is_first_run_ ? program_start : std::chrono::steady_clock::now();
     is_first_run_ = false;
     const TargetManifest& manifest = experiment.manifest;
@@ -123,7 +160,7 @@ class LiveRunner final : public InProcessRunner {
     live::UndoJournal journal(folder, launcher_);
     const std::filesystem::path programs = programs_folder();
     const auto cluster = experiment.machines.make({plan, manifest, folder, programs, journal});
-    const live::ClientSetup setup = live::read_clients(manifest, plan);
+    const live::ClientSetup setup = live::read_clients(manifest, plan, tap.clients);
     const live::ClientMaker clients = setup ? setup(folder.file("clients.txt")) : nullptr;
     const auto driver = live::make_live_driver(*cluster, plan.timeout, clients);
 
@@ -132,7 +169,9 @@ class LiveRunner final : public InProcessRunner {
     ProgressDisplay display(output_.quiet ? Style::none : visible);
     LiveRunObserver observer(cancellation, experiment.unasked);
     const Duration set_up = std::chrono::steady_clock::now() - start;
-    std::vector<RunObserver*> observers = {&observer, &display};
+    ClientSetupWatch client_setup(*tap.clients);
+    std::vector<RunObserver*> observers = {&observer, &display, &client_setup};
+    if (tap.observer != nullptr) observers.push_back(tap.observer);
     std::optional<live::ServiceDesk> services;
     if (!behind_stdio(manifest.command).empty()) {
       observers.push_back(&services.emplace(*cluster, *plan.seed));
@@ -168,6 +207,16 @@ class LiveRunner final : public InProcessRunner {
 
 std::unique_ptr<Runner> make_live_runner(Experiment experiment, OutputOptions output) {
   return std::make_unique<LiveRunner>(std::move(experiment), std::move(output));
+}
+
+ExitCode run_unchecked(const Experiment& experiment, OutputOptions output, const LiveTap& tap,
+                       const std::function<ExitCode(const RunRecord&)>& conclude) {
+  output.quiet = true;
+  LiveRunner runner(experiment, std::move(output));
+  return runner.host([&] {
+    const Interruption interruption;
+    return conclude(runner.run_unchecked(tap, interruption.cancellation()));
+  });
 }
 
 std::optional<ExitCode> run_inside_vm(const Experiment& experiment, const OutputOptions& output) {

@@ -181,6 +181,7 @@ if(FAULTRIG_FUZZ)
   target_link_libraries(fuzz_docker_frames PRIVATE faultrig_live)
   target_link_libraries(fuzz_stepped PRIVATE faultrig_live)
   target_link_libraries(fuzz_nats PRIVATE faultrig_clients)
+  target_link_libraries(fuzz_http_template PRIVATE faultrig_clients)
   target_link_libraries(fuzz_known_store PRIVATE faultrig_clients)
   target_link_libraries(fuzz_suite PRIVATE faultrig_campaign)
   target_link_libraries(fuzz_compose PRIVATE faultrig_compose)
@@ -265,6 +266,12 @@ add_test(NAME docs.simulated_course_topics COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/s
          $<TARGET_FILE:faultrig_program> ${PROJECT_BINARY_DIR}/simulated_course_topics " --seed ")
 set_tests_properties(systems.known_truth systems.own_manifests systems.goroutines_graded systems.course_topics PROPERTIES
                      SKIP_RETURN_CODE 77 LABELS systems TIMEOUT 3600 RUN_SERIAL TRUE)
+add_test(NAME clients.tls_and_secrets COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/systems/tls_and_logins
+         $<TARGET_FILE:faultrig_program> ${PROJECT_BINARY_DIR}/tls_and_secrets http json)
+add_test(NAME systems.tls_and_logins COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/systems/tls_and_logins
+         $<TARGET_FILE:faultrig_program> ${PROJECT_BINARY_DIR}/tls_and_logins etcd redis nats postgres mysql)
+set_tests_properties(clients.tls_and_secrets PROPERTIES SKIP_RETURN_CODE 77 RESOURCE_GROUPS runs:1 TIMEOUT 600)
+set_tests_properties(systems.tls_and_logins PROPERTIES SKIP_RETURN_CODE 77 LABELS systems TIMEOUT 3600 RUN_SERIAL TRUE)
 add_test(NAME packages.come_with_dependencies COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/systems/dependencies
          ${PROJECT_SOURCE_DIR}/targets/unpack_packages)
 set_tests_properties(packages.come_with_dependencies PROPERTIES SKIP_RETURN_CODE 77)

@@ -16,7 +16,9 @@
 #include "harness/backend_traits.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/plan_fields.hpp"
+#include "live/clients/secrets.hpp"
 #include "runner/bundled.hpp"
+#include "runner/packages.hpp"
 #include "runner/shell_words.hpp"
 
 namespace faultrig {
@@ -160,7 +162,7 @@ void apply_flags(RunPlan& plan, const RunFlags& flags) {
   options_of_table(plan, "ssh").set("hosts_file", std::filesystem::absolute(*flags.hosts).string());
 }
 
-std::string command_without_seed(const RunFlags& flags) {
+std::string command_without_seed(const RunFlags& flags, const RunPlan& plan) {
   std::string command = shell_word(flags.program) + " run";
   if (!flags.target.empty()) command += " " + shell_word(flags.target);
   if (!flags.plan.empty()) command += " --plan " + shell_word(flags.plan);
@@ -180,7 +182,9 @@ std::string command_without_seed(const RunFlags& flags) {
     }
   }
   add("--hosts", flags.hosts);
-  for (const std::string& setting : flags.settings) add("--set", setting);
+  for (const std::string& setting : flags.settings) {
+    add("--set", live::concealed_setting(setting, plan.client_options));
+  }
   add("--check-limit", flags.check_limit);
   return command;
 }
@@ -206,6 +210,8 @@ RunPlan merged_plan(const RunFlags& flags) {
   if (plan.target.empty()) throw UsageError("the plan names no target", "add target = \"...\"");
   understand_workload(plan);
   check_goals(plan);
+  live::conceal_secrets(plan.client_options,
+                        traits_of(plan.backend).runs_in_vm ? cache_folder() / "secrets" : "");
   return plan;
 }
 
@@ -215,7 +221,7 @@ PlanSource source_of(const RunFlags& flags) {
 
 Experiment resolve_experiment(const RunFlags& flags, std::uint64_t fresh_seed) {
   Experiment experiment = resolve_plan(merged_plan(flags), source_of(flags), fresh_seed);
-  experiment.command = command_without_seed(flags);
+  experiment.command = command_without_seed(flags, experiment.plan);
   if (!flags.quiet) fmt::print(stderr, "{}", experiment.notice);
   return experiment;
 }

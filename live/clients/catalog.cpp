@@ -7,12 +7,14 @@
 #include <filesystem>
 #include <random>
 
+#include "harness/backend_traits.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
 #include "live/clients/command.hpp"
 #include "live/clients/etcd.hpp"
 #include "live/clients/http.hpp"
 #include "live/clients/json_lines.hpp"
+#include "live/clients/login.hpp"
 #include "live/clients/mysql.hpp"
 #include "live/clients/nats.hpp"
 #include "live/clients/node_lookup.hpp"
@@ -49,25 +51,24 @@ const ClientProtocol& protocol_named(const std::string& name, const Options& opt
   for (const ClientProtocol& protocol : client_protocols()) {
     if (protocol.name != name) continue;
     if (protocol.make != nullptr) return protocol;
-    throw options.error("protocol",
-                        fmt::format("this build of faultrig has no clients for {}", name),
+    throw options.error("protocol", fmt::format("this build of faultrig has no {} client", name),
                         fmt::format("install {} and build again", protocol.package));
   }
-  throw options.error("protocol", fmt::format("no clients speak `{}`", name),
+  throw options.error("protocol", fmt::format("unknown protocol `{}`", name),
                       did_you_mean(name, protocol_names()));
 }
 
 // What the plan says of the clients takes the place of what the manifest says.
 Options merged(const TargetManifest& manifest, const RunPlan& plan) {
-  Options options = manifest.client;
-  options.take(plan.client_options);
-  return options;
+  return merged_client_options(manifest.client, plan.client_options);
 }
 
 ClientSettings settings_of(const TargetManifest& manifest, const RunPlan& plan) {
   ClientSettings settings;
   settings.options = merged(manifest, plan);
   settings.workload = plan.workload;
+  if (!manifest.file.empty())
+    settings.folder = std::filesystem::absolute(manifest.file).parent_path();
   for (int i = 0; i < plan.nodes; ++i) settings.nodes.push_back(node_name(plan, i));
   settings.runs_already = !manifest.units.empty();
   settings.port =
@@ -97,9 +98,7 @@ void expect_own_keys(const ClientSettings& settings, const std::string& protocol
   if (!settings.runs_already) return;
   const auto refusal = [&](const std::string& name, const std::string& hint) {
     return settings.options.error(
-        name,
-        "a cluster that runs already keeps the data of earlier runs, and these clients would "
-        "read them",
+        name, "an existing cluster keeps the data of earlier runs, and these clients would read it",
         hint);
   };
   if (protocol == "json") {
@@ -111,16 +110,51 @@ void expect_own_keys(const ClientSettings& settings, const std::string& protocol
   for (const auto& [name, entry] : settings.options.entries()) {
     if (std::ranges::find(requests, name) == std::end(requests)) continue;
     if (word_of(entry.value).find("{run}") != std::string::npos) continue;
-    throw refusal(name, fmt::format("put {{run}} into `client.{}`: it is a new word in every run, "
-                                    "with which keys can begin",
-                                    name));
+    throw refusal(
+        name, fmt::format(
+                  "put {{run}} into `client.{}`: it is a prefix for keys that differs in every run",
+                  name));
   }
+}
+
+std::vector<std::string> joined_options(std::initializer_list<std::vector<std::string>> lists) {
+  std::vector<std::string> all;
+  for (const auto& list : lists) all.insert(all.end(), list.begin(), list.end());
+  return all;
+}
+
+void expect_client_options(const Options& options, const std::string& client,
+                           const std::vector<std::string>& own) {
+  for (const std::string& name :
+       joined_options({tls_options(), {"user"}, secret_options({"password", "token"})})) {
+    if (!options.has(name) || std::ranges::count(own, name) > 0) continue;
+    throw options.error(name, fmt::format("{} cannot use `client.{}`", client, name),
+                        "see \"TLS and logins\" in docs/clients.md");
+  }
+  options.expect_only(joined_options({own, {"port", "ports", "hosts"}}));
+}
+
+void refuse_environment_in_vm(const Options& options, const RunPlan& plan) {
+  const std::string name = option_from_environment(options);
+  if (name.empty() || !traits_of(plan.backend).runs_in_vm) return;
+  throw options.error(
+      name,
+      fmt::format("`client.{}` needs the environment of this host, which a VM does not have", name),
+      "put the secret into a file, such as `client.password_file` or `client.token_file`");
+}
+
+std::vector<std::string> http_options() {
+  std::vector<std::string> all = {"answer", "content_type", "headers", "done"};
+  for (const std::string& operation : http_operations()) {
+    all.insert(all.end(), {operation, operation + "_headers"});
+  }
+  return joined_options({all, secret_options({"token", "authorization"})});
 }
 
 ClientSetup read_program(const TargetManifest& manifest, const RunPlan& plan,
                          const ClientSettings& settings) {
   const Options& options = settings.options;
-  options.expect_only({"command", "port", "ports", "hosts"});
+  expect_client_options(options, "a client program", {"command"});
   ClientProgram program{options.texts("command", {}), {}, option_values(plan, manifest), {}};
   if (program.command.empty()) throw options.error("command", "`client.command` is empty");
   program.values["manifest"] = std::filesystem::absolute(manifest.file).parent_path().string();
@@ -152,22 +186,21 @@ ClientSetup read_program(const TargetManifest& manifest, const RunPlan& plan,
 }  // namespace
 
 const std::vector<ClientProtocol>& client_protocols() {
-  static const std::vector<std::string> sql = {"isolation", "user",     "password", "database",
-                                               "primary",   "refusals", "unknown"};
+  static const std::vector<std::string> sql = {"isolation", "database", "primary"};
   static const std::vector<std::string> sql_workloads = {
       "register", "set", "bank", "counter", "delete", "txn", "append", "long_fork", "session"};
   static const std::vector<ClientProtocol> all = {
       {"etcd",
-       "etcd 3, by its JSON gateway",
+       "etcd 3, through its JSON gateway",
        {"register", "causal_register", "session", "set", "unique_ids", "long_fork", "watch"},
-       {"serializable", "refusals", "unknown"},
+       joined_options({{"serializable"}, secret_options({"token"})}),
        etcd_client,
        ""},
       {"redis",
        "Redis and Valkey, alone, with Sentinel or as a cluster",
        {},
-       {"sentinel", "sentinel_port", "sentinel_user", "sentinel_password", "cluster", "user",
-        "password", "refusals", "unknown"},
+       joined_options({{"sentinel", "sentinel_port", "sentinel_user", "cluster"},
+                       secret_options({"sentinel_password"})}),
        make_redis,
        "libhiredis-dev"},
       {"postgres", "PostgreSQL", sql_workloads, sql, make_postgres, "libpq-dev"},
@@ -175,46 +208,63 @@ const std::vector<ClientProtocol>& client_protocols() {
       {"nats",
        "NATS JetStream",
        {"set", "unique_ids"},
-       {"replicas", "refusals", "unknown"},
+       joined_options({{"replicas"}, secret_options({"token"})}),
        nats_client,
        ""},
       {"http",
-       "any HTTP interface, by templates",
+       "any HTTP interface, described by request templates",
        {"register", "set", "queue", "unique_ids", "delete"},
-       {"read", "write", "cas", "add", "enqueue", "dequeue", "generate", "delete", "answer",
-        "content_type", "authorization", "done", "refusals", "unknown"},
+       http_options(),
        http_client,
        ""},
   };
   return all;
 }
 
-ClientSetup read_clients(const TargetManifest& manifest, const RunPlan& plan) {
-  const ClientSettings settings = settings_of(manifest, plan);
+ClientSetup read_clients(const TargetManifest& manifest, const RunPlan& plan,
+                         std::shared_ptr<ClientRun> run) {
+  ClientSettings settings = settings_of(manifest, plan);
+  if (run != nullptr) settings.run = std::move(run);
   const Options& options = settings.options;
   const std::string name = options.has("command") ? "" : options.text("protocol", "json");
   expect_own_keys(settings, name);
   if (options.has("command")) return read_program(manifest, plan, settings);
   if (name == "json") {
-    options.expect_only({"protocol", "port", "ports", "hosts"});
+    expect_client_options(options, "a JSON-lines client",
+                          joined_options({{"protocol"}, tls_options()}));
     if (options.entries().size() == (options.has("protocol") ? 1U : 0U)) return nullptr;
-    return [settings](const std::filesystem::path&) { return json_lines_client(settings); };
+    return [maker = json_lines_client(settings)](const std::filesystem::path&) { return maker; };
   }
   const ClientProtocol& protocol = protocol_named(name, options);
-  std::vector<std::string> known = protocol.options;
-  known.insert(known.end(), {"protocol", "port", "ports", "hosts"});
-  options.expect_only(known);
+  expect_client_options(options, fmt::format("the {} client", name),
+                        joined_options({protocol.options,
+                                        {"protocol", "refusals", "unknown", "user"},
+                                        secret_options({"password"}),
+                                        tls_options()}));
   const std::vector<std::string>& workloads = protocol.workloads;
   if (!workloads.empty() && std::ranges::count(workloads, plan.workload) == 0) {
     throw options.error(
         "protocol",
-        fmt::format("clients of {} have no words for workload `{}`", name, plan.workload),
-        fmt::format("they serve {}", fmt::join(workloads, ", ")));
+        fmt::format("the {} client does not support workload `{}`", name, plan.workload),
+        fmt::format("it supports {}", fmt::join(workloads, ", ")));
   }
+  refuse_environment_in_vm(options, plan);
   protocol.make(settings);  // refuses what is wrong before anything starts
+  if (name == "http") expect_http_templates(settings);
   return [settings, make = protocol.make](const std::filesystem::path& log) {
     return make(for_one_run(settings, log));
   };
+}
+
+std::vector<std::string> operations_without_template(const TargetManifest& manifest,
+                                                     const RunPlan& plan) {
+  const Options options = merged(manifest, plan);
+  if (options.has("command") || options.text("protocol", "") != "http") return {};
+  // Otherwise nothing would be left to test, which read_clients() reports.
+  if (!options.has("write") && !options.has("cas")) return {};
+  std::vector<std::string> missing = {"write", "cas"};
+  std::erase_if(missing, [&](const std::string& operation) { return options.has(operation); });
+  return missing;
 }
 
 std::string isolation_note(const TargetManifest& manifest, const RunPlan& plan) {
@@ -242,7 +292,7 @@ std::string isolation_note(const TargetManifest& manifest, const RunPlan& plan) 
   if (level == std::end(levels)) return "";
   const bool holds_to_level = plan.workload == "append" || plan.workload == "txn";
   if (!holds_to_level || !plan.promise.empty()) return level->allows;
-  return fmt::format("{}; --promise {} holds it to no more than that", level->allows,
+  return fmt::format("{}; --consistency {} checks only what that level guarantees", level->allows,
                      level->promise);
 }
 

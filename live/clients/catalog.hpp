@@ -16,7 +16,7 @@ struct ClientProtocol {
   std::string name;                    // "redis"
   std::string summary;                 // one sentence
   std::vector<std::string> workloads;  // that it has words for; empty: all
-  std::vector<std::string> options;    // in [client]
+  std::vector<std::string> options;    // in [client], beside those that all have
   // nullptr: this build lacks the library, whose Debian package is `package`.
   ClientMaker (*make)(const ClientSettings& settings) = nullptr;
   std::string package = {};
@@ -29,7 +29,12 @@ using ClientSetup = std::function<ClientMaker(const std::filesystem::path& log)>
 
 // What manifest and plan say of the clients; nullptr where they speak JSON lines. Throws
 // UsageError, with its place.
-ClientSetup read_clients(const TargetManifest& manifest, const RunPlan& plan);
+ClientSetup read_clients(const TargetManifest& manifest, const RunPlan& plan,
+                         std::shared_ptr<ClientRun> run = nullptr);
+
+// The optional operations for which an HTTP client has no template. They count as unsupported.
+std::vector<std::string> operations_without_template(const TargetManifest& manifest,
+                                                     const RunPlan& plan);
 
 // What the database allows at the isolation level that its clients ask for, in a sentence; empty
 // where nothing has to be known.

@@ -2,14 +2,19 @@
 #pragma once
 
 #include <cstdint>
+#include <filesystem>
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
 #include "harness/plan/options.hpp"
+#include "live/clients/client_run.hpp"
 #include "live/node_client.hpp"
 
 namespace faultrig::live {
+
+class TlsContext;
 
 struct ClientSettings {
   Options options;         // [client], and over it what the plan says
@@ -26,6 +31,11 @@ struct ClientSettings {
   bool runs_already = false;
   std::map<std::string, std::uint16_t> ports = {};  // by node; the others have `port`
   std::map<std::string, std::string> hosts = {};    // more host names, each with its node
+  std::filesystem::path folder = {};                // of the manifest
+  std::shared_ptr<ClientRun> run = std::make_shared<ClientRun>();
+  // Filled in by with_login() of login.hpp; each is empty unless it is given.
+  std::shared_ptr<const TlsContext> tls = {};
+  std::string user = {}, password = {}, token = {};
 };
 
 // The address of a node, with the port for clients.

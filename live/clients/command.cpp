@@ -165,7 +165,7 @@ class ProgramConversation final : public Conversation {
         co_return answer;
       }
       if (received_.size() > longest_answer) {
-        throw StrangeAnswer("expected an answer as one line, got no end");
+        throw StrangeAnswer("the response line does not end");
       }
       const asio::mutable_buffer room(chunk_.data(), chunk_.size());
       const std::size_t size = co_await running->output.async_read_some(room, asio::use_awaitable);
@@ -266,7 +266,7 @@ class ProgramConversation final : public Conversation {
       // told below
     }
     throw StrangeAnswer(
-        fmt::format("expected an answer as one JSON line with a body, got {}", printable(line)));
+        fmt::format("expected a response as one JSON line with a body, got {}", printable(line)));
   }
 
   ClientPlace place_;

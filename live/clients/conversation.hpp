@@ -14,6 +14,7 @@
 #include <string>
 #include <utility>
 
+#include "live/clients/client_run.hpp"
 #include "live/node_client.hpp"
 
 namespace faultrig::live {
@@ -52,6 +53,8 @@ class Conversation {
     server_.clear();
     lacks("nothing could be sent");
   }
+  // The request has been reported as ended, perhaps as never sent.
+  void abandon() { is_abandoned_ = true; }
   bool may_have_left() const { return may_have_left_; }
   // For a request that ran out of time before it left, as "not logged in".
   const char* missing() const { return missing_; }
@@ -63,11 +66,16 @@ class Conversation {
   void goes_to(std::string node) { server_ = std::move(node); }
   void lacks(const char* what) { missing_ = what; }
   // To be called before the first byte that could make the operation happen.
-  void leaves() { may_have_left_ = true; }
+  // Throws LostPeer if an earlier step ended just as the request ran out of time.
+  void leaves() {
+    if (is_abandoned_) throw LostPeer("the request was abandoned");
+    may_have_left_ = true;
+  }
 
  private:
   ProcessId process_ = 0;
   bool may_have_left_ = false;
+  bool is_abandoned_ = false;
   const char* missing_ = "";
   std::string server_;
 };
@@ -81,7 +89,8 @@ Value not_served(const Value& body);
 
 using ConversationMaker = std::function<std::shared_ptr<Conversation>(const ClientPlace&)>;
 
-// A client of such conversations. After any failure the next request begins a new one.
-ClientMaker talking_client(ConversationMaker maker);
+// A client of such conversations. After any failure the next request begins a new one. The
+// secrets of `run` are masked in error texts.
+ClientMaker talking_client(ConversationMaker maker, std::shared_ptr<const ClientRun> run = nullptr);
 
 }  // namespace faultrig::live

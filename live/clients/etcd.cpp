@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <map>
 #include <string>
 #include <tuple>
 
@@ -10,6 +11,7 @@
 #include "live/clients/conversation.hpp"
 #include "live/clients/etcd_revisions.hpp"
 #include "live/clients/http_exchange.hpp"
+#include "live/clients/login.hpp"
 #include "live/clients/outcomes/outcomes.hpp"
 
 namespace faultrig::live {
@@ -35,7 +37,7 @@ std::vector<Value> values_in(const Value& range) {
   if (!found.is_list()) return values;
   for (const Value& entry : found.as_list()) {
     const std::optional<std::string> stored = from_base64(entry.string_or("value", ""));
-    if (!stored) throw StrangeAnswer("expected base64 in the answer");
+    if (!stored) throw StrangeAnswer("expected base64 in the response");
     values.push_back(parse_json(*stored));
   }
   return values;
@@ -46,15 +48,27 @@ Value first_in(const Value& range) {
   return values.empty() ? Value() : values.front();
 }
 
+// By node, shared by the clients of a run: a login costs the server a bcrypt hash and a round of
+// Raft, which a node that is cut off could not complete. An empty token: authentication is off.
+using EtcdTokens = std::map<std::string, std::string>;
+
+bool is_about_token(const HttpAnswer& answer) {
+  const auto says = [&](const char* text) { return answer.body.find(text) != std::string::npos; };
+  return answer.status != 200 && (says("invalid auth token") || says("user name is empty") ||
+                                  says("revision of auth store is old"));
+}
+
 class EtcdConversation final : public Conversation {
  public:
-  EtcdConversation(const ClientPlace& place, ClientSettings settings)
+  EtcdConversation(const ClientPlace& place, ClientSettings settings,
+                   std::shared_ptr<EtcdTokens> tokens)
       : place_(place),
         settings_(std::move(settings)),
         is_serializable_(settings_.options.boolean("serializable", false)),
         outcomes_(etcd_outcomes(), settings_.options),
         revisions_(settings_.prefix + "/kv/", is_serializable_),
-        wire_(place) {}
+        tokens_(std::move(tokens)),
+        wire_(place, settings_, Wire::MissingTls::is_noted) {}
 
   asio::awaitable<Value> ask(const std::string& node, const Value& body) override {
     const std::string type = body.string_or("type", "");
@@ -81,26 +95,101 @@ class EtcdConversation final : public Conversation {
       path = "/v3/kv/txn";
       request = type == "cas" ? compare_and_set(body) : transaction(body);
     } else {
+      if (type == "hello") co_await connect(node);
       co_return not_served(body);
     }
-    HttpRequest message;
-    message.target = path;
-    message.body = request.to_string();
-    const NodeAddress address = client_address(place_, settings_, node);
-    co_await wire_.connect(address);
+    co_await connect(node);
+    const HttpRequest message = post(path, request);
     leaves();
     if (type == "kv_watch") {
       const std::chrono::milliseconds duration(body.integer_or("duration_ms", 0));
       const HttpAnswer stream = co_await exchange_streamed(wire_, message, duration);
+      note_rejected_token(node, stream);
       co_return stream.status == 200 ? revisions_.watch_reply(stream.body)
                                      : answer_of(type, body, stream);
     }
     const HttpAnswer answer = co_await exchange(wire_, message);
+    note_rejected_token(node, answer);
     co_return answer_of(type, body, answer);
   }
   void hang_up() override { wire_.close(); }
 
+  std::chrono::milliseconds extra_time() const override {
+    return std::chrono::seconds(!settings_.user.empty() && tokens_->empty() ? 10 : 0);
+  }
+
  private:
+  HttpRequest post(const std::string& path, const Value& body) const {
+    HttpRequest request;
+    request.target = path;
+    request.body = body.to_string();
+    if (!token_.empty()) request.set_header("Authorization", token_);
+    return request;
+  }
+
+  // A node may have lost its tokens in a restart. So a new connection tries the token with a local
+  // read, and the request is not spent on finding that out.
+  asio::awaitable<void> connect(std::string node) {
+    const NodeAddress address = client_address(place_, settings_, node);
+    const bool is_new = co_await wire_.connect(address);
+    token_ = settings_.token;
+    if (settings_.user.empty()) co_return;
+    lacks("not logged in");
+    if (const auto known = tokens_->find(node); known != tokens_->end()) {
+      token_ = known->second;
+      if (!is_new) co_return;
+      const Value key = to_base64(settings_.prefix + "/login");
+      const HttpRequest trial =
+          post("/v3/kv/range", Value::map({{"key", key}, {"serializable", true}}));
+      const HttpAnswer answer = co_await exchange(wire_, trial);
+      co_await wire_.connect(address);
+      if (!is_about_token(answer)) co_return;
+    }
+    co_await log_in(node);
+    co_await wire_.connect(address);
+  }
+
+  asio::awaitable<void> log_in(std::string node) {
+    token_.clear();
+    const HttpRequest request =
+        post("/v3/auth/authenticate",
+             Value::map({{"name", settings_.user}, {"password", settings_.password}}));
+    const HttpAnswer answer = co_await exchange(wire_, request);
+    note_rejected_certificate(node, answer);
+    const Value told = json_of(answer);
+    const std::string message = told.string_or("message", told.string_or("error", ""));
+    if (answer.status != 200 && !message.ends_with("authentication is not enabled")) {
+      if (message.find("authentication failed") != std::string::npos) {
+        settings_.run->note_failed_login(node, message);
+      }
+      throw LostPeer("cannot log in: " + printable(message));
+    }
+    token_ = (*tokens_)[node] = told.string_or("token", "");
+    settings_.run->secrets.add(token_);
+  }
+
+  void note_rejected_certificate(const std::string& node, const HttpAnswer& answer) const {
+    if (answer.status == 200 || !answer.body.starts_with("CommonName of client")) return;
+    settings_.run->note_rejection(
+        "cannot log in to", node, answer.body,
+        "with authentication enabled, etcd's gateway needs a `client.cert_file` without a common "
+        "name, and `client.user` and `client.password`");
+  }
+
+  // etcd checks the token before it proposes a request, so this one has failed. It is not sent
+  // again; the next one logs in first.
+  void note_rejected_token(const std::string& node, const HttpAnswer& answer) {
+    note_rejected_certificate(node, answer);
+    if (!is_about_token(answer)) return;
+    if (settings_.user.empty()) {
+      settings_.run->note_failed_login(node, json_of(answer).string_or("message", answer.body),
+                                       "`client.user` and `client.password`, or `client.token`");
+    } else if (const auto known = tokens_->find(node);
+               known != tokens_->end() && known->second == token_) {
+      tokens_->erase(known);
+    }
+  }
+
   std::string register_key(const Value& key) const {
     return to_base64(settings_.prefix + "/key/" + key.to_string());
   }
@@ -149,7 +238,7 @@ class EtcdConversation final : public Conversation {
       return Value::map({{"type", "read_ok"}, {"value", Value(values_in(told))}});
     }
     if (type == "cas" && field(told, "succeeded") != Value(true)) {
-      return refusal(ErrorCode::precondition_failed, "another value is there");
+      return refusal(ErrorCode::precondition_failed, "the current value is different");
     }
     // Every change of the store has a revision of its own.
     if (type == "generate") {
@@ -164,7 +253,7 @@ class EtcdConversation final : public Conversation {
     try {
       return parse_json(answer.body);
     } catch (const JsonError& error) {
-      throw StrangeAnswer(fmt::format("expected JSON of etcd's gateway (status {}): {}",
+      throw StrangeAnswer(fmt::format("expected JSON from etcd's gateway (status {}): {}",
                                       answer.status, printable(answer.body)));
     }
   }
@@ -180,7 +269,7 @@ class EtcdConversation final : public Conversation {
         continue;
       }
       if (!responses.is_list() || responses.as_list().size() <= steps.size()) {
-        throw StrangeAnswer("expected an answer to every step of the transaction");
+        throw StrangeAnswer("expected a response to every step of the transaction");
       }
       const Value& response = responses.as_list()[steps.size()];
       steps.push_back(
@@ -194,17 +283,24 @@ class EtcdConversation final : public Conversation {
   bool is_serializable_;
   Outcomes outcomes_;
   EtcdRevisions revisions_;
+  std::shared_ptr<EtcdTokens> tokens_;
+  std::string token_;  // of the request in flight
   Wire wire_;
 };
 
 }  // namespace
 
-ClientMaker etcd_client(const ClientSettings& settings) {
+ClientMaker etcd_client(const ClientSettings& given) {
+  const ClientSettings settings = with_login(given);
+  expect_user_for_password(settings);
+  const auto tokens = std::make_shared<EtcdTokens>();
   settings.options.boolean("serializable", false);  // refused here, with its place
   const Outcomes readable(etcd_outcomes(), settings.options);
-  return talking_client([settings](const ClientPlace& place) {
-    return std::make_shared<EtcdConversation>(place, settings);
-  });
+  return talking_client(
+      [settings, tokens](const ClientPlace& place) {
+        return std::make_shared<EtcdConversation>(place, settings, tokens);
+      },
+      settings.run);
 }
 
 }  // namespace faultrig::live

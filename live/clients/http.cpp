@@ -2,15 +2,15 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 
 #include "checkers/history/json.hpp"
-#include "harness/plan/manifest.hpp"
 #include "live/clients/conversation.hpp"
-#include "live/clients/http_exchange.hpp"
+#include "live/clients/http_template.hpp"
+#include "live/clients/login.hpp"
 #include "live/clients/node_lookup.hpp"
 #include "live/clients/outcomes/outcomes.hpp"
-#include "live/url_text.hpp"
 
 namespace faultrig::live {
 namespace {
@@ -18,131 +18,138 @@ namespace {
 namespace asio = boost::asio;
 
 constexpr int partial_content = 206;  // RFC 9110, 15.3.7; we never ask for a part
-
-struct HttpTemplate {
-  std::string method, path, body;
-};
+constexpr int unauthorized = 401;
 
 struct HttpTemplates {
   std::map<std::string, HttpTemplate> requests;  // by the type of the workload's request
-  std::string content_type, authorization;
-  std::vector<std::string> answer;  // the fields that lead to what was read
+  std::vector<std::string> answer;               // the fields that lead to what was read
   Outcomes outcomes;
 };
 
-std::vector<std::string> parts_of(std::string_view text, char separator, std::size_t most) {
-  std::vector<std::string> parts;
-  while (parts.size() + 1 < most && text.find(separator) != std::string_view::npos) {
-    parts.emplace_back(text.substr(0, text.find(separator)));
-    text.remove_prefix(text.find(separator) + 1);
-  }
-  parts.emplace_back(text);
-  return parts;
-}
-
-HttpTemplate template_of(const Options& options, const std::string& type) {
-  const std::string text = options.text(type, "");
-  const std::vector<std::string> parts = parts_of(text, ' ', 3);
-  if (parts.size() < 2 || !parts[1].starts_with('/')) {
-    throw options.error(type, fmt::format("`client.{}` is \"{}\"", type, text),
-                        "write a method, a path and perhaps a body: \"PUT /kv/{key} {value}\"");
-  }
-  const std::map<std::string, std::string> known = {{"key", ""}, {"value", ""},   {"from", ""},
-                                                    {"to", ""},  {"element", ""}, {"delta", ""},
-                                                    {"run", ""}};
-  HttpTemplate made{parts[0], parts[1], parts.size() > 2 ? parts[2] : ""};
-  for (const std::string& part : {made.path, made.body}) {
-    try {
-      substitute(part, known);
-    } catch (const UsageError& error) {
-      throw options.error(type, error.message, error.hint);
+HttpTemplates templates_of(const ClientSettings& settings) {
+  const Options& options = settings.options;
+  HttpTemplates templates{{}, {}, Outcomes(http_outcomes(), options)};
+  for (const std::string& type : http_operations()) {
+    if (options.has(type)) {
+      templates.requests.try_emplace(type, settings, type);
+    } else if (options.has(type + "_headers")) {
+      throw options.error(
+          type + "_headers",
+          fmt::format("`client.{0}_headers` needs the template `client.{0}`", type));
     }
-  }
-  return made;
-}
-
-HttpTemplates templates_of(const Options& options) {
-  HttpTemplates templates{{}, "", "", {}, Outcomes(http_outcomes(), options)};
-  for (const char* type :
-       {"read", "write", "cas", "add", "enqueue", "dequeue", "generate", "delete"}) {
-    if (options.has(type)) templates.requests[type] = template_of(options, type);
   }
   if (templates.requests.empty()) {
-    throw options.error("protocol", "an http client needs to know its requests",
+    throw options.error("protocol", "an HTTP client needs request templates",
                         "for example read = \"GET /kv/{key}\", write = \"PUT /kv/{key} {value}\"");
   }
-  templates.content_type = options.text("content_type", "application/json");
-  templates.authorization = options.text("authorization", "");
   const std::string answer = options.text("answer", "");
-  if (!answer.empty()) templates.answer = parts_of(answer, '.', SIZE_MAX);
-  return templates;
-}
-
-// The fields of the request, as they stand in a path or in a body.
-std::map<std::string, std::string> fields_of(const Value& body, const std::string& run,
-                                             bool in_path) {
-  std::map<std::string, std::string> fields = {{"run", run}};
-  for (const auto& [name, value] : body.as_map()) {
-    if (!in_path) {
-      fields[name] = value.to_string();
-    } else {
-      fields[name] = url_encoded(value.is_string() ? value.as_string() : value.to_string());
-    }
+  for (std::size_t at = 0; !answer.empty() && at <= answer.size();) {
+    const std::size_t dot = std::min(answer.find('.', at), answer.size());
+    templates.answer.push_back(answer.substr(at, dot - at));
+    at = dot + 1;
   }
-  return fields;
+  return templates;
 }
 
 class HttpConversation final : public Conversation {
  public:
-  HttpConversation(const ClientPlace& place, const ClientSettings& settings,
+  HttpConversation(const ClientPlace& place, ClientSettings settings,
                    std::shared_ptr<const HttpTemplates> templates)
-      : place_(place), settings_(settings), templates_(std::move(templates)), wire_(place) {}
+      : place_(place),
+        settings_(std::move(settings)),
+        templates_(std::move(templates)),
+        wire_(place, settings_) {}
 
   asio::awaitable<Value> ask(const std::string& node, const Value& body) override {
     const std::string type = body.string_or("type", "");
     const auto found = templates_->requests.find(type);
     if (found == templates_->requests.end()) co_return not_served(body);
-    HttpRequest request;
-    request.method = found->second.method;
-    request.target = substitute(found->second.path, fields_of(body, settings_.prefix, true));
-    request.body = substitute(found->second.body, fields_of(body, settings_.prefix, false));
-    request.content_type = templates_->content_type;
-    request.authorization = templates_->authorization;
     const NodeAddress address = client_address(place_, settings_, node);
+    const bool is_conditional = type == "cas" && found->second.uses("etag");
+    HttpAnswer current;
+    if (is_conditional) {
+      const HttpRequest read = templates_->requests.at("read").request(body);
+      co_await wire_.connect(address);
+      lacks("no response to the read before the conditional write");
+      try {
+        current = co_await exchange(wire_, read);
+        if (std::optional<Value> obstacle = obstacle_to_cas(body, current)) co_return *obstacle;
+      } catch (const StrangeAnswer& error) {
+        throw LostPeer(error.what());  // nothing was written, so the operation has failed
+      }
+    }
+    const HttpRequest request = found->second.request(body, current.etag);
     co_await wire_.connect(address);
     leaves();
     const HttpAnswer answer = co_await exchange(wire_, request);
+    // The ETag also changes when the same value is written again, so this says nothing of the
+    // value.
+    if (is_conditional && meaning_of(answer) == Meaning::differs) {
+      co_return rejection(ErrorCode::txn_conflict, answer);
+    }
     co_return answer_of(type, answer);
   }
   void hang_up() override { wire_.close(); }
 
  private:
-  Value answer_of(const std::string& type, const HttpAnswer& answer) const {
-    const Meaning meaning = templates_->outcomes.of({std::to_string(answer.status)});
-    const bool is_part = answer.status == partial_content && (type == "read" || type == "dequeue");
-    if (is_part) return refusal(ErrorCode::crash, "status 206: a part of the value");
-    if (meaning == Meaning::done) return yes(type, answer);
-    std::string text = fmt::format("status {}: {}", answer.status, printable(answer.body));
-    if (!answer.location.empty()) {
-      text = fmt::format("status {}: redirected to {}, which is not followed", answer.status,
-                         printable(answer.location));
-    }
-    Value::Map body = refusal(error_of(meaning), text).as_map();
-    if (!answer.location.empty()) {
-      const std::string leader = node_at(place_, settings_, answer.location);
-      body.emplace_back("leader", leader.empty() ? answer.location : leader);
-    }
-    return Value(std::move(body));
+  Meaning meaning_of(const HttpAnswer& answer) const {
+    return templates_->outcomes.of({std::to_string(answer.status)});
   }
 
-  Value yes(const std::string& type, const HttpAnswer& answer) const {
+  std::string shown_body(const std::string& body) const {
+    return printable(settings_.run->secrets.masked(body));
+  }
+
+  // Why the conditional write is not sent. Every such error is definite.
+  std::optional<Value> obstacle_to_cas(const Value& body, const HttpAnswer& read) const {
+    const Meaning meaning = meaning_of(read);
+    if (meaning != Meaning::done || read.status == partial_content) {
+      return rejection(meaning == Meaning::missing ? error_of(meaning) : ErrorCode::abort, read);
+    }
+    if (value_in(read.body) != field(body, "from")) {
+      return refusal(ErrorCode::precondition_failed, "the current value is different");
+    }
+    if (!read.etag.empty() && !read.etag.starts_with("W/")) return std::nullopt;
+    const std::string cause =
+        read.etag.empty()
+            ? "the response to `client.read` has no ETag header"
+            : fmt::format("the ETag {} is weak, and If-Match needs a strong one", read.etag);
+    settings_.run->note_rejection("cannot compare and set on", wire_.node(), cause,
+                                  "have the server send a strong ETag, or remove `client.cas`");
+    return refusal(ErrorCode::abort, cause);
+  }
+
+  Value answer_of(const std::string& type, const HttpAnswer& answer) const {
+    const Meaning meaning = meaning_of(answer);
+    const bool is_part = answer.status == partial_content && (type == "read" || type == "dequeue");
+    if (is_part) return refusal(ErrorCode::crash, "status 206: only a part of the value");
+    if (meaning != Meaning::done) return rejection(error_of(meaning), answer);
     Value::Map body = {{"type", type + "_ok"}};
     if (type == "read" || type == "dequeue") body.emplace_back("value", value_in(answer.body));
     if (type == "generate") body.emplace_back("id", value_in(answer.body));
     return Value(std::move(body));
   }
 
-  // JSON where it is JSON, else the text itself; nothing is no value.
+  Value rejection(ErrorCode code, const HttpAnswer& answer) const {
+    if (answer.location.empty()) {
+      const std::string text = fmt::format("status {}: {}", answer.status, shown_body(answer.body));
+      if (answer.status == unauthorized) {
+        settings_.run->note_failed_login(
+            wire_.node(), text,
+            "`client.token`, `client.user` and `client.password`, or `client.headers`");
+      }
+      return refusal(code, text);
+    }
+    Value::Map body =
+        refusal(code, fmt::format("status {}: redirected to {}, which is not followed",
+                                  answer.status, shown_body(answer.location)))
+            .as_map();
+    const std::string leader = node_at(place_, settings_, answer.location);
+    body.emplace_back("leader", leader.empty() ? answer.location : leader);
+    return Value(std::move(body));
+  }
+
+  // JSON where it is JSON, else the text itself; an empty body is null.
   Value value_in(const std::string& text) const {
     if (text.empty()) return Value();
     Value value;
@@ -154,7 +161,7 @@ class HttpConversation final : public Conversation {
     for (const std::string& name : templates_->answer) {
       const Value* inner = value.find(name);
       if (inner == nullptr) {
-        throw StrangeAnswer(fmt::format("expected field `{}` in {}", name, printable(text)));
+        throw StrangeAnswer(fmt::format("expected field `{}` in {}", name, shown_body(text)));
       }
       value = Value(*inner);
     }
@@ -167,13 +174,63 @@ class HttpConversation final : public Conversation {
   Wire wire_;
 };
 
+// The operations of each workload, with the placeholders that their requests have.
+struct HttpNeed {
+  std::string_view workload, operation, fields;
+  bool is_optional = false;
+};
+constexpr HttpNeed http_needs[] = {
+    {"register", "read", "{key}"},
+    {"register", "write", "{key} {value}", true},
+    {"register", "cas", "{key} {from} {to} {etag}", true},
+    {"set", "add", "{element}"},
+    {"set", "read", ""},
+    {"queue", "enqueue", "{value}"},
+    {"queue", "dequeue", ""},
+    {"unique_ids", "generate", ""},
+    {"delete", "read", "{key}"},
+    {"delete", "write", "{key} {value}"},
+    {"delete", "delete", "{key}"},
+};
+
 }  // namespace
 
-ClientMaker http_client(const ClientSettings& settings) {
-  const auto templates = std::make_shared<const HttpTemplates>(templates_of(settings.options));
-  return talking_client([settings, templates](const ClientPlace& place) {
-    return std::make_shared<HttpConversation>(place, settings, templates);
-  });
+const std::vector<std::string>& http_operations() {
+  static const std::vector<std::string> all = {"read",    "write",   "cas",      "add",
+                                               "enqueue", "dequeue", "generate", "delete"};
+  return all;
+}
+
+void expect_http_templates(const ClientSettings& settings) {
+  const Options& options = settings.options;
+  for (const HttpNeed& need : http_needs) {
+    if (need.workload != settings.workload) continue;
+    const std::string operation(need.operation);
+    if (!options.has(operation)) {
+      if (need.is_optional && (options.has("write") || options.has("cas"))) continue;
+      throw options.error("protocol", fmt::format("workload `{}` needs the template `client.{}`",
+                                                  need.workload, operation));
+    }
+    const HttpTemplate request(settings, operation);
+    for (const char* name : {"key", "value", "from", "to", "element", "delta", "etag"}) {
+      if (!request.uses(name) || need.fields.find(name) != std::string_view::npos) continue;
+      throw options.error(operation,
+                          fmt::format("a `{}` request of workload `{}` has no {{{}}}", operation,
+                                      need.workload, name),
+                          need.fields.empty() ? "" : fmt::format("it has {}", need.fields));
+    }
+  }
+}
+
+ClientMaker http_client(const ClientSettings& given) {
+  const ClientSettings settings = with_login(given);
+  expect_user_for_password(settings);
+  const auto templates = std::make_shared<const HttpTemplates>(templates_of(settings));
+  return talking_client(
+      [settings, templates](const ClientPlace& place) {
+        return std::make_shared<HttpConversation>(place, settings, templates);
+      },
+      settings.run);
 }
 
 }  // namespace faultrig::live

@@ -1,21 +1,23 @@
-// Clients of anybody's HTTP interface, by templates:
+// Clients of any HTTP interface, by templates (http_template.hpp). A read returns the whole
+// response body, or its field `answer` ("data.value"). outcomes/http.cpp says what a status means.
 //
-//   read = "GET /kv/{key}"   write = "PUT /kv/{key} {value}"   cas = "PUT /kv/{key}?from={from}
-//   {to}"
-//
-// The first word is the method, the second the path, the rest the body. {NAME} is a field of the
-// workload's request: as text in the path, as JSON in the body; {{ and }} are single braces. What a
-// read brings is the whole answer, or its field `answer` ("data.value").
-//
-// 2xx is yes. 404 to a read: no such key. 409 and 412: another value is there. Other 4xx and
-// redirects, which are not followed: it did not happen. 5xx: nobody knows, unless `refusals` lists
-// the status.
+// A `cas` template that uses {etag} takes two requests: `read` compares the value and gets the
+// ETag, and the conditional request follows. The operation takes effect with the second, when the
+// strong ETag proves that the value is still the one that was read (RFC 9110, 8.8.1 and 13.1.1).
 #pragma once
+
+#include <string>
+#include <vector>
 
 #include "live/clients/client_settings.hpp"
 
 namespace faultrig::live {
 
 ClientMaker http_client(const ClientSettings& settings);
+
+// Those that can have a template.
+const std::vector<std::string>& http_operations();
+// Throws UsageError if the workload cannot run with the templates that there are.
+void expect_http_templates(const ClientSettings& settings);
 
 }  // namespace faultrig::live

@@ -1,7 +1,9 @@
 #include "live/clients/http_exchange.hpp"
 
 #include <fmt/format.h>
+#include <strings.h>
 
+#include <algorithm>
 #include <boost/asio/error.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/system/system_error.hpp>
@@ -16,29 +18,66 @@ namespace faultrig::live {
 namespace {
 
 std::string text_of(const HttpRequest& request, const Wire& wire) {
-  std::vector<std::pair<std::string_view, std::string>> headers = {{"Host", wire.peer()}};
-  if (!request.authorization.empty()) headers.emplace_back("Authorization", request.authorization);
-  if (!request.body.empty()) headers.emplace_back("Content-Type", request.content_type);
-  return http_request_text(request.method, request.target, headers, request.body);
+  const TlsContext* const tls = wire.settings().tls.get();
+  const bool has_name = tls != nullptr && !tls->server_name().empty();
+  HttpRequest all;
+  all.set_header("Host", fmt::format("{}:{}", has_name ? tls->server_name() : wire.peer().ip,
+                                     wire.peer().port));
+  if (!request.body.empty()) all.set_header("Content-Type", "application/json");
+  for (const auto& [name, value] : request.headers) all.set_header(name, value);
+  return http_request_text(request.method, request.target, {all.headers.begin(), all.headers.end()},
+                           request.body);
+}
+
+// What the servers of Go, nginx, Apache and Tomcat respond to plain text on a TLS port.
+bool asks_for_https(const HttpAnswer& answer) {
+  constexpr int bad_request = 400;
+  constexpr std::string_view texts[] = {"HTTP request to an HTTPS server", "sent to HTTPS port",
+                                        "plain HTTP to an SSL-enabled", "port requires TLS"};
+  return answer.status == bad_request && std::ranges::any_of(texts, [&](std::string_view text) {
+           return answer.body.find(text) != std::string::npos;
+         });
 }
 
 }  // namespace
 
+bool is_same_header(std::string_view one, std::string_view other) {
+  return one.size() == other.size() && ::strncasecmp(one.data(), other.data(), one.size()) == 0;
+}
+
+void HttpRequest::set_header(const std::string& name, const std::string& value) {
+  const auto known = std::ranges::find_if(
+      headers, [&](const auto& header) { return is_same_header(header.first, name); });
+  if (known == headers.end()) {
+    headers.emplace_back(name, value);
+  } else {
+    known->second = value;
+  }
+}
+
 boost::asio::awaitable<HttpAnswer> exchange(Wire& wire, const HttpRequest& request) {
   const std::string text = text_of(request, wire);
+  ClientRun& run = *wire.settings().run;
+  const bool had_response = run.has_response;
+  if (run.on_http) run.on_http(true, text);
   co_await wire.write(text);
   HttpAnswerReader answer({}, request.method != "HEAD");
   try {
     while (!answer.is_whole()) {
       const std::string_view bytes = co_await wire.read();
+      if (run.on_http) run.on_http(false, bytes);
       answer.feed(bytes);
     }
   } catch (const HttpError& error) {
-    throw StrangeAnswer(fmt::format("expected an HTTP answer: {}", error.what()));
+    throw StrangeAnswer(fmt::format("expected an HTTP response: {}", error.what()));
   } catch (const boost::system::system_error& error) {
     if (error.code() != boost::asio::error::eof || !answer.end()) throw;
   }
-  HttpAnswer told{answer.status(), answer.body(), answer.header("Location")};
+  HttpAnswer told{answer.status(), answer.body(), answer.header("Location"), answer.header("ETag")};
+  if (wire.tls() == nullptr && asks_for_https(told)) {
+    run.has_response = had_response;  // this one does not count
+    wire.refuse_missing_tls();
+  }
   if (!answer.keeps_connection()) wire.close();
   co_return told;
 }
@@ -64,7 +103,7 @@ boost::asio::awaitable<HttpAnswer> exchange_streamed(Wire& wire, const HttpReque
       });
     }
   } catch (const HttpError& error) {
-    throw StrangeAnswer(fmt::format("expected an HTTP answer: {}", error.what()));
+    throw StrangeAnswer(fmt::format("expected an HTTP response: {}", error.what()));
   } catch (const boost::system::system_error&) {
     if (!answer.has_header()) throw;
   }

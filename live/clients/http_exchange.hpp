@@ -5,6 +5,9 @@
 #include <boost/asio/awaitable.hpp>
 #include <chrono>
 #include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
 
 #include "live/clients/wire.hpp"
 
@@ -14,14 +17,19 @@ struct HttpRequest {
   std::string method = "POST";
   std::string target;  // path and query
   std::string body;
-  std::string content_type = "application/json";
-  std::string authorization;  // the header's value; empty: none
+  // Host, and Content-Type: application/json for a body, are added unless they are among them.
+  std::vector<std::pair<std::string, std::string>> headers;
+
+  void set_header(const std::string& name, const std::string& value);  // replaces an earlier one
 };
+
+bool is_same_header(std::string_view one, std::string_view other);
 
 struct HttpAnswer {
   int status = 0;
   std::string body;
   std::string location;  // of a redirect
+  std::string etag = {};
 };
 
 // Requires a wire that is connected. Throws boost::system::system_error; StrangeAnswer for what is

@@ -4,6 +4,7 @@
 
 #include "checkers/history/json.hpp"
 #include "live/clients/conversation.hpp"
+#include "live/clients/login.hpp"
 #include "live/clients/node_lookup.hpp"
 #include "live/clients/wire.hpp"
 
@@ -18,7 +19,10 @@ class JsonConversation final : public Conversation {
  public:
   JsonConversation(const ClientPlace& place, ClientSettings settings,
                    std::shared_ptr<std::int64_t> last_id)
-      : place_(place), settings_(std::move(settings)), last_id_(std::move(last_id)), wire_(place) {}
+      : place_(place),
+        settings_(std::move(settings)),
+        last_id_(std::move(last_id)),
+        wire_(place, settings_) {}
 
   asio::awaitable<Value> ask(const std::string& node, const Value& body) override {
     const std::int64_t id = ++*last_id_;
@@ -79,7 +83,8 @@ class JsonConversation final : public Conversation {
 
 }  // namespace
 
-ClientMaker json_lines_client(const ClientSettings& settings) {
+ClientMaker json_lines_client(const ClientSettings& given) {
+  const ClientSettings settings = with_login(given);
   const auto last_id = std::make_shared<std::int64_t>(0);
   return talking_client([settings, last_id](const ClientPlace& place) {
     return std::make_shared<JsonConversation>(place, settings, last_id);

@@ -1,5 +1,5 @@
-// JSON lines for a manifest that sets client options, such as a port for each node. Without options
-// the live driver uses live/rpc_client.hpp, which has the same rules and costs less per request.
+// JSON lines for a manifest that sets client options, such as TLS. Without options the
+// live driver uses live/rpc_client.hpp, which has the same rules and costs less per request.
 #pragma once
 
 #include "live/clients/client_settings.hpp"

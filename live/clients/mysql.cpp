@@ -2,15 +2,21 @@
 
 #include <fmt/format.h>
 #include <mariadb/mysql.h>
+#include <sys/socket.h>
 
 #include <algorithm>
+#include <condition_variable>
 #include <filesystem>
 #include <memory>
+#include <thread>
 
 #include "live/clients/conversation.hpp"
 #include "live/clients/in_client_space.hpp"
 #include "live/clients/library_socket.hpp"
+#include "live/clients/login.hpp"
+#include "live/clients/node_lookup.hpp"
 #include "live/clients/sql.hpp"
+#include "live/clients/wire.hpp"
 
 namespace faultrig::live {
 namespace {
@@ -36,18 +42,63 @@ const std::string& bundled_login_plugins() {
   return folder;
 }
 
+// libmariadb accepts a certificate only for the address that it connects to. So we verify it on a
+// connection of our own, and have the library insist on its fingerprint. This is the beginning of
+// the connection phase of MySQL's protocol: Handshake, then SSLRequest.
+asio::awaitable<std::string> verified_fingerprint(Wire& wire, NodeAddress address) {
+  constexpr std::size_t header = 4, version_to_flags = 14, request_size = 32;
+  constexpr char has_tls = 0x08;  // CLIENT_SSL, in the second byte of the flags
+  wire.close();
+  co_await wire.connect_without_tls(std::move(address));
+  std::string greeting;
+  while (greeting.size() <= header ||
+         greeting.size() < header + static_cast<unsigned char>(greeting[0])) {
+    const std::string_view more = co_await wire.read();
+    greeting += more;
+  }
+  if (greeting[header] == '\xff') throw LostPeer(printable(greeting.substr(header + 1)));
+  const std::size_t flags =
+      std::min(greeting.find('\0', header), greeting.size()) + version_to_flags;
+  if (flags + 1 >= greeting.size() || (greeting[flags + 1] & has_tls) == 0) {
+    wire.refuse_tls(TlsError("it does not offer TLS", tls_hint("")));
+  }
+  // Length and sequence number; flags for protocol 4.1 and TLS; 16 MiB packets; UTF-8.
+  std::string request("\x20\0\0\x01\x01\x8a\0\0\0\0\0\x01\x21", 13);
+  request.resize(header + request_size);
+  co_await wire.write(request);
+  co_await wire.start_tls();
+  wire.close();
+  co_return wire.tls()->fingerprint();
+}
+
+// libmariadb blocks during its TLS handshake, even in non-blocking mode. A node that is paused just
+// then would stop all clients and the nemesis, so this ends the connection after `limit`.
+std::jthread handshake_watchdog(MYSQL* connection, std::chrono::milliseconds limit) {
+  return std::jthread([connection, limit](const std::stop_token& stop) {
+    std::mutex mutex;
+    std::unique_lock lock(mutex);
+    std::condition_variable_any().wait_for(lock, stop, limit, [] { return false; });
+    if (!stop.stop_requested()) ::shutdown(::mysql_get_socket(connection), SHUT_RDWR);
+  });
+}
+
 class MysqlSession final : public SqlSession {
  public:
-  MysqlSession(const ClientPlace& place, MysqlLogin login, Outcomes outcomes)
+  MysqlSession(const ClientPlace& place, ClientSettings settings, MysqlLogin login,
+               Outcomes outcomes)
       : place_(place),
+        settings_(std::move(settings)),
         login_(std::move(login)),
         outcomes_(std::move(outcomes)),
-        socket_(place.loop) {}
+        socket_(place.loop),
+        probe_(place, settings_) {}
   ~MysqlSession() override { end(); }
 
   asio::awaitable<void> connect(NodeAddress address) override {
     if (connection_ != nullptr && !socket_.is_hung_up()) co_return;
     end();
+    std::string fingerprint;
+    if (settings_.tls != nullptr) fingerprint = co_await verified_fingerprint(probe_, address);
     connection_ = ::mysql_init(nullptr);
     if (connection_ == nullptr) throw std::bad_alloc();
     ::mysql_options(connection_, MYSQL_OPT_NONBLOCK, nullptr);
@@ -56,9 +107,10 @@ class MysqlSession final : public SqlSession {
     }
     const my_bool no = 0;  // later libraries ask for TLS unless they are told
     ::mysql_options(connection_, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &no);
+    if (settings_.tls != nullptr) require_tls(fingerprint);
     MYSQL* made = nullptr;
     int status = 0;
-    in_client_space(place_, [&] {
+    login_step([&] {
       status = ::mysql_real_connect_start(&made, connection_, address.ip.c_str(),
                                           login_.user.c_str(), login_.password.c_str(),
                                           login_.database.c_str(), address.port, nullptr,
@@ -66,11 +118,11 @@ class MysqlSession final : public SqlSession {
     });
     while (status != 0) {
       const int seen = co_await wait(status);
-      in_client_space(place_,
-                      [&] { status = ::mysql_real_connect_cont(&made, connection_, seen); });
+      login_step([&] { status = ::mysql_real_connect_cont(&made, connection_, seen); });
     }
     if (made == nullptr) {
       socket_.hang_up();
+      note_failed_login(name_of_server(place_, settings_, address));
       throw_error();
     }
     if (login_.isolation.empty()) co_return;
@@ -110,7 +162,10 @@ class MysqlSession final : public SqlSession {
     co_return told;
   }
 
-  void close() override { socket_.hang_up(); }
+  void close() override {
+    socket_.hang_up();
+    probe_.close();
+  }
 
   std::string quoted(std::string_view text) override {
     std::string escaped(2 * text.size() + 1, '\0');
@@ -140,6 +195,35 @@ class MysqlSession final : public SqlSession {
     connection_ = nullptr;
   }
 
+  void require_tls(const std::string& fingerprint) {
+    const my_bool yes = 1;
+    ::mysql_options(connection_, MYSQL_OPT_SSL_ENFORCE, &yes);
+    ::mysql_options(connection_, MARIADB_OPT_TLS_PEER_FP, fingerprint.c_str());
+    if (settings_.tls->cert_file().empty()) return;
+    ::mysql_options(connection_, MYSQL_OPT_SSL_CERT, settings_.tls->cert_file().c_str());
+    ::mysql_options(connection_, MYSQL_OPT_SSL_KEY, settings_.tls->key_file().c_str());
+  }
+
+  void login_step(const std::function<void()>& step) {
+    std::jthread watchdog;
+    if (settings_.tls != nullptr) watchdog = handshake_watchdog(connection_, place_.timeout);
+    in_client_space(place_, step);
+  }
+
+  void note_failed_login(const std::string& node) const {
+    constexpr unsigned denied[] = {1044, 1045, 1698}, insecure_transport = 3159;
+    const unsigned number = ::mysql_errno(connection_);
+    const std::string text = ::mysql_error(connection_);
+    if (number == insecure_transport) {
+      settings_.run->note_rejection("cannot connect to", node, text, how_to_enable_tls);
+    } else if (std::ranges::count(denied, number) > 0) {
+      settings_.run->note_failed_login(
+          node, text, "`client.user`, `client.password`, and whether the server requires TLS");
+    } else if (text.find(" alert ") != std::string::npos) {
+      settings_.run->note_rejection("cannot establish TLS with", node, text, tls_hint(text));
+    }
+  }
+
   [[noreturn]] void throw_error() {
     const unsigned number = ::mysql_errno(connection_);
     const std::string text = fmt::format("{} ({})", ::mysql_error(connection_), number);
@@ -156,27 +240,32 @@ class MysqlSession final : public SqlSession {
   }
 
   ClientPlace place_;
+  ClientSettings settings_;
   MysqlLogin login_;
   Outcomes outcomes_;
   LibrarySocket socket_;
+  Wire probe_;
   MYSQL* connection_ = nullptr;
 };
 
 }  // namespace
 
-ClientMaker mysql_client(const ClientSettings& settings) {
+ClientMaker mysql_client(const ClientSettings& given) {
+  const ClientSettings settings = with_login(given);
   const Options& options = settings.options;
-  const MysqlLogin login{options.text("user", "root"), options.text("password", ""),
+  const MysqlLogin login{options.text("user", "root"), settings.password,
                          options.text("database", "test"), options.text("isolation", "")};
   constexpr std::string_view levels[] = {"", "read uncommitted", "read committed",
                                          "repeatable read", "serializable"};
   if (std::ranges::count(levels, login.isolation) == 0) {
-    throw options.error("isolation", fmt::format("`client.isolation` is \"{}\"", login.isolation),
-                        "write read committed, repeatable read or serializable");
+    throw options.error(
+        "isolation",
+        fmt::format("unknown isolation level \"{}\" in `client.isolation`", login.isolation),
+        "write read committed, repeatable read or serializable");
   }
   const Outcomes outcomes(mysql_outcomes(), options);
-  return sql_client(settings, [login, outcomes](const ClientPlace& place) {
-    return std::make_unique<MysqlSession>(place, login, outcomes);
+  return sql_client(settings, [settings, login, outcomes](const ClientPlace& place) {
+    return std::make_unique<MysqlSession>(place, settings, login, outcomes);
   });
 }
 

@@ -6,6 +6,7 @@
 
 #include "checkers/history/json.hpp"
 #include "live/clients/conversation.hpp"
+#include "live/clients/login.hpp"
 #include "live/clients/nats_reader.hpp"
 #include "live/clients/outcomes/outcomes.hpp"
 #include "live/clients/wire.hpp"
@@ -29,19 +30,19 @@ struct NatsRefusal : std::runtime_error {
 
 class NatsWire {
  public:
-  explicit NatsWire(const ClientPlace& place)
-      : wire_(place), inboxes_(fmt::format("_INBOX.{}.", fmt::ptr(this))) {}
+  NatsWire(const ClientPlace& place, const ClientSettings& settings)
+      : settings_(settings),
+        wire_(place, settings),
+        inboxes_(fmt::format("_INBOX.{}.", fmt::ptr(this))) {}
 
   // Whether the connection is new.
   asio::awaitable<bool> connect(NodeAddress address) {
-    const bool is_new = co_await wire_.connect(address);
+    const bool is_new = co_await wire_.connect_without_tls(address);
     if (!is_new) co_return false;
     reader_ = NatsReader();
-    const std::string hello = fmt::format(
-        R"(CONNECT {{"verbose":false,"pedantic":false,"headers":true,"no_responders":true,)"
-        R"("name":"faultrig","lang":"c++","version":"1"}})"
-        "\r\nSUB {}* 1\r\nPING\r\n",
-        inboxes_);
+    co_await negotiate_tls();
+    const std::string hello =
+        fmt::format("CONNECT {}\r\nSUB {}* 1\r\nPING\r\n", connect_options(), inboxes_);
     co_await wire_.write(hello);
     while (true) {
       const NatsMessage message = co_await next();
@@ -69,7 +70,7 @@ class NatsWire {
   asio::awaitable<NatsMessage> next() {
     while (true) {
       while (std::optional<NatsMessage> message = reader_.next()) {
-        if (message->kind == "-ERR") throw NatsRefusal(message->subject);
+        if (message->kind == "-ERR") refuse(message->subject);
         if (message->kind != "PING") co_return std::move(*message);
         co_await wire_.write("PONG\r\n");
       }
@@ -80,6 +81,43 @@ class NatsWire {
   void close() { wire_.close(); }
 
  private:
+  [[noreturn]] void refuse(const std::string& error) const {
+    if (error.starts_with("'Authorization Violation")) {
+      settings_.run->note_failed_login(wire_.node(), error,
+                                       "`client.user` and `client.password`, or `client.token`");
+    }
+    throw NatsRefusal(error);
+  }
+
+  // The server speaks first, in plain text, and says whether it offers TLS.
+  asio::awaitable<void> negotiate_tls() {
+    const NatsMessage greeting = co_await next();
+    if (greeting.kind != "INFO") throw LostPeer("the server did not begin with INFO");
+    const Value info = parse_json(greeting.subject);
+    const bool is_required = field(info, "tls_required") == Value(true);
+    if (settings_.tls == nullptr) {
+      if (is_required) wire_.refuse_missing_tls();
+      co_return;
+    }
+    if (!is_required && field(info, "tls_available") != Value(true)) {
+      wire_.refuse_tls(TlsError("it does not offer TLS", tls_hint("")));
+    }
+    reader_ = NatsReader();  // nothing that came in plain text is to be trusted
+    co_await wire_.start_tls();
+  }
+
+  std::string connect_options() const {
+    Value::Map options = {{"verbose", false},      {"pedantic", false},  {"headers", true},
+                          {"no_responders", true}, {"name", "faultrig"}, {"lang", "c++"},
+                          {"version", "1"}};
+    if (!settings_.token.empty()) options.emplace_back("auth_token", settings_.token);
+    if (!settings_.user.empty()) {
+      options.insert(options.end(), {{"user", settings_.user}, {"pass", settings_.password}});
+    }
+    return Value(std::move(options)).to_string();
+  }
+
+  const ClientSettings& settings_;
   Wire wire_;
   NatsReader reader_;
   std::string inboxes_;  // what those of this connection begin with
@@ -93,7 +131,7 @@ class NatsConversation final : public Conversation {
       : place_(place),
         settings_(std::move(settings)),
         outcomes_(nats_outcomes(), settings_.options),
-        wire_(place) {}
+        wire_(place, settings_) {}
 
   asio::awaitable<Value> ask(const std::string& node, const Value& body) override {
     const std::string type = body.string_or("type", "");
@@ -126,7 +164,7 @@ class NatsConversation final : public Conversation {
   // An answer of JetStream; throws what it says instead.
   static Value heard(const NatsMessage& message) {
     if (message.status == no_responders) {
-      throw NatsRefusal("nobody serves the stream", no_responders);
+      throw NatsRefusal("no server responds for the stream", no_responders);
     }
     Value told = parse_json(message.data);
     const Value& error = field(told, "error");
@@ -179,12 +217,12 @@ class NatsConversation final : public Conversation {
         elements.push_back(parse_json(one.data));
         continue;
       }
-      if (one.status == no_responders) throw NatsRefusal("nobody serves the stream");
+      if (one.status == no_responders) throw NatsRefusal("no server responds for the stream");
       if (one.status != 0) break;  // all was sent
     }
     if (std::int64_t pending = consumer.integer_or("num_pending", 0);
         pending > static_cast<std::int64_t>(elements.size())) {
-      throw NatsRefusal(fmt::format("{} of {} messages came", elements.size(), pending));
+      throw NatsRefusal(fmt::format("only {} of {} messages arrived", elements.size(), pending));
     }
     co_return Value::map({{"type", "read_ok"}, {"value", Value(std::move(elements))}});
   }
@@ -198,12 +236,16 @@ class NatsConversation final : public Conversation {
 
 }  // namespace
 
-ClientMaker nats_client(const ClientSettings& settings) {
+ClientMaker nats_client(const ClientSettings& given) {
+  const ClientSettings settings = with_login(given);
+  expect_user_for_password(settings);
   settings.options.integer("replicas", 1, 1, 5);  // refused here, with its place
   const Outcomes readable(nats_outcomes(), settings.options);
-  return talking_client([settings](const ClientPlace& place) {
-    return std::make_shared<NatsConversation>(place, settings);
-  });
+  return talking_client(
+      [settings](const ClientPlace& place) {
+        return std::make_shared<NatsConversation>(place, settings);
+      },
+      settings.run);
 }
 
 }  // namespace faultrig::live

@@ -50,14 +50,14 @@ std::optional<NatsMessage> NatsReader::next() {
   const std::string_view rest = std::string_view(received_).substr(at_);
   const std::size_t end = rest.find("\r\n");
   if (end == std::string_view::npos || end > longest_line) {
-    if (rest.size() > longest_line) throw StrangeAnswer("expected a line of NATS, got no end");
+    if (rest.size() > longest_line) throw StrangeAnswer("a NATS protocol line does not end");
     received_.erase(0, at_);
     at_ = 0;
     return std::nullopt;
   }
   const std::string_view line = rest.substr(0, end);
   const std::vector<std::string_view> words = words_of(line);
-  if (words.empty()) throw StrangeAnswer("expected a line of NATS, got an empty one");
+  if (words.empty()) throw StrangeAnswer("a NATS protocol line is empty");
   NatsMessage message{std::string(words[0]), "", 0, ""};
   const bool has_header = message.kind == "HMSG";
   if (message.kind != "MSG" && !has_header) {

@@ -6,6 +6,7 @@
 #include <cctype>
 
 #include "checkers/history/whole.hpp"
+#include "live/clients/tls.hpp"
 
 namespace faultrig::live {
 namespace {
@@ -86,6 +87,23 @@ std::string node_at(const ClientPlace& place, const ClientSettings& settings,
   const std::size_t colon = std::min(url.rfind(':'), url.size());
   const auto port = whole<std::uint16_t>(url.substr(std::min(colon + 1, url.size())));
   return node_at(place, settings, url.substr(0, colon), port.value_or(0));
+}
+
+std::string name_of_server(const ClientPlace& place, const ClientSettings& settings,
+                           const NodeAddress& address) {
+  const std::string node = node_at(place, settings, address.ip, address.port);
+  return node.empty() ? address.ip : node;
+}
+
+std::vector<std::string> certificate_names(const ClientPlace& place, const ClientSettings& settings,
+                                           const NodeAddress& address) {
+  if (!settings.tls->server_name().empty()) return {settings.tls->server_name()};
+  std::vector<std::string> names = {name_of_server(place, settings, address)};
+  for (const auto& [host, node] : settings.hosts) {
+    if (node == names.front() && host != node) names.push_back(host);
+  }
+  if (names.front() != address.ip) names.push_back(address.ip);
+  return names;
 }
 
 }  // namespace faultrig::live

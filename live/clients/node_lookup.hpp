@@ -25,4 +25,12 @@ std::string node_at(const ClientPlace& place, const ClientSettings& settings, st
 // The same for "host:port" or a URL.
 std::string node_at(const ClientPlace& place, const ClientSettings& settings, std::string_view url);
 
+// The name of the node at that address, or else the address.
+std::string name_of_server(const ClientPlace& place, const ClientSettings& settings,
+                           const NodeAddress& address);
+// The names for which its certificate may be issued: `client.server_name` if it is given, and
+// otherwise all names of the node and its address. Requires settings with TLS.
+std::vector<std::string> certificate_names(const ClientPlace& place, const ClientSettings& settings,
+                                           const NodeAddress& address);
+
 }  // namespace faultrig::live

@@ -8,7 +8,10 @@
 #include "live/clients/conversation.hpp"
 #include "live/clients/in_client_space.hpp"
 #include "live/clients/library_socket.hpp"
+#include "live/clients/login.hpp"
+#include "live/clients/node_lookup.hpp"
 #include "live/clients/sql.hpp"
+#include "live/clients/tls.hpp"
 
 namespace faultrig::live {
 namespace {
@@ -28,13 +31,24 @@ std::string one_line(std::string text) {
 // The first line says what happened, the others what it may mean.
 [[noreturn]] void lose_postgres(const PGconn* connection) {
   const std::string why = ::PQerrorMessage(connection);
-  throw LostPeer(why.empty() ? "the connection is lost" : why.substr(0, why.find('\n')));
+  throw LostPeer(why.empty() ? "the connection was lost" : why.substr(0, why.find('\n')));
+}
+
+std::string as_postgres_word(std::string_view text) {
+  std::string word = "'";
+  for (const char c : text) {
+    if (c == '\'' || c == '\\') word += '\\';
+    word += c;
+  }
+  return word + "'";
 }
 
 class PostgresSession final : public SqlSession {
  public:
-  PostgresSession(const ClientPlace& place, std::string login, Outcomes outcomes)
+  PostgresSession(const ClientPlace& place, ClientSettings settings, std::string login,
+                  Outcomes outcomes)
       : place_(place),
+        settings_(std::move(settings)),
         login_(std::move(login)),
         outcomes_(std::move(outcomes)),
         socket_(place.loop) {}
@@ -44,19 +58,28 @@ class PostgresSession final : public SqlSession {
     const bool is_there = connection_ != nullptr && ::PQstatus(connection_) == CONNECTION_OK;
     if (is_there && !socket_.is_hung_up()) co_return;
     end();
-    const std::string words =
-        fmt::format("{} hostaddr={} port={} sslmode=disable gssencmode=disable", login_, address.ip,
-                    address.port);
+    std::string words =
+        fmt::format("{} hostaddr={} port={} gssencmode=disable", login_, address.ip, address.port);
+    bool is_verified = settings_.tls == nullptr;
+    if (!is_verified) {
+      words += " host=" + as_postgres_word(certificate_names(place_, settings_, address).front());
+    }
     in_client_space(place_, [&] { connection_ = ::PQconnectStart(words.c_str()); });
     if (connection_ == nullptr) throw std::bad_alloc();
+    ::PQsetErrorVerbosity(connection_, PQERRORS_VERBOSE);  // the only way to a login's SQLSTATE
     PostgresPollingStatusType state = PGRES_POLLING_WRITING;
     while (state != PGRES_POLLING_OK) {
-      // libpq may have another socket at every step.
-      if (state == PGRES_POLLING_FAILED || ::PQstatus(connection_) == CONNECTION_BAD)
-        refuse_login();
+      if (state == PGRES_POLLING_FAILED || ::PQstatus(connection_) == CONNECTION_BAD) {
+        refuse_login(address);
+      }
       co_await socket_.wait(::PQsocket(connection_), state == PGRES_POLLING_READING);
+      socket_.release();  // libpq may replace its socket at every step, under the same number
       in_client_space(place_, [&] { state = ::PQconnectPoll(connection_); });
+      // It returns between the handshake and the startup message.
+      if (!is_verified) is_verified = verify_server(address);
     }
+    if (!is_verified) refuse_tls(address, TlsError("this libpq does not use OpenSSL", ""));
+    ::PQsetErrorVerbosity(connection_, PQERRORS_DEFAULT);
     ::PQsetnonblocking(connection_, 1);
     ::PQsetNoticeProcessor(
         connection_, [](void*, const char*) {}, nullptr);
@@ -125,12 +148,48 @@ class PostgresSession final : public SqlSession {
     connection_ = nullptr;
   }
 
-  // A server that says why it lets nobody in was reached; else there is no connection.
-  void refuse_login() {
-    const std::string why = one_line(::PQerrorMessage(connection_));
-    if (why.find("FATAL") != std::string::npos) {
+  bool verify_server(const NodeAddress& address) {
+    try {
+      return settings_.tls->verify(static_cast<ssl_st*>(::PQsslStruct(connection_, "OpenSSL")),
+                                   certificate_names(place_, settings_, address));
+    } catch (const TlsError& error) {
+      refuse_tls(address, error);
+    }
+  }
+
+  [[noreturn]] void refuse_tls(const NodeAddress& address, const TlsError& error) {
+    socket_.hang_up();
+    settings_.run->note_rejection("cannot establish TLS with",
+                                  name_of_server(place_, settings_, address), error.what(),
+                                  error.hint);
+    throw LostPeer(fmt::format("TLS: {}", error.what()));
+  }
+
+  // A server that says why it rejects us was reached; otherwise there is no connection.
+  void refuse_login(const NodeAddress& address) {
+    const std::string all = ::PQerrorMessage(connection_);
+    const auto line_from = [&](std::string_view words) {
+      const std::size_t at = std::min(all.find(words), all.size());
+      return all.substr(at, all.find('\n', at) - at);
+    };
+    const std::string node = name_of_server(place_, settings_, address);
+    const std::string fatal = line_from("FATAL");
+    if (fatal.starts_with("FATAL:  28000")) {  // pg_hba.conf, a missing role or certificate
+      settings_.run->note_failed_login(node, fatal, "`client.user` and the TLS options");
+    } else if (fatal.starts_with("FATAL:  28")) {
+      settings_.run->note_failed_login(node, fatal);
+    } else if (::PQconnectionNeedsPassword(connection_) != 0) {
+      settings_.run->note_failed_login(node, "it requires a password");
+    }
+    if (!fatal.empty()) {
       socket_.hang_up();
-      throw SqlRefusal(why, false);
+      throw SqlRefusal(fatal, false);
+    }
+    for (const char* words : {"server does not support SSL", "SSL error", "private key file"}) {
+      const std::string cause = line_from(words);
+      // OpenSSL 3 reports a connection that was cut as an error of its own.
+      if (cause.empty() || cause.find("eof") != cause.npos || settings_.tls == nullptr) continue;
+      refuse_tls(address, TlsError(cause, tls_hint(cause)));
     }
     lose_postgres(connection_);
   }
@@ -164,30 +223,24 @@ class PostgresSession final : public SqlSession {
   }
 
   ClientPlace place_;
+  ClientSettings settings_;
   std::string login_;
   Outcomes outcomes_;
   LibrarySocket socket_;
   PGconn* connection_ = nullptr;
 };
 
-std::string as_postgres_word(std::string_view text) {
-  std::string word = "'";
-  for (const char c : text) {
-    if (c == '\'' || c == '\\') word += '\\';
-    word += c;
-  }
-  return word + "'";
-}
-
 }  // namespace
 
-ClientMaker postgres_client(const ClientSettings& settings) {
+ClientMaker postgres_client(const ClientSettings& given) {
+  const ClientSettings settings = with_login(given);
   const Options& options = settings.options;
   std::string isolation = options.text("isolation", "");
   if (!isolation.empty() && isolation != "read committed" && isolation != "repeatable read" &&
       isolation != "serializable") {
-    throw options.error("isolation", fmt::format("`client.isolation` is \"{}\"", isolation),
-                        "write read committed, repeatable read or serializable");
+    throw options.error(
+        "isolation", fmt::format("unknown isolation level \"{}\" in `client.isolation`", isolation),
+        "write read committed, repeatable read or serializable");
   }
   for (std::size_t at = 0; (at = isolation.find(' ', at)) != std::string::npos; at += 2) {
     isolation.insert(at, 1, '\\');
@@ -195,14 +248,23 @@ ClientMaker postgres_client(const ClientSettings& settings) {
   std::string login =
       fmt::format("user={} dbname={}", as_postgres_word(options.text("user", "postgres")),
                   as_postgres_word(options.text("database", "postgres")));
-  if (options.has("password"))
-    login += " password=" + as_postgres_word(options.text("password", ""));
+  if (!settings.password.empty()) login += " password=" + as_postgres_word(settings.password);
+  if (settings.tls != nullptr) {
+    // We verify the server ourselves. A file that cannot exist keeps libpq from doing so as well.
+    login += " sslmode=require sslrootcert=/dev/null/none";
+    if (!settings.tls->cert_file().empty()) {
+      login += fmt::format(" sslcert={} sslkey={}", as_postgres_word(settings.tls->cert_file()),
+                           as_postgres_word(settings.tls->key_file()));
+    }
+  } else if (options.has("tls")) {
+    login += " sslmode=disable";
+  }
   if (!isolation.empty()) {
     login += " options=" + as_postgres_word("-c default_transaction_isolation=" + isolation);
   }
   const Outcomes outcomes(postgres_outcomes(), options);
-  return sql_client(settings, [login, outcomes](const ClientPlace& place) {
-    return std::make_unique<PostgresSession>(place, login, outcomes);
+  return sql_client(settings, [settings, login, outcomes](const ClientPlace& place) {
+    return std::make_unique<PostgresSession>(place, settings, login, outcomes);
   });
 }
 

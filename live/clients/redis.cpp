@@ -13,6 +13,7 @@
 #include "checkers/history/whole.hpp"
 #include "harness/errors.hpp"
 #include "live/clients/conversation.hpp"
+#include "live/clients/login.hpp"
 #include "live/clients/node_lookup.hpp"
 #include "live/clients/outcomes/outcomes.hpp"
 #include "live/clients/wire.hpp"
@@ -71,7 +72,7 @@ std::string command_of(const Words& words) {
 
 class RedisWire {
  public:
-  explicit RedisWire(const ClientPlace& place) : wire_(place) {}
+  RedisWire(const ClientPlace& place, const ClientSettings& settings) : wire_(place, settings) {}
 
   // Whether the connection is new.
   asio::awaitable<bool> connect(NodeAddress address) {
@@ -109,6 +110,7 @@ class RedisWire {
       }
     }
   }
+  std::string node() const { return wire_.node(); }
   void close() { wire_.close(); }
 
  private:
@@ -173,27 +175,31 @@ Words auth_command(const std::string& user, const std::string& password) {
   return password.empty() ? Words() : Words{"AUTH", password};
 }
 
-Words sentinel_auth_command(const Options& options) {
-  const bool has_own = options.has("sentinel_password");
-  return auth_command(options.text("sentinel_user", has_own ? "" : options.text("user", "")),
-                      options.text(has_own ? "sentinel_password" : "password", ""));
+Words sentinel_auth_command(const ClientSettings& settings) {
+  const std::optional<std::string> own = client_secret(settings, "sentinel_password");
+  return auth_command(settings.options.text("sentinel_user", own ? "" : settings.user),
+                      own.value_or(settings.password));
+}
+
+bool is_failed_login(std::string_view error) {
+  return error.starts_with("NOAUTH") || error.starts_with("WRONGPASS") ||
+         error.starts_with("ERR invalid password");
 }
 
 class RedisConversation final : public Conversation {
  public:
-  RedisConversation(const ClientPlace& place, ClientSettings settings)
+  RedisConversation(const ClientPlace& place, ClientSettings settings, Words sentinel_login)
       : place_(place),
         settings_(std::move(settings)),
         sentinel_(settings_.options.text("sentinel", "")),
-        login_(auth_command(settings_.options.text("user", ""),
-                            settings_.options.text("password", ""))),
-        sentinel_login_(sentinel_auth_command(settings_.options)),
+        login_(auth_command(settings_.user, settings_.password)),
+        sentinel_login_(std::move(sentinel_login)),
         is_cluster_(settings_.options.boolean("cluster", false)),
         // A cluster keeps keys with the same word in braces together, as scripts need them.
         prefix_(is_cluster_ ? "{" + settings_.prefix + "}:" : settings_.prefix + ":"),
         outcomes_(redis_outcomes(), settings_.options),
-        primary_(place),
-        watcher_(place) {}
+        primary_(place, settings_),
+        watcher_(place, settings_) {}
 
   asio::awaitable<Value> ask(const std::string& node, const Value& body) override {
     const Words words = words_for(body);
@@ -204,8 +210,10 @@ class RedisConversation final : public Conversation {
         server && field(body, "key") == migrated_key_ && body.find("txn") == nullptr;
     NodeAddress address = client_address(place_, settings_, node);
     std::string refused;
+    bool is_asking_sentinel = true;
     try {
       if (!follows_ask) server = co_await find_primary(node);
+      is_asking_sentinel = false;
       if (server) address = locate(*server);
       const bool is_new = co_await primary_.connect(address);
       if (is_new && !login_.empty()) co_await primary_.log_in(login_);
@@ -218,6 +226,13 @@ class RedisConversation final : public Conversation {
       refused = error.what();
     }
     const std::string code = refused.substr(0, refused.find(' '));
+    if (!is_asking_sentinel && is_failed_login(refused)) {
+      settings_.run->note_failed_login(primary_.node(), refused);
+    }
+    if (is_asking_sentinel && is_failed_login(refused)) {
+      settings_.run->note_failed_login(fmt::format("the Sentinel of {}", node), refused,
+                                       "`client.sentinel_password` and `client.sentinel_user`");
+    }
     if (is_cluster_ && code == "ASK") {
       importer_ = redirect_in(refused, address.ip);
       migrated_key_ = field(body, "key");
@@ -335,7 +350,9 @@ class RedisConversation final : public Conversation {
   Value answer_of(const Value& body, const Value& told) const {
     const std::string type = body.string_or("type", "");
     const bool is_refused = (type == "cas" || type == "transfer") && told == Value(0);
-    if (is_refused) return refusal(ErrorCode::precondition_failed, "not as expected");
+    if (is_refused)
+      return refusal(ErrorCode::precondition_failed,
+                     type == "cas" ? "the current value is different" : "insufficient funds");
     Value::Map answer = {{"type", type + "_ok"}};
     if (type == "read" && settings_.workload == "bank") {
       answer.emplace_back("balances", balances_in(told));
@@ -363,7 +380,7 @@ class RedisConversation final : public Conversation {
   static Value steps_read(const Value& body, const Value& told) {
     Value::List steps;
     for (const Value& step : field(body, "txn").as_list()) {
-      if (steps.size() >= told.as_list().size()) throw StrangeAnswer("an answer is too short");
+      if (steps.size() >= told.as_list().size()) throw StrangeAnswer("the response is too short");
       const Value& value = told.as_list()[steps.size()];
       steps.push_back(Value::list({step.as_list()[0], step.as_list()[1],
                                    value.is_list() ? each_stored(value) : stored(value)}));
@@ -388,20 +405,25 @@ class RedisConversation final : public Conversation {
 
 }  // namespace
 
-ClientMaker redis_client(const ClientSettings& settings) {
-  settings.options.text("sentinel", "");  // refused here, with their places
-  settings.options.text("password", "");
-  settings.options.text("user", "");
-  sentinel_auth_command(settings.options);
+ClientMaker redis_client(const ClientSettings& given) {
+  const ClientSettings settings = with_login(given);
+  const Words sentinel_login = sentinel_auth_command(settings);
+  const bool has_sentinel = !settings.options.text("sentinel", "").empty();
+  for (const auto& [name, entry] : settings.options.entries()) {
+    if (has_sentinel || !name.starts_with("sentinel_") || name == "sentinel_port") continue;
+    throw settings.options.error(name, fmt::format("`client.{}` needs `client.sentinel`", name));
+  }
   if (settings.options.boolean("cluster", false) && settings.options.has("sentinel")) {
     throw settings.options.error("cluster",
                                  "`client.cluster` and `client.sentinel` exclude each other");
   }
   const Outcomes readable(redis_outcomes(), settings.options);
   settings.options.integer("sentinel_port", 1, 1, 65'535);
-  return talking_client([settings](const ClientPlace& place) {
-    return std::make_shared<RedisConversation>(place, settings);
-  });
+  return talking_client(
+      [settings, sentinel_login](const ClientPlace& place) {
+        return std::make_shared<RedisConversation>(place, settings, sentinel_login);
+      },
+      settings.run);
 }
 
 }  // namespace faultrig::live

@@ -24,7 +24,7 @@ Value first_value(const SqlRows& told) {
 
 std::int64_t whole_number(const SqlRows& told) {
   const Value value = first_value(told);
-  if (!value.is_integer()) throw StrangeAnswer("expected a number of the database");
+  if (!value.is_integer()) throw StrangeAnswer("expected a number from the database");
   return value.as_integer();
 }
 
@@ -97,7 +97,7 @@ class SqlConversation final : public Conversation {
   asio::awaitable<void> expect_primary() {
     std::string question = session_->standby_question();
     const SqlRows told = co_await session_->run(std::move(question));
-    if (whole_number(told) != 0) throw SqlRefusal("it is a standby", false);
+    if (whole_number(told) != 0) throw SqlRefusal("this node is a standby", false);
     known_->searches[place_.worker].is_in_vain = false;
   }
 
@@ -143,7 +143,7 @@ class SqlConversation final : public Conversation {
     if (statement.empty()) co_return not_served(body);
     const SqlRows told = co_await decide(statement);
     if (type == "cas" && told.changed == 0) {
-      co_return refusal(ErrorCode::precondition_failed, "another value is there");
+      co_return refusal(ErrorCode::precondition_failed, "the current value is different");
     }
     co_return ok(type);
   }
@@ -211,7 +211,7 @@ class SqlConversation final : public Conversation {
     const std::int64_t gets = co_await balance_of(to);
     if (has < amount) {
       co_await roll_back();
-      co_return refusal(ErrorCode::precondition_failed, "too little money");
+      co_return refusal(ErrorCode::precondition_failed, "insufficient funds");
     }
     co_await set_balance(from, has - amount);
     co_await set_balance(to, gets + amount);
@@ -320,9 +320,11 @@ void throw_sql_error(Meaning meaning, const std::string& text) {
 ClientMaker sql_client(const ClientSettings& settings, SqlSessionMaker maker) {
   settings.options.boolean("primary", false);  // refused here, with its place
   const auto known = std::make_shared<SqlKnowledge>();
-  return talking_client([settings, maker = std::move(maker), known](const ClientPlace& place) {
-    return std::make_shared<SqlConversation>(place, settings, maker(place), known);
-  });
+  return talking_client(
+      [settings, maker = std::move(maker), known](const ClientPlace& place) {
+        return std::make_shared<SqlConversation>(place, settings, maker(place), known);
+      },
+      settings.run);
 }
 
 }  // namespace faultrig::live

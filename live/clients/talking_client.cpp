@@ -17,10 +17,27 @@ namespace {
 
 namespace asio = boost::asio;
 
+void mask(const Secrets& secrets, RpcResult& result) {
+  if (auto* failure = std::get_if<RpcFailure>(&result)) {
+    failure->detail = secrets.masked(failure->detail);
+  } else if (auto* malformed = std::get_if<RpcMalformed>(&result)) {
+    malformed->what = secrets.masked(malformed->what);
+  } else if (auto& body = std::get<Value>(result); field(body, "type") == Value("error")) {
+    Value::Map fields = body.as_map();
+    for (auto& [name, value] : fields) {
+      if (name == "text" && value.is_string()) value = secrets.masked(value.as_string());
+    }
+    body = Value(std::move(fields));
+  }
+}
+
 class TalkingClient final : public NodeClient {
  public:
-  TalkingClient(const ClientPlace& place, ConversationMaker maker)
-      : state_(std::make_shared<State>(place, std::move(maker))) {}
+  TalkingClient(const ClientPlace& place, ConversationMaker maker,
+                std::shared_ptr<const ClientRun> run)
+      : state_(std::make_shared<State>(place, std::move(maker))) {
+    state_->run = std::move(run);
+  }
   ~TalkingClient() override {
     state_->forget();
     state_->drop();
@@ -63,7 +80,7 @@ class TalkingClient final : public NodeClient {
       const bool left = conversation->may_have_left();
       const char* const what = left ? "no answer" : conversation->missing();
       server = conversation->server();
-      if (!conversation->give_up()) conversation.reset();
+      give_up();
       finish(request, RpcFailure{left ? TransportFailure::timed_out : TransportFailure::not_sent,
                                  fmt::format("{}: {} within {} ms", server.empty() ? node : server,
                                              what, place.timeout.count())});
@@ -77,6 +94,12 @@ class TalkingClient final : public NodeClient {
       told(result);
     }
 
+    void give_up() {
+      if (conversation->give_up()) return;
+      conversation->abandon();
+      conversation.reset();
+    }
+
     void drop() {
       if (conversation != nullptr) conversation->hang_up();
       conversation.reset();
@@ -86,11 +109,12 @@ class TalkingClient final : public NodeClient {
       ++request;
       done = nullptr;
       timer.cancel();
-      if (conversation != nullptr && !conversation->give_up()) conversation.reset();
+      if (conversation != nullptr) give_up();
     }
 
     ClientPlace place;
     ConversationMaker maker;
+    std::shared_ptr<const ClientRun> run;  // may be null
     asio::steady_timer timer;
     std::shared_ptr<Conversation> conversation;
     std::string server;         // of the request that ended last
@@ -119,6 +143,7 @@ class TalkingClient final : public NodeClient {
     if (id != state->request) co_return;  // nobody waits for it any more
     state->server = conversation->server();
     if (!goes_on) state->drop();
+    if (state->run != nullptr) mask(state->run->secrets, result);
     state->finish(id, result);
   }
 
@@ -147,12 +172,12 @@ Value refusal(ErrorCode code, const std::string& text) {
 
 Value not_served(const Value& body) {
   return refusal(ErrorCode::not_supported,
-                 fmt::format("this client has no words for `{}`", body.string_or("type", "")));
+                 fmt::format("this client does not support `{}`", body.string_or("type", "")));
 }
 
-ClientMaker talking_client(ConversationMaker maker) {
-  return [maker = std::move(maker)](const ClientPlace& place) {
-    return std::make_unique<TalkingClient>(place, maker);
+ClientMaker talking_client(ConversationMaker maker, std::shared_ptr<const ClientRun> run) {
+  return [maker = std::move(maker), run = std::move(run)](const ClientPlace& place) {
+    return std::make_unique<TalkingClient>(place, maker, run);
   };
 }
 

@@ -1,36 +1,64 @@
-// A TCP connection of one client machine, for conversations.
+// A TCP connection of one client host, with TLS if the settings ask for it.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/ip/tcp.hpp>
+#include <memory>
 #include <string>
 #include <string_view>
 
-#include "live/node_client.hpp"
+#include "live/clients/client_settings.hpp"
+#include "live/clients/tls.hpp"
 
 namespace faultrig::live {
 
+// All coroutines throw boost::system::system_error, LostPeer and EnvironmentError.
 class Wire {
  public:
-  explicit Wire(const ClientPlace& place) : place_(place), socket_(place.loop) {}
+  // What happens if the server turns out to expect TLS and the client has no TLS options.
+  enum class MissingTls { stops_run, is_noted };
+
+  // The settings must outlive it.
+  Wire(const ClientPlace& place, const ClientSettings& settings,
+       MissingTls missing_tls = MissingTls::stops_run)
+      : place_(place), settings_(settings), missing_tls_(missing_tls), socket_(place.loop) {}
 
   // Connects, unless it is connected there and the other side has not hung up meanwhile. Returns
-  // whether the connection is new. Throws boost::system::system_error, EnvironmentError.
+  // whether the connection is new.
   boost::asio::awaitable<bool> connect(NodeAddress address);
+  // The same in two steps, for protocols that begin in plain text.
+  boost::asio::awaitable<bool> connect_without_tls(NodeAddress address);
+  boost::asio::awaitable<void> start_tls();
+
   boost::asio::awaitable<void> write(std::string_view bytes);
   // What has come, at least a byte; valid until the next call.
   boost::asio::awaitable<std::string_view> read();
 
+  [[noreturn]] void refuse_missing_tls();
+  [[noreturn]] void refuse_tls(const TlsError& error);
+
   boost::asio::ip::tcp::socket& socket() { return socket_; }
-  const std::string& peer() const { return connected_to_; }  // "10.77.1.1:2379"
+  const ClientSettings& settings() const { return settings_; }
+  const NodeAddress& peer() const { return peer_; }
+  std::string node() const;  // the name of the peer, or else its address
+  const TlsSession* tls() const { return tls_.get(); }
   void close();
 
  private:
   bool is_alive();
+  boost::asio::awaitable<void> send(std::string_view bytes);
+  // Empty after an error.
+  boost::asio::awaitable<std::string_view> receive(boost::system::error_code& error);
+  boost::asio::awaitable<std::string_view> read_plain();
+  boost::asio::awaitable<bool> peer_speaks_tls();
 
   ClientPlace place_;
+  const ClientSettings& settings_;
+  MissingTls missing_tls_;
   boost::asio::ip::tcp::socket socket_;
-  std::string connected_to_;  // "10.77.1.1:2379"; empty: nobody
+  NodeAddress peer_{};
+  bool is_connected_ = false;
+  std::unique_ptr<TlsSession> tls_;
   std::string received_;
 };
 

@@ -60,6 +60,9 @@ std::vector<std::vector<std::string>> all_commands(const Experiment& experiment)
   for (const auto& option : manifest.upgrade) commands.push_back({option.second});
   commands.push_back(behind_stdio(manifest.command));
   for (const Options& client : {manifest.client, experiment.plan.client_options}) {
+    for (const auto& [name, entry] : client.entries()) {
+      if (name.ends_with("_file")) commands.push_back({live::word_of(entry.value)});
+    }
     std::vector<std::string>& words = commands.emplace_back();
     const auto command = client.entries().find("command");
     if (command == client.entries().end() || !command->second.value.is_list()) continue;

@@ -11,6 +11,7 @@
 #include "experiment/promises.hpp"
 #include "harness/backend_traits.hpp"
 #include "harness/errors.hpp"
+#include "live/clients/catalog.hpp"
 #include "nemesis/targets.hpp"
 #include "runner/backend.hpp"
 #include "workloads/workload.hpp"
@@ -130,6 +131,7 @@ void fill_in(Experiment& experiment, PlanSource source, std::uint64_t fresh_seed
     plan.places["run.workload"] = {manifest.file};
   }
   leave_out_missing(manifest.lacks, plan);
+  leave_out_missing(live::operations_without_template(manifest, plan), plan);
   if (!plan.seed) plan.seed = fresh_seed;
   refuse_unknown_backend(plan.backend, place_of(plan, "run.backend"));  // it has defaults, too
   check_backend_options(plan);

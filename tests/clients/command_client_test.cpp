@@ -50,7 +50,7 @@ TEST_F(CommandClient, that_ends_or_talks_rubbish_is_told_of_and_started_again) {
   EXPECT_EQ(client("read line; exit 1").told(ask_anything), "broken");
   AskingClient rubbish = client("while read line; do echo hello; done");
   EXPECT_EQ(rubbish.told(ask_anything),
-            "strange: expected an answer as one JSON line with a body, got hello");
+            "strange: expected a response as one JSON line with a body, got hello");
   EXPECT_TRUE(rubbish.told(ask_anything).starts_with("strange"));
 }
 

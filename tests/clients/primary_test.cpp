@@ -120,7 +120,8 @@ TEST(RunningClusters, get_new_keys_in_every_run) {
       peer.write(http_answer(200, ""));
     });
     const ClientSetup setup = clients_of_units(
-        fmt::format("protocol = 'http'\nport = {}\nadd = 'PUT /{{run}}/{{element}}'",
+        fmt::format("protocol = 'http'\nport = {}\nadd = 'PUT /{{run}}/{{element}}'\n"
+                    "read = 'GET /{{run}}'",
                     server.address_of("n1").port));
     const ScratchFolder folder;
     for (int run = 0; run < 2; ++run)

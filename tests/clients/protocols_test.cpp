@@ -84,7 +84,7 @@ TEST(EtcdClient, tells_of_a_server_that_is_full_and_of_one_without_its_gateway) 
   AskingClient client(etcd_client(settings_for(script.server)), script.server);
   EXPECT_EQ(parse_code(client.told(write_three)), 13) << "it may have been written";
   EXPECT_EQ(client.told(write_three),
-            "strange: expected JSON of etcd's gateway (status 404): 404 page not found\\n");
+            "strange: expected JSON from etcd's gateway (status 404): 404 page not found\\n");
 }
 
 TEST(EtcdClient, returns_revisions_and_the_branch_that_a_transaction_took) {

@@ -24,15 +24,15 @@ Outcomes::Outcomes(OutcomeTable table, const Options& options) : table_(table) {
     const Value& codes = options.entries().at(name).value;
     const auto is_code = [](const Value& code) { return code.is_integer() || code.is_string(); };
     if (!codes.is_list() || !std::ranges::all_of(codes.as_list(), is_code)) {
-      throw options.error(name, fmt::format("`client.{}` is no list of codes", name),
+      throw options.error(name, fmt::format("`client.{}` must be a list of codes", name),
                           fmt::format("for example {} = [503], or {} = [\"5xx\"]", name, name));
     }
     for (const Value& code : codes.as_list()) {
       std::string text = code.is_string() ? code.as_string() : code.to_string();
       const auto known = std::ranges::find(told_, text, &Told::code);
       if (known != told_.end() && known->meaning != meaning) {
-        throw options.error(name, fmt::format("two lists of `client` have the code {}", text),
-                            "it was done, refused, or nobody knows");
+        throw options.error(name, fmt::format("the code {} is in two lists of [client]", text),
+                            "keep it in only one of `done`, `refusals` and `unknown`");
       }
       told_.push_back({std::move(text), meaning});
     }

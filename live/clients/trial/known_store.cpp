@@ -28,7 +28,7 @@ std::optional<std::string> take_line(std::string& text) {
 
 std::size_t length_in(std::string_view digits) {
   const auto length = whole<std::size_t>(digits);
-  if (!length || *length > longest_request) throw std::runtime_error("a length that is none");
+  if (!length || *length > longest_request) throw std::runtime_error("an invalid length");
   return *length;
 }
 
@@ -38,7 +38,7 @@ class BufferedTalk : public StoreTalk {
     received_ += bytes;
     std::string told;
     while (const std::optional<std::string> one = next(received_)) told += *one;
-    if (received_.size() > longest_request) throw std::runtime_error("a request without end");
+    if (received_.size() > longest_request) throw std::runtime_error("a request that does not end");
     return told;
   }
 
@@ -76,14 +76,14 @@ class HttpTalk final : public BufferedTalk {
 
   static std::string refuse_chunks(std::string& received) {
     received.clear();
-    return told(411, "this store wants a Content-Length");
+    return told(411, "this store requires a Content-Length");
   }
 
   std::string serve(const std::string& first, const std::string& body) {
     const std::size_t space = first.find(' ');
     const std::size_t end = first.find_first_of(" ?", std::min(space, first.size() - 1) + 1);
     if (space == std::string::npos || end == std::string::npos) {
-      throw std::runtime_error("no request line of HTTP");
+      throw std::runtime_error("not a valid HTTP request line");
     }
     const std::string method = first.substr(0, space);
     const std::string path = first.substr(space + 1, end - space - 1);
@@ -118,12 +118,12 @@ class RedisTalk final : public BufferedTalk {
     std::string rest = received;
     const std::optional<std::string> head = take_line(rest);
     if (!head) return std::nullopt;
-    if (!head->starts_with('*')) throw std::runtime_error("no command of Redis");
+    if (!head->starts_with('*')) throw std::runtime_error("not a valid Redis command");
     std::vector<std::string> words;
     for (std::size_t left = length_in(head->substr(1)); left > 0; --left) {
       const std::optional<std::string> size = take_line(rest);
       if (!size) return std::nullopt;
-      if (!size->starts_with('$')) throw std::runtime_error("no word of Redis");
+      if (!size->starts_with('$')) throw std::runtime_error("not a valid Redis argument");
       const std::size_t length = length_in(size->substr(1));
       if (rest.size() < length + 2) return std::nullopt;
       words.push_back(rest.substr(0, length));

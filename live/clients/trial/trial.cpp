@@ -65,11 +65,11 @@ std::int64_t milliseconds_now() {
 
 std::string told(const RpcResult& result) {
   if (const auto* answer = std::get_if<Value>(&result)) {
-    return "it answered " + printable(answer->to_string());
+    return "it responded with " + printable(answer->to_string());
   }
   if (const auto* strange = std::get_if<RpcMalformed>(&result)) return strange->what;
   const bool is_late = std::get<RpcFailure>(result).failure == TransportFailure::timed_out;
-  return is_late ? "it gave no answer in time" : "it ended without an answer";
+  return is_late ? "it did not respond in time" : "it exited without a response";
 }
 
 NodeAddress read_address(const std::string& text) {
@@ -79,8 +79,8 @@ NodeAddress read_address(const std::string& text) {
   int port = 0;
   if (colon != std::string::npos) port = std::atoi(text.c_str() + colon + 1);
   if (error || port < 1 || port > 65'535) {
-    throw UsageError(fmt::format("`{}` is no address of a server", text),
-                     "write it like 127.0.0.1:5432");
+    throw UsageError(fmt::format("`{}` is not a valid server address", text),
+                     "for example 127.0.0.1:5432");
   }
   return {ip.to_string(), static_cast<std::uint16_t>(port)};
 }
@@ -101,9 +101,9 @@ class Trier {
     if (words_->takes_text) read_what_nobody_wrote();
     if (words_->takes_text) keep_long_text();
     find_no_server();
-    suffer("the connection ends before the server has the request", Trouble::lose_request);
-    suffer("the connection ends before the answer comes", Trouble::lose_answer);
-    suffer("the answer is late", Trouble::hold_answer);
+    suffer("the connection breaks before the request arrives", Trouble::lose_request);
+    suffer("the connection breaks before the response arrives", Trouble::lose_answer);
+    suffer("the response is late", Trouble::hold_answer);
     return !has_failed_;
   }
 
@@ -141,13 +141,14 @@ class Trier {
   // --- the steps ---
 
   void refuse_the_unknown() {
-    const std::string name = "a request that it does not know";
+    const std::string name = "an unknown request type";
     const RpcResult result = ask(Value::map({{"type", "hello"}}));
     const auto* answer = std::get_if<Value>(&result);
     if (answer != nullptr && is_error(*answer)) return pass(name);
     fail(name, told(result),
-         "answer {\"type\":\"error\",\"code\":10,\"text\":\"not supported\"}; standard output is "
-         "for answers alone");
+         "respond with {\"type\":\"error\",\"code\":10,\"text\":\"not supported\"}; standard "
+         "output is "
+         "reserved for responses");
   }
 
   bool find_words() {
@@ -161,8 +162,8 @@ class Trier {
           answer->integer_or("code", 0) == static_cast<std::int64_t>(ErrorCode::not_supported);
       if (!is_unknown) return true;
     }
-    fail("requests of a workload", "it refuses all of them as not supported",
-         fmt::format("answer those of workload {}",
+    fail("the requests of a workload", "it rejects all of them as not supported",
+         fmt::format("implement the requests of workload {}",
                      trial_.workload.empty()
                          ? fmt::format("{}", fmt::join(workloads_to_try(), " or "))
                          : trial_.workload));
@@ -180,15 +181,15 @@ class Trier {
     usual_turns_ = relay_.turns();
     if (relay_.connections() == 0) {
       fail(name, fmt::format("it never connected to {}:{}", here_.node.ip, here_.node.port),
-           "hand it the address: the words {address}:{port} of its command are replaced");
+           "pass it the address: put {address}:{port} into its command");
     } else if (store_.heard_strange_words()) {
-      fail(name, "it speaks a protocol that the built-in store does not",
-           "start a server of yours and name it, as in --server 127.0.0.1:5432");
+      fail(name, "it speaks a protocol that the built-in store does not support",
+           "start your own server and pass its address, as in --server 127.0.0.1:5432");
     } else if (!says_done(written)) {
-      fail(name, told(written), "it must work before anything can go wrong");
+      fail(name, told(written), "make a plain write succeed first");
     } else if (!is_there(known_key_, value)) {
-      fail(name, fmt::format("{} was written, and a read does not show it", value.to_string()),
-           "answer with what the server says, numbers as numbers");
+      fail(name, fmt::format("{} was written, but a read did not return it", value.to_string()),
+           "return the server's value unchanged, and numbers as numbers");
     } else {
       pass(name);
       return true;
@@ -197,13 +198,13 @@ class Trier {
   }
 
   void read_what_nobody_wrote() {
-    const std::string name = "a key that nobody has written";
+    const std::string name = "a key that was never written";
     const RpcResult result = ask(words_->read(++key_));
     const auto* answer = std::get_if<Value>(&result);
     const bool is_right =
         answer != nullptr && (is_error(*answer) || words_->shows(*answer, Value()));
     if (is_right) return pass(name);
-    fail(name, told(result), "answer the value null, or error 20");
+    fail(name, told(result), "respond with the value null, or with error 20");
   }
 
   void keep_long_text() {
@@ -213,12 +214,12 @@ class Trier {
     const bool is_refused = says_not_done(written);
     if (is_refused || (says_done(written) && is_there(key_, value))) return pass(name);
     fail(name,
-         says_done(written) ? "it was written, and a read does not show the same" : told(written),
-         "let it read whole lines, however long, and write them at once");
+         says_done(written) ? "it was written, but a read returned something else" : told(written),
+         "read whole lines of any length, and write each response in one piece");
   }
 
   void find_no_server() {
-    const std::string name = "no server listens";
+    const std::string name = "no server is listening";
     const ClosedPort port(loop_);
     OneNode nowhere;
     nowhere.node = port.address();
@@ -227,13 +228,13 @@ class Trier {
     const auto result =
         ask_until(*client, words_->write(++key_, fresh_value()), [] { return false; });
     if (!says_done(*result)) return pass(name);
-    fail(name, "it said that the write is done",
-         "wait until the server has answered, also where the driver keeps requests for later");
+    fail(name, "it acknowledged the write",
+         "wait for the server's response, even if the driver queues requests");
   }
 
   void suffer(const std::string& name, Trouble trouble) {
     if (usual_copies_ == 0) {
-      return tell({name, Result::left_out, "what it sends does not show the value", ""});
+      return tell({name, Result::left_out, "the value is not recognizable in what it sends", ""});
     }
     const Value value = fresh_value();
     const std::int64_t key = ++key_;
@@ -246,22 +247,22 @@ class Trier {
     const bool has_happened = is_there(key, value);
     if (relay_.copies() > usual_copies_) {
       fail(name, "it sent the request again",
-           "switch off retries in the driver: a late copy of an old write makes a right system "
+           "disable retries in the driver: a late copy of an old write makes a correct system "
            "look wrong");
     } else if (!has_struck) {
-      tell({name, Result::left_out, "the request went another way than the first", ""});
+      tell({name, Result::left_out, "the request took a different path than the first one", ""});
     } else if (result && says_done(*result) && !has_happened) {
-      fail(name, "it said that the write is done, and a read does not show it",
-           "wait for the server's answer");
+      fail(name, "it acknowledged the write, but a read did not return it",
+           "wait for the server's response");
     } else if (result && says_not_done(*result) && has_happened) {
       fail(name,
-           fmt::format("{}, which means that nothing happened; the server has the value",
+           fmt::format("{}, which means that nothing happened, but the server has the value",
                        told(*result)),
-           "answer error 13 whenever the request may have left");
+           "respond with error 13 whenever the request may have been sent");
     } else if (!goes_on) {
-      fail(
-          name, "later reads do not show what was written before",
-          "connect anew after an error, and never take a late answer for that of the next request");
+      fail(name, "later reads do not return earlier writes",
+           "reconnect after an error, and never mistake a late response for that of the next "
+           "request");
     } else {
       pass(name);
     }
@@ -312,7 +313,7 @@ const std::vector<std::string>& workloads_to_try() {
 bool try_clients(const Trial& trial) {
   const std::vector<std::string>& known = workloads_to_try();
   if (!trial.workload.empty() && std::ranges::count(known, trial.workload) == 0) {
-    throw UsageError(fmt::format("clients cannot be tried with workload `{}`", trial.workload),
+    throw UsageError(fmt::format("clients cannot be tested with workload `{}`", trial.workload),
                      did_you_mean(trial.workload, known));
   }
   return Trier(trial).run();

@@ -67,13 +67,14 @@ TEST(Trial, names_a_request_that_is_sent_again) {
 TEST(Trial, names_what_is_said_to_have_failed_and_happened) {
   const Found found = found_in(program("say_error 11"));
   ASSERT_EQ(found.size(), 1u);
-  EXPECT_TRUE(found[0].ends_with("which means that nothing happened; the server has the value"));
+  EXPECT_TRUE(
+      found[0].ends_with("which means that nothing happened, but the server has the value"));
 }
 
 TEST(Trial, names_what_is_said_to_be_done_and_is_not) {
   const Found found = found_in(program("say write_ok"));
-  EXPECT_EQ(found, (Found{"it said that the write is done",
-                          "it said that the write is done, and a read does not show it"}));
+  EXPECT_EQ(found, (Found{"it acknowledged the write",
+                          "it acknowledged the write, but a read did not return it"}));
 }
 
 TEST(Trial, says_why_a_client_is_of_no_use) {
@@ -81,7 +82,8 @@ TEST(Trial, says_why_a_client_is_of_no_use) {
   EXPECT_TRUE(silent.back().starts_with("it never connected to 127.0.0.1:")) << silent.back();
   const std::string strange =
       "while read line; do printf '\\0' > /dev/tcp/$1/$2; exec sleep 0; done";
-  EXPECT_EQ(found_in(strange).back(), "it speaks a protocol that the built-in store does not");
+  EXPECT_EQ(found_in(strange).back(),
+            "it speaks a protocol that the built-in store does not support");
   EXPECT_THROW(found_in("", "regster"), UsageError);
 }
 

@@ -1,0 +1,215 @@
+#include "cli/try_command.hpp"
+
+#include <fmt/format.h>
+
+#include <cstdio>
+#include <map>
+
+#include "checkers/history/shown_text.hpp"
+#include "cli/resolve/merge.hpp"
+#include "cli/try_steps.hpp"
+#include "harness/backend_traits.hpp"
+#include "harness/generators/workers.hpp"
+#include "harness/run/refusal.hpp"
+#include "live/clients/client_run.hpp"
+#include "runner/live_runner.hpp"
+
+namespace faultrig {
+namespace {
+
+constexpr std::chrono::seconds try_warm_up{10};  // as for an election
+constexpr std::chrono::milliseconds try_pause{100};
+constexpr std::size_t try_requests = 12;  // of a workload without steps
+constexpr int try_refusals = 5;           // a client may need several to find the primary
+
+struct TriedExchange {
+  bool is_request;
+  std::string text;
+};
+
+// Decides which request comes next, and prints each with its outcome.
+class Tryout final : public RunObserver {
+ public:
+  explicit Tryout(const Experiment& experiment) : steps_(try_steps(experiment.plan)) {
+    const Options client =
+        live::merged_client_options(experiment.manifest.client, experiment.plan.client_options);
+    is_http_ = client.text("protocol", "") == "http" && !client.has("command");
+    if (!is_http_ || steps_.empty()) return;
+    clients_->on_http = [this](bool is_request, std::string_view bytes) {
+      if (wire_.empty() || is_request || wire_.back().is_request) wire_.push_back({is_request, ""});
+      wire_.back().text += bytes;
+    };
+  }
+
+  const std::shared_ptr<live::ClientRun>& clients() const { return clients_; }
+  void note_request(ProcessId process, const Value& body) {
+    decoded_[process] = {{true, body.to_string()}};
+  }
+  void note_response(ProcessId process, const Value& body) {
+    decoded_[process].resize(1);
+    decoded_[process].push_back({false, body.to_string()});
+  }
+
+  void follow(RunParts& parts, RunCallbacks& callbacks) override {
+    if (!steps_.empty()) parts.main = faultrig::clients(from_load(Load{this}));
+    parts.final = nullptr;
+    parts.on_event.join([this](const Event& event) { see(event); });
+    callbacks.has_seen_enough.join([this] { return std::string(is_done_ ? "it was a try" : ""); });
+  }
+
+  ExitCode conclude(const RunRecord& record, const std::string& next_command) const {
+    std::fflush(stdout);
+    if (record.stopped_by == StopCause::signal) return ExitCode::interrupted;
+    if (!record.environment_error.empty()) {
+      fmt::print(stderr, "error: {}\n", visible(record.environment_error));
+      for (const std::string& line : record.last_lines.value_or(LastLines()).lines) {
+        fmt::print(stderr, "  | {}\n", shown_safely(line));
+      }
+      return ExitCode::environment;
+    }
+    std::string problem = problem_;
+    if (problem.empty() && (!has_success_ || !is_done_)) {
+      problem = "Too few requests succeeded. Check `client.protocol`, the port and the logs.";
+    }
+    if (problem.empty()) {
+      fmt::print("The requests work as expected. Now test the system under faults:\n  {}\n",
+                 next_command);
+      return ExitCode::valid;
+    }
+    fmt::print("{}\n", visible(clients_->secrets.masked(problem)));
+    if (!clients_->has_response && !clients_->likely_cause.empty()) {
+      fmt::print("The likely cause: {}.\n", clients_->likely_cause);
+    }
+    fmt::print("The logs of the nodes are in {}/nodes.\n", visible_line(record.folder));
+    return ExitCode::anomaly;
+  }
+
+ private:
+  // The first client sends all steps.
+  struct Load {
+    Tryout* tryout;
+    Offer next(const GeneratorContext& context) const {
+      if (tryout->is_done_) return Exhausted{};
+      if (!context.free.contains(0)) return Pending{};
+      const OperationSpec& spec = tryout->steps_[tryout->step_].operation;
+      return OfferedOperation{0, std::max(context.now, tryout->not_before_), spec.f, spec.key,
+                              spec.value};
+    }
+    void see(const GeneratorEvent&) const {}
+  };
+
+  void see(const Event& event) {
+    if (!began_) began_ = event.time;
+    if (is_done_ || event.type == EventType::invoke) return;
+    const std::vector<TriedExchange> wire = std::exchange(wire_, {});
+    const std::string word(error_word(event.error.value_or("")));
+    const bool is_mistake = word.starts_with("malformed") || word == "not-supported";
+    has_success_ = has_success_ || event.type == EventType::ok;
+    not_before_ = event.time + (event.type == EventType::ok ? Duration() : try_pause);
+    const bool is_starting = !has_success_ && event.time < *began_ + try_warm_up;
+    if (is_starting && !is_mistake && word != cut_off_word) return;
+    print(event, clients_->on_http ? wire : decoded_[event.process]);
+    if (steps_.empty()) {
+      if (is_mistake) problem_ = problem_with({}, event, is_http_);
+      is_done_ = is_mistake || printed_ == try_requests;
+      return;
+    }
+    const std::string problem = problem_with(steps_[step_], event, is_http_);
+    const bool may_move = !is_http_ || problem.find("redirected to") != std::string::npos;
+    const bool was_refused = event.type == EventType::fail && has_success_ && !is_mistake &&
+                             may_move && word != "precondition-failed";
+    if (!problem.empty() && was_refused && ++refusals_ < try_refusals) return;
+    if (!problem.empty()) problem_ = problem;
+    // A wrong value in the first read is better explained once a value has been written.
+    const bool goes_on = problem.empty() || (step_ == 0 && event.type == EventType::ok);
+    is_done_ = !goes_on || ++step_ == steps_.size();
+  }
+
+  std::string shown_safely(const std::string& line) const {
+    return shown(clients_->secrets.masked(line));
+  }
+
+  void print(const Event& event, const std::vector<TriedExchange>& exchanges) {
+    constexpr int max_lines = 40;
+    fmt::print("{}. {} on {}\n", ++printed_, event.f, visible_line(event.node));
+    for (const auto& [is_request, text] : exchanges) {
+      std::size_t at = 0;
+      const std::size_t size = text.find_last_not_of("\r\n") + 1;
+      for (int lines = 0; at < size && lines < max_lines; ++lines) {
+        const std::size_t end = std::min(text.find('\n', at), size);
+        std::string line = text.substr(at, end - at);
+        if (line.ends_with('\r')) line.pop_back();
+        fmt::print("   {}{}{}\n", is_request ? '>' : '<', line.empty() ? "" : " ",
+                   shown_safely(line));
+        at = end + 1;
+      }
+      if (at < size) fmt::print("   ({} more bytes)\n", size - at);
+    }
+    const char* const outcome = event.type == EventType::ok     ? "ok"
+                                : event.type == EventType::fail ? "fail (it had no effect)"
+                                                                : "unknown (it may have happened)";
+    fmt::print("   {}: {}\n\n", outcome,
+               shown_safely(event.error.value_or(event.f + " " + event.value.to_string())));
+    std::fflush(stdout);
+  }
+
+  const std::shared_ptr<live::ClientRun> clients_ = std::make_shared<live::ClientRun>();
+  const std::vector<TryStep> steps_;
+  bool is_http_ = false;
+  std::vector<TriedExchange> wire_;  // of the request in flight
+  std::map<ProcessId, std::vector<TriedExchange>> decoded_;
+  std::size_t step_ = 0, printed_ = 0;
+  int refusals_ = 0;
+  std::optional<Time> began_;
+  Time not_before_{};
+  bool has_success_ = false, is_done_ = false;
+  std::string problem_;
+};
+
+class TappedCodec final : public ClientCodec {
+ public:
+  TappedCodec(std::unique_ptr<ClientCodec> inner, Tryout& tryout)
+      : inner_(std::move(inner)), tryout_(tryout) {}
+  Value request(const Invocation& invocation) const override {
+    Value body = inner_->request(invocation);
+    tryout_.note_request(invocation.process, body);
+    return body;
+  }
+  Completion reply(const Invocation& invocation, const Value& body) const override {
+    tryout_.note_response(invocation.process, body);
+    return inner_->reply(invocation, body);
+  }
+  bool is_idempotent(const Invocation& invocation) const override {
+    return inner_->is_idempotent(invocation);
+  }
+
+ private:
+  std::unique_ptr<ClientCodec> inner_;
+  Tryout& tryout_;
+};
+
+}  // namespace
+
+ExitCode try_command(RunFlags flags) {
+  flags.faults = "none";
+  flags.name = "try";
+  Experiment experiment = resolve_experiment(flags, 1);
+  if (traits_of(experiment.plan.backend).is_deterministic) {
+    throw UsageError("`faultrig try` needs a backend that runs the nodes live", "omit --backend");
+  }
+  std::string next_command = experiment.command;
+  constexpr std::string_view no_faults = " --faults none";
+  next_command.erase(std::min(next_command.find(no_faults), next_command.size()), no_faults.size());
+  Tryout tryout(experiment);
+  experiment.workload = [&tryout, make = experiment.workload] {
+    Workload workload = make();
+    workload.codec = std::make_unique<TappedCodec>(std::move(workload.codec), tryout);
+    workload.online = nullptr;
+    return workload;
+  };
+  return run_unchecked(
+      experiment, output_options(flags), {&tryout, tryout.clients()},
+      [&](const RunRecord& record) { return tryout.conclude(record, next_command); });
+}
+
+}  // namespace faultrig

@@ -1,0 +1,43 @@
+// What all clients of one run share with each other and with the runner.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <string_view>
+
+#include "harness/client.hpp"
+#include "harness/errors.hpp"
+#include "live/clients/secrets.hpp"
+
+namespace faultrig::live {
+
+struct ClientRun {
+  // Whether a rejected handshake or login would now be the fault of the configuration, as it is
+  // before the first fault. Empty: never.
+  std::function<bool()> is_setup_suspect;
+  // Is told every HTTP request and response as it is on the wire, secrets included. May be empty.
+  std::function<void(bool is_request, std::string_view bytes)> on_http;
+  Secrets secrets;
+  bool has_response = false;  // some server has sent some client a byte of its protocol
+  std::string likely_cause;   // if none ever does; may be empty
+
+  bool suspects_setup() const { return is_setup_suspect && is_setup_suspect(); }
+
+  // Stops the run with an EnvironmentError if the configuration is to blame. Otherwise it returns,
+  // and the request fails like any other.
+  void note_rejection(const std::string& action, const std::string& node, const std::string& cause,
+                      const std::string& hint) const {
+    if (!suspects_setup()) return;
+    throw EnvironmentError(action, node + ": " + printable(secrets.masked(cause), 400), 0, hint);
+  }
+  void note_failed_login(const std::string& node, const std::string& cause,
+                         const std::string& keys = "`client.user` and `client.password`") const {
+    note_rejection("cannot log in to", node, cause, "check " + keys);
+  }
+};
+
+inline constexpr const char* how_to_enable_tls =
+    "set `client.ca_file` to the CA that signed its certificate, or `client.tls = true` if this "
+    "host trusts that CA";
+
+}  // namespace faultrig::live

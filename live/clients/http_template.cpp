@@ -1,0 +1,187 @@
+#include "live/clients/http_template.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+
+#include "harness/base64.hpp"
+#include "harness/plan/manifest.hpp"
+#include "live/clients/login.hpp"
+#include "live/url_text.hpp"
+
+namespace faultrig::live {
+namespace {
+
+constexpr std::string_view request_fields[] = {"key",     "value", "from", "to",
+                                               "element", "delta", "run",  "etag"};
+
+// The length of the {name} or {env:name} with which the text begins; 0 if there is none.
+std::size_t placeholder_length(std::string_view text) {
+  const std::size_t name = text.starts_with("{env:") ? 5 : 1;
+  std::size_t end = name;
+  while (end < text.size() &&
+         (std::isalnum(static_cast<unsigned char>(text[end])) != 0 || text[end] == '_')) {
+    ++end;
+  }
+  return text.starts_with('{') && end > name && text.substr(end).starts_with('}') ? end + 1 : 0;
+}
+
+bool has_doubled_braces_only(std::string_view text) {
+  while (!text.empty()) {
+    std::size_t length = text.starts_with("{{") || text.starts_with("}}") ? 2 : 0;
+    if (length == 0) length = placeholder_length(text);
+    if (length == 0 && (text.front() == '{' || text.front() == '}')) return false;
+    text.remove_prefix(std::max<std::size_t>(length, 1));
+  }
+  return true;
+}
+
+std::string verbatim(std::string_view text) {
+  std::string escaped;
+  for (const char c : text) escaped.append(c == '{' || c == '}' ? 2 : 1, c);
+  return escaped;
+}
+
+bool is_header_name(std::string_view name) {
+  return !name.empty() && std::ranges::all_of(name, [](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
+           std::string_view("!#$%&'*+-.^_`|~").find(c) != std::string_view::npos;
+  });
+}
+
+void expect_one_line(const Options& options, const std::string& key, std::string_view text) {
+  if (text.find_first_of("\r\n") == text.npos) return;
+  throw options.error(key, fmt::format("`client.{}` would put a line break into a header", key));
+}
+
+}  // namespace
+
+std::string with_braces_escaped(std::string_view text) {
+  // No JSON begins with two braces, so such a text has a mistake that substitute() will name.
+  if (text.starts_with("{{") || has_doubled_braces_only(text)) return std::string(text);
+  std::string escaped;
+  while (!text.empty()) {
+    const std::size_t length = placeholder_length(text);
+    escaped += length > 0 ? std::string(text.substr(0, length)) : verbatim(text.substr(0, 1));
+    text.remove_prefix(std::max<std::size_t>(length, 1));
+  }
+  return escaped;
+}
+
+HttpTemplate::HttpTemplate(const ClientSettings& settings, const std::string& operation)
+    : run_(settings.prefix) {
+  const Options& options = settings.options;
+  const std::string text = options.text(operation, "");
+  const std::size_t path = std::min(text.find(' '), text.size());
+  const std::size_t body = std::min(text.find(' ', path + 1), text.size());
+  if (text.compare(path, 2, " /") != 0 || text.find_first_of("\r\n") < body) {
+    throw options.error(
+        operation, fmt::format("`client.{}` is not a valid request template", operation),
+        R"(write a method, a path and an optional body, as in 'PUT /kv/{key} {"v": {value}}')");
+  }
+  parts_.method = text.substr(0, path);
+  parts_.target = read_part(settings, operation, text.substr(path + 1, body - path - 1));
+  parts_.body = read_part(settings, operation, text.substr(std::min(body + 1, text.size())));
+  if (!parts_.body.empty() && options.has("content_type")) {
+    expect_one_line(options, "content_type", options.text("content_type", ""));
+    parts_.set_header("Content-Type", verbatim(options.text("content_type", "")));
+  }
+  read_login(settings);
+  read_headers(settings, "headers");
+  read_headers(settings, operation + "_headers");
+}
+
+std::string HttpTemplate::read_part(const ClientSettings& settings, const std::string& key,
+                                    std::string_view text) {
+  std::string part = with_braces_escaped(text);
+  std::map<std::string, std::string> marks;
+  for (const std::string_view name : request_fields) {
+    marks.emplace(name, fmt::format("\1{}\1", name));
+  }
+  std::vector<std::string> variables;
+  const FormedValue variable = [&](const std::string& kind, const std::string& name) {
+    if (kind != "env") return std::optional<std::string>();
+    variables.push_back(name);
+    return std::optional<std::string>("");
+  };
+  try {
+    const std::string marked = substitute(part, marks, variable);
+    for (const auto& [name, mark] : marks) {
+      if (marked.find(mark) != std::string::npos) used_.insert(name);
+    }
+  } catch (const UsageError& error) {
+    throw settings.options.error(key, error.message, error.hint);
+  }
+  for (const std::string& name : variables) {
+    const std::string& value = environment_[name] = secret_variable(settings.options, key, name);
+    expect_one_line(settings.options, key, value);
+    settings.run->secrets.add(value);
+  }
+  return part;
+}
+
+void HttpTemplate::read_login(const ClientSettings& settings) {
+  std::string login = client_secret(settings, "authorization").value_or("");
+  expect_one_line(settings.options, "authorization", login);
+  if (!login.empty() && !(settings.user.empty() && settings.token.empty())) {
+    throw settings.options.error("authorization",
+                                 "give only one of `authorization`, `token` and `user`");
+  }
+  if (!settings.token.empty()) login = "Bearer " + settings.token;
+  if (!settings.user.empty()) login = "Basic " + to_base64(settings.user + ":" + settings.password);
+  if (login.empty()) return;
+  settings.run->secrets.add(login.substr(login.find(' ') + 1));
+  parts_.set_header("Authorization", verbatim(login));
+}
+
+void HttpTemplate::read_headers(const ClientSettings& settings, const std::string& key) {
+  const Options& options = settings.options;
+  if (!options.has(key)) return;
+  const Value& table = options.entries().at(key).value;
+  if (!table.is_map()) {
+    throw options.error(key, fmt::format("`client.{}` must be a table", key),
+                        fmt::format(R"(for example {} = {{ Accept = "application/json" }})", key));
+  }
+  for (const auto& [name, value] : table.as_map()) {
+    if (!is_header_name(name) || is_same_header(name, "Content-Length") ||
+        is_same_header(name, "Transfer-Encoding")) {
+      throw options.error(key,
+                          fmt::format("`client.{}` cannot set a header named `{}`", key, name));
+    }
+    if (!value.is_string()) {
+      throw options.error(key, fmt::format("the header `{}` must be a string", name));
+    }
+    const std::string& text = value.as_string();
+    expect_one_line(options, key, text);
+    if (is_secret_header(name) && text.find('{') == text.npos) {
+      settings.run->secrets.add(text.substr(text.find(' ') + 1));
+    }
+    parts_.set_header(name, read_part(settings, key, text));
+  }
+}
+
+HttpRequest HttpTemplate::request(const Value& body, const std::string& etag) const {
+  enum class Place { path, content, header };
+  const auto filled = [&](const std::string& part, Place place) {
+    const auto written = [&](const std::string& text) {
+      return place == Place::path ? url_encoded(text) : text;
+    };
+    std::map<std::string, std::string> fields = {{"run", run_}};
+    fields["etag"] = place == Place::content ? Value(etag).to_string() : written(etag);
+    for (const auto& [name, value] : body.as_map()) {
+      const bool is_bare = value.is_string() && place != Place::content;
+      fields[name] = written(is_bare ? value.as_string() : value.to_string());
+    }
+    return substitute(part, fields, [&](const std::string&, const std::string& name) {
+      return std::optional(written(environment_.at(name)));
+    });
+  };
+  HttpRequest request = parts_;
+  request.target = filled(request.target, Place::path);
+  request.body = filled(request.body, Place::content);
+  for (auto& [name, value] : request.headers) value = filled(value, Place::header);
+  return request;
+}
+
+}  // namespace faultrig::live

@@ -1,0 +1,43 @@
+// The templates of HTTP requests, as a manifest writes them:
+//
+//   write = 'PUT /kv/{key} {"value": {value}}'     write_headers = { X-Durability = "quorum" }
+//
+// The first word is the method, the second the path, the rest the body. {NAME} is a field of the
+// workload's request: URL-encoded in the path, JSON in the body, plain text in a header. {env:NAME}
+// is an environment variable, and counts as a secret.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "live/clients/client_settings.hpp"
+#include "live/clients/http_exchange.hpp"
+
+namespace faultrig::live {
+
+// `text` in the syntax of substitute(), where {{ and }} stand for single braces. A text that is
+// valid in that syntax keeps its meaning. In any other, each brace that does not enclose a name
+// stands for itself, so that JSON can be written as it is. Cost: linear.
+std::string with_braces_escaped(std::string_view text);
+
+class HttpTemplate {
+ public:
+  // The request of one operation, with the common headers and the login. Throws UsageError.
+  HttpTemplate(const ClientSettings& settings, const std::string& operation);
+
+  bool uses(const std::string& placeholder) const { return used_.contains(placeholder); }
+  HttpRequest request(const Value& body, const std::string& etag = "") const;
+
+ private:
+  std::string read_part(const ClientSettings& settings, const std::string& key,
+                        std::string_view text);
+  void read_headers(const ClientSettings& settings, const std::string& key);
+  void read_login(const ClientSettings& settings);
+
+  HttpRequest parts_;  // with placeholders
+  std::string run_;
+  std::set<std::string> used_;
+  std::map<std::string, std::string> environment_;
+};
+
+}  // namespace faultrig::live

@@ -1,0 +1,297 @@
+#include "live/clients/secrets.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/mman.h>
+
+#include <algorithm>
+#include <cctype>
+#include <cstdlib>
+#include <cstring>
+#include <random>
+#include <vector>
+
+#include "harness/store.hpp"
+#include "live/switch/descriptor.hpp"
+#include "live/url_text.hpp"
+
+namespace faultrig::live {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::string_view secret_keys[] = {"password", "token", "sentinel_password",
+                                            "authorization"};
+constexpr std::string_view own_variables = "FAULTRIG_CLIENT_";
+
+// "password" for password, password_env and password_file; empty for other options.
+std::string_view secret_of(std::string_view option) {
+  for (const std::string_view key : secret_keys) {
+    if (!option.starts_with(key)) continue;
+    const std::string_view way = option.substr(key.size());
+    if (way.empty() || way == "_env" || way == "_file") return key;
+  }
+  return {};
+}
+
+std::string variable_name(std::string_view words) {
+  std::string name;
+  for (const unsigned char c : words) {
+    name += std::isalnum(c) != 0 ? static_cast<char>(std::toupper(c)) : '_';
+  }
+  return name;
+}
+
+template <typename Predicate>
+Options without_options(const Options& options, Predicate is_dropped) {
+  const SourcePlace table = options.place();
+  Options rest(table.file, "client", table.line, table.column);
+  for (const auto& [name, entry] : options.entries()) {
+    if (is_dropped(name, entry)) continue;
+    Options one(options.place(name).file, "client");
+    one.set(name, entry.value, entry.line, entry.column);
+    rest.take(one);
+  }
+  return rest;
+}
+
+std::string exported(const std::string& name, const std::string& secret) {
+  std::string variable = std::string(own_variables) + variable_name(name);
+  ::setenv(variable.c_str(), secret.c_str(), 1);  // NOLINT(concurrency-mt-unsafe): no thread yet
+  return variable;
+}
+
+// The same secret gets the same file, so that the VM's image stays the same. Its name is random,
+// since a digest could be used to guess the secret.
+fs::path deposited(const fs::path& vault, const std::string& secret) {
+  std::error_code error;
+  fs::create_directories(vault, error);
+  if (!error) fs::permissions(vault, fs::perms::owner_all, error);
+  if (error) throw EnvironmentError("cannot create", vault.string(), error.value());
+  for (const fs::path& folder : fs::directory_iterator(vault)) {
+    fs::path file = folder / "secret";
+    if (fs::exists(file) && read_file(file) == secret) return file;
+  }
+  const fs::path folder = vault / fmt::format("{:08x}", std::random_device()());
+  fs::create_directory(folder, error);
+  write_file(folder / "secret", secret);
+  return folder / "secret";
+}
+
+bool is_literal_secret(const Value::Field& header) {
+  return is_secret_header(header.first) && header.second.is_string() &&
+         header.second.as_string().find('{') == std::string::npos;
+}
+
+bool is_header_table(const std::string& name, const Value& value) {
+  return name.ends_with("headers") && value.is_map();
+}
+
+void mask_packets(char* const bytes, std::size_t size, const std::vector<std::string>& pieces) {
+  constexpr std::uint32_t packet_block = 6;
+  constexpr std::size_t packet_begins = 28, ip_and_ports = 28;
+  const auto number_at = [&](std::size_t at) {
+    std::uint32_t number = 0;
+    std::memcpy(&number, bytes + at, sizeof number);
+    return number;
+  };
+  for (std::size_t block = 0; block + packet_begins <= size;) {
+    const std::size_t length = std::min<std::size_t>(number_at(block + 4), size - block);
+    if (length == 0) return;
+    if (number_at(block) == packet_block && length >= packet_begins) {
+      char* const packet = bytes + block + packet_begins;
+      const std::string seen(packet,
+                             std::min<std::size_t>(number_at(block + 20), length - packet_begins));
+      for (const std::string& piece : pieces) {
+        for (std::size_t at = ip_and_ports; (at = seen.find(piece, at)) != seen.npos; ++at) {
+          std::memset(packet + at, '*', piece.size());
+        }
+      }
+    }
+    block += length;
+  }
+}
+
+}  // namespace
+
+void Secrets::add(const std::string& secret) {
+  if (secret.empty()) return;
+  const std::string json = Value(secret).to_string();
+  texts_.insert({secret, url_encoded(secret), json.substr(1, json.size() - 2)});
+}
+
+std::string Secrets::masked(std::string text) const {
+  if (texts_.empty()) return text;
+  std::vector<bool> is_secret(text.size());  // one secret may contain another
+  for (const std::string& secret : texts_) {
+    for (std::size_t at = 0; (at = text.find(secret, at)) != text.npos; ++at) {
+      std::fill_n(is_secret.begin() + static_cast<std::ptrdiff_t>(at), secret.size(), true);
+    }
+  }
+  std::string shown;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    if (!is_secret[at]) {
+      shown += text[at];
+    } else if (at == 0 || !is_secret[at - 1]) {
+      shown += "********";
+    }
+  }
+  return shown;
+}
+
+void Secrets::mask_capture(const fs::path& file) const {
+  std::error_code missing;
+  const std::size_t size = fs::file_size(file, missing);
+  if (texts_.empty() || missing || size == 0) return;
+  constexpr std::size_t piece = 16;
+  std::vector<std::string> pieces;
+  for (const std::string& secret : texts_) {
+    for (std::size_t at = 0; at + piece < secret.size(); at += piece) {
+      pieces.push_back(secret.substr(at, piece));
+    }
+    pieces.push_back(secret.substr(secret.size() - std::min(piece, secret.size())));
+  }
+  const Descriptor opened(::open(file.c_str(), O_RDWR | O_CLOEXEC));
+  void* const bytes = ::mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_SHARED, opened.get(), 0);
+  if (bytes == MAP_FAILED) {
+    const int error = errno;
+    fs::remove(file, missing);
+    throw EnvironmentError("cannot mask the secrets in", file.string(), error, "it was removed");
+  }
+  mask_packets(static_cast<char*>(bytes), size, pieces);
+  ::munmap(bytes, size);
+}
+
+bool is_secret_header(std::string_view name) {
+  const std::string upper = variable_name(name);
+  constexpr std::string_view words[] = {"AUTH",  "COOKIE",  "TOKEN",  "SECRET",
+                                        "PASSW", "API_KEY", "APIKEY", "ACCESS_KEY"};
+  return std::ranges::any_of(words,
+                             [&](std::string_view word) { return upper.find(word) != upper.npos; });
+}
+
+std::string secret_variable(const Options& client, std::string_view key, const std::string& name) {
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): it is changed only before threads start
+  if (const char* const value = std::getenv(name.c_str())) return value;
+  throw client.error(
+      key,
+      fmt::format("`client.{}` needs the environment variable {}, which is not set", key, name),
+      name.starts_with(own_variables)
+          ? "secrets are not stored with a run, so set that variable to give this one again"
+          : "");
+}
+
+fs::path client_file(const Options& client, std::string_view key, const fs::path& folder) {
+  if (!client.has(key)) return {};
+  constexpr std::string_view beside = "{manifest}/";
+  const std::string text = client.text(key, "");
+  fs::path file = folder / text.substr(text.starts_with(beside) ? beside.size() : 0);
+  const Descriptor opened(::open(file.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+  const int error = opened.get() < 0 ? errno : fs::is_directory(file) ? EISDIR : 0;
+  if (error == 0) return file;
+  throw client.error(key,
+                     fmt::format("cannot read `client.{}`, {}: {}", key, file.string(),
+                                 std::generic_category().message(error)),
+                     "a relative path starts at the folder of the manifest");
+}
+
+std::optional<std::string> read_secret(const Options& client, const std::string& key,
+                                       const fs::path& folder) {
+  const std::string variable = key + "_env", file = key + "_file";
+  // A literal without a line was inferred from a compose file, and gives way.
+  const bool is_written = client.has(key) && client.entries().at(key).line > 0;
+  if ((is_written ? 1 : 0) + (client.has(variable) ? 1 : 0) + (client.has(file) ? 1 : 0) > 1) {
+    throw client.error(client.has(file) ? file : variable,
+                       fmt::format("give only one of `{}`, `{}` and `{}`", key, variable, file));
+  }
+  if (client.has(variable)) return secret_variable(client, variable, client.text(variable, ""));
+  if (client.has(file)) {
+    std::string text = read_file(client_file(client, file, folder));
+    text.erase(text.find_last_not_of("\r\n") + 1);
+    return text;
+  }
+  if (!client.has(key)) return std::nullopt;
+  const Value& literal = client.entries().at(key).value;
+  if (literal.is_string()) return literal.as_string();
+  throw client.error(key, fmt::format("`client.{}` must be a string", key), "put it in quotes");
+}
+
+Options merged_client_options(const Options& manifest, const Options& plan) {
+  Options options = without_options(manifest, [&](const std::string& name, const Options::Entry&) {
+    return !secret_of(name).empty() && std::ranges::any_of(plan.entries(), [&](const auto& other) {
+      return secret_of(other.first) == secret_of(name);
+    });
+  });
+  options.take(plan);
+  return options;
+}
+
+void conceal_secrets(Options& client, const fs::path& vault) {
+  const Options given = client;
+  // A flag, which has no line, replaces what the plan file says in another way.
+  const auto is_replaced = [&](const std::string& name, const Options::Entry& entry) {
+    return entry.line > 0 && std::ranges::any_of(given.entries(), [&](const auto& other) {
+             return other.second.line == 0 && secret_of(other.first) == secret_of(name);
+           });
+  };
+  client = without_options(given, [&](const std::string& name, const Options::Entry& entry) {
+    return !secret_of(name).empty() && (secret_of(name) == name || is_replaced(name, entry));
+  });
+  for (const auto& [name, entry] : given.entries()) {
+    if (is_header_table(name, entry.value)) {
+      Value::Map headers = entry.value.as_map();
+      for (Value::Field& header : headers) {
+        if (!is_literal_secret(header)) continue;
+        header.second =
+            "{env:" + exported(name + "_" + header.first, header.second.as_string()) + "}";
+      }
+      client.set(name, Value(std::move(headers)), entry.line, entry.column);
+    }
+    if (name.empty() || secret_of(name) != name || is_replaced(name, entry)) continue;
+    if (client.has(name + "_env") || client.has(name + "_file")) {
+      throw given.error(name,
+                        fmt::format("give only one of `{0}`, `{0}_env` and `{0}_file`", name));
+    }
+    // --set reads digits as a number.
+    const std::string secret =
+        entry.value.is_string() ? entry.value.as_string() : entry.value.to_string();
+    client.set(name + (vault.empty() ? "_env" : "_file"),
+               vault.empty() ? exported(name, secret) : deposited(vault, secret).string(),
+               entry.line, entry.column);
+  }
+}
+
+std::string concealed_setting(const std::string& setting, const Options& client) {
+  constexpr std::string_view table = "client.";
+  if (!setting.starts_with(table)) return setting;
+  const std::string key = setting.substr(table.size(), setting.find('=') - table.size());
+  for (const auto& [name, entry] : client.entries()) {
+    const bool is_reference = !key.empty() && secret_of(name) == key && entry.value.is_string();
+    if (is_reference) return fmt::format("client.{}={}", name, entry.value.as_string());
+    if (name == key && is_header_table(name, entry.value)) {
+      return fmt::format("client.{}={}", name, entry.value.to_string());
+    }
+  }
+  return setting;
+}
+
+std::string option_with_stored_secret(const Options& client) {
+  for (const auto& [name, entry] : client.entries()) {
+    const bool has_secret = is_header_table(name, entry.value)
+                                ? std::ranges::any_of(entry.value.as_map(), is_literal_secret)
+                                : !secret_of(name).empty() && !name.ends_with("_env");
+    if (has_secret || name == "key_file" || name == "cert_file") return name;
+  }
+  return "";
+}
+
+std::string option_from_environment(const Options& client) {
+  for (const auto& [name, entry] : client.entries()) {
+    if (name.ends_with("_env") || entry.value.to_string().find("{env:") != std::string::npos) {
+      return name;
+    }
+  }
+  return "";
+}
+
+}  // namespace faultrig::live

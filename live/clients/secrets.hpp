@@ -1,0 +1,57 @@
+// Keeps passwords and tokens out of everything that a run stores or prints.
+//
+// A plan never holds one: a literal moves into the environment of this process, and the plan names
+// the variable. So child processes inherit it, and a stored plan asks for it again. Text that a
+// server echoes, and captured packets, are masked by value.
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "harness/plan/options.hpp"
+
+namespace faultrig::live {
+
+class Secrets {
+ public:
+  // Also adds the forms that it takes in a URL and in JSON.
+  void add(const std::string& secret);
+  std::string masked(std::string text) const;
+  // Overwrites them in the packets of a pcapng file, if it exists. A long secret is also found
+  // where two packets share it, except for up to 15 bytes on either side. Throws EnvironmentError.
+  void mask_capture(const std::filesystem::path& file) const;
+
+ private:
+  std::set<std::string> texts_;
+};
+
+// Whether the name of an HTTP header suggests that its value is a credential.
+bool is_secret_header(std::string_view name);
+
+// The value of the variable that the option `key` names. Throws UsageError if it is not set.
+std::string secret_variable(const Options& client, std::string_view key, const std::string& name);
+// A path in the options, which is relative to the manifest's folder. Empty if it is absent.
+std::filesystem::path client_file(const Options& client, std::string_view key,
+                                  const std::filesystem::path& folder);
+// The option `key`, or what `key`_env or `key`_file refers to. Throws UsageError.
+std::optional<std::string> read_secret(const Options& client, const std::string& key,
+                                       const std::filesystem::path& folder);
+// The manifest's options with those of the plan over them. A secret that the plan gives in one way
+// replaces the one that the manifest gives in another.
+Options merged_client_options(const Options& manifest, const Options& plan);
+
+// Replaces the literal secrets among a plan's client options by references. A VM does not inherit
+// the environment, so with a `vault` they go into private files below that folder instead.
+void conceal_secrets(Options& client, const std::filesystem::path& vault = {});
+// The argument of a --set flag as it may be shown, given the options that were concealed.
+std::string concealed_setting(const std::string& setting, const Options& client);
+
+// The first option that puts a secret into a copy of the target's files; empty if there is none.
+std::string option_with_stored_secret(const Options& client);
+// The first option that reads the environment; empty if there is none.
+std::string option_from_environment(const Options& client);
+
+}  // namespace faultrig::live

@@ -1,0 +1,179 @@
+#include "live/clients/tls.hpp"
+
+#include <arpa/inet.h>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <openssl/err.h>
+#include <openssl/ssl.h>
+#include <openssl/x509v3.h>
+
+#include <algorithm>
+#include <array>
+
+#include "live/clients/secrets.hpp"
+
+namespace faultrig::live {
+namespace {
+
+std::string openssl_reason() {
+  const char* const reason = ::ERR_reason_error_string(::ERR_peek_error());
+  ::ERR_clear_error();
+  return reason == nullptr ? "unknown error" : reason;
+}
+
+bool is_ip_address(const std::string& name) {
+  in_addr ignored{};
+  return ::inet_pton(AF_INET, name.c_str(), &ignored) == 1;
+}
+
+void verify_chain(X509_STORE* trusted, X509* certificate, SSL* connection) {
+  const std::unique_ptr<X509_STORE_CTX, decltype(&::X509_STORE_CTX_free)> check(
+      ::X509_STORE_CTX_new(), ::X509_STORE_CTX_free);
+  if (check == nullptr || ::X509_STORE_CTX_init(check.get(), trusted, certificate,
+                                                ::SSL_get_peer_cert_chain(connection)) != 1) {
+    throw std::bad_alloc();
+  }
+  ::X509_STORE_CTX_set_default(check.get(), "ssl_server");
+  if (::X509_verify_cert(check.get()) == 1) return;
+  ::ERR_clear_error();
+  const int error = ::X509_STORE_CTX_get_error(check.get());
+  const bool is_dated =
+      error == X509_V_ERR_CERT_HAS_EXPIRED || error == X509_V_ERR_CERT_NOT_YET_VALID;
+  throw TlsError(
+      fmt::format("its certificate was rejected ({})", ::X509_verify_cert_error_string(error)),
+      fmt::format(
+          "{}, or skip verification with `client.tls_verify = false`",
+          is_dated ? "renew the certificate" : "set `client.ca_file` to the CA that signed it"));
+}
+
+}  // namespace
+
+std::string tls_hint(std::string_view error) {
+  const auto says = [&](std::string_view words) { return error.find(words) != error.npos; };
+  if (says("alert") || says("certificate") || says("key file")) {
+    return "check the client's certificate, `client.cert_file` and `client.key_file`";
+  }
+  return "if that port does not use TLS, remove the TLS options from [client]";
+}
+
+TlsContext::TlsContext(const Options& options, const std::filesystem::path& folder)
+    : context_(::SSL_CTX_new(::TLS_client_method()), ::SSL_CTX_free),
+      server_name_(options.text("server_name", "")),
+      cert_file_(client_file(options, "cert_file", folder)),
+      key_file_(client_file(options, "key_file", folder)),
+      verifies_(options.boolean("tls_verify", true)) {
+  SSL_CTX* const context = context_.get();
+  if (context == nullptr) throw std::bad_alloc();
+  const auto expect = [&](int result, const char* key, const char* what) {
+    if (result == 1) return;
+    throw options.error(key, fmt::format("cannot use `client.{}`: {}", key, openssl_reason()),
+                        fmt::format("it must hold {}, in PEM format", what));
+  };
+  ::SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION);
+  if (const std::string ca_file = client_file(options, "ca_file", folder); !ca_file.empty()) {
+    expect(::SSL_CTX_load_verify_locations(context, ca_file.c_str(), nullptr), "ca_file",
+           "the certificate of a CA");
+  } else if (verifies_) {
+    ::SSL_CTX_set_default_verify_paths(context);
+  }
+  if (cert_file_.empty()) {
+    if (key_file_.empty()) return;
+    throw options.error("key_file", "`client.key_file` needs `client.cert_file`");
+  }
+  if (key_file_.empty()) key_file_ = cert_file_;
+  // Otherwise OpenSSL would ask the terminal for the passphrase of an encrypted key.
+  ::SSL_CTX_set_default_passwd_cb(context, [](char*, int, int, void*) { return -1; });
+  expect(::SSL_CTX_use_certificate_chain_file(context, cert_file_.c_str()), "cert_file",
+         "the client's certificate");
+  const char* const key = "the unencrypted key of `client.cert_file`";
+  expect(::SSL_CTX_use_PrivateKey_file(context, key_file_.c_str(), SSL_FILETYPE_PEM), "key_file",
+         key);
+  expect(::SSL_CTX_check_private_key(context), "key_file", key);
+}
+
+bool TlsContext::verify(SSL* connection, const std::vector<std::string>& names) const {
+  if (connection == nullptr || ::SSL_is_init_finished(connection) == 0) return false;
+  if (!verifies_) return true;
+  X509* const certificate = ::SSL_get0_peer_certificate(connection);
+  if (certificate == nullptr) throw TlsError("it presented no certificate", "");
+  verify_chain(::SSL_CTX_get_cert_store(context_.get()), certificate, connection);
+  const auto is_named = [&](const std::string& name) {
+    if (is_ip_address(name)) return ::X509_check_ip_asc(certificate, name.c_str(), 0) == 1;
+    return ::X509_check_host(certificate, name.data(), name.size(), 0, nullptr) == 1;
+  };
+  if (std::ranges::any_of(names, is_named)) return true;
+  throw TlsError(fmt::format("its certificate is not valid for {}", fmt::join(names, " or ")),
+                 "set `client.server_name` to a name that the certificate has");
+}
+
+TlsSession::TlsSession(const TlsContext& context, std::vector<std::string> names)
+    : context_(context),
+      names_(std::move(names)),
+      connection_(::SSL_new(context.context_.get()), ::SSL_free) {
+  if (connection_ == nullptr) throw std::bad_alloc();
+  ::SSL_set_bio(connection_.get(), ::BIO_new(::BIO_s_mem()), ::BIO_new(::BIO_s_mem()));
+  ::SSL_set_connect_state(connection_.get());
+  if (names_.empty() || is_ip_address(names_.front())) return;
+  ::SSL_ctrl(connection_.get(), SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name,
+             names_.front().data());
+}
+
+void TlsSession::feed(std::string_view received) {
+  ::BIO_write(::SSL_get_rbio(connection_.get()), received.data(),
+              static_cast<int>(received.size()));
+}
+
+std::string TlsSession::take_output() {
+  BIO* const output = ::SSL_get_wbio(connection_.get());
+  std::string bytes(::BIO_ctrl_pending(output), '\0');
+  if (!bytes.empty()) ::BIO_read(output, bytes.data(), static_cast<int>(bytes.size()));
+  return bytes;
+}
+
+void TlsSession::expect_only_more_input(int result) const {
+  const int error = ::SSL_get_error(connection_.get(), result);
+  if (error == SSL_ERROR_WANT_READ || error == SSL_ERROR_ZERO_RETURN) return;
+  const std::string reason = openssl_reason();
+  throw TlsError(reason, tls_hint(reason));
+}
+
+bool TlsSession::handshake() {
+  ::ERR_clear_error();  // the queue is shared with the database libraries
+  const int result = ::SSL_do_handshake(connection_.get());
+  if (result == 1) return context_.verify(connection_.get(), names_);
+  expect_only_more_input(result);
+  return false;
+}
+
+void TlsSession::write(std::string_view plain) {
+  ::ERR_clear_error();
+  std::size_t written = 0;
+  if (::SSL_write_ex(connection_.get(), plain.data(), plain.size(), &written) == 1) return;
+  throw TlsError(openssl_reason(), "");
+}
+
+std::size_t TlsSession::read(std::string& plain) {
+  ::ERR_clear_error();
+  std::size_t size = 0;
+  const int result = ::SSL_read_ex(connection_.get(), plain.data(), plain.size(), &size);
+  if (result != 1) expect_only_more_input(result);
+  return size;
+}
+
+bool TlsSession::is_closed() const {
+  return (::SSL_get_shutdown(connection_.get()) & SSL_RECEIVED_SHUTDOWN) != 0;
+}
+
+bool TlsSession::has_unread_input() const {
+  return is_closed() || ::BIO_ctrl_pending(::SSL_get_rbio(connection_.get())) > 0;
+}
+
+std::string TlsSession::fingerprint() const {
+  std::array<unsigned char, 20> digest{};
+  if (const X509* const certificate = ::SSL_get0_peer_certificate(connection_.get())) {
+    ::X509_digest(certificate, ::EVP_sha1(), digest.data(), nullptr);
+  }
+  return fmt::format("{:02x}", fmt::join(digest, ""));
+}
+
+}  // namespace faultrig::live

@@ -1,0 +1,79 @@
+// The client's side of TLS, by OpenSSL and without I/O: the caller carries the bytes.
+//
+// A server's certificate is verified after the handshake and before any application data is sent.
+// That lets one function serve our own connections and those of libpq, and accept any of a node's
+// names, where the libraries accept only one.
+#pragma once
+
+#include <filesystem>
+#include <memory>
+#include <stdexcept>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/plan/options.hpp"
+
+struct ssl_st;
+struct ssl_ctx_st;
+
+namespace faultrig::live {
+
+// A certificate was rejected by either side, or the peer does not speak TLS.
+struct TlsError : std::runtime_error {
+  TlsError(const std::string& cause, std::string what_to_do)
+      : std::runtime_error(cause), hint(std::move(what_to_do)) {}
+  std::string hint;
+};
+
+// Which option to change after an error of OpenSSL that has this text.
+std::string tls_hint(std::string_view error);
+
+class TlsContext {
+ public:
+  // Paths are relative to `folder`. Throws UsageError.
+  TlsContext(const Options& options, const std::filesystem::path& folder);
+
+  // False while `connection` is null or its handshake is incomplete. Throws TlsError unless the
+  // certificate is trusted and valid for one of `names`, or verification is off.
+  bool verify(ssl_st* connection, const std::vector<std::string>& names) const;
+
+  const std::string& server_name() const { return server_name_; }  // may be empty
+  const std::string& cert_file() const { return cert_file_; }      // may be empty
+  const std::string& key_file() const { return key_file_; }
+
+ private:
+  friend class TlsSession;
+  std::shared_ptr<ssl_ctx_st> context_;
+  std::string server_name_, cert_file_, key_file_;
+  bool verifies_;
+};
+
+// One connection. All functions may throw TlsError.
+class TlsSession {
+ public:
+  // The context must outlive it. The first of `names` is sent to the server (SNI).
+  TlsSession(const TlsContext& context, std::vector<std::string> names);
+
+  void feed(std::string_view received);
+  // What has to be sent now.
+  std::string take_output();
+  // False: it needs more input.
+  bool handshake();
+  void write(std::string_view plain);
+  // The number of bytes that it has put there; 0 if it needs more input, or is_closed().
+  std::size_t read(std::string& plain);
+  bool is_closed() const;
+  bool has_unread_input() const;  // such as the notice that the server has closed
+  // SHA-1 of the server's certificate, in hexadecimal digits.
+  std::string fingerprint() const;
+
+ private:
+  void expect_only_more_input(int result) const;
+
+  const TlsContext& context_;
+  std::vector<std::string> names_;
+  std::shared_ptr<ssl_st> connection_;
+};
+
+}  // namespace faultrig::live

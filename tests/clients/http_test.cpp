@@ -1,0 +1,146 @@
+// HTTP templates, headers and compare-and-set through ETags.
+#include "live/clients/http.hpp"
+
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include <cstdlib>
+
+#include "checkers/history/json.hpp"
+#include "live/clients/conversation.hpp"
+#include "live/clients/http_template.hpp"
+#include "live/clients/login.hpp"
+#include "tests/clients/client_support.hpp"
+
+namespace faultrig::live {
+namespace {
+
+using Headers = std::vector<std::pair<std::string, std::string>>;
+
+ClientSettings with_options(ClientSettings settings, const std::string& json) {
+  const Value options = parse_json(json);
+  for (const auto& [name, value] : options.as_map()) settings.options.set(name, value);
+  return settings;
+}
+
+HttpRequest write_request(const ClientSettings& settings) {
+  return HttpTemplate(with_login(settings), "write")
+      .request(Value::map({{"key", 3}, {"value", 7}}));
+}
+
+std::string body_from(const std::string& text) {
+  ClientSettings settings;
+  settings.options.set("write", "PUT /{key} " + text);
+  return write_request(settings).body;
+}
+
+TEST(HttpTemplates, take_plain_json_and_doubled_braces) {
+  EXPECT_EQ(body_from(R"({"value": {value}})"), R"({"value": 7})");
+  EXPECT_EQ(body_from(R"({"a": {"b": {value}}})"), R"({"a": {"b": 7}})");
+  EXPECT_EQ(body_from(R"({"a": {"b": {}}, "v": [{value}]})"), R"({"a": {"b": {}}, "v": [7]})");
+  EXPECT_EQ(body_from(R"({{"a": {{"b": {value}}}}})"), R"({"a": {"b": 7}})");
+  EXPECT_EQ(body_from("v={{value}}&w={value}"), "v={value}&w=7");
+  EXPECT_THROW(body_from(R"({"value": {valeu}})"), UsageError);
+  EXPECT_THROW(body_from(R"({{"value": {value}})"), UsageError);
+}
+
+TEST(HttpTemplates, have_common_headers_and_their_own) {
+  ::setenv("HTTP_TEST_KEY", "{k}", 1);
+  const ClientSettings settings = with_options(
+      {},
+      R"({"write": "PUT /{key}", "user": "a", "password": "b", "write_headers": {"x-a": "{value}"},
+              "headers": {"X-A": "common", "X-Key": "key {env:HTTP_TEST_KEY}"}})");
+  EXPECT_EQ(write_request(settings).headers,
+            (Headers{{"Authorization", "Basic YTpi"}, {"X-A", "7"}, {"X-Key", "key {k}"}}));
+  EXPECT_EQ(settings.run->secrets.masked("YTpi {k}"), "******** ********");
+}
+
+TEST(HttpTemplates, refuse_what_cannot_be_sent) {
+  for (const char* wrong :
+       {R"({"headers": "a"})", R"({"headers": {"a b": "c"}})", R"({"headers": {"A": "b\r\nC: d"}})",
+        R"({"headers": {"content-length": "1"}})",
+        R"({"headers": {"A": "{env:NO_SUCH_VARIABLE}"}})", R"({"cas_headers": {"A": "b"}})",
+        R"({"token": "t", "user": "u"})", R"({"password": "p"})", R"({"write": "PUT"})",
+        R"({"tls": false, "server_name": "a"})", R"({"ca_file": "none"})"}) {
+    EXPECT_THROW(http_client(with_options(with_options({}, R"({"write": "PUT /"})"), wrong)),
+                 UsageError)
+        << wrong;
+  }
+}
+
+TEST(HttpTemplates, must_fit_the_workload) {
+  ClientSettings settings = with_options({}, R"({"read": "GET /{key}"})");
+  settings.workload = "register";
+  EXPECT_THROW(expect_http_templates(settings), UsageError);
+  EXPECT_NO_THROW(expect_http_templates(with_options(settings, R"({"write": "PUT /{key}"})")));
+  EXPECT_THROW(expect_http_templates(with_options(settings, R"({"cas": "PUT /{key} {value}"})")),
+               UsageError);
+}
+
+// Compares and sets against these responses; an empty one closes the connection instead.
+struct EtagCas {
+  explicit EtagCas(const std::vector<std::string>& responses, bool is_before_faults = false) {
+    LoopbackServer server([&](Peer& peer, int) {
+      for (const std::string& response : responses) {
+        read_http(peer);
+        if (response.empty()) return;
+        peer.write(response);
+      }
+      peer.wait_for_end();
+    });
+    const ClientSettings settings = with_options(
+        settings_for(server),
+        R"({"read": "GET /{key}", "cas": "PUT /{key} {to}", "cas_headers": {"If-Match": "{etag}"},
+            "answer": "v"})");
+    settings.run->is_setup_suspect = [is_before_faults] { return is_before_faults; };
+    settings.run->on_http = [this](bool is_request, std::string_view text) {
+      if (is_request) sent.emplace_back(text);
+    };
+    result = AskingClient(http_client(settings), server)
+                 .told(Value::map({{"type", "cas"}, {"key", 3}, {"from", 7}, {"to", 8}}));
+  }
+  std::vector<std::string> sent;
+  std::string result;
+};
+
+std::string tagged(int value, const std::string& etag) {
+  return fmt::format("HTTP/1.1 200 OK\r\nETag: {}\r\nContent-Length: 7\r\n\r\n{{\"v\":{}}}", etag,
+                     value);
+}
+
+TEST(HttpEtag, makes_the_write_conditional) {
+  const EtagCas cas({tagged(7, "\"a\""), http_answer(204, "")});
+  EXPECT_EQ(cas.result, R"({"type":"cas_ok"})");
+  EXPECT_TRUE(cas.sent.at(1).ends_with("If-Match: \"a\"\r\nContent-Length: 1\r\n\r\n8"));
+}
+
+TEST(HttpEtag, fails_definitely_before_the_write) {
+  const std::vector<std::pair<std::string, std::int64_t>> cases = {
+      {tagged(6, "\"a\""), 22},
+      {http_answer(404, ""), 20},
+      {http_answer(500, ""), 14},
+      {tagged(7, "W/\"a\""), 14},
+      {http_answer(200, "{\"v\":7}"), 14}};
+  for (const auto& [response, code] : cases) {
+    const EtagCas cas({response});
+    EXPECT_EQ(parse_code(cas.result), code) << response;
+    EXPECT_EQ(cas.sent.size(), 1u) << response;
+  }
+  for (const std::string& response : {std::string(), http_answer(200, "{}")}) {
+    EXPECT_EQ(EtagCas({response}).result, "not sent") << response;
+  }
+}
+
+TEST(HttpEtag, has_the_outcome_of_the_write) {
+  const std::string read = tagged(7, "\"a\"");
+  EXPECT_EQ(parse_code(EtagCas({read, http_answer(412, "")}).result), 30);
+  EXPECT_EQ(parse_code(EtagCas({read, http_answer(500, "")}).result), 13);
+  EXPECT_EQ(EtagCas({read, ""}).result, "broken");
+}
+
+TEST(HttpEtag, stops_the_run_before_the_first_fault_if_it_is_weak) {
+  EXPECT_THROW(EtagCas({tagged(7, "W/\"a\"")}, true), EnvironmentError);
+}
+
+}  // namespace
+}  // namespace faultrig::live

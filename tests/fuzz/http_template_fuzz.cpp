@@ -1,0 +1,20 @@
+// A template that is valid with doubled braces keeps its meaning, and escaping twice adds nothing.
+#include <cstdint>
+#include <cstdlib>
+#include <string>
+
+#include "harness/plan/manifest.hpp"
+#include "live/clients/http_template.hpp"
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  const std::string text(reinterpret_cast<const char*>(data), size);
+  const std::string escaped = faultrig::live::with_braces_escaped(text);
+  if (faultrig::live::with_braces_escaped(escaped) != escaped) std::abort();
+  try {
+    faultrig::substitute(text, {{"key", "1"}, {"value", "2"}});
+  } catch (const faultrig::UsageError&) {
+    return 0;
+  }
+  if (escaped != text) std::abort();
+  return 0;
+}
