@@ -67,7 +67,7 @@ set_property(SOURCE live/machine/archive.cpp live/machine/guest_ports.cpp live/m
 set_property(SOURCE live/child_command.cpp PROPERTY UNITY_GROUP child_command)
 include(cmake/clock_image.cmake)
 find_library(FAULTRIG_YAML yaml-cpp REQUIRED)
-faultrig_layer(compose live/compose DEPENDS faultrig_harness ${FAULTRIG_YAML})
+faultrig_layer(compose live/compose DEPENDS faultrig_live ${FAULTRIG_YAML})
 # Clients that speak the protocols of databases: each is there where its library is.
 set(client_libraries "")
 set(client_definitions "")

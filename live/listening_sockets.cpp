@@ -14,10 +14,13 @@
 namespace faultrig::live {
 namespace {
 
-constexpr std::string_view state_listen = "0A";
+constexpr std::string_view state_listen = "0A", state_established = "01";
 
-// "0100007F" is 127.0.0.1, in the byte order of the machine; of IPv6 only "everywhere" matters.
+// "0100007F" is 127.0.0.1, in the byte order of the machine; of IPv6 only "everywhere" and
+// mapped IPv4 addresses matter.
 std::string address_in(const std::string& hex) {
+  constexpr std::string_view mapped = "0000000000000000FFFF0000";
+  if (hex.starts_with(mapped)) return address_in(hex.substr(mapped.size()));
   if (hex.size() != 8) {
     return hex.find_first_not_of('0') == std::string::npos ? "0.0.0.0" : "an IPv6 address";
   }
@@ -52,10 +55,24 @@ std::vector<ListeningSocket> listening_sockets() {
   return all;
 }
 
+std::set<std::string> connected_addresses() {
+  std::set<std::string> addresses;
+  std::istringstream lines(text_of_process("/proc/thread-self/net/tcp") +
+                           text_of_process("/proc/thread-self/net/tcp6"));
+  for (std::string line; std::getline(lines, line);) {
+    std::istringstream words(line);
+    std::string number, local, remote, state;
+    words >> number >> local >> remote >> state;
+    if (state == state_established)
+      addresses.insert(address_in(remote.substr(0, remote.find(':'))));
+  }
+  return addresses;
+}
+
 std::string words_for_listeners(const std::vector<ListeningSocket>& sockets,
                                 const NodeAddress& wanted) {
   if (sockets.empty()) {
-    return "it listens on no port yet: if it only needs more time, say so with --ready 60s";
+    return "it does not listen on any port yet; if it needs more time, pass --ready 60s";
   }
   std::set<std::uint16_t> ports;
   std::string elsewhere;
@@ -66,11 +83,11 @@ std::string words_for_listeners(const std::vector<ListeningSocket>& sockets,
     elsewhere = socket.ip;
   }
   if (!elsewhere.empty()) {
-    return fmt::format("it listens on {} only: tell it to listen on {{address}} or on 0.0.0.0",
+    return fmt::format("it listens on {} only; configure it to listen on {{address}} or on 0.0.0.0",
                        elsewhere);
   }
   return fmt::format(
-      "it listens on port {}, not on {}: give it time with --ready 60s, or correct node.port",
+      "it listens on port {}, not on {}; correct node.port, or allow more time with --ready 60s",
       fmt::join(ports, ", "), wanted.port);
 }
 

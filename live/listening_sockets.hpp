@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -20,6 +21,9 @@ struct ListeningSocket {
 std::vector<ListeningSocket> listening_sockets();
 // From the text of /proc/net/tcp or tcp6; lines that are no sockets are left out.
 std::vector<ListeningSocket> read_listening(std::string_view table);
+
+// The addresses with which the calling thread's namespace has established TCP connections.
+std::set<std::string> connected_addresses();
 
 // Why a node that has these cannot be reached at `wanted`, and what to do, as a clause; empty when
 // it should be reached.

@@ -81,6 +81,8 @@ class SwitchedCluster : public LiveCluster {
   // plan.nodes nodes n1..., and as many client machines c1..., none of them attached.
   SwitchedCluster(const RunPlan& plan, int port_of_nodes);
 
+  // Gives a node or a client host another address, before it is attached.
+  void set_address(const std::string& name, Ipv4 address) { addresses_.at(name) = address; }
   // Joins a machine of that name to the switch by a device in its namespace.
   void attach(const std::string& name, NetworkNamespace space, PortKind kind = PortKind::automatic);
   // Once all are attached: the switch gets its thread.

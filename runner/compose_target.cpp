@@ -4,12 +4,12 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <optional>
-#include <string_view>
+#include <limits>
 
 #include "harness/backend_traits.hpp"
 #include "live/clients/catalog.hpp"
 #include "live/compose/compose_file.hpp"
+#include "live/compose/known_systems.hpp"
 #include "live/docker/docker_cluster.hpp"
 #include "workloads/workload.hpp"
 
@@ -18,57 +18,6 @@ namespace {
 
 using live::ServicePlan;
 using live::Services;
-
-struct KnownSystem {
-  const char* protocol;
-  int port;
-  std::vector<std::string_view> images;  // words in their names
-  const char* workload;                  // that shows what it is known for
-  const char* leader_log = "";           // what a primary logs; empty: nobody can tell
-};
-
-const std::vector<KnownSystem>& known_systems() {
-  static const std::vector<KnownSystem> all = {
-      {"postgres",
-       5432,
-       {"postgres", "timescale", "spilo", "patroni"},
-       "set",
-       "database system is ready to accept connections"},
-      {"mysql", 3306, {"mysql", "mariadb", "percona"}, "set"},
-      {"redis",
-       6379,
-       {"redis", "valkey", "keydb"},
-       "set",
-       "Synchronization with replica .* succeeded|MASTER MODE enabled"},
-      {"etcd", 2379, {"etcd"}, "register", "became leader at term (\\d+)"},
-      {"nats", 4222, {"nats"}, "set"}};
-  return all;
-}
-
-const KnownSystem* system_of_protocol(const std::string& protocol) {
-  const auto found = std::ranges::find(known_systems(), protocol, &KnownSystem::protocol);
-  return found == known_systems().end() ? nullptr : &*found;
-}
-
-// By its image, or by the port that it names. Tools around a database bear its name, too.
-const KnownSystem* system_of_service(const ServicePlan& service) {
-  std::string image = service.image.substr(0, service.image.find('@'));
-  image = image.substr(image.rfind('/') + 1);
-  image = image.substr(0, image.find(':'));
-  for (const char* tool : {"exporter", "sentinel", "insight", "commander", "admin", "backup",
-                           "pool", "proxy", "bouncer", "-ui"}) {
-    if (image.find(tool) != std::string::npos) return nullptr;
-  }
-  for (const KnownSystem& system : known_systems()) {
-    const bool is_it =
-        std::ranges::any_of(
-            system.images,
-            [&](std::string_view word) { return image.find(word) != std::string::npos; }) ||
-        (service.image.empty() && std::ranges::count(service.ports, system.port) > 0);
-    if (is_it) return &system;
-  }
-  return nullptr;
-}
 
 std::vector<std::string> words_in(const Value& value) {
   std::vector<std::string> words;
@@ -95,81 +44,49 @@ std::vector<std::string> names_of_services(const Services& services) {
   return names;
 }
 
-UsageError nobody_to_ask(const Services& services, const std::string& why) {
-  return SourcePlace{services.file}.error(
-      why, fmt::format("name them, as in x-faultrig: {{ask: [{}], protocol: http}}, or by --set "
-                       "target.ask=NAME,NAME --set client.protocol=NAME",
-                       names_of_services(services).front()));
-}
-
-// Whom the plan or the file names, else all that speak the protocol, else all of the one system
-// that is known.
-std::vector<std::string> find_asked(const Services& services, const RunPlan& plan,
-                                    const std::string& protocol, bool has_program) {
+// The services that the plan or else the file names.
+std::vector<std::string> named_services(const Services& services, const RunPlan& plan) {
   std::vector<std::string> asked = services.wish.ask;
   const auto& given = plan.target_options.entries();
   if (const auto ask = given.find("ask"); ask != given.end()) asked = words_in(ask->second.value);
-  std::vector<std::string> known = names_of_services(services);
+  const std::vector<std::string> known = names_of_services(services);
   for (const std::string& name : asked) {
     if (std::ranges::count(known, name) > 0) continue;
-    throw plan.target_options.error("ask", fmt::format("no service `{}` can be asked", name),
+    throw plan.target_options.error("ask",
+                                    fmt::format("clients cannot use a service named `{}`", name),
                                     did_you_mean(name, known));
   }
-  if (!asked.empty()) return asked;
-  std::vector<std::string> protocols;
-  for (const ServicePlan& service : services.plans) {
-    const KnownSystem* const system = service.is_job ? nullptr : system_of_service(service);
-    if (system == nullptr || (!protocol.empty() && protocol != system->protocol)) continue;
-    asked.push_back(service.name);
-    if (std::ranges::count(protocols, system->protocol) == 0) protocols.push_back(system->protocol);
-  }
-  // Beside PostgreSQL, etcd is there to elect the primary.
-  if (std::ranges::is_permutation(protocols, std::vector<std::string>{"etcd", "postgres"})) {
-    return find_asked(services, plan, "postgres", has_program);
-  }
-  if (protocols.size() > 1) {
-    throw nobody_to_ask(services,
-                        fmt::format("clients could ask by {}", fmt::join(protocols, ", or by ")));
-  }
-  if (!asked.empty()) return asked;
-  const bool says_how = !protocol.empty() || has_program;
-  if (says_how && known.size() == 1) return known;
-  throw nobody_to_ask(services, "nobody says which services clients ask");
+  return asked;
 }
 
-std::string variable_of(const ServicePlan& service, std::initializer_list<const char*> names) {
-  for (const char* name : names) {
-    for (const auto& [variable, value] : service.environment) {
-      if (variable == name && !value.empty()) return value;
-    }
-  }
-  return "";
-}
-
-// What the images of the databases take from their environment, clients need as well.
-void log_in(const ServicePlan& service, const std::string& protocol, Options& client) {
-  const auto set = [&](const char* name, const std::string& value) {
-    if (!client.has(name) && !value.empty()) client.set(name, value);
+// How many of the user's options and workloads the protocol does not support.
+std::size_t misfits(const live::ClientProtocol& protocol, const Options& options,
+                    const std::string& workload) {
+  const auto supports = [](const std::vector<std::string>& all, const std::string& one) {
+    return std::ranges::count(all, one) > 0;
   };
-  if (protocol == "postgres") {
-    const std::string user = variable_of(service, {"POSTGRES_USER", "POSTGRESQL_USERNAME"});
-    const std::string database = variable_of(service, {"POSTGRES_DB", "POSTGRESQL_DATABASE"});
-    set("user", user);
-    set("user", variable_of(service, {"PATRONI_SUPERUSER_USERNAME"}));
-    set("password", variable_of(service, {"POSTGRES_PASSWORD", "POSTGRESQL_PASSWORD",
-                                          "PATRONI_SUPERUSER_PASSWORD"}));
-    set("database", database.empty() ? user : database);
-  } else if (protocol == "mysql") {
-    if (!client.has("user")) {
-      set("password", variable_of(service, {"MYSQL_ROOT_PASSWORD", "MARIADB_ROOT_PASSWORD"}));
+  const bool serves =
+      workload.empty() || protocol.workloads.empty() || supports(protocol.workloads, workload);
+  std::size_t count = serves ? 0 : 1;
+  for (const auto& [name, entry] : options.entries())
+    count += supports(protocol.options, name) ? 0 : 1;
+  return count;
+}
+
+// The plan is checked, and its default workload chosen, before any service runs. For that, this
+// stands in for the protocol that the probes will find.
+std::string provisional_protocol(const Services& services, const live::ClientWish& wish) {
+  for (const live::KnownSystem& system : live::known_systems()) {
+    for (const ServicePlan& service : services.plans) {
+      const bool may_be_used = wish.ask.empty() || std::ranges::count(wish.ask, service.name) > 0;
+      const bool is_built_for_it =
+          service.image.empty() && std::ranges::count(service.ports, system.port) > 0;
+      if (may_be_used && wish.protocols.contains(system.protocol) &&
+          (live::system_of_image(service.image) == &system || is_built_for_it))
+        return system.protocol;
     }
-    set("database", variable_of(service, {"MYSQL_DATABASE", "MARIADB_DATABASE"}));
-  } else if (protocol == "redis") {
-    set("password", variable_of(service, {"REDIS_PASSWORD"}));
-    const std::vector<std::string> words = service.command.value_or(std::vector<std::string>());
-    const auto option = std::ranges::find(words, "--requirepass");
-    if (option != words.end() && option + 1 != words.end()) set("password", option[1]);
   }
+  return *wish.protocols.rbegin();  // redis if possible, which serves every workload
 }
 
 std::vector<std::string> workloads_of(const Services& services, const std::string& protocol) {
@@ -177,7 +94,7 @@ std::vector<std::string> workloads_of(const Services& services, const std::strin
   const auto add = [&](const std::string& name) {
     if (std::ranges::count(all, name) == 0) all.push_back(name);
   };
-  if (const KnownSystem* const system = system_of_protocol(protocol)) add(system->workload);
+  if (const auto* const system = live::system_of_protocol(protocol)) add(system->workload);
   const auto& protocols = live::client_protocols();
   const auto spoken = std::ranges::find(protocols, protocol, &live::ClientProtocol::name);
   if (spoken != protocols.end()) std::ranges::for_each(spoken->workloads, add);
@@ -187,17 +104,25 @@ std::vector<std::string> workloads_of(const Services& services, const std::strin
   return all;
 }
 
-int port_of(const Services& services, const ServicePlan& asked, const std::string& protocol) {
-  const Options& client = services.wish.client;
-  if (client.has("port")) {
-    constexpr int highest = 65'535;
-    return static_cast<int>(client.integer("port", 0, 1, highest));
+// For clients that no probe can choose: of HTTP, of JSON lines, or a program.
+int settle_other_clients(Services& services, const live::ClientWish& wish) {
+  const std::vector<std::string> known = names_of_services(services);
+  if (wish.ask.empty() && known.size() > 1) {
+    throw SourcePlace{services.file}.error(
+        "the file does not say which services the clients should use",
+        live::lines_to_add({fmt::format("ask: [{}]   # or some of them", fmt::join(known, ", "))}));
   }
-  const KnownSystem* const system = system_of_protocol(protocol);
-  if (system != nullptr) return system->port;
+  if (wish.ask.empty()) services.wish.ask = known;
+  const ServicePlan& asked = *services.find(services.wish.ask.front());
+  const auto node = std::ranges::find_if(services.nodes, [&](const live::ServiceNode& one) {
+    return &services.plans[one.service] == &asked;
+  });
+  if (node != services.nodes.end() && wish.port_of(node->name) != 0)
+    return wish.port_of(node->name);
   if (!asked.ports.empty()) return asked.ports.front();
-  throw asked.place.error(fmt::format("nobody says on which port {} serves clients", asked.name),
-                          "add `port` to x-faultrig, or `expose` to the service");
+  throw asked.place.error(
+      fmt::format("the file does not say on which port {} serves clients", asked.name),
+      "add `port` to x-faultrig, or `expose` to the service");
 }
 
 // What does not depend on clients.
@@ -216,36 +141,49 @@ TargetManifest manifest_of_services(const Services& services) {
 
 }  // namespace
 
+live::ClientWish client_wish(const Services& services, const RunPlan& plan) {
+  live::ClientWish wish{services.file, services.wish.ask, {}, services.wish.client};
+  wish.options.take(plan.client_options);
+  const std::string given = wish.options.text("protocol", "");
+  if (wish.options.has("command")) return wish;
+  const std::vector<std::string>& listed = services.wish.workloads;
+  const std::string workload =
+      plan.workload.empty() && !listed.empty() ? listed.front() : plan.workload;
+  std::size_t fewest = std::numeric_limits<std::size_t>::max();
+  for (const live::ClientProtocol& protocol : live::client_protocols()) {
+    const bool is_possible = given.empty() ? protocol.make != nullptr : given == protocol.name;
+    if (!is_possible || live::system_of_protocol(protocol.name) == nullptr) continue;
+    const std::size_t count = misfits(protocol, wish.options, workload);
+    if (count < fewest) wish.protocols.clear();
+    fewest = std::min(fewest, count);
+    if (count == fewest) wish.protocols.insert(protocol.name);
+  }
+  return wish;
+}
+
 ComposeTarget read_compose_target(const std::string& path, const RunPlan& plan) {
   Services services = live::read_compose_file(path);
-  Options said = services.wish.client;
-  said.take(plan.client_options);
-  const bool has_program = said.has("command");
-  std::string protocol = said.text("protocol", "");
-  services.wish.ask = find_asked(services, plan, protocol, has_program);
-  const ServicePlan& asked = *services.find(services.wish.ask.front());
-  if (const KnownSystem* const system = system_of_service(asked);
-      protocol.empty() && !has_program && system != nullptr) {
-    protocol = system->protocol;
-  }
-  if (protocol.empty() && !has_program) {
-    throw nobody_to_ask(services, fmt::format("nobody says how clients speak with {}", asked.name));
-  }
+  services.wish.ask = named_services(services, plan);
+  const live::ClientWish wish = client_wish(services, plan);
   TargetManifest manifest = manifest_of_services(services);
-  manifest.port = port_of(services, asked, protocol);
+  std::string protocol = wish.options.text("protocol", "");
+  if (wish.protocols.empty()) {
+    manifest.port = settle_other_clients(services, wish);
+  } else {
+    protocol = provisional_protocol(services, wish);
+    manifest.port = live::system_of_protocol(protocol)->port;
+  }
   manifest.workloads = workloads_of(services, protocol);
   const SourcePlace place = services.wish.client.place();
   manifest.client = Options(place.file, "client", place.line, place.column);
   for (const auto& [name, entry] : services.wish.client.entries()) {
     if (name != "port") manifest.client.set(name, entry.value, entry.line, entry.column);
   }
-  if (!has_program && !manifest.client.has("protocol")) manifest.client.set("protocol", protocol);
-  log_in(asked, protocol, manifest.client);
-  const KnownSystem* const known = system_of_protocol(protocol);
+  if (!wish.options.has("command") && !manifest.client.has("protocol"))
+    manifest.client.set("protocol", protocol);
   manifest.failures = services.wish.failures;
   manifest.leader_log = services.wish.leader_log;
-  if (manifest.leader_log.empty() && known != nullptr) manifest.leader_log = known->leader_log;
-  if (!manifest.leader_log.empty()) manifest.leader_event = told_leader_event;
+  manifest.leader_event = told_leader_event;
   return {std::make_shared<const Services>(std::move(services)), std::move(manifest)};
 }
 
@@ -260,8 +198,9 @@ void take_services(const ComposeTarget& target, RunPlan& plan) {
   if (!plan.places.contains("run.backend")) plan.backend = "docker";
   if (!traits_of(plan.backend).runs_in_containers) {
     throw place_of(plan, "run.backend")
-        .error(fmt::format("a compose file runs on containers, not on backend `{}`", plan.backend),
-               "leave --backend out");
+        .error(fmt::format("a compose file needs containers and cannot run on backend `{}`",
+                           plan.backend),
+               "omit --backend");
   }
   Value::List names;
   for (const live::ServiceNode& node : target.services->nodes) names.emplace_back(node.name);
@@ -276,23 +215,20 @@ live::ReadyBackend machines_of(const ComposeTarget& target, const RunPlan& plan)
   }};
 }
 
-std::set<std::string> unasked_nodes(const Services& services) {
-  std::set<std::string> unasked;
-  for (const live::ServiceNode& node : services.nodes) {
-    const std::string& name = services.plans[node.service].name;
-    if (std::ranges::count(services.wish.ask, name) == 0) unasked.insert(node.name);
-  }
-  return unasked;
-}
-
 std::string words_before_start(const ComposeTarget& target, const RunPlan& plan) {
-  std::string text;
-  for (const std::string& note : target.services->notes) text += note + "\n";
-  Options client = target.manifest.client;
-  client.take(plan.client_options);
-  return text + fmt::format("clients ask {} by {}, workload {}\n",
-                            fmt::join(target.services->wish.ask, ", "),
-                            client.text("protocol", "a program of their own"), plan.workload);
+  const Services& services = *target.services;
+  const std::string merged = services.override_file.empty() ? "" : " and " + services.override_file;
+  std::string text = fmt::format("read {}{} with {}\n", services.file, merged, services.reader);
+  for (const std::string& note : services.notes) text += note + "\n";
+  std::vector<std::string> started;
+  for (const ServicePlan& service : services.plans) {
+    started.push_back(service.image.empty() ? service.name
+                                            : fmt::format("{} ({})", service.name, service.image));
+  }
+  text += fmt::format("starting {}; workload {}", fmt::join(started, ", "), plan.workload);
+  if (!services.wish.ask.empty())
+    text += fmt::format("; clients ask {}", fmt::join(services.wish.ask, ", "));
+  return text + "\n";
 }
 
 }  // namespace faultrig

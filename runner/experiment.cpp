@@ -11,6 +11,7 @@
 #include "harness/node/runner_wire.hpp"
 #include "harness/plan/stdio_command.hpp"
 #include "live/compose/compose_name.hpp"
+#include "runner/acknowledged_leader.hpp"
 #include "runner/backend.hpp"
 #include "runner/bundled.hpp"
 #include "runner/compose_target.hpp"
@@ -62,10 +63,10 @@ void add_latency(Experiment& experiment) {
     return;
   }
   throw place_of(plan, "run.latency_ms")
-      .error(fmt::format("--latency is for programs that speak over standard input and output, and "
-                         "target `{}` has a network of its own",
+      .error(fmt::format("--latency applies only to programs that communicate over standard input "
+                         "and output, but target `{}` uses the network",
                          experiment.manifest.name),
-             "--faults packet-delay makes links of any system slow");
+             "use --faults packet-delay to slow down the links of any system");
 }
 
 // Some programs never talk to each other, and a partition between them shows nothing. So some
@@ -135,7 +136,6 @@ Experiment resolve_plan(RunPlan plan, PlanSource source, std::uint64_t fresh_see
     compose = read_compose_target(experiment.plan.target, experiment.plan);
     take_services(*compose, experiment.plan);
     experiment.manifest = compose->manifest;
-    experiment.unasked = unasked_nodes(*compose->services);
   } else {
     experiment.manifest = manifest_of(experiment.plan);
   }
@@ -144,6 +144,10 @@ Experiment resolve_plan(RunPlan plan, PlanSource source, std::uint64_t fresh_see
     experiment.plan.target = compose->manifest.file;  // repeats the run from anywhere
     experiment.machines = machines_of(*compose, experiment.plan);
     experiment.notice = words_before_start(*compose, experiment.plan);
+  }
+  if (experiment.manifest.leader_event.empty() &&
+      follows_primary(experiment.manifest, experiment.plan)) {
+    experiment.manifest.leader_event = told_leader_event;
   }
   name_nodes(experiment.plan);
   wait_for_init(experiment.plan, experiment.manifest);

@@ -18,7 +18,9 @@
 #include "live/machine/machine_backend.hpp"
 #include "live/service_desk.hpp"
 #include "live/spawn/launcher.hpp"
+#include "runner/acknowledged_leader.hpp"
 #include "runner/bundled.hpp"
+#include "runner/compose_start.hpp"
 #include "runner/error_exit.hpp"
 #include "runner/hints/hints.hpp"
 #include "runner/interruption.hpp"
@@ -68,10 +70,10 @@ class LiveRunner final : public InProcessRunner {
       return static_cast<ExitCode>(code);
     }
     throw EnvironmentError(
-        fmt::format("the control process was ended by signal {}; nothing of the run is left but",
+        fmt::format("the control process was killed by signal {}; all that remains of the run is",
                     code - killed),
         fmt::format("what it recorded in {}", output_.runs_folder), 0,
-        fmt::format("judge it with `{} check {}/latest`", output_.program, output_.runs_folder));
+        fmt::format("check it with `{} check {}/latest`", output_.program, output_.runs_folder));
   }
 
  private:
@@ -117,22 +119,33 @@ class LiveRunner final : public InProcessRunner {
                   const RunFolder& folder, const Cancellation& cancellation, LongRun* long_run) {
     const auto start = is_first_run_ ? program_start : std::chrono::steady_clock::now();
     is_first_run_ = false;
-    const TargetManifest& manifest = experiment.manifest;
     std::optional<MachineTurn> turn;
     if (traits().runs_in_vm) turn.emplace();
     live::UndoJournal journal(folder, launcher_);
     const std::filesystem::path programs = programs_folder();
-    const auto cluster = experiment.machines.make({plan, manifest, folder, programs, journal});
-    const live::ClientSetup setup = live::read_clients(manifest, plan);
-    const live::ClientMaker clients = setup ? setup(folder.file("clients.txt")) : nullptr;
-    const auto driver = live::make_live_driver(*cluster, plan.timeout, clients);
+    const auto cluster =
+        experiment.machines.make({plan, experiment.manifest, folder, programs, journal});
+    const live::ClientSetup setup = live::read_clients(experiment.manifest, plan);
+    StartedTarget target{experiment.manifest, setup ? setup(folder.file("clients.txt")) : nullptr};
+    // The run's clock includes the start of a compose file's services, which may change the
+    // clients.
+    const live::ClientMaker clients = [&](const live::ClientPlace& place) {
+      return target.clients(place);
+    };
+    const auto driver = live::make_live_driver(*cluster, plan.timeout, setup ? clients : nullptr);
+    const Duration set_up = std::chrono::steady_clock::now() - start;
+    start_services({*cluster, plan, folder, cancellation, output_.quiet}, target);
+    const TargetManifest& manifest = target.manifest;
 
     using Style = ProgressDisplay::Style;
     const Style visible = on_terminal(stderr) ? Style::live : Style::lines;
     ProgressDisplay display(output_.quiet ? Style::none : visible);
-    LiveRunObserver observer(cancellation, experiment.unasked);
-    const Duration set_up = std::chrono::steady_clock::now() - start;
+    LiveRunObserver observer(cancellation, target.unasked);
     std::vector<RunObserver*> observers = {&observer, &display};
+    AcknowledgedLeader leader(target.leader_needs_refusals);
+    const bool has_role_source = !manifest.leader_log.empty() || !manifest.leader_command.empty();
+    if (manifest.leader_event == told_leader_event && !has_role_source)
+      observers.push_back(&leader);
     std::optional<live::ServiceDesk> services;
     if (!behind_stdio(manifest.command).empty()) {
       observers.push_back(&services.emplace(*cluster, *plan.seed));
@@ -147,8 +160,7 @@ class LiveRunner final : public InProcessRunner {
     if (turn) record.folder = folder_in_machine(record.plan);
     if (names_program(plan.target) && plan.faults.empty() && record.ready) {
       record.hints.emplace_back(
-          "nothing was broken on purpose: --faults partition cuts links; kill, pause, clock and "
-          "packet do more");
+          "no faults were injected; try --faults partition, or kill, pause, clock and packet");
     }
     std::string note = live::isolation_note(manifest, plan);
     if (!note.empty()) record.hints.push_back(std::move(note));

@@ -14,6 +14,8 @@
 #include "checkers/history/whole.hpp"
 #include "harness/plan/log_expression.hpp"
 #include "harness/store.hpp"
+#include "live/compose/overrides.hpp"
+#include "live/compose/service_networks.hpp"
 #include "live/compose/service_reader.hpp"
 
 namespace faultrig::live {
@@ -40,6 +42,11 @@ Value plain_value(const YamlTree& tree) {
     for (const YamlTree& item : tree.items) items.push_back(plain_value(item));
     return Value(std::move(items));
   }
+  if (tree.is_map()) {
+    Value::Map fields;
+    for (const auto& [name, value] : tree.fields) fields.emplace_back(name, plain_value(value));
+    return Value(std::move(fields));
+  }
   if (tree.is_nothing()) return {};
   if (tree.text == "true" || tree.text == "false") return Value(tree.text == "true");
   const auto number = whole<std::int64_t>(tree.text);
@@ -54,9 +61,10 @@ struct Wish {
 Wish read_wish(const YamlTree& root, const ComposeReading& reading) {
   Wish all;
   const YamlTree* const block = root.find("x-faultrig");
-  all.wish.client = Options(reading.file, "client", block == nullptr ? 0 : block->line, 1);
+  const SourcePlace place = block == nullptr ? SourcePlace{reading.file} : reading.place_of(*block);
+  all.wish.client = Options(place.file, "client", place.line, 1);
   if (block == nullptr) return all;
-  Options crashes(reading.file, "crashes"), recovery(reading.file, "recovery");
+  Options crashes(place.file, "crashes"), recovery(place.file, "recovery");
   for (const auto& [key, value] : reading.map(*block, "x-faultrig")) {
     if (key == "crashes" || key == "recovery") {
       for (const auto& [name, one] : reading.map(value, key)) {
@@ -66,22 +74,20 @@ Wish read_wish(const YamlTree& root, const ComposeReading& reading) {
       all.wish.ask = reading.texts(value, key);
     } else if (key == "workload") {
       all.wish.workloads = reading.texts(value, key);
-    } else if (key == "promises") {
+    } else if (key == "consistency" || key == "promises") {
       all.wish.promises = reading.texts(value, key);
     } else if (key == "leader_log") {
       all.wish.leader_log = reading.text(value, key);
       try {
         [[maybe_unused]] const LogExpression compiles(all.wish.leader_log);
       } catch (const std::invalid_argument& error) {
-        throw reading.error(value,
-                            fmt::format("`leader_log` is no regular expression: {}", error.what()));
+        throw reading.error(
+            value, fmt::format("`leader_log` is not a valid regular expression: {}", error.what()));
       }
     } else if (key == "jobs") {
       all.jobs = reading.texts(value, key);
     } else if (key == "leave_out") {
       all.left_out = reading.texts(value, key);
-    } else if (value.is_map()) {
-      throw reading.error(value, fmt::format("`x-faultrig.{}` is no value", key));
     } else {  // whoever makes the clients knows their options
       all.wish.client.set(key, plain_value(value), value.line, value.column);
     }
@@ -99,7 +105,7 @@ void refuse_service_name(const std::string& name, const YamlTree& place,
   constexpr std::size_t longest = 60;
   const bool begins_well = !name.empty() && std::isalnum(static_cast<unsigned char>(name[0])) != 0;
   if (begins_well && name.size() <= longest && std::ranges::all_of(name, is_fine)) return;
-  throw reading.error(place, fmt::format("`{}` is no name of a service", name),
+  throw reading.error(place, fmt::format("`{}` is not a valid service name", name),
                       "use letters, digits, -, _ and .");
 }
 
@@ -123,7 +129,7 @@ void expect_services(const Services& services, const std::vector<std::string>& n
   for (const ServicePlan& plan : services.plans) known.push_back(plan.name);
   for (const std::string& name : names) {
     if (services.find(name) != nullptr) continue;
-    throw place.error(fmt::format("{} names `{}`, which is no service of this file", who, name),
+    throw place.error(fmt::format("{} names `{}`, which is not a service of this file", who, name),
                       did_you_mean(name, known));
   }
 }
@@ -134,8 +140,7 @@ void refuse_cycle(const Services& services, const ServicePlan& plan,
   if (done.contains(plan.name)) return;
   above.push_back(plan.name);
   if (std::ranges::count(above, plan.name) > 1) {
-    throw plan.place.error(
-        fmt::format("services wait for each other: {}", fmt::join(above, " -> ")));
+    throw plan.place.error(fmt::format("`depends_on` has a cycle: {}", fmt::join(above, " -> ")));
   }
   for (const ServiceNeed& need : plan.needs) {
     refuse_cycle(services, *services.find(need.service), above, done);
@@ -200,12 +205,13 @@ void name_containers(Services& services) {
   for (const ServiceNode& node : services.nodes) {
     if (names.insert(node.name).second) continue;
     throw services.plans[node.service].place.error(
-        fmt::format("two containers would be called {}", node.name), "rename a service");
+        fmt::format("two containers would be named {}", node.name), "rename a service");
   }
   constexpr std::size_t most = 99;
   if (services.nodes.size() <= most) return;
   throw services.plans.front().place.error(
-      fmt::format("{} containers are more than {} nodes", services.nodes.size(), most));
+      fmt::format("the file has {} containers, but a run can have at most {} nodes",
+                  services.nodes.size(), most));
 }
 
 // Until a service and all that it waits for may be healthy.
@@ -230,62 +236,173 @@ std::chrono::milliseconds patience_of(const Services& services) {
   return longest + std::chrono::minutes(1);
 }
 
-std::string project_of(const YamlTree& root, const ComposeReading& reading) {
-  const YamlTree* const name = root.find("name");
-  std::string given = name == nullptr ? "" : reading.text(*name, "name");
-  if (!given.empty()) return given;
+// The environment first, then .env beside the compose file.
+VariableLookup with_env_file(const fs::path& folder, const VariableLookup& value_of) {
+  const fs::path file = folder / ".env";
+  std::error_code missing;
+  if (!fs::is_regular_file(file, missing)) return value_of;
+  return [value_of, beside = read_variable_file(read_file(file), file.string(), value_of)](
+             const std::string& name) -> std::optional<std::string> {
+    if (auto value = value_of(name)) return value;
+    const auto found = std::ranges::find(beside, name, &VariableList::value_type::first);
+    return found == beside.end() ? std::nullopt : found->second;
+  };
+}
+
+void mark_as_override(YamlTree& tree) {
+  tree.is_from_override = true;
+  for (YamlTree& item : tree.items) mark_as_override(item);
+  for (auto& [name, value] : tree.fields) mark_as_override(value);
+}
+
+// All documents of the file and of its override file as one, with their variables still in place.
+YamlTree merged_documents(std::string_view text, const ComposeReading& reading) {
+  YamlTree root;
+  for (YamlTree& document : read_yaml(text, reading.file))
+    merge_override(root, std::move(document));
+  if (reading.override_file.empty()) return root;
+  for (YamlTree& document : read_yaml(read_file(reading.override_file), reading.override_file)) {
+    mark_as_override(document);
+    merge_override(root, std::move(document));
+  }
+  return root;
+}
+
+// Compose sorts what it prints. This restores the order of the source, on which the nodes' numbers
+// and addresses depend, and the places. What is not in the source gets the place of its parent.
+void take_places(YamlTree& printed, const YamlTree& source) {
+  printed.line = source.line;
+  printed.column = source.column;
+  printed.is_from_override = source.is_from_override;
+  const YamlTree parent{.text = {},
+                        .items = {},
+                        .fields = {},
+                        .line = source.line,
+                        .column = source.column,
+                        .is_from_override = source.is_from_override};
+  const bool is_alike = printed.items.size() == source.items.size();
+  for (std::size_t i = 0; i < printed.items.size(); ++i) {
+    take_places(printed.items[i], is_alike ? source.items[i] : parent);
+  }
+  for (auto& [name, value] : printed.fields) {
+    const YamlTree* const written = source.find(name);
+    take_places(value, written == nullptr ? parent : *written);
+  }
+  std::ranges::stable_sort(printed.fields, {}, [&](const YamlField& field) {
+    return std::ranges::find(source.fields, field.name, &YamlField::name) - source.fields.begin();
+  });
+}
+
+std::string folder_name(const ComposeReading& reading) {
   const std::string folder = reading.folder.filename().string();
   return folder.empty() ? "compose" : folder;
+}
+
+std::string project_of(const YamlTree& root, const ComposeReading& reading,
+                       std::set<std::string>& unset) {
+  std::string given = reading.value_of("COMPOSE_PROJECT_NAME").value_or("");
+  if (const YamlTree* const name = root.find("name"); name != nullptr && given.empty()) {
+    YamlTree filled = *name;
+    fill_in_variables(filled, reading, unset);
+    given = reading.text(filled, "name");
+  }
+  return given.empty() ? folder_name(reading) : given;
+}
+
+ComposeReading begin_reading(const std::string& file, const VariableLookup& value_of) {
+  const fs::path folder = fs::path(file).parent_path();
+  return {file, folder, with_env_file(folder, value_of), {}, override_file_of(file)};
+}
+
+// `root` has no variables left.
+Services services_of(const YamlTree& root, const std::string& project,
+                     const std::set<std::string>& unset, ComposeReading& reading) {
+  const YamlTree* const found = root.find("services");
+  if (found == nullptr || !found->is_map() || found->fields.empty()) {
+    throw reading.error(root, "this is not a compose file: it has no `services`");
+  }
+  const Wish wish = read_wish(root, reading);
+  Services services;
+  services.file = reading.file;
+  services.override_file = reading.override_file;
+  services.project = project;
+  for (const auto& [name, service] : found->fields) {
+    refuse_service_name(name, service, reading);
+    if (!is_on(service, reading) || std::ranges::count(wish.left_out, name) > 0) continue;
+    services.plans.push_back(read_service(name, service, root, reading));
+  }
+  expect_services(services, wish.jobs, "`x-faultrig.jobs`", wish.wish.client.place());
+  expect_services(services, wish.wish.ask, "`x-faultrig.ask`", wish.wish.client.place());
+  connect(services, root, wish);
+  name_containers(services);
+  if (services.nodes.empty()) throw reading.error(root, "this file has no service to run");
+  join_networks(services, reading);
+  services.wish = wish.wish;
+  services.patience = patience_of(services);
+  for (const std::string& name : unset) {
+    reading.notes.push_back(
+        fmt::format("{}: the variable {} is not set, so it is empty", reading.file, name));
+  }
+  services.notes = std::move(reading.notes);
+  return services;
+}
+
+Services read_after_rejection(const std::string& why, std::string_view text,
+                              const std::string& file, const VariableLookup& value_of) {
+  try {
+    Services services = read_compose(text, file, value_of);
+    services.notes.push_back(fmt::format("{}: Docker Compose rejects this file: {}", file, why));
+    return services;
+  } catch (const NeedsCompose&) {
+    throw UsageError("Docker Compose rejects this file: " + why, "", file);
+  }
 }
 
 }  // namespace
 
 Services read_compose(std::string_view text, const std::string& file,
                       const VariableLookup& value_of) {
-  YamlTree root = read_yaml(text, file);
-  ComposeReading reading{file, fs::path(file).parent_path(), value_of, {}};
-  VariableList beside;
-  const fs::path variables = reading.folder / ".env";
-  std::error_code missing;
-  if (fs::is_regular_file(variables, missing)) {
-    beside = read_variable_file(read_file(variables), variables.string(), value_of);
-    reading.value_of = [&](const std::string& name) -> std::optional<std::string> {
-      if (auto value = value_of(name)) return value;
-      const auto found = std::ranges::find(beside, name, &VariableList::value_type::first);
-      return found == beside.end() ? std::nullopt : found->second;
-    };
-  }
-  const YamlTree* const found = root.find("services");
-  if (found == nullptr || !found->is_map() || found->fields.empty()) {
-    throw reading.error(root, "this is no compose file: it has no `services`");
-  }
+  ComposeReading reading = begin_reading(file, value_of);
+  YamlTree root = merged_documents(text, reading);
   if (const YamlTree* const include = root.find("include")) {
-    throw reading.error(*include, "`include` cannot be done",
-                        "`docker compose config` writes one file of them all");
+    throw NeedsCompose("`include`", reading.place_of(*include).file, *include);
   }
   std::set<std::string> unset;
+  const std::string project = project_of(root, reading, unset);
+  reading.value_of = [project, others = reading.value_of](const std::string& name) {
+    return name == "COMPOSE_PROJECT_NAME" ? normalized_project(project) : others(name);
+  };
   fill_in_variables(root, reading, unset);
-  const Wish wish = read_wish(root, reading);
-  Services services;
-  services.file = file;
-  services.project = project_of(root, reading);
-  for (const auto& [name, service] : root.find("services")->fields) {
-    refuse_service_name(name, service, reading);
-    if (!is_on(service, reading) || std::ranges::count(wish.left_out, name) > 0) continue;
-    services.plans.push_back(read_service(name, service, root, reading));
+  Services services = services_of(root, project, unset, reading);
+  services.reader = "faultrig's built-in reader";
+  return services;
+}
+
+Services read_with_compose(const ComposeProgram& program, std::string_view text,
+                           const std::string& file, const VariableLookup& value_of) {
+  ComposeReading reading = begin_reading(file, value_of);
+  std::vector<std::string> files = {file};
+  if (!reading.override_file.empty()) files.push_back(reading.override_file);
+  const ComposeConfig config = compose_config(program, files);
+  if (!config.error.empty()) return read_after_rejection(config.error, text, file, value_of);
+  YamlTree root;
+  for (YamlTree& document : read_yaml(config.text, "the output of `docker compose config`")) {
+    root = std::move(document);
   }
-  const SourcePlace place{file, root.find("x-faultrig") ? root.find("x-faultrig")->line : 0, 1};
-  expect_services(services, wish.jobs, "`x-faultrig.jobs`", place);
-  expect_services(services, wish.wish.ask, "`x-faultrig.ask`", place);
-  connect(services, root, wish);
-  name_containers(services);
-  if (services.nodes.empty()) throw reading.error(root, "no service of this file is to run");
-  services.wish = wish.wish;
-  services.patience = patience_of(services);
-  for (const std::string& name : unset) {
-    reading.notes.push_back(fmt::format("{}: the variable {} is not set, and empty", file, name));
+  YamlTree source;
+  try {
+    source = merged_documents(text, reading);
+  } catch (const UsageError&) {  // then messages have no line numbers
   }
-  services.notes = std::move(reading.notes);
+  take_places(root, source);
+  std::set<std::string> unset = config.unset;
+  std::string project = project_of(source, reading, unset);
+  // Compose prints the name in lower case, and runs have always been named as it is written.
+  const YamlTree* const name = root.find("name");
+  if (name != nullptr && name->text != normalized_project(project)) project = name->text;
+  Services services = services_of(root, project, unset, reading);
+  services.reader = "Docker Compose " + program.version;
+  services.compose = compose_command(program, files);
   return services;
 }
 
@@ -296,9 +413,11 @@ Services read_compose_file(const std::string& path) {
     return value == nullptr ? std::nullopt : std::optional<std::string>(value);
   };
   try {
-    return read_compose(read_file(file), file, here);
+    const std::string text = read_file(file);
+    const std::optional<ComposeProgram> program = find_compose();
+    return program ? read_with_compose(*program, text, file, here) : read_compose(text, file, here);
   } catch (const EnvironmentError& error) {
-    throw UsageError(error.what(), "name the path of a compose file");
+    throw UsageError(error.what(), "give the path of a compose file");
   }
 }
 

@@ -32,8 +32,8 @@ std::optional<double> take_number(std::string_view& text) {
 
 }  // namespace
 
-void ComposeReading::note(const YamlTree& place, std::string_view text) {
-  notes.push_back(fmt::format("{}:{}: {}", file, place.line, text));
+void ComposeReading::note(const SourcePlace& place, std::string_view text) {
+  notes.push_back(fmt::format("{}:{}: {}", place.file, place.line, text));
 }
 
 std::string ComposeReading::path(const std::string& text) const {
@@ -47,33 +47,34 @@ std::string ComposeReading::path(const std::string& text) const {
 
 const std::string& ComposeReading::text(const YamlTree& value, std::string_view name) const {
   if (value.is_scalar()) return value.text;
-  throw error(value, fmt::format("`{}` is no text", name));
+  throw error(value, fmt::format("`{}` must be a string", name));
 }
 
 int ComposeReading::number(const YamlTree& value, std::string_view name, int low, int high) const {
   const std::optional<int> number = whole<int>(text(value, name));
   if (number && *number >= low && *number <= high) return *number;
-  throw error(value,
-              fmt::format("`{}` is {}, no number from {} to {}", name, value.text, low, high));
+  throw error(value, fmt::format("`{}` must be a number from {} to {}, not {}", name, low, high,
+                                 value.text));
 }
 
 bool ComposeReading::flag(const YamlTree& value, std::string_view name) const {
-  const std::string& word = text(value, name);
-  if (word == "true" || word == "yes" || word == "on") return true;
-  if (word == "false" || word == "no" || word == "off") return false;
-  throw error(value, fmt::format("`{}` is {}, neither true nor false", name, word));
+  std::string word = text(value, name);
+  for (char& c : word) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  if (word == "true" || word == "yes" || word == "y" || word == "on") return true;
+  if (word == "false" || word == "no" || word == "n" || word == "off") return false;
+  throw error(value, fmt::format("`{}` must be true or false, not {}", name, value.text));
 }
 
 const std::vector<YamlField>& ComposeReading::map(const YamlTree& value,
                                                   std::string_view name) const {
   if (value.is_map() || value.is_nothing()) return value.fields;
-  throw error(value, fmt::format("`{}` is no map", name));
+  throw error(value, fmt::format("`{}` must be a map", name));
 }
 
 std::vector<std::string> ComposeReading::texts(const YamlTree& value, std::string_view name) const {
   if (value.is_nothing()) return {};
   if (value.is_scalar()) return {value.text};
-  if (!value.is_list()) throw error(value, fmt::format("`{}` is no list", name));
+  if (!value.is_list()) throw error(value, fmt::format("`{}` must be a list", name));
   std::vector<std::string> all;
   for (const YamlTree& item : value.items) all.push_back(text(item, name));
   return all;
@@ -123,8 +124,8 @@ std::chrono::nanoseconds ComposeReading::duration(const YamlTree& value,
   std::string_view rest = text(value, name);
   double sum = 0;
   const auto refusal = [&] {
-    return error(value, fmt::format("`{}` is {}, no length of time", name, value.text),
-                 "write for example 5s, or 1m30s");
+    return error(value, fmt::format("`{}` must be a duration, not {}", name, value.text),
+                 "for example, write 5s or 1m30s");
   };
   if (rest.empty()) throw refusal();
   while (!rest.empty()) {
@@ -156,8 +157,8 @@ std::int64_t ComposeReading::bytes(const YamlTree& value, std::string_view name)
     const double size = *number * static_cast<double>(std::int64_t{1} << (10 * step));
     if (size <= most) return static_cast<std::int64_t>(size);
   }
-  throw error(value, fmt::format("`{}` is {}, no size", name, value.text),
-              "write for example 64m, or 1g");
+  throw error(value, fmt::format("`{}` must be a size, not {}", name, value.text),
+              "for example, write 64m or 1g");
 }
 
 int port_inside(std::string_view text) {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "harness/errors.hpp"
+#include "harness/plan/options.hpp"
 #include "live/compose/variables.hpp"
 #include "live/compose/yaml_tree.hpp"
 
@@ -21,12 +22,17 @@ struct ComposeReading {
   std::string file;
   std::filesystem::path folder;  // of the file
   VariableLookup value_of;
-  std::vector<std::string> notes;
+  std::vector<std::string> notes = {};
+  std::string override_file = {};
 
-  UsageError error(const YamlTree& place, std::string message, std::string hint = "") const {
-    return {std::move(message), std::move(hint), file, place.line, place.column};
+  SourcePlace place_of(const YamlTree& value) const {
+    return {value.is_from_override ? override_file : file, value.line, value.column};
   }
-  void note(const YamlTree& place, std::string_view text);
+  UsageError error(const YamlTree& place, std::string message, std::string hint = "") const {
+    return place_of(place).error(std::move(message), std::move(hint));
+  }
+  void note(const SourcePlace& place, std::string_view text);
+  void note(const YamlTree& place, std::string_view text) { note(place_of(place), text); }
   // As paths of this machine are written: relative to the file, or to ~.
   std::string path(const std::string& text) const;
 

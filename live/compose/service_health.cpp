@@ -29,7 +29,8 @@ HealthCheck read_health_check(const YamlTree& value, const ComposeReading& readi
     } else if (key == "start_period") {
       grace = length();
     } else if (key == "retries") {
-      retries = reading.number(given, key, 1, 10'000);
+      const int number = reading.number(given, key, 0, 10'000);
+      if (number > 0) retries = number;
     } else if (key == "disable") {
       check.is_off = reading.flag(given, key);
     } else if (key != "start_interval" && !key.starts_with("x-")) {
@@ -45,8 +46,8 @@ HealthCheck read_health_check(const YamlTree& value, const ComposeReading& readi
   if (!test.empty()) {
     const std::optional<std::vector<std::string>> command = health_command(test);
     if (!command) {
-      throw reading.error(value, "`healthcheck.test` is no command",
-                          "a list begins with CMD or CMD-SHELL");
+      throw reading.error(value, "`healthcheck.test` is not a valid command",
+                          "a list must begin with CMD or CMD-SHELL");
     }
     check.command = *command;
     check.is_off = check.is_off || command->empty();

@@ -31,15 +31,14 @@ ServiceMount mount_from(const YamlTree& place, const std::string& source, const 
   if (source.empty()) return mount;
   const YamlTree* const volume = declared(root, "volumes", source);
   if (volume == nullptr) {
-    throw reading.error(place, fmt::format("there is no volume `{}`", source),
-                        fmt::format("declare it at the end of the file: volumes: {{{}: }}; a "
-                                    "folder begins with ./",
+    throw reading.error(place, fmt::format("volume `{}` is not declared", source),
+                        fmt::format("declare it at the top level (volumes: {{{}: }}), or begin it "
+                                    "with ./ if it is a folder",
                                     source));
   }
   if (const YamlTree* const outside = volume->find("external");
       outside != nullptr && (!outside->is_scalar() || reading.flag(*outside, "external"))) {
-    reading.note(place,
-                 fmt::format("volume {} is empty: a run touches none that is there", source));
+    reading.note(place, fmt::format("the external volume {} is replaced by an empty one", source));
   }
   return mount;
 }
@@ -64,7 +63,7 @@ ServiceMount short_form(const YamlTree& item, const YamlTree& root, ComposeReadi
 
 void read_volume_mounts(const YamlTree& value, const YamlTree& root, ComposeReading& reading,
                         ServicePlan& plan) {
-  if (!value.is_list()) throw reading.error(value, "`volumes` is no list");
+  if (!value.is_list()) throw reading.error(value, "`volumes` must be a list");
   for (const YamlTree& item : value.items) {
     ServiceMount mount;
     if (item.is_map()) {
@@ -80,7 +79,7 @@ void read_volume_mounts(const YamlTree& value, const YamlTree& root, ComposeRead
         continue;
       }
       if (kind != "volume" && kind != "bind") {
-        throw reading.error(*type, fmt::format("volumes of type {} cannot be done", kind));
+        throw reading.error(*type, fmt::format("volumes of type {} are not supported", kind));
       }
       std::string from = source == nullptr ? "" : reading.text(*source, "source");
       if (kind == "bind") from = reading.path(from);
@@ -91,23 +90,26 @@ void read_volume_mounts(const YamlTree& value, const YamlTree& root, ComposeRead
       mount = short_form(item, root, reading);
     }
     if (!mount.to.starts_with('/')) {
-      throw reading.error(item, fmt::format("`{}` is no path within a container", mount.to),
-                          "a volume is written SOURCE:/TARGET");
+      throw reading.error(item,
+                          fmt::format("`{}` is not an absolute path in the container", mount.to),
+                          "write a volume as SOURCE:/TARGET");
     }
     std::error_code error;
     const auto status = fs::status(mount.from, error);
     if (mount.kind == ServiceMount::Kind::folder && fs::exists(status) &&
         !fs::is_directory(status) && !fs::is_regular_file(status)) {
       throw reading.error(item, fmt::format("{} is neither a file nor a folder", mount.from),
-                          "a node reaches the services of this file only, not this machine");
+                          "sockets and devices of the host cannot be mounted; remove the mount, or "
+                          "list the service in x-faultrig.leave_out");
     }
+    std::erase_if(plan.mounts, [&](const ServiceMount& other) { return other.to == mount.to; });
     plan.mounts.push_back(std::move(mount));
   }
 }
 
 void read_file_mounts(const YamlTree& value, const std::string& kind, const std::string& folder,
                       const YamlTree& root, ComposeReading& reading, ServicePlan& plan) {
-  if (!value.is_list()) throw reading.error(value, fmt::format("`{}` is no list", kind));
+  if (!value.is_list()) throw reading.error(value, fmt::format("`{}` must be a list", kind));
   for (const YamlTree& item : value.items) {
     const YamlTree* const source = item.find("source");
     const YamlTree* const target = item.find("target");
@@ -117,13 +119,13 @@ void read_file_mounts(const YamlTree& value, const std::string& kind, const std:
     const YamlTree* const about = declared(root, kind, name);
     ServiceMount mount{ServiceMount::Kind::text, "", std::move(inside), true};
     if (about == nullptr) {
-      throw reading.error(item, fmt::format("the file declares no `{}.{}`", kind, name));
+      throw reading.error(item, fmt::format("`{}.{}` is not declared", kind, name));
     }
     if (const YamlTree* const file = about->find("file")) {
       mount.kind = ServiceMount::Kind::folder;
       mount.from = reading.path(reading.text(*file, "file"));
       if (!fs::exists(mount.from)) {
-        throw reading.error(*file, fmt::format("there is no file {}", mount.from));
+        throw reading.error(*file, fmt::format("the file {} does not exist", mount.from));
       }
     } else if (const YamlTree* const content = about->find("content")) {
       mount.from = reading.text(*content, "content");
@@ -133,6 +135,7 @@ void read_file_mounts(const YamlTree& value, const std::string& kind, const std:
       throw reading.error(*about,
                           fmt::format("`{}.{}` has no file, content or environment", kind, name));
     }
+    std::erase_if(plan.mounts, [&](const ServiceMount& other) { return other.to == mount.to; });
     plan.mounts.push_back(std::move(mount));
   }
 }

@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 
+#include "checkers/history/whole.hpp"
 #include "harness/store.hpp"
 #include "live/compose/service_health.hpp"
 #include "live/compose/service_mounts.hpp"
@@ -28,6 +29,7 @@ class ServiceReader {
       throw reading_.error(service_,
                            fmt::format("service `{}` has neither image nor build", plan_.name));
     }
+    read_links();
     for (const auto& [name, value] : plan_environment_) plan_.environment.emplace_back(name, value);
   }
 
@@ -78,22 +80,23 @@ class ServiceReader {
         "label_file",  "logging",     "platform",          "profiles", "pull_policy",
         "stdin_open",  "stop_signal", "stop_grace_period", "tty",      "links"};
     static const std::map<std::string, const char*, std::less<>> refused = {
-        {"extends", "write the service out, or merge an anchor (<<: *base)"},
-        {"volumes_from", "name a volume in both services"},
-        {"devices", "nodes have no devices of this machine"},
-        {"pid", "nodes see their own processes only"},
-        {"ipc", "nodes share no memory"},
-        {"external_links", "nodes reach the services of this file only"},
-        {"provider", "nodes are containers"}};
+        {"volumes_from", "use a named volume in both services"},
+        {"devices", "nodes cannot use the host's devices"},
+        {"pid", "nodes see only their own processes"},
+        {"ipc", "nodes cannot share memory"},
+        {"external_links", "nodes can reach only the services of this file"},
+        {"provider", "every node must be a container"}};
     if (key.starts_with("x-") || indifferent.contains(key)) return;
+    if (key == "ipc" && (value.text == "private" || value.text == "shareable")) return;
+    if (key == "extends") throw NeedsCompose("`extends`", reading_.place_of(value).file, value);
     if (const auto reader = readers().find(key); reader != readers().end()) {
       return (this->*reader->second)(value);
     }
     if (const auto why = refused.find(key); why != refused.end()) {
-      throw reading_.error(value, fmt::format("`{}` of service {} cannot be done", key, plan_.name),
-                           why->second);
+      throw reading_.error(
+          value, fmt::format("`{}` of service {} is not supported", key, plan_.name), why->second);
     }
-    reading_.note(value, fmt::format("`{}` of service {} is passed over", key, plan_.name));
+    reading_.note(value, fmt::format("`{}` of service {} is ignored", key, plan_.name));
   }
 
   void read_image(const YamlTree& value) { plan_.image = reading_.text(value, "image"); }
@@ -120,8 +123,7 @@ class ServiceReader {
         }
       } else if (key == "dockerfile_inline" || key == "additional_contexts" || key == "ssh" ||
                  key == "secrets") {
-        throw reading_.error(given, fmt::format("`build.{}` cannot be done", key),
-                             "build the image before, and name it with `image`");
+        build.needs_compose = key;
       }  // caches, labels and tags change nothing of the image
     }
   }
@@ -144,26 +146,32 @@ class ServiceReader {
 
   // What `environment` says goes before, wherever it stands.
   void read_variable_files(const YamlTree& value) {
-    std::vector<std::pair<std::string, bool>> files;  // and whether it must be there
+    struct VariableFile {
+      std::string name;
+      bool is_required, is_raw;
+    };
+    std::vector<VariableFile> files;
     if (value.is_list()) {
       for (const YamlTree& item : value.items) {
         const YamlTree* const path = item.find("path");
         const YamlTree* const required = item.find("required");
-        files.emplace_back(reading_.text(path == nullptr ? item : *path, "env_file"),
-                           required == nullptr || reading_.flag(*required, "required"));
+        const YamlTree* const format = item.find("format");
+        files.push_back({reading_.text(path == nullptr ? item : *path, "env_file"),
+                         required == nullptr || reading_.flag(*required, "required"),
+                         format != nullptr && format->text == "raw"});
       }
     } else {
-      files.emplace_back(reading_.text(value, "env_file"), true);
+      files.push_back({reading_.text(value, "env_file"), true, false});
     }
-    for (const auto& [name, is_required] : files) {
+    for (const auto& [name, is_required, is_raw] : files) {
       const std::string path = reading_.path(name);
       std::error_code error;
       if (!fs::is_regular_file(path, error)) {
         if (!is_required) continue;
-        throw reading_.error(value, fmt::format("there is no file {}", path));
+        throw reading_.error(value, fmt::format("the file {} does not exist", path));
       }
       for (const auto& [variable, word] :
-           read_variable_file(read_file(path), path, reading_.value_of)) {
+           read_variable_file(read_file(path), path, reading_.value_of, is_raw)) {
         if (!said_itself_.contains(variable)) set_variable(variable, word);
       }
     }
@@ -216,15 +224,29 @@ class ServiceReader {
     }
   }
 
+  // A link also makes the service wait for the other one.
+  void read_links() {
+    const YamlTree* const links = service_.find("links");
+    if (links == nullptr) return;
+    for (const std::string& link : reading_.texts(*links, "links")) {
+      const std::string name = link.substr(0, link.find(':'));
+      if (std::ranges::count(plan_.needs, name, &ServiceNeed::service) > 0) continue;
+      plan_.needs.push_back({name, ServiceState::started, false});
+    }
+  }
+
   void read_scale(const YamlTree& value) {
     plan_.replicas = reading_.number(value, "scale", 0, 99);
   }
   void read_deploy(const YamlTree& value) {
     for (const auto& [key, given] : reading_.map(value, "deploy")) {
       if (key == "replicas") plan_.replicas = reading_.number(given, key, 0, 99);
-      if (key == "resources") {
-        reading_.note(
-            given, fmt::format("limits of {} do not hold: it has all of this machine", plan_.name));
+      if (key == "restart_policy") {
+        const YamlTree* const condition = given.find("condition");
+        plan_.restarts = condition == nullptr || condition->text != "none";
+      }
+      if (key == "resources" && !given.fields.empty()) {
+        reading_.note(given, fmt::format("the resource limits of {} are ignored", plan_.name));
       }
     }
   }
@@ -233,13 +255,16 @@ class ServiceReader {
     if (port != 0 && std::ranges::count(plan_.ports, port) == 0) plan_.ports.push_back(port);
   }
   void read_ports(const YamlTree& value) {
-    if (!value.is_list()) throw reading_.error(value, "`ports` is no list");
+    if (!value.is_list()) throw reading_.error(value, "`ports` must be a list");
     for (const YamlTree& item : value.items) {
       const YamlTree* const target = item.find("target");
+      const YamlTree* const protocol = item.find("protocol");
+      if (protocol != nullptr && protocol->text != "tcp") continue;
       take_port(port_inside(reading_.text(target == nullptr ? item : *target, "ports")));
     }
-    reading_.note(value, fmt::format("ports of {} are not published: clients are on its network",
-                                     plan_.name));
+    reading_.note(value,
+                  fmt::format("the ports of {} are not published; clients run inside the network",
+                              plan_.name));
   }
   void read_expose(const YamlTree& value) {
     for (const std::string& word : reading_.texts(value, "expose")) take_port(port_inside(word));
@@ -254,17 +279,18 @@ class ServiceReader {
   }
 
   void read_networks(const YamlTree& value) {
-    if (!value.is_map()) return;
+    if (value.fields.empty() && value.items.empty()) return;
+    plan_.networks =
+        value.is_list() ? reading_.texts(value, "networks") : std::vector<std::string>();
     for (const auto& [name, about] : value.fields) {
+      plan_.networks.push_back(name);
       for (const auto& [key, given] : about.fields) {
         if (key == "aliases") {
           for (std::string& alias : reading_.texts(given, key)) {
             plan_.aliases.push_back(std::move(alias));
           }
         } else if (key == "ipv4_address" || key == "ipv6_address") {
-          reading_.note(given, fmt::format("service {} has another address than {}: others find it "
-                                           "by its name",
-                                           plan_.name, reading_.text(given, key)));
+          plan_.addresses.push_back({reading_.text(given, key), reading_.place_of(given)});
         }
       }
     }
@@ -274,8 +300,10 @@ class ServiceReader {
     const std::string& mode = reading_.text(value, "network_mode");
     if (mode == "bridge" || mode == "default") return;
     throw reading_.error(
-        value, fmt::format("service {} has network_mode {}, which cannot be cut", plan_.name, mode),
-        "leave network_mode out: faultrig joins the containers by a switch of its own");
+        value,
+        fmt::format("service {} has network_mode {}, which faultrig cannot partition", plan_.name,
+                    mode),
+        "remove network_mode; faultrig connects the containers through its own switch");
   }
 
   void read_hosts(const YamlTree& value) {
@@ -292,9 +320,9 @@ class ServiceReader {
     }
     for (auto& [name, address] : hosts) {
       if (address == "host-gateway" || address.empty()) {
-        reading_.note(value, fmt::format("service {} cannot reach {}: its network ends at the "
-                                         "services of this file",
-                                         plan_.name, name));
+        reading_.note(value,
+                      fmt::format("service {} cannot reach {}, which is outside the run's network",
+                                  plan_.name, name));
       } else {
         plan_.hosts.emplace_back(name, address);
       }
@@ -315,8 +343,9 @@ class ServiceReader {
   }
   void read_privileged(const YamlTree& value) {
     if (!reading_.flag(value, "privileged")) return;
-    throw reading_.error(value, fmt::format("service {} is privileged", plan_.name),
-                         "a node could change this machine: name what it needs with cap_add");
+    throw reading_.error(
+        value, fmt::format("service {} is privileged", plan_.name),
+        "it could change the host; list the capabilities that it needs in cap_add");
   }
   void read_read_only(const YamlTree& value) {
     plan_.host_settings.emplace_back("ReadonlyRootfs", reading_.flag(value, "read_only"));
@@ -327,11 +356,12 @@ class ServiceReader {
 
   void read_limits(const YamlTree& value) {
     Value::List limits;
-    constexpr int most = 2'000'000'000;
     for (const auto& [name, given] : reading_.map(value, "ulimits")) {
       const auto side = [&](const char* key) -> std::int64_t {
         const YamlTree* const one = given.is_map() ? given.find(key) : &given;
-        return one == nullptr ? 0 : reading_.number(*one, name, -1, most);
+        if (one == nullptr) return 0;
+        if (const auto number = whole<std::int64_t>(reading_.text(*one, name))) return *number;
+        throw reading_.error(*one, fmt::format("the limit `{}` must be a number", name));
       };
       limits.push_back(
           Value::map({{"Name", name}, {"Soft", side("soft")}, {"Hard", side("hard")}}));
@@ -344,7 +374,7 @@ class ServiceReader {
     Value::Map settings;
     for (const auto& [name, word] : reading_.assignments(value, "sysctls")) {
       if (name.starts_with("net.")) {
-        reading_.note(value, fmt::format("`{}` of service {} is passed over", name, plan_.name));
+        reading_.note(value, fmt::format("`{}` of service {} is ignored", name, plan_.name));
       } else {
         settings.emplace_back(name, word.value_or(""));
       }
@@ -366,7 +396,7 @@ ServicePlan read_service(const std::string& name, const YamlTree& service, const
                          ComposeReading& reading) {
   ServicePlan plan;
   plan.name = name;
-  plan.place = {reading.file, service.line, service.column};
+  plan.place = reading.place_of(service);
   ServiceReader(service, root, reading, plan).read();
   return plan;
 }

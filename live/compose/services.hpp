@@ -5,9 +5,12 @@
 // but for jobs: services that do their work and end.
 #pragma once
 
+#include <cctype>
 #include <chrono>
+#include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -24,6 +27,7 @@ struct ServiceBuild {
   std::string dockerfile;  // relative to it
   std::string stage;       // `target`; empty: the last
   std::map<std::string, std::string> arguments;
+  std::string needs_compose;  // a key of `build` that only Docker Compose supports; may be empty
 };
 
 // What stands at a path inside.
@@ -70,6 +74,11 @@ struct ServiceNeed {
   bool is_required = true;  // else it is waited for only where it runs
 };
 
+struct FixedAddress {
+  std::string address;
+  SourcePlace place;
+};
+
 struct ServicePlan {
   std::string name;
   SourcePlace place;
@@ -83,6 +92,8 @@ struct ServicePlan {
   std::string user, folder, host_name;  // empty: as the image says, and the node's name
   std::vector<std::string> aliases;     // more names by which others find it
   std::vector<std::pair<std::string, std::string>> hosts;  // NAME, ADDRESS of its own
+  std::vector<std::string> networks = {"default"};
+  std::vector<FixedAddress> addresses;
   std::vector<std::string> capabilities;
   Value::Map host_settings;  // more of the engine's HostConfig
   std::vector<int> ports;    // inside, as far as it says
@@ -99,18 +110,35 @@ struct ServiceNode {
 
 // The block x-faultrig.
 struct ComposeWish {
-  std::vector<std::string> ask;  // services; empty: found by what they are
+  std::vector<std::string> ask;  // services; empty: chosen once they listen
   std::vector<std::string> workloads, promises;
   std::string leader_log;
   FailurePolicy failures;
   Options client;  // as [client] of a manifest: protocol, port, isolation ...
 };
 
+// The name of a project as Compose uses it for containers and images.
+inline std::string normalized_project(const std::string& project) {
+  std::string name;
+  for (const char c : project) {
+    const auto byte = static_cast<unsigned char>(c);
+    if (std::isalnum(byte) != 0 || (!name.empty() && (c == '_' || c == '-'))) {
+      name += static_cast<char>(std::tolower(byte));
+    }
+  }
+  return name;
+}
+
 struct Services {
   std::string file;  // absolute
   std::string project;
+  std::string reader;                // "Docker Compose 5.5.1", or the built-in one
+  std::string override_file;         // empty if there is none
+  std::vector<std::string> compose;  // runs Compose on these files; empty if it did not read them
   std::vector<ServicePlan> plans;
   std::vector<ServiceNode> nodes;  // in the order of the file
+  // Of all nodes and client hosts, if the file fixes any. Otherwise empty.
+  std::map<std::string, std::uint32_t> addresses;
   ComposeWish wish;
   std::vector<std::string> notes;              // what does not hold here, with its place
   std::chrono::milliseconds patience{60'000};  // for all to get ready, by their health checks
@@ -120,6 +148,19 @@ struct Services {
       if (plan.name == name) return &plan;
     }
     return nullptr;
+  }
+
+  // The host name, container name, aliases and numbered names under which Compose knows the node.
+  std::set<std::string> other_names_of(const ServiceNode& node) const {
+    const ServicePlan& service = plans[node.service];
+    std::set<std::string> names(service.aliases.begin(), service.aliases.end());
+    const std::string number =
+        node.name == service.name ? "1" : node.name.substr(service.name.size() + 1);
+    const std::string numbered = service.name + "-" + number, prefix = normalized_project(project);
+    names.insert({service.name, numbered, project + "-" + numbered, prefix + "-" + numbered,
+                  prefix + "_" + service.name + "_" + number});
+    names.erase(node.name);
+    return names;
   }
 };
 

@@ -28,7 +28,7 @@ class VariableReader {
 
   std::string read(std::string_view text, int depth) {
     if (depth > deepest_default) {
-      throw UsageError("variables stand too deep within each other");
+      throw UsageError("variables are nested too deeply");
     }
     std::string result;
     std::size_t at = 0;
@@ -46,8 +46,7 @@ class VariableReader {
         at = end + 1;
       } else {
         const std::size_t end = end_of_name(text, at);
-        if (end == at) throw refusal(text.substr(dollar));
-        result += plain(std::string(text.substr(at, end - at)));
+        result += end == at ? "$" : plain(std::string(text.substr(at, end - at)));
         at = end;
       }
     }
@@ -55,8 +54,8 @@ class VariableReader {
 
  private:
   static UsageError refusal(std::string_view text) {
-    return {fmt::format("no variable begins with \"{}\"", text.substr(0, 20)),
-            "write $$ for a dollar"};
+    return {fmt::format("invalid variable reference \"{}\"", text.substr(0, 20)),
+            "write $$ for a literal dollar sign"};
   }
 
   // The end of the brace at `at`. Braces within it belong to defaults.
@@ -67,7 +66,7 @@ class VariableReader {
       if (text[i] == '}' && --depth == 0) return i;
     }
     throw UsageError(fmt::format("\"{}\" has no closing }}", text.substr(at - 1).substr(0, 20)),
-                     "write $$ for a dollar");
+                     "write $$ for a literal dollar sign");
   }
 
   std::string plain(const std::string& name) {
@@ -98,7 +97,7 @@ class VariableReader {
         if (is_set) return *value;
         throw UsageError(fmt::format("the variable {} is not set{}{}", name,
                                      rest.empty() ? "" : ": ", read(rest, depth + 1)),
-                         fmt::format("set it, here or in the file .env beside the compose file"));
+                         "set it in the environment, or in .env beside the compose file");
       default:
         throw refusal(fmt::format("${{{}}}", text));
     }
@@ -115,18 +114,54 @@ std::string_view trimmed_line(std::string_view text) {
   return text;
 }
 
-// What stands between double quotes.
+// The text between double quotes. An escaped dollar sign becomes $$, since variables come next.
 std::string without_escapes(std::string_view text) {
+  constexpr std::string_view letters = "abfnrtv\\\"$", meanings = "\a\b\f\n\r\t\v\\\"$";
   std::string plain;
   for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] != '\\' || i + 1 == text.size()) {
+    const bool is_escape = text[i] == '\\' && i + 1 < text.size();
+    const std::size_t known = is_escape ? letters.find(text[i + 1]) : std::string_view::npos;
+    if (known == std::string_view::npos) {
       plain += text[i];
       continue;
     }
-    const char c = text[++i];
-    plain += c == 'n' ? '\n' : c == 't' ? '\t' : c == 'r' ? '\r' : c;
+    plain.append(text[++i] == '$' ? 2 : 1, meanings[known]);
   }
   return plain;
+}
+
+// The index of the quote that closes the one at the start of `text`.
+std::size_t closing_quote(std::string_view text) {
+  if (!text.starts_with('"') && !text.starts_with('\'')) return std::string_view::npos;
+  for (std::size_t i = 1; i < text.size(); ++i) {
+    if (text[i] == text[0]) return i;
+    if (text[i] == '\\') ++i;
+  }
+  return std::string_view::npos;
+}
+
+std::string_view take_line(std::string_view& text) {
+  const std::string_view line = text.substr(0, text.find('\n'));
+  text.remove_prefix(std::min(line.size() + 1, text.size()));
+  return line;
+}
+
+// Removes a value and the rest of its last line from the start of `text`.
+std::string take_value(std::string_view& text, const VariableLookup& value_of) {
+  std::set<std::string> unset;
+  const std::size_t start = std::min(text.find_first_not_of(" \t"), text.size());
+  const std::size_t closing = closing_quote(text.substr(start));
+  if (closing == std::string_view::npos) {
+    const std::string_view line = trimmed_line(take_line(text));
+    return with_variables(trimmed_line(line.substr(0, line.find(" #"))), value_of, unset);
+  }
+  const bool is_literal = text[start] == '\'';
+  std::string value(text.substr(start + 1, closing - 1));
+  text.remove_prefix(start + closing);
+  take_line(text);
+  if (!is_literal) return with_variables(without_escapes(value), value_of, unset);
+  for (std::size_t at = 0; (at = value.find("\\'", at)) != std::string::npos;) value.erase(at, 1);
+  return value;
 }
 
 }  // namespace
@@ -137,52 +172,44 @@ std::string with_variables(std::string_view text, const VariableLookup& value_of
 }
 
 VariableList read_variable_file(std::string_view text, const std::string& file,
-                                const VariableLookup& value_of) {
+                                const VariableLookup& value_of, bool is_raw) {
   VariableList list;
-  const VariableLookup earlier_first = [&](const std::string& name) -> std::optional<std::string> {
+  const VariableLookup outside_first = [&](const std::string& name) -> std::optional<std::string> {
+    if (auto value = value_of(name)) return value;
     const auto found = std::ranges::find(list, name, &VariableList::value_type::first);
-    return found != list.end() && found->second ? found->second : value_of(name);
+    return found == list.end() ? std::nullopt : found->second;
   };
-  std::set<std::string> unset;
-  int line_number = 0;
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find('\n'), text.size());
-    std::string_view line = trimmed_line(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
-    ++line_number;
-    if (line.empty() || line.front() == '#') continue;
-    if (line.starts_with("export ")) line = trimmed_line(line.substr(7));
-    const std::size_t equals = std::min(line.find('='), line.size());
-    const std::string name(trimmed_line(line.substr(0, equals)));
+  constexpr std::string_view byte_order_mark = "\xef\xbb\xbf";
+  if (text.starts_with(byte_order_mark)) text.remove_prefix(byte_order_mark.size());
+  for (int line_number = 1; !text.empty();) {
+    const std::string_view rest = text;
+    const std::string_view line = take_line(text);
+    const std::size_t separator = std::min(line.find_first_of(is_raw ? "=" : "=:"), line.size());
+    std::string_view name = trimmed_line(line.substr(0, separator));
+    if (trimmed_line(line).empty() || name.starts_with('#')) {
+      ++line_number;
+      continue;
+    }
+    if (name.starts_with("export ")) name = trimmed_line(name.substr(7));
     if (name.empty() || name.find_first_of(" \t'\"") != std::string::npos) {
-      throw UsageError("this is no line NAME=value", "", file, line_number, 1);
+      throw UsageError("expected a line of the form NAME=value", "", file, line_number, 1);
     }
-    if (equals == line.size()) {
-      list.emplace_back(name, value_of(name));
-      continue;
-    }
-    std::string_view value = trimmed_line(line.substr(equals + 1));
-    const char quote = value.empty() ? '\0' : value.front();
-    std::size_t closing =
-        quote == '\'' || quote == '"' ? value.find(quote, 1) : std::string_view::npos;
-    while (quote == '"' && closing != std::string_view::npos && value[closing - 1] == '\\') {
-      closing = value.find(quote, closing + 1);
-    }
-    if (closing != std::string_view::npos && quote == '\'') {
-      list.emplace_back(name, std::string(value.substr(1, closing - 1)));
-      continue;
-    }
-    std::string words;
-    if (closing != std::string_view::npos) {
-      words = without_escapes(value.substr(1, closing - 1));
+    std::optional<std::string> value;
+    if (separator == line.size()) {
+      value = value_of(std::string(name));
+    } else if (is_raw) {
+      value = line.substr(separator + 1, line.find('\r', separator) - separator - 1);
     } else {
-      words = trimmed_line(value.substr(0, value.find(" #")));
+      text = rest.substr(separator + 1);
+      try {
+        value = take_value(text, outside_first);
+      } catch (const UsageError& error) {
+        throw UsageError(error.message, error.hint, file, line_number, 1);
+      }
     }
-    try {
-      list.emplace_back(name, with_variables(words, earlier_first, unset));
-    } catch (const UsageError& error) {
-      throw UsageError(error.message, error.hint, file, line_number, 1);
-    }
+    std::erase_if(list, [&](const auto& entry) { return entry.first == name; });
+    list.emplace_back(name, std::move(value));
+    line_number += static_cast<int>(std::count(rest.data(), text.data(), '\n'));
   }
   return list;
 }

@@ -30,23 +30,27 @@ class TreeBuilder final : public YAML::EventHandler {
   void OnAlias(const YAML::Mark& mark, YAML::anchor_t anchor) override {
     const auto found = anchors_.find(anchor);
     if (found == anchors_.end()) {
-      throw error(at(mark, YamlTree::Kind::nothing), "an alias stands within its own anchor");
+      throw error(at(mark, YamlTree::Kind::nothing),
+                  "an alias refers to the anchor that contains it");
     }
     add(found->second.tree, 0, found->second.size);
   }
-  void OnScalar(const YAML::Mark& mark, const std::string&, YAML::anchor_t anchor,
+  void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                 const std::string& value) override {
+    refuse_merge_tag(mark, tag);
     YamlTree scalar = at(mark, YamlTree::Kind::scalar);
     scalar.text = value;
     add(std::move(scalar), anchor, 1);
   }
-  void OnSequenceStart(const YAML::Mark& mark, const std::string&, YAML::anchor_t anchor,
+  void OnSequenceStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                        YAML::EmitterStyle::value) override {
+    refuse_merge_tag(mark, tag);
     open_.push_back({at(mark, YamlTree::Kind::list), anchor, 1, {}, false});
   }
   void OnSequenceEnd() override { close(); }
-  void OnMapStart(const YAML::Mark& mark, const std::string&, YAML::anchor_t anchor,
+  void OnMapStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                   YAML::EmitterStyle::value) override {
+    refuse_merge_tag(mark, tag);
     open_.push_back({at(mark, YamlTree::Kind::map), anchor, 1, {}, false});
   }
   void OnMapEnd() override {
@@ -79,6 +83,11 @@ class TreeBuilder final : public YAML::EventHandler {
     return {std::move(message), std::move(hint), file_, place.line, place.column};
   }
 
+  void refuse_merge_tag(const YAML::Mark& mark, const std::string& tag) const {
+    if (tag != "!reset" && tag != "!override") return;
+    throw NeedsCompose(fmt::format("`{}`", tag), file_, at(mark, YamlTree::Kind::nothing));
+  }
+
   void close() {
     Open done = std::move(open_.back());
     open_.pop_back();
@@ -87,8 +96,8 @@ class TreeBuilder final : public YAML::EventHandler {
 
   void add(YamlTree tree, YAML::anchor_t anchor, std::size_t size) {
     if (size > most_yaml_nodes) {
-      throw error(tree, fmt::format("the file means more than {} values", most_yaml_nodes),
-                  "aliases repeat what they stand for");
+      throw error(tree, fmt::format("the file expands to more than {} values", most_yaml_nodes),
+                  "use fewer nested aliases");
     }
     if (anchor != 0) anchors_[anchor] = {tree, size};
     if (open_.empty()) {
@@ -100,14 +109,14 @@ class TreeBuilder final : public YAML::EventHandler {
     if (parent.tree.is_list()) {
       parent.tree.items.push_back(std::move(tree));
     } else if (!parent.has_key) {
-      if (tree.is_list() || tree.is_map()) throw error(tree, "a key is no plain word");
+      if (tree.is_list() || tree.is_map()) throw error(tree, "a key must be a string");
       parent.key = std::move(tree);
       parent.has_key = true;
     } else {
       parent.has_key = false;
       const std::string& name = parent.key.text;
       const bool is_twice = name != merge_key && parent.tree.find(name) != nullptr;
-      if (is_twice) throw error(parent.key, fmt::format("`{}` is there twice", name));
+      if (is_twice) throw error(parent.key, fmt::format("duplicate key `{}`", name));
       parent.tree.fields.emplace_back(name, std::move(tree));
     }
   }
@@ -122,9 +131,9 @@ class TreeBuilder final : public YAML::EventHandler {
         merged.insert(merged.end(), from.fields.begin(), from.fields.end());
         continue;
       }
-      if (!from.is_list()) throw error(from, "`<<` merges a map, or a list of maps");
+      if (!from.is_list()) throw error(from, "`<<` expects a map or a list of maps");
       for (const YamlTree& one : from.items) {
-        if (!one.is_map()) throw error(one, "`<<` merges a map, or a list of maps");
+        if (!one.is_map()) throw error(one, "`<<` expects a map or a list of maps");
         merged.insert(merged.end(), one.fields.begin(), one.fields.end());
       }
     }
@@ -147,17 +156,23 @@ const YamlTree* YamlTree::find(std::string_view name) const {
   return found == fields.end() ? nullptr : &found->value;
 }
 
-YamlTree read_yaml(std::string_view text, const std::string& file) {
-  TreeBuilder builder(file);
+std::vector<YamlTree> read_yaml(std::string_view text, const std::string& file) {
+  constexpr std::size_t max_documents = 100;
+  std::vector<YamlTree> documents;
   try {
     std::istringstream stream{std::string(text)};
     YAML::Parser parser(stream);
-    parser.HandleNextDocument(builder);
+    // On some malformed input the parser returns empty documents forever.
+    while (documents.size() < max_documents) {
+      TreeBuilder builder(file);
+      if (!parser.HandleNextDocument(builder)) return documents;
+      documents.push_back(builder.take_root());
+    }
   } catch (const YAML::Exception& error) {
-    throw UsageError("this is no YAML: " + error.msg, "", file, error.mark.line + 1,
+    throw UsageError("invalid YAML: " + error.msg, "", file, error.mark.line + 1,
                      error.mark.column + 1);
   }
-  return builder.take_root();
+  throw UsageError("invalid YAML: too many documents", "", file, documents.back().line, 1);
 }
 
 }  // namespace faultrig::live

@@ -26,6 +26,7 @@ struct YamlTree {
   std::vector<YamlTree> items;    // of a list
   std::vector<YamlField> fields;  // of a map, in the order of the file; names are unique
   int line = 0, column = 0;       // from 1
+  bool is_from_override = false;  // the place is in the override file
 
   bool is_nothing() const { return kind == Kind::nothing; }
   bool is_scalar() const { return kind == Kind::scalar; }
@@ -40,7 +41,15 @@ struct YamlField {
   YamlTree value;
 };
 
-// The first document of the text. Throws UsageError with its place in `file`.
-YamlTree read_yaml(std::string_view text, const std::string& file);
+// Something that only Docker Compose can read.
+struct NeedsCompose : UsageError {
+  NeedsCompose(const std::string& feature, const std::string& file_name, const YamlTree& place)
+      : UsageError("faultrig's built-in reader does not support " + feature,
+                   "install Docker Compose 2 or newer, which faultrig then uses to read the file",
+                   file_name, place.line, place.column) {}
+};
+
+// The documents of the text. Throws UsageError with its place in `file`.
+std::vector<YamlTree> read_yaml(std::string_view text, const std::string& file);
 
 }  // namespace faultrig::live

@@ -35,17 +35,17 @@ BridgeNetwork make_bridge_network(const EngineClient& engine, const std::string&
   const std::string body =
       to_json(Value::map({{"Name", network.name}, {"Driver", "bridge"}, {"Labels", labels}}));
   try {
-    engine.ask_ok({.purpose = "make a bridge network for the nodes",
+    engine.ask_ok({.purpose = "create a bridge network for the nodes",
                    .method = "POST",
                    .path = "/networks/create",
                    .body = body});
   } catch (const EnvironmentError& error) {
     if (error.error != 0 || !error.hint.empty()) throw;
     throw EnvironmentError(error.action, error.object, 0,
-                           "see the engine's log; as root on its machine docker.network = "
-                           "\"switch\" needs no network of the engine's");
+                           "see the engine's log; docker.network = \"switch\" needs no Docker "
+                           "network, but requires root on the engine's host");
   }
-  network.gateway = gateway_of(engine.ask_value({.purpose = "look at the network of the nodes",
+  network.gateway = gateway_of(engine.ask_value({.purpose = "inspect the network of the nodes",
                                                  .method = "GET",
                                                  .path = "/networks/" + network.name}));
   return network;

@@ -121,7 +121,7 @@ BridgedDocker::BridgedDocker(const ClusterParts& parts, const DockerOptions& opt
       why_no_switch_(std::move(why_no_switch)) {
   if (parts.plan.capture) {
     throw UsageError("packets on a bridge of the Docker engine cannot be captured",
-                     "leave --capture out, or set docker.network to \"switch\"", parts.plan.file);
+                     "omit --capture, or set docker.network to \"switch\"", parts.plan.file);
   }
   raise_descriptor_limit();
   remove_leftovers(engine_);
@@ -301,11 +301,11 @@ std::vector<std::string> BridgedDocker::remarks() {
   std::string text = "the containers are joined by a bridge network of the Docker engine";
   if (!why_no_switch_.empty())
     text += fmt::format(", not by faultrig's switch ({})", why_no_switch_);
-  std::vector<std::string> remarks{text + "; all have its machine's time since boot"};
+  std::vector<std::string> remarks{text + "; all have the uptime of the engine's host"};
   if (!publish_at_.empty()) {
     remarks.push_back(fmt::format(
-        "clients reach nodes by ports that the engine publishes at {}; where its proxy takes their "
-        "connections, what is asked of a node that is down counts as sent",
+        "clients reach nodes through ports that the engine publishes at {}; if its proxy accepts "
+        "their connections, a request to a node that is down counts as sent",
         publish_at_));
   }
   return remarks;
@@ -337,18 +337,18 @@ std::string bridge_cannot(Capability capability) {
     case Capability::removal_at_leader:
       return needs_local_backend;
     case Capability::jam:
-      return "a bridge network cannot hold packets back; docker.network = \"switch\" can, as root "
-             "on the engine's machine";
+      return "a bridge network cannot hold packets back; use docker.network = \"switch\" as root "
+             "on the engine's host";
     case Capability::clock:
-      return "the clock of a container is a file that it shares with this machine, which those on "
-             "a bridge network do not; docker.network = \"switch\" can, as root on the engine's "
-             "machine";
+      return "clock faults need a file that the container shares with this host, which containers "
+             "on a bridge network do not have; use docker.network = \"switch\" as root on the "
+             "engine's host";
     case Capability::power:
     case Capability::disk:
     case Capability::crash_points:
     case Capability::disk_errors:
-      return "the disk of a container can fail where its data folder is on this machine; "
-             "docker.network = \"switch\" can, as root on the engine's machine";
+      return "disk faults need the container's data folder to be on this host; use docker.network "
+             "= \"switch\" as root on the engine's host";
   }
   return "";
 }

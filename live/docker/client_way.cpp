@@ -74,8 +74,8 @@ std::string find_way(AgentCaller& helper, const NodeName& node, const NodeAddres
   if (why.empty() && !from.empty()) return from;
   throw EnvironmentError(
       "cannot reach", fmt::format("node {} at {}:{} ({})", node, there.ip, there.port, why), 0,
-      "is the engine on another machine, or behind a firewall? an address of that machine, at "
-      "which it then publishes the ports of nodes, is named by docker.address");
+      "if the engine is on another host or behind a firewall, set docker.address to an address of "
+      "that host at which it can publish the nodes' ports");
 }
 
 Connectivity probe_ways(const std::string& client, const std::vector<WayToProbe>& ways,
@@ -106,7 +106,7 @@ Connectivity probe_ways(const std::string& client, const std::vector<WayToProbe>
   for (const WayToProbe* one : left) {
     result.broken.push_back(
         {client, one->node,
-         fmt::format("no connection came out there within {} ms", patience.count())});
+         fmt::format("no connection arrived there within {} ms", patience.count())});
   }
   return result;
 }

@@ -91,14 +91,15 @@ Container Container::create(const EngineClient& engine, const ContainerPlan& pla
   container.engine_ = &engine;
   container.who_ = std::move(who);
   const Value answer =
-      engine.ask_value({.purpose = fmt::format("make the container of {}", container.who_),
+      engine.ask_value({.purpose = fmt::format("create the container of {}", container.who_),
                         .method = "POST",
                         .path = "/containers/create?name=" + url_encoded(plan.name),
                         .body = creation(plan)});
   container.id_ = answer.string_or("Id", "");
   if (!container.id_.empty()) return container;
-  throw EnvironmentError(fmt::format("cannot make the container of {}:", container.who_),
-                         fmt::format("the Docker engine at {} gave it no id", engine.socket()), 0);
+  throw EnvironmentError(
+      fmt::format("cannot create the container of {}:", container.who_),
+      fmt::format("the Docker engine at {} returned no container ID", engine.socket()), 0);
 }
 
 EngineRequest Container::request(const std::string& verb, const std::string& method,
@@ -150,7 +151,7 @@ bool Container::resume() const {
 }
 
 ContainerState Container::state() const {
-  const Value answer = engine_->ask_value(request("look at", "GET", "/json"));
+  const Value answer = engine_->ask_value(request("inspect", "GET", "/json"));
   const Value* found = answer.find("State");
   ContainerState state;
   if (found == nullptr) return state;
@@ -165,7 +166,7 @@ ContainerState Container::state() const {
 }
 
 ContainerState Container::await_end() const {
-  engine_->ask_ok(request("await the end of", "POST", "/wait?condition=not-running"));
+  engine_->ask_ok(request("wait for the exit of", "POST", "/wait?condition=not-running"));
   return state();
 }
 
@@ -181,10 +182,11 @@ ContainerAddress Container::address(const std::string& network) const {
     address.gateway = there->string_or("Gateway", "");
   }
   if (address.ip.empty()) {
-    throw EnvironmentError(fmt::format("cannot {}:", asked.purpose),
-                           fmt::format("the Docker engine at {} has given it none on network {}",
-                                       engine_->socket(), network),
-                           0, "has it ended? see the engine's log");
+    throw EnvironmentError(
+        fmt::format("cannot {}:", asked.purpose),
+        fmt::format("the Docker engine at {} has assigned it no address on network {}",
+                    engine_->socket(), network),
+        0, "the container may have exited; see the engine's log");
   }
   const Value* ports = settings->find("Ports");
   if (ports != nullptr && ports->is_map()) {

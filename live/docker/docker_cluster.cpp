@@ -34,8 +34,8 @@ std::unique_ptr<LiveCluster> make_compose_cluster(const DockerOptions& options,
                                                   const ClusterParts& parts,
                                                   const Services& services) {
   if (options.network == DockerNetwork::bridge) {
-    throw UsageError("a compose file runs on the switch, not on a bridge of the Docker engine",
-                     "leave docker.network and docker.address out", parts.plan.file);
+    throw UsageError("a compose file runs on faultrig's switch, not on a Docker bridge network",
+                     "remove docker.network and docker.address", parts.plan.file);
   }
   DockerOptions ours = options;
   ours.boot_times = false;  // images start as they do elsewhere

@@ -20,7 +20,7 @@ std::unique_ptr<LiveCluster> make_docker_cluster(const DockerOptions& options,
                                                  const ClusterParts& parts);
 
 // The services of a compose file, on the switch: it takes root on the engine's machine. `services`
-// must outlive the cluster, and be complete (services.wish.ask has whom clients ask).
+// must outlive the cluster, which is also a ServiceCluster and is started through that.
 std::unique_ptr<LiveCluster> make_compose_cluster(const DockerOptions& options,
                                                   const ClusterParts& parts,
                                                   const Services& services);

@@ -26,8 +26,8 @@ void refuse_odd_names(const Options& given) {
     std::erase(plain, '.');
     const bool is_odd = plain.empty() || !is_run_name(plain) || name.front() == '.' || is_client;
     if (!is_odd && std::ranges::count(names, name) == 1) continue;
-    throw given.error("names", fmt::format("no node can be called \"{}\"", name),
-                      "names have letters, digits, -, _ and ., and each is there once");
+    throw given.error("names", fmt::format("\"{}\" is not a valid node name", name),
+                      "names must be unique and consist of letters, digits, -, _ and .");
   }
 }
 
@@ -49,18 +49,19 @@ DockerOptions docker_options(const RunPlan& plan) {
     options.network = DockerNetwork::bridge;
   } else if (given.has("network")) {
     throw given.error("network", fmt::format("`docker.network` is \"{}\"", network),
-                      "\"switch\": faultrig's own devices, as root on the engine's machine; "
-                      "\"bridge\": a network of the engine's");
+                      "use \"switch\" for faultrig's own network, which requires root on the "
+                      "engine's host, or \"bridge\" for a Docker network");
   }
   if (!given.has("address")) return options;
   options.address = given.text("address", "");
   if (!is_ipv4(options.address)) {
-    throw given.error("address", fmt::format("`docker.address` is \"{}\"", options.address),
-                      "an IPv4 address of the engine's machine, at which it publishes ports");
+    throw given.error(
+        "address", fmt::format("`docker.address` is \"{}\"", options.address),
+        "it must be an IPv4 address of the engine's host, at which the engine publishes ports");
   }
   if (options.network == DockerNetwork::switch_network) {
-    throw given.error("address", "`docker.address` is for ports of a bridge",
-                      "leave it out, or set docker.network to \"bridge\"");
+    throw given.error("address", "`docker.address` applies only to a bridge network",
+                      "remove it, or set docker.network to \"bridge\"");
   }
   options.network = DockerNetwork::bridge;
   return options;

@@ -17,6 +17,7 @@
 
 #include "checkers/history/json.hpp"
 #include "checkers/history/whole.hpp"
+#include "harness/store.hpp"
 #include "live/http_message.hpp"
 
 namespace faultrig::live {
@@ -33,10 +34,10 @@ constexpr std::string_view oldest_known_version = "1.30";
 std::string remedy_for(int error) {
   switch (error) {
     case ENOENT:
-      return "is Docker installed and started (sudo systemctl start docker)? another engine is "
-             "named by DOCKER_HOST=unix:///PATH";
+      return "check that Docker is installed and running (sudo systemctl start docker), or choose "
+             "another engine with DOCKER_HOST=unix:///PATH";
     case ECONNREFUSED:
-      return "the engine has ended: start it (sudo systemctl start docker), and see its log";
+      return "the engine has stopped: start it (sudo systemctl start docker), and see its log";
     case EACCES:
     case EPERM:
       return "run as root, or join its group (sudo usermod -aG docker $USER, then log in again)";
@@ -154,18 +155,17 @@ class Exchange {
   [[noreturn]] void fail_late() const {
     throw EnvironmentError(
         action(),
-        fmt::format("{} gave no answer within {} ms", engine(), request_.deadline.count()), 0,
-        "is it overloaded or stopped? see its log");
+        fmt::format("{} did not respond within {} ms", engine(), request_.deadline.count()), 0,
+        "it may be overloaded or stopped; see its log");
   }
   [[noreturn]] void fail_hung_up() const {
-    throw EnvironmentError(action(), engine() + " hung up before it had answered", 0,
-                           "it may have ended: see its log");
+    throw EnvironmentError(action(), engine() + " closed the connection before it responded", 0,
+                           "it may have stopped; see its log");
   }
   [[noreturn]] void fail(std::string_view why) const {
     throw EnvironmentError(
-        action(),
-        fmt::format("{} gave an answer that is no HTTP that we understand ({})", engine(), why), 0,
-        "is it an engine that listens there?");
+        action(), fmt::format("{} sent a response that is not valid HTTP ({})", engine(), why), 0,
+        "check that a Docker engine listens on that socket");
   }
 
   const std::string& path_;
@@ -185,6 +185,48 @@ std::pair<int, int> version_of(std::string_view text) {
   return {*first, *second};
 }
 
+std::string variable_or_empty(const char* name) {
+  const char* const value = std::getenv(name);
+  return value == nullptr ? "" : value;
+}
+
+std::filesystem::path docker_config_folder() {
+  const std::string named = variable_or_empty("DOCKER_CONFIG");
+  return named.empty() ? variable_or_empty("HOME") + "/.docker" : named;
+}
+
+// Nil if the file is missing or damaged, which the docker command tolerates too.
+Value docker_settings(const std::filesystem::path& file) {
+  try {
+    return parse_json(read_file(file));
+  } catch (const EnvironmentError&) {
+    return {};
+  } catch (const JsonError&) {
+    return {};
+  }
+}
+
+std::string current_context() {
+  std::string named = variable_or_empty("DOCKER_CONTEXT");
+  if (!named.empty()) return named;
+  return docker_settings(docker_config_folder() / "config.json").string_or("currentContext", "");
+}
+
+std::string host_of_context(const std::string& context) {
+  const std::filesystem::path folder = docker_config_folder() / "contexts/meta";
+  std::error_code missing;
+  for (const auto& entry : std::filesystem::directory_iterator(folder, missing)) {
+    const Value about = docker_settings(entry.path() / "meta.json");
+    const Value* const endpoints = about.find("Endpoints");
+    const Value* const docker = endpoints == nullptr ? nullptr : endpoints->find("docker");
+    if (about.string_or("Name", "") == context && docker != nullptr)
+      return docker->string_or("Host", "");
+  }
+  throw EnvironmentError("cannot find",
+                         fmt::format("the Docker context {} in {}", context, folder.string()), 0,
+                         "choose one of `docker context ls`, or set DOCKER_HOST");
+}
+
 }  // namespace
 
 std::string negotiate_version(std::string_view oldest, std::string_view newest) {
@@ -196,11 +238,17 @@ std::string negotiate_version(std::string_view oldest, std::string_view newest) 
 }
 
 std::string engine_socket() {
-  const char* host = std::getenv("DOCKER_HOST");
-  if (host == nullptr || *host == '\0') return "/var/run/docker.sock";
+  std::string host = variable_or_empty("DOCKER_HOST");
+  std::string source = "DOCKER_HOST=" + host;
+  if (host.empty()) {
+    const std::string context = current_context();
+    if (context.empty() || context == "default") return "/var/run/docker.sock";
+    host = host_of_context(context);
+    source = fmt::format("{} (the Docker context {})", host, context);
+  }
   constexpr std::string_view scheme = "unix://";
-  if (std::string_view(host).starts_with(scheme)) {
-    const std::filesystem::path path = host + scheme.size();
+  if (host.starts_with(scheme)) {
+    const std::filesystem::path path = host.substr(scheme.size());
     std::error_code ignored;  // what cannot be looked at is told when it is connected to
     const auto kind = std::filesystem::status(path, ignored).type();
     const bool is_other = std::filesystem::exists(std::filesystem::file_status(kind)) &&
@@ -208,7 +256,7 @@ std::string engine_socket() {
                           kind != std::filesystem::file_type::socket;
     if (!path.empty() && !is_other) return path;
   }
-  throw EnvironmentError("cannot use", fmt::format("the Docker engine at DOCKER_HOST={}", host), 0,
+  throw EnvironmentError("cannot use", "the Docker engine at " + source, 0,
                          "only an engine behind a unix socket can be used: "
                          "DOCKER_HOST=unix:///var/run/docker.sock");
 }
@@ -226,9 +274,10 @@ EngineClient::EngineClient(std::string socket) : socket_(std::move(socket)) {
   if (!api_version_.empty()) return;
   throw EnvironmentError(
       "cannot use", fmt::format("the Docker engine at {}", socket_), 0,
-      fmt::format("it speaks API version `{}`, and {} is the oldest that will do: use Docker 17.06 "
-                  "or newer",
-                  newest, oldest_known_version));
+      fmt::format(
+          "it speaks API version `{}`, and {} is the oldest that is supported: use Docker 17.06 "
+          "or newer",
+          newest, oldest_known_version));
 }
 
 EngineReply EngineClient::ask(const EngineRequest& request) const {
@@ -249,9 +298,9 @@ Value EngineClient::ask_value(const EngineRequest& request) const {
   } catch (const JsonError& error) {
     throw EnvironmentError(
         fmt::format("cannot {}:", request.purpose),
-        fmt::format("the Docker engine at {} gave an answer that is no JSON ({})", socket_,
+        fmt::format("the Docker engine at {} sent a response that is not valid JSON ({})", socket_,
                     error.what()),
-        0, "is it an engine that listens there?");
+        0, "check that a Docker engine listens on that socket");
   }
 }
 
@@ -281,7 +330,7 @@ EnvironmentError EngineClient::refusal(const EngineRequest& request,
     hint = "free space where the engine keeps its data (`docker system df` shows what it holds)";
   }
   if (message.find("cannot assign requested address") != std::string::npos)
-    hint = "docker.address is to be an address of the engine's own machine";
+    hint = "docker.address must be an address of the engine's host";
   return {
       fmt::format("cannot {}:", request.purpose),
       fmt::format("the Docker engine at {} says: {} (status {})", socket_, message, reply.status),

@@ -68,8 +68,8 @@ class EngineClient {
   std::string api_version_;
 };
 
-// The socket of the engine that the user means: DOCKER_HOST, else /var/run/docker.sock. Throws
-// EnvironmentError when DOCKER_HOST is no unix socket.
+// The socket of the engine that the user means: DOCKER_HOST, else that of the current Docker
+// context, else /var/run/docker.sock. Throws EnvironmentError if that is not a unix socket.
 std::string engine_socket();
 
 // The version to speak with an engine that knows those from `oldest` to `newest`; empty when there

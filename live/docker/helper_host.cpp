@@ -74,7 +74,7 @@ AgentMessage HelperHost::answer(const AgentMessage& request) {
     case AgentVerb::refused:
       break;
   }
-  throw EnvironmentError("cannot understand", "what a helper does not do", EPROTO);
+  throw EnvironmentError("cannot understand", "a request that the helper does not support", EPROTO);
 }
 
 HelloAnswer HelperHost::hello() const {

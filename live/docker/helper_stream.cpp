@@ -37,7 +37,7 @@ void HelperStream::write(std::string_view bytes, milliseconds patience) {
       bytes.remove_prefix(static_cast<std::size_t>(size));
     } else if (errno == EAGAIN) {
       if (!await_socket(stream_.socket, POLLOUT, deadline)) {
-        throw EnvironmentError("lost", where_ + ": the engine takes nothing any more", 0,
+        throw EnvironmentError("lost", where_ + ": the engine no longer accepts input", 0,
                                "see the engine's log");
       }
     } else if (errno != EINTR) {
@@ -58,7 +58,7 @@ std::string HelperStream::read(milliseconds patience) {
   }
   std::string output;
   if (!frames_.take(bytes, output))
-    throw EnvironmentError("cannot understand", "what the engine sends of " + where_, EPROTO);
+    throw EnvironmentError("cannot understand", "the engine's output stream for " + where_, EPROTO);
   // Until it greets it says only why it cannot.
   if (!has_greeted_ && said_.size() < longest_said) {
     said_ += output;
@@ -71,11 +71,11 @@ std::string HelperStream::read(milliseconds patience) {
 void HelperStream::tell_end() const {
   const ContainerState state = helper_.state();
   std::string what =
-      state.running ? "the engine let go of it" : "it ended with " + how_it_ended(state);
-  if (!said_.empty()) what += fmt::format(", having said: {}", said_);
-  throw EnvironmentError("lost", fmt::format("{}: {}", where_, what), 0,
-                         "it holds the network of its node, which is cut off without it; was it "
-                         "killed? see the engine's log");
+      state.running ? "the engine closed its stream" : "it ended with " + how_it_ended(state);
+  if (!said_.empty()) what += fmt::format(" after printing: {}", said_);
+  throw EnvironmentError(
+      "lost", fmt::format("{}: {}", where_, what), 0,
+      "its node has no network without it; it may have been killed, so see the engine's log");
 }
 
 }  // namespace faultrig::live

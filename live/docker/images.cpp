@@ -45,14 +45,6 @@ std::string image_name(const std::string& name, std::string_view content) {
   return fmt::format("faultrig/{}:{:016x}", plain_name(name), stable_hash(content));
 }
 
-bool has_image(const EngineClient& engine, const std::string& image, const std::string& purpose) {
-  const EngineRequest request{
-      .purpose = purpose, .method = "GET", .path = fmt::format("/images/{}/json", image)};
-  const EngineReply reply = engine.ask(request);
-  if (!reply.ok() && reply.status != 404) throw engine.refusal(request, reply);
-  return reply.ok();
-}
-
 std::string last_lines_of(const std::string& text, std::size_t count) {
   std::size_t at = text.size();
   while (at > 0 && text[at - 1] == '\n') --at;
@@ -104,8 +96,8 @@ std::string pack_context(const fs::path& folder, const fs::path& dockerfile) {
       if (bytes > largest_context) {
         throw UsageError(
             fmt::format("the folder {} is too large to be a build context", folder.string()),
-            fmt::format("all of it, at most {} MiB, goes to the engine: name in .dockerignore "
-                        "what the Dockerfile does not need",
+            fmt::format("at most {} MiB can be sent to the engine; list what the Dockerfile does "
+                        "not need in .dockerignore",
                         largest_context >> 20));
       }
     }
@@ -140,6 +132,25 @@ std::string more_of(const ImageBuild& build) {
 
 }  // namespace
 
+bool has_image(const EngineClient& engine, const std::string& image, const std::string& purpose) {
+  const EngineRequest request{.purpose = purpose,
+                              .method = "GET",
+                              .path = fmt::format("/images/{}/json", url_encoded(image))};
+  const EngineReply reply = engine.ask(request);
+  if (!reply.ok() && reply.status != 404) throw engine.refusal(request, reply);
+  return reply.ok();
+}
+
+std::string tag_of_build(const ImageBuild& build) {
+  return image_name(build.name, (build.context / build.dockerfile).string() + more_of(build));
+}
+
+EnvironmentError build_failure(const std::string& purpose, const std::string& why,
+                               const std::string& log) {
+  return {fmt::format("cannot {}:", purpose), why, 0,
+          fmt::format("the end of the build log:\n  {}", last_lines_of(log, log_lines))};
+}
+
 std::string image_of_build(const EngineClient& engine, const ImageBuild& build) {
   const fs::path file = (build.context / build.dockerfile).lexically_normal();
   const std::string purpose =
@@ -166,10 +177,8 @@ std::string image_of_build(const EngineClient& engine, const ImageBuild& build) 
                               .deadline = std::chrono::minutes(10)};
   const BuildLog log = read_build_log(engine.ask_ok(request));
   if (log.error.empty() && has_image(engine, image, purpose)) return image;
-  const std::string why = log.error.empty() ? "the engine named no image" : log.error;
-  throw EnvironmentError(
-      fmt::format("cannot {}:", purpose), why, 0,
-      fmt::format("the end of the build log:\n  {}", last_lines_of(log.text, log_lines)));
+  const std::string why = log.error.empty() ? "the engine produced no image" : log.error;
+  throw build_failure(purpose, why, log.text);
 }
 
 Value config_of_image(const EngineClient& engine, const std::string& image,
@@ -182,8 +191,8 @@ Value config_of_image(const EngineClient& engine, const std::string& image,
   if (reply.status == not_there) {
     throw EnvironmentError(
         fmt::format("cannot {}:", request.purpose),
-        fmt::format("the Docker engine at {} has none of that name", engine.socket()), 0,
-        fmt::format("get it with `docker pull {}`", image));
+        fmt::format("the Docker engine at {} has no image of that name", engine.socket()), 0,
+        fmt::format("fetch it with `docker pull {}`", image));
   }
   if (!reply.ok()) throw engine.refusal(request, reply);
   const Value about = parse_json(reply.body);
@@ -192,7 +201,7 @@ Value config_of_image(const EngineClient& engine, const std::string& image,
 }
 
 bool starts_as_root(const EngineClient& engine, const std::string& image) {
-  const Value about = engine.ask_value({.purpose = fmt::format("look at the image {}", image),
+  const Value about = engine.ask_value({.purpose = fmt::format("inspect the image {}", image),
                                         .method = "GET",
                                         .path = fmt::format("/images/{}/json", image)});
   const Value* config = about.find("Config");
@@ -231,7 +240,7 @@ std::string image_of_program(const EngineClient& engine, const std::string& name
                0755);
   std::string archive = tar.finish();
   std::string image = image_name(name, archive);
-  const std::string purpose = fmt::format("make the image of program {}", program.string());
+  const std::string purpose = fmt::format("create the image of program {}", program.string());
   if (has_image(engine, image, purpose)) return image;
   const std::size_t colon = image.find(':');
   const std::string answer = engine.ask_ok(
@@ -247,9 +256,9 @@ std::string image_of_program(const EngineClient& engine, const std::string& name
   const std::string error = read_build_log(answer).error;
   if (!error.empty() || !has_image(engine, image, purpose)) {
     throw EnvironmentError(fmt::format("cannot {}:", purpose),
-                           fmt::format("the Docker engine at {} did not keep it{}{}",
+                           fmt::format("the Docker engine at {} did not store it{}{}",
                                        engine.socket(), error.empty() ? "" : ": ", error),
-                           0, "is its disk full (`docker system df`)? see its log");
+                           0, "its disk may be full (`docker system df`); see its log");
   }
   return image;
 }
@@ -259,11 +268,11 @@ std::string image_of_recipe(const EngineClient& engine, const TargetManifest& ma
   if (recipe.image.empty()) return build(engine, manifest);
   const std::string purpose =
       fmt::format("find the image {} of target {}", recipe.image, manifest.name);
-  if (has_image(engine, url_encoded(recipe.image), purpose)) return recipe.image;
+  if (has_image(engine, recipe.image, purpose)) return recipe.image;
   throw EnvironmentError(
       fmt::format("cannot {}:", purpose),
-      fmt::format("the Docker engine at {} has none of that name", engine.socket()), 0,
-      fmt::format("get it with `docker pull {}`, or correct docker.image in {}", recipe.image,
+      fmt::format("the Docker engine at {} has no image of that name", engine.socket()), 0,
+      fmt::format("fetch it with `docker pull {}`, or correct docker.image in {}", recipe.image,
                   manifest.file));
 }
 

@@ -33,6 +33,12 @@ struct ImageBuild {
   std::string stage = {};         // of the Dockerfile; empty: the last
   std::map<std::string, std::string> arguments = {};
 };
+// A name for that image which stays the same when its files change.
+std::string tag_of_build(const ImageBuild& build);
+// `purpose` is what follows "cannot" in an error.
+bool has_image(const EngineClient& engine, const std::string& image, const std::string& purpose);
+EnvironmentError build_failure(const std::string& purpose, const std::string& why,
+                               const std::string& log);
 // Builds it, unless the engine has one of the same files. Throws EnvironmentError with the end of
 // the build log.
 std::string image_of_build(const EngineClient& engine, const ImageBuild& build);

@@ -62,16 +62,16 @@ void drop_rights() {
   for (const int capability : {CAP_SYS_ADMIN, CAP_SYS_TIME}) {
     const bool is_there = ::prctl(PR_CAPBSET_READ, capability, 0, 0, 0) == 1;
     if (is_there && ::prctl(PR_CAPBSET_DROP, capability, 0, 0, 0) != 0)
-      throw EnvironmentError("cannot drop", "a right that the program must not have", errno);
+      throw EnvironmentError("cannot drop", "a capability that the program must not have", errno);
   }
   __user_cap_header_struct header{_LINUX_CAPABILITY_VERSION_3, 0};
   __user_cap_data_struct sets[2] = {};
   if (::syscall(SYS_capget, &header, sets) != 0)
-    throw EnvironmentError("cannot read", "the rights of the container", errno);
+    throw EnvironmentError("cannot read", "the capabilities of the container", errno);
   const unsigned kept = ~(1u << CAP_SYS_ADMIN | 1u << CAP_SYS_TIME);
   for (unsigned* set : {&sets[0].effective, &sets[0].permitted, &sets[0].inheritable}) *set &= kept;
   if (::syscall(SYS_capset, &header, sets) != 0)
-    throw EnvironmentError("cannot drop", "rights that the program must not have", errno);
+    throw EnvironmentError("cannot drop", "capabilities that the program must not have", errno);
 }
 
 struct Task {
@@ -118,12 +118,12 @@ void start(ChildProgram& program, const Task& task) {
 
 int run(const Task& task) {
   if (!separate_boot_time(task.since_boot)) {
-    fmt::print(stderr, "faultrig_init: the node has the machine's time since boot: {}\n",
-               std::strerror(errno));
+    fmt::print(stderr, "faultrig_init: the node has the host's uptime: {}\n", std::strerror(errno));
   }
   // Without that right (EACCES) nothing was opened.
   if (task.since_boot.count() != 0 && !install_stock_filter() && errno != EACCES)
-    throw EnvironmentError("cannot close", "the calls that came with the rights", errno);
+    throw EnvironmentError("cannot close", "the system calls that those capabilities allowed",
+                           errno);
   drop_rights();
   const Descriptor signals = take_signals();
   const Descriptor proc = open_file("/proc", O_RDONLY | O_DIRECTORY);

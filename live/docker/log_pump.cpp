@@ -37,7 +37,7 @@ void append(const Descriptor& log, std::string_view text) {
 bool take(Flow& flow, std::string_view bytes) {
   std::string output;
   const bool good = flow.frames.take(bytes, output);
-  if (!good) output += "\n[the rest is no output of a container]\n";
+  if (!good) output += "\n[the rest is not valid container output]\n";
   append(flow.log, output);
   return good;
 }
@@ -56,7 +56,7 @@ bool read_some(Flow& flow) {
 class LogPump::Implementation {
  public:
   Implementation() : wake_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
-    if (!wake_.is_open()) throw EnvironmentError("cannot make", "an event descriptor", errno);
+    if (!wake_.is_open()) throw EnvironmentError("cannot create", "an event descriptor", errno);
     thread_ = std::thread([this] { run(); });
   }
   ~Implementation() {

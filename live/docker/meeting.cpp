@@ -84,8 +84,9 @@ std::string try_once(const NodeAddress& there, const std::string& word, Deadline
     if (error != 0) return std::strerror(error);
   }
   const std::string heard = hear(socket, word.size(), deadline);
-  if (heard != word) return heard.empty() ? "it hangs up" : "somebody else listens there";
-  return say(socket, word) ? "" : "it hangs up";
+  if (heard != word)
+    return heard.empty() ? "it closed the connection" : "another program listens there";
+  return say(socket, word) ? "" : "it closed the connection";
 }
 
 }  // namespace

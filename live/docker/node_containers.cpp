@@ -6,12 +6,14 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <chrono>
 #include <csignal>
 #include <fstream>
 #include <sstream>
 
+#include "checkers/history/whole.hpp"
 #include "harness/archives.hpp"
 #include "harness/store.hpp"
 #include "live/clock/node_clock.hpp"
@@ -153,10 +155,9 @@ void expect_mark(pid_t process, const NodeName& node, const std::string& mark) {
     if (has_mark(process, mark)) return;
     ::poll(nullptr, 0, 1);
   }
-  throw NoSwitch(
-      "cannot reach the network of", fmt::format("node {}", node), 0,
-      "run as root on the machine of the Docker engine: the nodes are joined by devices that "
-      "faultrig makes in their network namespaces");
+  throw NoSwitch("cannot reach the network of", fmt::format("node {}", node), 0,
+                 "run as root on the Docker engine's host, because faultrig creates devices in the "
+                 "nodes' network namespaces");
 }
 
 }  // namespace
@@ -175,7 +176,7 @@ std::vector<NodePlace> make_places(const ClusterParts& parts,
     NodePlace place{node, address, fs::absolute(parts.folder.node(node))};
     std::error_code error;
     fs::create_directories(place.data(), error);
-    if (error) throw EnvironmentError("cannot make", place.data().string(), error.value());
+    if (error) throw EnvironmentError("cannot create", place.data().string(), error.value());
     places.push_back(std::move(place));
   }
   return places;
@@ -254,7 +255,7 @@ bool needs_agent(const ClusterParts& parts) {
   if (can_travel(parts.programs, agent_program)) return true;
   throw EnvironmentError(
       "cannot put into a container", agent_program, ENOEXEC,
-      "files, setup, processes and nodes that join take a build without sanitizers");
+      "files, setup, processes and nodes that join require a build without sanitizers");
 }
 
 std::string agent_archive(const fs::path& programs) {
@@ -272,7 +273,7 @@ void give_times(ContainerPlan& node, const fs::path& programs, const NodeTimes& 
   const fs::path init = fs::absolute(programs / init_program);
   if (!can_travel(programs, init_program)) {
     throw EnvironmentError("cannot put into a container", init.string(), ENOEXEC,
-                           "clocks in containers take a build without sanitizers");
+                           "clocks in containers require a build without sanitizers");
   }
   node.binds.push_back({init.string(), init_inside, true});
   std::vector<std::string> before = {init_inside};
@@ -341,6 +342,21 @@ int ContainerProcess::count() const {
   const std::string path = fmt::format("/proc/{}/root/proc", pid_);
   const Descriptor proc(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   return proc.is_open() ? count_processes(proc.get()).alive : 0;
+}
+
+std::vector<std::string> ContainerProcess::command_lines() const {
+  std::vector<std::string> lines;
+  if (has_ended()) return lines;
+  std::error_code error;
+  fs::directory_iterator entry(fmt::format("/proc/{}/root/proc", pid_), error);
+  for (; !error && entry != fs::directory_iterator(); entry.increment(error)) {
+    if (!whole<pid_t>(entry->path().filename().string())) continue;
+    std::string line = text_of_process(entry->path() / "cmdline");
+    std::ranges::replace(line, '\0', ' ');
+    line.erase(line.find_last_not_of(' ') + 1);
+    if (!line.empty()) lines.push_back(std::move(line));
+  }
+  return lines;
 }
 
 // The parent of its first process is the engine's own, which has set it up.

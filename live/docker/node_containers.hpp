@@ -112,6 +112,8 @@ class ContainerProcess {
   bool has_ended() const { return ends_within({}); }
   // How many processes its container has, without the engine's init; 0 when it has ended.
   int count() const;
+  // The command lines of those processes, with spaces between the arguments.
+  std::vector<std::string> command_lines() const;
   // The mount namespace in which the engine looks for what it binds into containers: a file.
   std::string engine_space() const;
   // Ends all of them, without asking the engine; frozen ones end when they are woken.

@@ -68,7 +68,7 @@ int NodeRunner::pause() {
   if (!container_.state().paused) {
     if (status().state == NodeState::exited) return 0;
     throw EnvironmentError("cannot pause", "node " + name_, 0,
-                           "the Docker engine did it without effect: see its log");
+                           "the Docker engine reported success, but it had no effect; see its log");
   }
   state_ = NodeState::paused;
   return count();

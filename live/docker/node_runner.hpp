@@ -8,6 +8,7 @@
 
 #include <filesystem>
 #include <string>
+#include <vector>
 
 #include "live/docker/containers.hpp"
 #include "live/docker/log_pump.hpp"
@@ -33,6 +34,8 @@ class NodeRunner {
   int pause();
   int resume();
   NodeStatus status();
+  // Empty unless its processes are ours to see.
+  std::vector<std::string> command_lines() const { return process_.command_lines(); }
   // Ends what runs, also where the engine is gone if that can be; never throws.
   void end();
 

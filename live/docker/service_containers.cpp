@@ -13,6 +13,7 @@
 #include "live/disk/node_disks.hpp"
 #include "live/docker/images.hpp"
 #include "live/docker/open_folder.hpp"
+#include "live/docker/service_build.hpp"
 
 namespace faultrig::live {
 namespace {
@@ -41,7 +42,7 @@ std::vector<std::string> command_of(const ServicePlan& service, const Value& con
   words.insert(words.end(), rest.begin(), rest.end());
   if (!words.empty()) return words;
   throw service.place.error(
-      fmt::format("service {} has no command, nor has its image", service.name));
+      fmt::format("neither service {} nor its image has a command", service.name));
 }
 
 // With the owners of the files, whom programs inside may need.
@@ -59,9 +60,9 @@ void copy_for_run(const fs::path& from, const fs::path& to, const std::string& w
       bytes += static_cast<std::uintmax_t>(about.st_size);
       if (bytes > largest_copy) {
         throw EnvironmentError("cannot copy",
-                               fmt::format("{} for {}: it has more than {} MiB", from.string(), who,
-                                           largest_copy >> 20),
-                               0, "write :ro behind the volume if it is only read");
+                               fmt::format("{} for {}: it is larger than {} MiB", from.string(),
+                                           who, largest_copy >> 20),
+                               0, "add :ro to the volume if the service only reads it");
       }
       fs::copy_file(source, copy, fs::copy_options::overwrite_existing, error);
     } else {
@@ -144,6 +145,8 @@ class ServicePlanner {
     return check;
   }
 
+  const std::vector<std::string>& notes() const { return notes_; }
+
  private:
   struct Image {
     std::string name;
@@ -155,14 +158,13 @@ class ServicePlanner {
     if (known != images_.end()) return known->second;
     const std::string who = "service " + service.name;
     Image image{service.image, {}};
-    if (service.build) {
-      const ServiceBuild& build = *service.build;
-      if (!fs::is_regular_file(fs::path(build.context) / build.dockerfile)) {
-        throw service.place.error(fmt::format(
-            "there is no Dockerfile {}", (fs::path(build.context) / build.dockerfile).string()));
-      }
-      image.name = image_of_build(engine_, {service.name, who, build.context, build.dockerfile,
-                                            build.stage, build.arguments});
+    if (service.build && !image.name.empty() &&
+        has_image(engine_, image.name, "find the image of " + who)) {
+      notes_.push_back(
+          fmt::format("service {} uses the existing image {}; `docker compose build` rebuilds it",
+                      service.name, image.name));
+    } else if (service.build) {
+      image.name = build_service(engine_, services_, service);
     }
     image.config = config_of_image(engine_, image.name, who);
     return images_.emplace(service.name, std::move(image)).first->second;
@@ -209,6 +211,7 @@ class ServicePlanner {
   const std::vector<NodePlace>& places_;
   std::set<std::string> shared_;         // volumes of several containers
   std::map<std::string, Image> images_;  // by service
+  std::vector<std::string> notes_;
 };
 
 // NAME:ADDRESS of everybody, as a node or a client calls them.
@@ -218,16 +221,9 @@ std::vector<std::string> hosts_of_all(const Services& services,
   for (const auto& [name, address] : addresses) {
     hosts.push_back(fmt::format("{}:{}", name, to_string(address)));
   }
-  std::map<std::size_t, int> numbers;
   for (const ServiceNode& node : services.nodes) {
-    const ServicePlan& service = services.plans[node.service];
-    const std::string address = to_string(addresses.at(node.name));
-    std::set<std::string> names(service.aliases.begin(), service.aliases.end());
-    const std::string numbered = fmt::format("{}-{}", service.name, ++numbers[node.service]);
-    names.insert({service.name, numbered, services.project + "-" + numbered});
-    names.erase(node.name);
-    for (const std::string& name : names) {
-      hosts.push_back(fmt::format("{}:{}", name, address));
+    for (const std::string& name : services.other_names_of(node)) {
+      hosts.push_back(fmt::format("{}:{}", name, to_string(addresses.at(node.name))));
     }
   }
   return hosts;
@@ -243,7 +239,7 @@ void add_sdk_output(ContainerPlan& node, const ServicePlan& service, const NodeP
   write_file(file, "");
   std::error_code error;
   fs::permissions(file, fs::perms(0666), error);  // the image may run as any user
-  if (error) throw EnvironmentError("cannot make", file.string(), error.value());
+  if (error) throw EnvironmentError("cannot create", file.string(), error.value());
   node.binds.push_back({file.string(), inside, false});
   node.environment.push_back(fmt::format("{}={}", sdk_output_variable, inside));
 }
@@ -285,9 +281,10 @@ ServiceContainers plan_services(const Services& services, const ClusterParts& pa
   for (const ServicePlan& service : services.plans) {
     if (!service.is_job) continue;
     const std::size_t machine = machine_for(services, service);
-    planned.jobs.push_back(
-        {&service, planner.plan(service, service.name, places[machine]), machine});
+    planned.jobs.push_back({&service, planner.plan(service, service.name, places[machine]), machine,
+                            planner.check_of(service)});
   }
+  planned.notes = planner.notes();
   return planned;
 }
 

@@ -19,12 +19,14 @@ struct JobContainer {
   const ServicePlan* service;
   ContainerPlan container;  // without its network
   std::size_t machine;      // the place of that node
+  HealthCheck check;
 };
 
 struct ServiceContainers {
   NodeContainers nodes;
   std::vector<HealthCheck> checks;  // of the nodes, in their order
   std::vector<JobContainer> jobs;
+  std::vector<std::string> notes;  // for the user
 };
 
 // Finds or builds the images and makes the folders. `services` must outlive what comes back. Throws

@@ -35,20 +35,20 @@ void ServiceStart::add_node(const ServicePlan& service, const NodeName& node, No
 }
 
 void ServiceStart::add_job(const ServicePlan& service, std::unique_ptr<NodeRunner> runner,
-                           std::filesystem::path log) {
+                           std::filesystem::path log, HealthCheck check) {
   Member job{&service, service.name, runner.get()};
   job.own = std::move(runner);
   job.log = std::move(log);
-  job.is_asked = true;
+  job.check = std::move(check);
   members_.push_back(std::move(job));
 }
 
-bool ServiceStart::takes(const NodeName& node) {
-  if (is_complete_) return false;
-  for (Member& member : members_) {
-    if (member.own == nullptr && member.name == node) member.is_asked = true;
-  }
-  return true;
+void ServiceStart::keep_as_node(const NodeName& node) {
+  std::ranges::find(members_, node, &Member::name)->is_server = true;
+}
+
+bool ServiceStart::was_job(const NodeName& node) const {
+  return std::ranges::find(members_, node, &Member::name)->is_done;
 }
 
 bool ServiceStart::holds(const NodeName& node) {
@@ -63,37 +63,49 @@ void ServiceStart::advance() {
     if (member.is_started) look_at(member);
   }
   for (Member& member : members_) {
-    if (!member.is_asked || member.is_started || !needs_of(member).empty()) continue;
+    if (member.is_started || !needs_of(member).empty()) continue;
     member.runner->start();
     member.is_started = true;
     member.started_at = steady_clock::now();
   }
-  is_complete_ = missing().empty();
 }
 
 void ServiceStart::look_at(Member& member) {
-  if (member.own != nullptr) return look_at_job(member);
-  const bool has_ended = member.runner->status().state == NodeState::exited;
-  if (!has_ended) return look_at_health(member);
+  if (member.is_done) return;
+  const bool is_job = member.own != nullptr;
+  const NodeStatus status = member.runner->status();
+  if (status.state != NodeState::exited) {
+    // A job often inherits the health check of a server's image, which it could never pass.
+    if (!is_job || is_awaited_healthy(member)) look_at_health(member);
+    return;
+  }
   member.is_healthy = false;
-  // Many programs end until the one they need is there, and count on being started again.
+  member.is_done = status.how == "exit 0" && !member.is_server;
+  if (member.is_done) return;
+  if (is_job && !member.service->restarts) {
+    throw EnvironmentError("cannot get the target ready:",
+                           fmt::format("the job {} ended with {}", member.name, status.how), 0,
+                           last_words_of(member));
+  }
+  // Many programs exit until the service they need is up, and rely on being restarted.
   if (!member.service->restarts) return;
   if (steady_clock::now() - member.started_at < rest_before_restart) return;
   member.runner->start();
   member.started_at = steady_clock::now();
 }
 
-void ServiceStart::look_at_job(Member& member) {
-  if (member.is_done) return;
-  const NodeStatus status = member.runner->status();
-  if (status.state != NodeState::exited) return;
-  member.is_done = status.how == "exit 0";
-  if (member.is_done) return;
-  throw EnvironmentError(
-      "cannot get ready:", fmt::format("the job {} ended with {}", member.name, status.how), 0,
-      fmt::format("it said: {}; nodes/{}/log.txt has all of it",
-                  last_line_of(fmt::format("{}", fmt::join(last_lines(member.log, 1), ""))),
-                  member.name));
+std::string ServiceStart::last_words_of(const Member& job) {
+  return fmt::format("it last printed: {} (see nodes/{}/log.txt)",
+                     last_line_of(fmt::format("{}", fmt::join(last_lines(job.log, 1), ""))),
+                     job.name);
+}
+
+bool ServiceStart::is_awaited_healthy(const Member& member) const {
+  return std::ranges::any_of(members_, [&](const Member& other) {
+    return std::ranges::any_of(other.service->needs, [&](const ServiceNeed& need) {
+      return need.service == member.service->name && need.state == ServiceState::healthy;
+    });
+  });
 }
 
 // By commands of ours: the engine would wait an interval before its first look, and go on looking
@@ -121,10 +133,10 @@ void ServiceStart::look_at_health(Member& member) {
   member.is_healthy = result.exit_code == 0;
   member.check_said = result.output;
   if (member.is_healthy || steady_clock::now() - member.started_at < check.patience) return;
-  throw EnvironmentError(
-      "cannot get ready:", fmt::format("the health check of {} does not pass", member.name), 0,
-      fmt::format("it ended with exit {} and said: {}", result.exit_code,
-                  last_line_of(result.output)));
+  throw EnvironmentError("cannot get the target ready:",
+                         fmt::format("the health check of {} does not pass", member.name), 0,
+                         fmt::format("it exited with status {} and printed: {}", result.exit_code,
+                                     last_line_of(result.output)));
 }
 
 void ServiceStart::refuse_vain_waiting(const Member& member) const {
@@ -132,9 +144,9 @@ void ServiceStart::refuse_vain_waiting(const Member& member) const {
     for (const ServiceNeed& need : other.service->needs) {
       if (need.service != member.service->name || need.state != ServiceState::healthy) continue;
       throw other.service->place.error(
-          fmt::format("{} waits until {} is healthy, and that has no health check", other.name,
+          fmt::format("{} waits for {} to be healthy, which has no health check", other.name,
                       member.name),
-          "give it one, or wait for `service_started`");
+          "add a health check, or use the condition `service_started`");
     }
   }
 }
@@ -144,7 +156,7 @@ bool ServiceStart::is_at(const Member& member, ServiceState state) const {
     case ServiceState::started:
       return member.is_started;
     case ServiceState::healthy:
-      return member.is_started && member.is_healthy;
+      return member.is_healthy || member.is_done;
     case ServiceState::completed:
       return member.is_done;
   }
@@ -156,7 +168,7 @@ std::string ServiceStart::needs_of(const Member& member) const {
     for (const Member& other : members_) {
       if (other.service->name != need.service || is_at(other, need.state)) continue;
       const char* const what = need.state == ServiceState::healthy     ? " to be healthy"
-                               : need.state == ServiceState::completed ? " to end"
+                               : need.state == ServiceState::completed ? " to finish"
                                                                        : "";
       return fmt::format("it waits for {}{}", other.name, what);
     }
@@ -172,8 +184,12 @@ std::vector<Connectivity::Broken> ServiceStart::missing() const {
     if (!member.is_started) {
       why = needs_of(member);
       if (why.empty()) why = "it has not started";
+    } else if (member.is_done) {
+      continue;
     } else if (member.own != nullptr) {
-      why = member.is_done ? "" : "the job has not ended";
+      why = "the job has not finished; " + last_words_of(member);
+    } else if (!member.is_healthy && member.check.command.empty()) {
+      why = "it keeps exiting";
     } else if (!member.is_healthy) {
       why = "its health check has not passed: " + last_line_of(member.check_said);
     }

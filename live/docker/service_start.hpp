@@ -25,10 +25,14 @@ class ServiceStart {
   void add_node(const ServicePlan& service, const NodeName& node, NodeRunner& runner,
                 HealthCheck check);
   void add_job(const ServicePlan& service, std::unique_ptr<NodeRunner> runner,
-               std::filesystem::path log);
+               std::filesystem::path log, HealthCheck check);
+  // The node is a server: if it exits with status 0, that does not make it a job.
+  void keep_as_node(const NodeName& node);
+  // Whether it exited with status 0 before it was known to be a server.
+  bool was_job(const NodeName& node) const;
+  // From now on nothing is started or restarted here.
+  void finish() { is_complete_ = true; }
 
-  // False once the cluster was ready: then the node is started by whoever asks.
-  bool takes(const NodeName& node);
   // The node is yet to be started, or will be again.
   bool holds(const NodeName& node);
   // Starts whoever has no longer to wait. Throws EnvironmentError for what will never be ready: a
@@ -45,7 +49,7 @@ class ServiceStart {
     NodeRunner* runner;
     std::unique_ptr<NodeRunner> own = nullptr;  // of a job
     std::filesystem::path log = {};
-    bool is_asked = false;
+    bool is_server = false;
     bool is_started = false;
     bool is_healthy = false;
     bool is_done = false;  // a job that did its work
@@ -55,7 +59,8 @@ class ServiceStart {
     std::future<CommandResult> look = {};  // under way
   };
   void look_at(Member& member);
-  void look_at_job(Member& member);
+  bool is_awaited_healthy(const Member& member) const;
+  static std::string last_words_of(const Member& job);
   void look_at_health(Member& member);
   void refuse_vain_waiting(const Member& member) const;
   // What the member waits for; empty: nothing.

@@ -19,7 +19,7 @@ constexpr unsigned architecture = AUDIT_ARCH_X86_64;
 #elif defined(__aarch64__)
 constexpr unsigned architecture = AUDIT_ARCH_AARCH64;
 #else
-#error "the filter is made for x86-64 and aarch64"
+#error "the filter supports only x86-64 and aarch64"
 #endif
 
 constexpr unsigned x32_bit = 0x4000'0000;  // the same calls, asked for by x32 programs

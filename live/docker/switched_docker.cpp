@@ -6,6 +6,7 @@
 #include <cerrno>
 #include <cstring>
 #include <map>
+#include <set>
 
 #include "harness/errors.hpp"
 #include "live/docker/containers.hpp"
@@ -14,9 +15,11 @@
 #include "live/docker/log_pump.hpp"
 #include "live/docker/node_containers.hpp"
 #include "live/docker/node_runner.hpp"
+#include "live/docker/service_cluster.hpp"
 #include "live/docker/service_containers.hpp"
 #include "live/docker/service_start.hpp"
 #include "live/docker/teller_containers.hpp"
+#include "live/listening_sockets.hpp"
 #include "live/spawn/boot_time.hpp"
 #include "live/switched_cluster.hpp"
 
@@ -31,7 +34,7 @@ struct DockerNode {
   ContainerProcess holder_process = {};
 };
 
-class SwitchedDocker final : public SwitchedCluster {
+class SwitchedDocker final : public SwitchedCluster, public ServiceCluster {
  public:
   SwitchedDocker(const DockerOptions& options, const ClusterParts& parts, const Services* services);
   ~SwitchedDocker() override;
@@ -39,8 +42,8 @@ class SwitchedDocker final : public SwitchedCluster {
   std::string backend() const override { return "docker"; }
 
   void start(const NodeName& node) override {
+    if (started_early_.erase(node) > 0) return;
     clocks().note_start(known(node));
-    if (services_ != nullptr && order_.takes(node)) return;
     runner(node).start();
   }
   int kill(const NodeName& node) override { return runner(node).kill(); }
@@ -56,8 +59,19 @@ class SwitchedDocker final : public SwitchedCluster {
     return tellers_.answer(known(node));
   }
   std::vector<std::string> remarks() override;
+  const std::vector<NodeName>& nodes() const override { return members_; }
+  NodeAddress address_of(const std::string& node) const override;
+
+  const Services* services() const override { return services_; }
+  std::vector<Connectivity::Broken> advance() override;
+  ServiceView view(const NodeName& node) override;
+  void set_client_ports(std::map<NodeName, std::uint16_t> ports) override;
+  void finish_start() override { order_.finish(); }
+  void fail_start(std::exception_ptr error) override { start_failure_ = std::move(error); }
+  std::vector<std::string> start_notes() const override { return start_notes_; }
 
  private:
+  void use_fixed_addresses();
   void attach_clients();
   void give_times(const ClusterParts& parts, NodeContainers& planned);
   fs::path make_clock(const NodeName& node);
@@ -74,8 +88,13 @@ class SwitchedDocker final : public SwitchedCluster {
   RunContainers containers_;
   LogPump logs_;
   std::map<NodeName, DockerNode> running_;
-  const Services* services_;  // nullptr: a manifest's nodes
+  const Services* services_;                                  // nullptr: a manifest's nodes
+  std::vector<NodeName> members_ = SwitchedCluster::nodes();  // without those that were jobs
   ServiceStart order_;
+  std::set<NodeName> started_early_, listeners_;
+  std::map<NodeName, std::uint16_t> client_ports_;
+  std::exception_ptr start_failure_;
+  std::vector<std::string> start_notes_;
   TellerContainers tellers_{engine_, logs_, true};
   std::map<MemberChange, std::vector<ContainerPlan>> planned_tellers_;
   std::vector<NodePlace> places_;
@@ -91,6 +110,7 @@ SwitchedDocker::SwitchedDocker(const DockerOptions& options, const ClusterParts&
       containers_(engine_, run_name(parts.folder)),
       services_(services) {
   raise_descriptor_limit();
+  if (services != nullptr) use_fixed_addresses();
   attach_clients();
   remove_leftovers(engine_);
   parts.journal.note(fmt::format("containers labelled {}={} on the Docker engine at {}", run_label,
@@ -130,6 +150,10 @@ SwitchedDocker::~SwitchedDocker() {
   if (!clock_folder_.empty()) fs::remove_all(clock_folder_, ignored);
 }
 
+void SwitchedDocker::use_fixed_addresses() {
+  for (const auto& [name, address] : services_->addresses) set_address(name, address);
+}
+
 // Before anything is made on the engine: it takes the same rights as everything after it.
 void SwitchedDocker::attach_clients() {
   try {
@@ -138,8 +162,8 @@ void SwitchedDocker::attach_clients() {
   } catch (const EnvironmentError& error) {
     if (error.error != EPERM) throw;
     throw NoSwitch(error.action, error.object, error.error,
-                   "docker.network = \"switch\" takes root on the machine of the engine, as with "
-                   "sudo: it makes devices in the network namespaces of the containers");
+                   "docker.network = \"switch\" requires root on the engine's host (use sudo), "
+                   "because it creates devices in the containers' network namespaces");
   }
 }
 
@@ -147,9 +171,9 @@ void SwitchedDocker::attach_clients() {
 bool SwitchedDocker::has_boot_times(const ClusterParts& parts, const NodeContainers& planned) {
   if (!options_.boot_times) return false;
   std::string why;
-  if (!planned.as_root) why = "their image starts its program as another user than root";
+  if (!planned.as_root) why = "their image starts its program as a user other than root";
   if (!can_travel(parts.programs, init_program)) why = "this is a build with sanitizers";
-  if (!why.empty()) remarks_.push_back("all nodes have the machine's time since boot: " + why);
+  if (!why.empty()) remarks_.push_back("all nodes have the host's uptime: " + why);
   return why.empty();
 }
 
@@ -173,7 +197,7 @@ fs::path SwitchedDocker::make_clock(const NodeName& node) {
   fs::create_directories(folder, error);
   // Whichever user an image has must be able to look, whatever our umask is.
   if (!error) fs::permissions(folder, fs::perms(0755), error);
-  if (error) throw EnvironmentError("cannot make", folder.string(), error.value());
+  if (error) throw EnvironmentError("cannot create", folder.string(), error.value());
   clocks().add(node, NodeClock(node, folder));
   return folder;
 }
@@ -215,7 +239,12 @@ void SwitchedDocker::order_services(const ServiceContainers& planned, const RunF
   for (std::size_t i = 0; i < nodes().size(); ++i) {
     order_.add_node(services_->plans[services_->nodes[i].service], nodes()[i], runner(nodes()[i]),
                     planned.checks[i]);
+    const std::string& service = services_->plans[services_->nodes[i].service].name;
+    if (std::ranges::count(services_->wish.ask, service) > 0) order_.keep_as_node(nodes()[i]);
+    clocks().note_start(nodes()[i]);
+    started_early_.insert(nodes()[i]);
   }
+  start_notes_ = planned.notes;
   for (const JobContainer& job : planned.jobs) {
     const std::string& name = job.service->name;
     ContainerPlan plan = job.container;
@@ -223,21 +252,67 @@ void SwitchedDocker::order_services(const ServiceContainers& planned, const RunF
     const fs::path log = folder.node(name) / "log.txt";
     auto runner = std::make_unique<NodeRunner>(name, log, logs_, true);
     runner->set_container(Container::create(engine_, plan, "job " + name));
-    order_.add_job(*job.service, std::move(runner), log);
+    order_.add_job(*job.service, std::move(runner), log, job.check);
   }
+}
+
+std::vector<Connectivity::Broken> SwitchedDocker::advance() {
+  order_.advance();
+  const auto was_job = [&](const NodeName& node) { return order_.was_job(node); };
+  if (std::ranges::all_of(members_, was_job)) {
+    throw EnvironmentError("cannot get the target ready:", "every service has exited with status 0",
+                           0, "a server must stay in the foreground");
+  }
+  for (const NodeName& node : members_) {
+    if (!was_job(node)) continue;
+    start_notes_.push_back(
+        fmt::format("{} exited with status 0 and is treated as a set-up job", node));
+  }
+  std::erase_if(members_, was_job);
+  return order_.missing();
+}
+
+ServiceView SwitchedDocker::view(const NodeName& node) {
+  std::vector<ListeningSocket> sockets;
+  std::set<std::string> connected;
+  space_of(node).inside([&] {
+    sockets = listening_sockets();
+    connected = connected_addresses();
+  });
+  ServiceView view;
+  for (const ListeningSocket& socket : sockets) {
+    const bool is_reachable = socket.ip == "0.0.0.0" || socket.ip == address_of(node).ip;
+    (is_reachable ? view.ports : view.local_ports).insert(socket.port);
+  }
+  for (const NodeName& other : members_) {
+    if (connected.contains(address_of(other).ip)) view.peers.insert(other);
+  }
+  view.processes = runner(node).command_lines();
+  if (!view.ports.empty() && listeners_.insert(node).second) order_.keep_as_node(node);
+  return view;
+}
+
+// Clients are dealt out to the nodes in order, so that even a few reach different servers.
+void SwitchedDocker::set_client_ports(std::map<NodeName, std::uint16_t> ports) {
+  client_ports_ = std::move(ports);
+  std::ranges::stable_partition(members_,
+                                [&](const NodeName& node) { return client_ports_.contains(node); });
+}
+
+NodeAddress SwitchedDocker::address_of(const std::string& node) const {
+  NodeAddress address = SwitchedCluster::address_of(node);
+  if (const auto own = client_ports_.find(node); own != client_ports_.end())
+    address.port = own->second;
+  return address;
 }
 
 // Services that no client asks have ports of their own: there a refusal shows that the way is free.
 Connectivity SwitchedDocker::probe(std::chrono::milliseconds patience) {
   if (services_ == nullptr) return SwitchedCluster::probe(patience);
-  order_.advance();
+  if (start_failure_) std::rethrow_exception(start_failure_);
   Connectivity measured = SwitchedCluster::probe(patience);
-  const auto is_asked = [&](const NodeName& node) {
-    const auto place = std::ranges::find(services_->nodes, node, &ServiceNode::name);
-    return std::ranges::count(services_->wish.ask, services_->plans[place->service].name) > 0;
-  };
   std::erase_if(measured.broken, [&](const Connectivity::Broken& pair) {
-    return pair.why == std::strerror(ECONNREFUSED) && !is_asked(pair.to);
+    return pair.why == std::strerror(ECONNREFUSED) && !client_ports_.contains(pair.to);
   });
   for (Connectivity::Broken& one : order_.missing()) {
     // Why a node is not there says more than that it does not answer.
@@ -259,6 +334,14 @@ std::vector<std::string> SwitchedDocker::remarks() {
   std::vector<std::string> all = remarks_;
   const std::vector<std::string> of_clocks = SwitchedCluster::remarks();
   all.insert(all.end(), of_clocks.begin(), of_clocks.end());
+  for (const NodeName& node : members_) {
+    if (services_ == nullptr || listeners_.contains(node) || runner(node).status().how != "exit 0")
+      continue;
+    all.push_back(
+        fmt::format("{0} exited with status 0 during the run; if it is a set-up job, add "
+                    "`jobs: [{0}]` to x-faultrig so that the run waits for it",
+                    node));
+  }
   return all;
 }
 

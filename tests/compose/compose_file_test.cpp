@@ -10,10 +10,12 @@
 #include <filesystem>
 #include <map>
 #include <random>
+#include <set>
 #include <sstream>
 
 #include "harness/store.hpp"
 #include "live/compose/compose_name.hpp"
+#include "live/switch/switch.hpp"
 
 namespace faultrig::live {
 namespace {
@@ -98,6 +100,10 @@ std::string meaning_of(const Services& services) {
   for (const ServiceNode& node : services.nodes) nodes.push_back(node.name);
   facts.add(services.project, "nodes", fmt::format("{}", fmt::join(nodes, " ")));
   for (const ServicePlan& plan : services.plans) tell_service(plan, facts);
+  for (const ServiceNode& node : services.nodes) {
+    if (services.addresses.empty()) break;
+    facts.add(node.name, "address", to_string(services.addresses.at(node.name)));
+  }
   const ComposeWish& wish = services.wish;
   if (!wish.ask.empty()) facts.add("clients", "ask", fmt::format("{}", fmt::join(wish.ask, " ")));
   if (!wish.workloads.empty()) {
@@ -126,6 +132,7 @@ std::vector<fs::path> case_files() {
   std::vector<fs::path> files;
   for (const auto& entry : fs::directory_iterator(cases_folder)) {
     if (names_compose_file(entry.path().string())) files.push_back(entry.path());
+    if (entry.is_directory()) files.push_back(entry.path() / "compose.yaml");
   }
   std::ranges::sort(files);
   return files;
@@ -149,6 +156,63 @@ TEST(compose_file, means_what_it_says_of_itself) {
     EXPECT_EQ(refusal, "") << file << " is read";
     EXPECT_EQ(meaning, said_by(text, "#= ")) << file;
   }
+}
+
+// Compose orders the entries of lists and maps in its own way.
+std::multiset<std::string> facts_of(const Services& services) {
+  std::multiset<std::string> facts;
+  std::istringstream lines(meaning_of(services));
+  for (std::string line; std::getline(lines, line);) facts.insert(line);
+  return facts;
+}
+
+class WithCompose : public testing::Test {
+ protected:
+  void SetUp() override {
+    const std::optional<ComposeProgram> found = find_compose();
+    if (!found) GTEST_SKIP() << "NOT TESTED: install Docker Compose, or set FAULTRIG_COMPOSE to it";
+    compose_ = *found;
+    compose_.command.insert(compose_.command.begin(), {"env", "TAG=16", "EMPTY="});
+  }
+  Services read(const fs::path& file) const {
+    return read_with_compose(compose_, read_file(file), file.string(), variable);
+  }
+
+ private:
+  ComposeProgram compose_;
+};
+
+TEST_F(WithCompose, both_readers_find_the_same_meaning) {
+  int compared = 0;
+  for (const fs::path& file : case_files()) {
+    const std::string text = read_file(file);
+    if (!said_by(text, "#! ").empty()) continue;
+    const Services theirs = read(file);
+    EXPECT_TRUE(theirs.reader.starts_with("Docker Compose ")) << file << theirs.notes.back();
+    EXPECT_EQ(facts_of(theirs), facts_of(read_compose(text, file.string(), variable))) << file;
+    ++compared;
+  }
+  EXPECT_GE(compared, 12);
+}
+
+TEST_F(WithCompose, include_and_extends_are_resolved) {
+  EXPECT_EQ(meaning_of(read(cases_folder / "extended/compose.yaml")),
+            "extended nodes: web db\nweb image: db\nweb command: serve|$5\nweb user: web\n"
+            "db image: db\ndb command: serve|$5");
+}
+
+TEST_F(WithCompose, a_refusal_keeps_its_line_and_does_not_advise_installing_compose) {
+  const auto refusal = [&](const char* name) -> std::string {
+    try {
+      read(cases_folder / name);
+    } catch (const UsageError& error) {
+      return error.what();
+    }
+    return "";
+  };
+  EXPECT_NE(refusal("refused_privileged.yaml").find("refused_privileged.yaml:2:"),
+            std::string::npos);
+  EXPECT_NE(refusal("refused_include.yaml").find("Docker Compose rejects"), std::string::npos);
 }
 
 // Any text is read, or refused.
@@ -206,13 +270,14 @@ TEST(compose_file, variables_are_those_of_docker_compose) {
                                                       {"${NONE}", ""},
                                                       {"${EMPTY+y}|${EMPTY:+y}", "y|"},
                                                       {"${NONE:-{a}}", "{a}"},
-                                                      {"$TAG-$NONE.", "16-."}};
+                                                      {"$TAG-$NONE.", "16-."},
+                                                      {"$(a) $1 $", "$(a) $1 $"}};
   for (const auto& [text, value] : said) {
     std::set<std::string> unset;
     EXPECT_EQ(with_variables(text, variable, unset), value) << text;
   }
   std::set<std::string> unset;
-  for (const char* text : {"${", "$", "${}", "${A!b}", "${1}", "${NONE?why}", "${EMPTY:?why}"}) {
+  for (const char* text : {"${", "${}", "${A!b}", "${1}", "${NONE?why}", "${EMPTY:?why}"}) {
     EXPECT_THROW(with_variables(text, variable, unset), UsageError) << text;
   }
 }

@@ -108,7 +108,7 @@ TEST(docker_bridge, what_it_cannot_do_it_says) {
     Rig rig;
     set(rig, "network", "bridge");
     rig.make();
-    EXPECT_TRUE(says(rig.cluster->cannot(Capability::jam), "docker.network = \"switch\" can"));
+    EXPECT_TRUE(says(rig.cluster->cannot(Capability::jam), "use docker.network = \"switch\""));
     EXPECT_EQ(rig.cluster->cannot(Capability::cut), "");
     EXPECT_EQ(rig.cluster->cannot(Capability::client_links), "");
     EXPECT_THROW(rig.cluster->set_link("n1", "n2", blocked(LinkRule::Block::jam)),
@@ -265,8 +265,8 @@ TEST(docker_bridge, a_helper_that_hears_nothing_undoes_its_faults_and_ends) {
 
 TEST(docker_bridge, options_that_make_no_sense_are_refused) {
   for (const auto& [name, text, told] :
-       {std::tuple{"network", "brige", "\"bridge\": a network of the engine's"},
-        {"address", "myhost", "an IPv4 address of the engine's machine"},
+       {std::tuple{"network", "brige", "\"bridge\" for a Docker network"},
+        {"address", "myhost", "an IPv4 address of the engine's host"},
         {"adress", "10.0.0.1", "did you mean `address`"}}) {
     Rig rig;
     set(rig, name, text);
@@ -275,7 +275,7 @@ TEST(docker_bridge, options_that_make_no_sense_are_refused) {
   Rig rig;
   set(rig, "network", "switch");
   set(rig, "address", "10.0.0.1");
-  EXPECT_TRUE(says(rig.error_of_making(), "`docker.address` is for ports of a bridge"));
+  EXPECT_TRUE(says(rig.error_of_making(), "`docker.address` applies only to a bridge network"));
 }
 
 TEST(docker_bridge, arrivals_are_connections_from_there) {

@@ -103,10 +103,10 @@ TEST(docker_bridge_run, an_engine_elsewhere_needs_the_address_of_its_ports) {
   const Result nowhere = run({"--duration", "5s"});
   EXPECT_EQ(nowhere.exit_code, 3) << nowhere.output;
   EXPECT_TRUE(says(nowhere.output, "cannot reach node n"));
-  EXPECT_TRUE(says(nowhere.output, "is named by docker.address"));
+  EXPECT_TRUE(says(nowhere.output, "set docker.address to an address"));
   const Result wrong = run({"--duration", "5s", "--set", "docker.address=10.77.66.9"});
   EXPECT_EQ(wrong.exit_code, 3) << wrong.output;
-  EXPECT_TRUE(says(wrong.output, "docker.address is to be an address of the engine's own machine"));
+  EXPECT_TRUE(says(wrong.output, "docker.address must be an address of the engine's host"));
   EXPECT_EQ(engine.things(), Words{});
 
   const std::string hide = scratch.path();
@@ -138,7 +138,7 @@ TEST(docker_bridge_run, root_far_from_the_engine_gets_a_bridge) {
       engine.beside(as_root(run_of({"--set", "docker.network=switch", "--duration", "5s"}))),
       scratch.path());
   EXPECT_EQ(refused.exit_code, 3);
-  EXPECT_TRUE(says(refused.output, "run as root on the machine of the Docker engine"));
+  EXPECT_TRUE(says(refused.output, "run as root on the Docker engine's host"));
   EXPECT_EQ(engine.things(), Words{});
 }
 

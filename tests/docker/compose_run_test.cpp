@@ -64,7 +64,7 @@ TEST(docker_compose, services_are_nodes_and_valid_under_faults) {
   const Result result =
       run_compose(scratch, store(true, job) + asked, {"--faults", "partition,kill,pause"});
   EXPECT_EQ(result.exit_code, 0) << result.output;
-  EXPECT_TRUE(says(result.output, "ports of app are not published"));
+  EXPECT_TRUE(says(result.output, "the ports of app are not published"));
   const Value record = parse_json(read_file(scratch.path() / "runs/latest/run.json"));
   EXPECT_EQ(record.string_or("backend", "?"), "docker");
   const std::string history = read_file(scratch.path() / "runs/latest/history.jsonl");
@@ -107,7 +107,7 @@ TEST(docker_compose, what_never_gets_ready_is_said_with_its_reason) {
   EXPECT_EQ(unhealthy.exit_code, 3) << unhealthy.output;
   EXPECT_TRUE(says(why(), "the health check of sick does not pass"));
   // Which of its last lines, nobody can say: it wrote to two streams.
-  EXPECT_TRUE(says(why(), "it ended with exit 3 and said: "));
+  EXPECT_TRUE(says(why(), "it exited with status 3 and printed: "));
 
   const Result failed =
       run_compose(scratch, one + "  job: {build: image, command: /bin/tell x x /data x exit}\n" +
@@ -129,6 +129,7 @@ TEST(docker_compose, what_never_gets_ready_is_said_with_its_reason) {
 
 TEST(docker_compose, what_cannot_be_is_refused_before_anything_starts) {
   const ScratchFolder scratch;
+  ::setenv("DOCKER_HOST", ("unix://" + (scratch.path() / "none.sock").string()).c_str(), 1);
   const auto refused = [&](const std::string& text, std::vector<std::string> more,
                            const std::string& why) {
     const Result result = run_compose(scratch, text, std::move(more));
@@ -137,16 +138,15 @@ TEST(docker_compose, what_cannot_be_is_refused_before_anything_starts) {
     EXPECT_FALSE(fs::exists(scratch.path() / "runs"));
   };
   const std::string redis = "services: {db: {image: redis}}\n";
-  refused(redis, {"--backend", "local"}, "a compose file runs on containers");
+  refused(redis, {"--backend", "local"}, "a compose file needs containers");
   refused(redis, {"--nodes", "3"}, "has 1 node, not 3");
   refused(redis, {"--set", "target.ask=bd"}, "did you mean `db`?");
-  refused("services: {a: {image: redis}, b: {image: postgres}}\n", {},
-          "clients could ask by redis, or by postgres");
   refused("services: {a: {image: etcd}, b: {image: patroni}}\n", {"--set", "client.isolation=none"},
           "isolation");
-  refused("services: {a: {image: mine}, b: {image: yours}}\n", {},
-          "nobody says which services clients ask");
-  refused("services: {a: {image: mine, network_mode: host}}\n", {}, "which cannot be cut");
+  refused("services: {a: {image: mine}, b: {image: yours}}\n", {"--set", "client.protocol=http"},
+          "x-faultrig:\n  ask: [a, b]");
+  refused("services: {a: {image: mine, network_mode: host}}\n", {},
+          "which faultrig cannot partition");
 }
 
 }  // namespace

@@ -226,7 +226,7 @@ TEST(docker_cluster, an_ordinary_user_in_an_image_has_the_machines_time_since_bo
   rig.start_all();
   const std::vector<std::string> remarks = rig.cluster->remarks();
   ASSERT_EQ(remarks.size(), 1u);
-  EXPECT_TRUE(says(remarks[0], "machine's time since boot: their image starts its program as "));
+  EXPECT_TRUE(says(remarks[0], "host's uptime: their image starts its program as "));
 }
 
 TEST(docker_cluster, a_node_with_a_clock_ends_as_any_other) {
@@ -305,7 +305,8 @@ TEST(docker_cluster, images_that_cannot_be_had_are_refused) {
   Rig rig;
   rig.manifest.container.image = "no/such:image";
   rig.manifest.container.command = {"/node"};
-  EXPECT_TRUE(says(rig.error_of_making(), "has none of that name; get it with `docker pull "));
+  EXPECT_TRUE(
+      says(rig.error_of_making(), "has no image of that name; fetch it with `docker pull "));
 
   rig.manifest.container.image.clear();
   rig.manifest.container.dockerfile = "Dockerfile";

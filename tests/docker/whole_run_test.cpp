@@ -179,7 +179,7 @@ TEST(docker_run, an_engine_that_dies_ends_the_run_but_not_the_record) {
   engine.crash();
   const Result result = run.wait();
   EXPECT_EQ(result.exit_code, 3) << result.output;
-  EXPECT_TRUE(says(result.output, "the engine has ended: start it"));
+  EXPECT_TRUE(says(result.output, "the engine has stopped: start it"));
   EXPECT_NE(validity(scratch), "?") << "what was recorded is judged";
   EXPECT_TRUE(await([&] { return engine.processes_with("/faultrig/data").empty(); }))
       << "no node runs on";
@@ -219,19 +219,19 @@ TEST(docker_run, bad_input_ends_with_three_and_says_what_to_do) {
   const Result member = end_to_end::faultrig_as_ordinary_user(
       {"run", "raft_kv", "--backend", "docker", "--runs", "theirs"}, scratch.path());
   EXPECT_EQ(member.exit_code, 3) << "where they are, 127.0.0.1 is not the engine's";
-  EXPECT_TRUE(says(member.output, "is named by docker.address"));
+  EXPECT_TRUE(says(member.output, "set docker.address to an address"));
   const Result switched =
       end_to_end::faultrig_as_ordinary_user({"run", "raft_kv", "--backend", "docker", "--set",
                                              "docker.network=switch", "--runs", "theirs"},
                                             scratch.path());
   EXPECT_EQ(switched.exit_code, 3);
-  EXPECT_TRUE(says(switched.output, "takes root on the machine of the engine"));
+  EXPECT_TRUE(says(switched.output, "requires root on the engine's host"));
   EXPECT_TRUE(engine.containers().empty());
 
   ::setenv("DOCKER_HOST", "unix:///no/such.sock", 1);
   const Result none = end_to_end::run(command({}), scratch.path());
   EXPECT_EQ(none.exit_code, 3);
-  EXPECT_TRUE(says(none.output, "is Docker installed and started"));
+  EXPECT_TRUE(says(none.output, "Docker is installed and running"));
   ::setenv("DOCKER_HOST", "tcp://127.0.0.1:2375", 1);
   const Result remote = end_to_end::run(command({}), scratch.path());
   EXPECT_EQ(remote.exit_code, 3);
@@ -248,7 +248,7 @@ TEST(docker_run, a_full_disk_of_the_engine_is_named) {
   const ScratchFolder scratch;
   const Result result = end_to_end::run(command({}), scratch.path());
   EXPECT_EQ(result.exit_code, 3);
-  EXPECT_TRUE(says(result.output, "make the image of program"));
+  EXPECT_TRUE(says(result.output, "create the image of program"));
   EXPECT_TRUE(says(result.output, "docker system df"));
 }
 
@@ -260,7 +260,7 @@ TEST(docker_run, doctor_and_lists_know_the_backend) {
   EXPECT_TRUE(says(doctor.output, "ok       containers on the switch"));
   EXPECT_TRUE(engine.containers().empty());
   const Result faults = faultrig({"list", "faults", "--backend", "docker"}, scratch.path());
-  EXPECT_TRUE(says(faults.output, "the disk of a container can fail where"));
+  EXPECT_TRUE(says(faults.output, "disk faults need the container's data folder"));
   ::setenv("DOCKER_HOST", "unix:///no/such.sock", 1);
   const Result without = faultrig({"doctor"}, scratch.path());
   EXPECT_TRUE(says(without.output, "missing  Docker engine"));

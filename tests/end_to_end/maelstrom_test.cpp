@@ -168,7 +168,7 @@ TEST_F(Maelstrom, programs_that_go_wrong_later_are_told_why) {
   };
   expect_all_told(programs, {"--duration", "7s"}, [](const Result& result) {
     EXPECT_EQ(result.exit_code, 2) << result.output;
-    expect_said(result, "nothing was broken on purpose");
+    expect_said(result, "no faults were injected");
   });
 }
 

@@ -292,7 +292,7 @@ TEST_F(Run, a_control_process_killed_inside_the_sandbox_is_told) {
   kill(inside, SIGKILL);
   const Result result = running.wait();
   EXPECT_EQ(result.exit_code, 3) << result.output;
-  EXPECT_TRUE(says(result, "ended by signal 9")) << result.output;
+  EXPECT_TRUE(says(result, "killed by signal 9")) << result.output;
   EXPECT_TRUE(says(result, "check runs/latest")) << result.output;
 }
 

@@ -4,7 +4,7 @@ services:
       context: .
       dockerfile: docker/Dockerfile
       target: release
-      args: {VERSION: 1.10, TAG: null}
+      args: {VERSION: "1.10", TAG: null}
     command: ["./server", "--price", "$$5"]
     environment: {NUMBER: 5, YES: true, NOTHING: "", TAG: }
     env_file:
@@ -55,8 +55,8 @@ volumes: {data: }
 #= web Sysctls: {"kernel.msgmax":"65536"}
 #= web ReadonlyRootfs: true
 #= web ports: 80
-#= note 17: limits of web do not hold: it has all of this machine
-#= note 18: ports of web are not published: clients are on its network
-#= note 21: service web has another address than 10.5.0.4: others find it by its name
-#= note 29: `net.core.somaxconn` of service web is passed over
-#= note 31: service web cannot reach host.docker.internal: its network ends at the services of this file
+#= note 17: the resource limits of web are ignored
+#= note 18: the ports of web are not published; clients run inside the network
+#= note 29: `net.core.somaxconn` of service web is ignored
+#= note 31: service web cannot reach host.docker.internal, which is outside the run's network
+#= note 21: service web cannot have the address 10.5.0.4 (the service is not a single container)

@@ -8,7 +8,7 @@ services:
     volumes: [/cache, "data:/data:ro", "./nothing:/conf"]
     tmpfs: /tmp
     depends_on: [db]
-    ports: [80, "8080:8081", "127.0.0.1:53:53/udp", "9000-9002"]
+    ports: [80, "8080:8081", "127.0.0.1:53:53/udp", "9000-9000"]
     expose: ["7000"]
     scale: 2
     links: ["db:database"]
@@ -31,4 +31,4 @@ volumes: {data: {}}
 #= web ports: 80 8081 9000 7000
 #= db image: localhost:5000/team/redis@sha256:0123
 #= db aliases: database
-#= note 11: ports of web are not published: clients are on its network
+#= note 11: the ports of web are not published; clients run inside the network

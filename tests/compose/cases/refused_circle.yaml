@@ -2,4 +2,4 @@ services:
   a: {image: x, depends_on: [b]}
   b: {image: x, depends_on: [c]}
   c: {image: x, depends_on: [a]}
-#! services wait for each other: a -> b -> c -> a
+#! `depends_on` has a cycle: a -> b -> c -> a

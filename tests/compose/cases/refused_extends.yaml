@@ -1,3 +1,3 @@
 services:
   a: {image: b, extends: {service: c}}
-#! `extends` of service a cannot be done
+#! does not support `extends`; install Docker Compose

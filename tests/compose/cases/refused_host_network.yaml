@@ -1,3 +1,3 @@
 services:
   a: {image: b, network_mode: host}
-#! service a has network_mode host, which cannot be cut
+#! service a has network_mode host, which faultrig cannot partition

@@ -1,3 +1,3 @@
 include: [other.yaml]
 services: {a: {image: x}}
-#! `include` cannot be done
+#! does not support `include`

@@ -1,2 +1,2 @@
 services: {a: {image: x, healthcheck: {test: x, interval: 5 minutes}}}
-#! `interval` is 5 minutes, no length of time
+#! `interval` must be a duration, not 5 minutes

@@ -1,2 +1,2 @@
 services: {a: {image: x, scale: 0}}
-#! no service of this file is to run
+#! this file has no service to run

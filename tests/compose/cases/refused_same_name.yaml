@@ -1,4 +1,4 @@
 services:
   db: {image: x, scale: 2}
   db-1: {image: x}
-#! two containers would be called db-1
+#! two containers would be named db-1

@@ -1,4 +1,4 @@
 services:
   a: {image: b}
   a: {image: c}
-#! `a` is there twice
+#! duplicate key `a`

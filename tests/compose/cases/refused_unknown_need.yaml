@@ -1,4 +1,4 @@
 services:
   db: {image: x}
   a: {image: x, depends_on: [bd]}
-#! names `bd`, which is no service of this file; did you mean `db`?
+#! names `bd`, which is not a service of this file; did you mean `db`?

@@ -1,3 +1,3 @@
 services:
   a: {image: x, volumes: ["data:/data"]}
-#! there is no volume `data`
+#! volume `data` is not declared

@@ -1,3 +1,3 @@
 services:
   a: {image: b
-#! this is no YAML
+#! invalid YAML

@@ -27,9 +27,10 @@ TEST(docker_bridge_network, an_engine_that_makes_none_is_told_with_what_to_do) {
         {"404 Not Found", "could not find plugin bridge in v1 plugin registry"},
         {"403 Forbidden", "could not find an available, non-overlapping IPv4 address pool"}}) {
     const std::string error = error_of_making(status, message);
-    EXPECT_NE(error.find("cannot make a bridge network for the nodes: "), error.npos) << error;
+    EXPECT_NE(error.find("cannot create a bridge network for the nodes: "), error.npos) << error;
     EXPECT_NE(error.find(message), error.npos) << error;
-    EXPECT_NE(error.find("docker.network = \"switch\" needs no network"), error.npos) << error;
+    EXPECT_NE(error.find("docker.network = \"switch\" needs no Docker network"), error.npos)
+        << error;
   }
 }
 

@@ -7,7 +7,9 @@
 
 #include <cerrno>
 #include <cstdlib>
+#include <filesystem>
 
+#include "tests/end_to_end/program_support.hpp"
 #include "tests/live/docker/fake_engine_support.hpp"
 
 namespace faultrig::live {
@@ -101,29 +103,30 @@ TEST(engine_client, an_answer_without_content_is_nil) {
 
 TEST(engine_client, bad_answers_are_told_apart) {
   EXPECT_TRUE(says(error_of([](const std::string&) { return "SSH-2.0-OpenSSH\r\n\r\n"; }),
-                   "no HTTP that we understand"));
-  EXPECT_TRUE(says(error_of([](const std::string&) { return ""; }), "hung up before"));
+                   "not valid HTTP"));
+  EXPECT_TRUE(
+      says(error_of([](const std::string&) { return ""; }), "closed the connection before"));
   EXPECT_TRUE(says(error_of([](const std::string&) {
                      return "HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\n{\"a\"";
                    }),
-                   "hung up before"));
+                   "closed the connection before"));
   EXPECT_TRUE(says(error_of([](const std::string&) {
                      return "HTTP/1.1 200 OK\r\nX: " + std::string(1 << 20, 'x') + "\r\n\r\n";
                    }),
-                   "no HTTP that we understand (header limit exceeded)"));
+                   "not valid HTTP (header limit exceeded)"));
   EXPECT_TRUE(says(error_of([](const std::string&) {
                      return "HTTP/1.1 200 OK\r\nContent-Length: 99999999999\r\n\r\n";
                    }),
-                   "no HTTP that we understand (body limit exceeded)"));
+                   "not valid HTTP (body limit exceeded)"));
   EXPECT_TRUE(says(error_of([](const std::string&) { return http_answer("200 OK", "<html>"); }),
-                   "no JSON"));
+                   "not valid JSON"));
 }
 
 TEST(engine_client, waits_no_longer_than_the_deadline) {
   EngineRequest request = request_for("/x");
   request.deadline = 50ms;
   EXPECT_TRUE(says(error_of([](const std::string&) { return "silence"; }, request),
-                   "gave no answer within 50 ms"));
+                   "did not respond within 50 ms"));
 }
 
 TEST(engine_client, an_engine_too_old_is_refused) {
@@ -165,7 +168,7 @@ TEST(engine_client, an_engine_that_has_ended_says_so) {
     FAIL() << "nobody listens any more";
   } catch (const EnvironmentError& error) {
     EXPECT_EQ(error.error, ECONNREFUSED);
-    EXPECT_TRUE(says(error.what(), "the engine has ended"));
+    EXPECT_TRUE(says(error.what(), "the engine has stopped"));
   }
 }
 
@@ -191,6 +194,28 @@ TEST(engine_client, attaching_may_be_refused) {
     return http_answer("404 Not Found", R"({"message":"No such container: n1"})");
   }));
   EXPECT_THROW(EngineClient(engine.socket()).attach("n1", "follow node n1"), EnvironmentError);
+}
+
+TEST(engine_client, the_socket_follows_the_docker_context) {
+  const end_to_end::ScratchFolder config;
+  for (const std::string name : {"first", "second"}) {
+    std::filesystem::create_directories(config.path() / "contexts/meta" / name);
+    config.write("contexts/meta/" + name + "/meta.json",
+                 R"({"Name":")" + name + R"(","Endpoints":{"docker":{"Host":"unix:///none/)" +
+                     name + R"("}}})");
+  }
+  config.write("config.json", R"({"currentContext":"first"})");
+  ::setenv("DOCKER_CONFIG", config.path().c_str(), 1);
+  ::unsetenv("DOCKER_HOST");
+  ::unsetenv("DOCKER_CONTEXT");
+  EXPECT_EQ(engine_socket(), "/none/first");
+  ::setenv("DOCKER_CONTEXT", "second", 1);
+  EXPECT_EQ(engine_socket(), "/none/second");
+  ::setenv("DOCKER_CONTEXT", "third", 1);
+  EXPECT_THROW(engine_socket(), EnvironmentError);
+  ::setenv("DOCKER_HOST", "unix:///none/host", 1);
+  EXPECT_EQ(engine_socket(), "/none/host");
+  for (const char* name : {"DOCKER_CONFIG", "DOCKER_CONTEXT", "DOCKER_HOST"}) ::unsetenv(name);
 }
 
 TEST(engine_client, the_socket_is_that_of_the_environment) {

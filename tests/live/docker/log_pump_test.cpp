@@ -58,7 +58,7 @@ TEST(docker_log_pump, ends_with_what_is_no_output) {
   pump.add("n1", {std::move(engine.theirs), "\1\0\0\0\0\0\0\2ok"s}, open_log(path));
   engine.send("HTTP/1.1 500 and so on");
   EXPECT_TRUE(pump.await_end("n1", 1min));
-  EXPECT_EQ(read_file(path), "ok\n[the rest is no output of a container]\n");
+  EXPECT_EQ(read_file(path), "ok\n[the rest is not valid container output]\n");
 }
 
 }  // namespace

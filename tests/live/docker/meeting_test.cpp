@@ -58,7 +58,7 @@ TEST(docker_meeting, a_stranger_is_not_taken_for_the_client) {
   const std::uint16_t port = free_port();
   auto seen = std::async(std::launch::async, [&] { return meet_client(port, word, 10s); });
   EXPECT_EQ(meet_helper({"127.0.0.1", port}, word.substr(1) + "?", 100ms),
-            "somebody else listens there");
+            "another program listens there");
   EXPECT_EQ(meet_helper({"127.0.0.1", port}, word, 10s), "");
   EXPECT_EQ(seen.get(), "127.0.0.1");
 }
@@ -74,7 +74,7 @@ TEST(docker_meeting, a_stranger_who_listens_is_told_nothing) {
     char byte = 0;
     return ::recv(peer.get(), &byte, 1, 0);
   });
-  EXPECT_EQ(meet_helper({"127.0.0.1", port}, word, 200ms), "somebody else listens there");
+  EXPECT_EQ(meet_helper({"127.0.0.1", port}, word, 200ms), "another program listens there");
   EXPECT_LE(heard.get(), 0);
 }
 

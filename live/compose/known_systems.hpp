@@ -1,0 +1,38 @@
+// The databases whose protocols faultrig recognizes among the services of a compose file.
+//
+// A probe decides what a service speaks. The names of images and programs only say which services
+// are worth waiting for, and which of them merely forward connections.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace faultrig::live {
+
+struct KnownSystem {
+  std::string protocol;
+  std::uint16_t port;
+  std::vector<std::string_view> images;    // words in their names
+  std::vector<std::string_view> programs;  // that serve the protocol, or prepare to
+  const char* workload;                    // the default
+  const char* leader_log;  // for when the acknowledged writes do not show the leader
+};
+
+const std::vector<KnownSystem>& known_systems();
+// These return nullptr if there is none.
+const KnownSystem* system_of_protocol(std::string_view protocol);
+const KnownSystem* system_of_image(const std::string& image);
+
+// `processes` are command lines.
+bool runs_program(const std::vector<std::string>& processes, std::string_view program);
+// The protocols of the database servers among them.
+std::set<std::string> server_protocols(const std::vector<std::string>& processes);
+// A load balancer or a connection pool, without a database server beside it.
+bool is_proxy(const std::vector<std::string>& processes);
+// A command such as `sleep infinity`, which only keeps the container alive.
+bool is_idle(const std::vector<std::string>& processes);
+
+}  // namespace faultrig::live

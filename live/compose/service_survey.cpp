@@ -1,0 +1,221 @@
+#include "live/compose/service_survey.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <thread>
+
+#include "harness/run/readiness.hpp"
+#include "live/compose/known_systems.hpp"
+#include "live/docker/in_parallel.hpp"
+
+namespace faultrig::live {
+namespace {
+
+using SurveyClock = std::chrono::steady_clock;
+
+constexpr auto between_looks = std::chrono::milliseconds(100);
+constexpr auto between_port_probes = std::chrono::milliseconds(500);
+// For what the run can do without, such as a replica that is still copying its data.
+constexpr auto optional_timeout = std::chrono::seconds(20);
+constexpr std::uint16_t sentinel_port = 26'379;
+// Galera's state transfer takes the first connection for its donor. The others are the peer and
+// administration ports of Galera, MySQL, etcd and NATS.
+constexpr std::uint16_t internal_ports[] = {4444, 4567, 4568, 33'060, 33'061, 33'062, 2380, 6222};
+
+class WatchedNode {
+ public:
+  WatchedNode(const NodeName& name, const Services& services) {
+    const auto node = std::ranges::find(services.nodes, name, &ServiceNode::name);
+    findings_.name = name;
+    findings_.service = &services.plans[node->service];
+  }
+
+  const NodeFindings& findings() const { return findings_; }
+
+  void look(ServiceCluster& cluster) {
+    ServiceView view = cluster.view(findings_.name);
+    const ServiceView& before = findings_.view;
+    if (view.processes.empty() || view.ports != before.ports ||
+        view.local_ports != before.local_ports) {
+      changed_ = SurveyClock::now();
+    }
+    std::erase_if(findings_.endpoints,
+                  [&](const Endpoint& one) { return !view.ports.contains(one.port); });
+    findings_.view = std::move(view);
+    findings_.unchanged_for = SurveyClock::now() - changed_;
+  }
+
+  void probe(const SurveyParts& parts, const ClientWish& wish) {
+    if (findings_.view.ports.empty()) return;
+    if (!hints_) hints_ = hints_for(*parts.services.services(), wish);
+    std::vector<Endpoint> found;
+    for (const std::uint16_t port : ports_in_order(wish)) {
+      if (!is_usual(port, wish) && has_all_servers(found)) break;
+      const auto known = std::ranges::find(findings_.endpoints, port, &Endpoint::port);
+      const bool is_known = known != findings_.endpoints.end();
+      // The role of a Redis server changes while its cluster forms. MySQL must not be probed
+      // often, because it blocks a host after a hundred aborted handshakes.
+      if (is_known && known->protocol != "redis" && known->unready.empty()) {
+        found.push_back(*known);
+        continue;
+      }
+      hints_->likely_protocol = likely_protocol(port);
+      const NodeAddress address{parts.cluster.address_of(findings_.name).ip, port};
+      std::optional<Endpoint> endpoint =
+          probe_endpoint(exchange_with(parts.cluster, address), *hints_);
+      if (!endpoint && is_known) endpoint = *known;
+      if (!endpoint) continue;
+      endpoint->port = port;
+      found.push_back(std::move(*endpoint));
+    }
+    findings_.endpoints = std::move(found);
+  }
+
+ private:
+  ProbeHints hints_for(const Services& services, const ClientWish& wish) const {
+    const auto given = [&](const char* option, const std::string& fallback) {
+      const bool is_text =
+          wish.options.has(option) && wish.options.entries().at(option).value.is_string();
+      return is_text ? wish.options.text(option, "") : fallback;
+    };
+    ProbeHints hints{"", sql_login(*findings_.service, "postgres"),
+                     redis_logins(services, *findings_.service)};
+    hints.postgres.user = given("user", hints.postgres.user);
+    hints.postgres.database = given("database", hints.postgres.database);
+    for (const char* option : {"password", "sentinel_password"}) {
+      const ServiceLogin login{
+          given(option == std::string("password") ? "user" : "sentinel_user", ""),
+          given(option, ""), "", "x-faultrig"};
+      if (!login.password.empty()) hints.redis.insert(hints.redis.begin(), login);
+    }
+    return hints;
+  }
+
+  bool is_usual(std::uint16_t port, const ClientWish& wish) const {
+    return port == wish.port_of(findings_.name) || port == sentinel_port ||
+           std::ranges::count(known_systems(), port, &KnownSystem::port) > 0;
+  }
+
+  // A cluster bus has a higher port than its server, so it is not reached once that is found.
+  std::vector<std::uint16_t> ports_in_order(const ClientWish& wish) const {
+    std::vector<std::uint16_t> ports(findings_.view.ports.begin(), findings_.view.ports.end());
+    std::erase_if(ports, [&](std::uint16_t port) {
+      return std::ranges::count(internal_ports, port) > 0 && !is_usual(port, wish);
+    });
+    std::ranges::stable_partition(ports, [&](std::uint16_t port) { return is_usual(port, wish); });
+    return ports;
+  }
+
+  bool has_all_servers(const std::vector<Endpoint>& found) const {
+    const auto has = [&](const std::string& protocol) {
+      return std::ranges::count(found, protocol, &Endpoint::protocol) > 0;
+    };
+    return std::ranges::any_of(known_systems(), has, &KnownSystem::protocol) &&
+           std::ranges::all_of(server_protocols(findings_.view.processes), has);
+  }
+
+  std::string likely_protocol(std::uint16_t port) const {
+    const auto usual = std::ranges::find(known_systems(), port, &KnownSystem::port);
+    if (usual != known_systems().end()) return usual->protocol;
+    const std::set<std::string> running = server_protocols(findings_.view.processes);
+    return running.size() == 1 ? *running.begin() : "";
+  }
+
+  NodeFindings findings_;
+  SurveyClock::time_point changed_ = SurveyClock::now();
+  std::optional<ProbeHints> hints_;
+};
+
+class Survey {
+ public:
+  explicit Survey(const SurveyParts& parts) : parts_(parts) {
+    for (const NodeName& node : parts.cluster.nodes())
+      nodes_.emplace_back(node, *parts.services.services());
+  }
+
+  bool is_over() const { return SurveyClock::now() >= deadline_; }
+
+  // Returns false while a service has not started, a job runs or a health check has not passed.
+  bool look() {
+    const std::vector<Connectivity::Broken> missing = parts_.services.advance();
+    std::erase_if(nodes_, [&](const WatchedNode& node) {
+      return std::ranges::count(parts_.cluster.nodes(), node.findings().name) == 0;
+    });
+    refuse_ended_nodes(parts_.cluster, &parts_.folder);
+    for (WatchedNode& node : nodes_) node.look(parts_.services);
+    if (missing.empty() || !is_over()) return missing.empty();
+    // A service that waits for another one is not the cause.
+    const auto cause = std::ranges::find_if(
+        missing, [](const Connectivity::Broken& one) { return !one.why.starts_with("it waits"); });
+    const Connectivity::Broken& first = cause == missing.end() ? missing.front() : *cause;
+    give_up(first.to, first.why);
+  }
+
+  [[noreturn]] void give_up(const NodeName& node, const std::string& why) const {
+    refuse_silent_node({node, fmt::format("({}) was not ready", why)}, parts_.timeout,
+                       &parts_.folder);
+  }
+
+  void probe(const ClientWish& wish) {
+    in_parallel(nodes_.size(), [&](std::size_t i) { nodes_[i].probe(parts_, wish); });
+  }
+
+  std::vector<NodeFindings> findings() const {
+    std::vector<NodeFindings> all;
+    for (const WatchedNode& node : nodes_) all.push_back(node.findings());
+    return all;
+  }
+
+ private:
+  const SurveyParts& parts_;
+  SurveyClock::time_point deadline_ = SurveyClock::now() + parts_.timeout;
+  std::vector<WatchedNode> nodes_;
+};
+
+}  // namespace
+
+std::optional<ClientChoice> survey_services(const SurveyParts& parts, const ClientWish& wish) {
+  Survey survey(parts);
+  SurveyClock::time_point required_until = SurveyClock::now();
+  while (!parts.is_cancelled()) {
+    if (!survey.look()) {
+      required_until = SurveyClock::now();
+      std::this_thread::sleep_for(between_looks);
+      continue;
+    }
+    const bool is_over = survey.is_over();
+    survey.probe(wish);
+    const bool has_waited = SurveyClock::now() - required_until >= optional_timeout;
+    const Waiting waiting = is_over      ? Waiting::no_longer
+                            : has_waited ? Waiting::for_required
+                                         : Waiting::for_everything;
+    auto result = choose_clients(survey.findings(), wish, waiting);
+    if (auto* const choice = std::get_if<ClientChoice>(&result)) return std::move(*choice);
+    const AwaitedService& awaited = std::get<AwaitedService>(result);
+    if (is_over) survey.give_up(awaited.node, "it " + awaited.why);
+    if (awaited.is_required) required_until = SurveyClock::now();
+    std::this_thread::sleep_for(between_port_probes);
+  }
+  return std::nullopt;
+}
+
+bool await_services(const SurveyParts& parts) {
+  Survey survey(parts);
+  for (; !parts.is_cancelled(); std::this_thread::sleep_for(between_looks)) {
+    if (!survey.look()) continue;
+    const Connectivity measured = parts.cluster.probe(std::chrono::seconds(1));
+    const bool is_over = survey.is_over();
+    if (is_over && !measured.whole())
+      refuse_unready(parts.cluster, measured, parts.timeout, &parts.folder);
+    const auto may_be_job = [](const NodeFindings& node) {
+      return node.view.ports.empty() && node.unchanged_for < quiet_period &&
+             !is_idle(node.view.processes);
+    };
+    if (is_over || (measured.whole() && std::ranges::none_of(survey.findings(), may_be_job)))
+      return true;
+  }
+  return false;
+}
+
+}  // namespace faultrig::live

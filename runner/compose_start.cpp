@@ -1,0 +1,121 @@
+#include "runner/compose_start.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <map>
+
+#include "checkers/history/shown_text.hpp"
+#include "live/clients/catalog.hpp"
+#include "live/compose/known_systems.hpp"
+#include "live/compose/service_survey.hpp"
+#include "runner/compose_target.hpp"
+
+namespace faultrig {
+namespace {
+
+using ClientPorts = std::map<NodeName, std::uint16_t>;
+
+// For `client.hosts`. A name that several nodes share identifies none of them.
+Value::Map host_names(const live::Services& services, const Options& given) {
+  std::map<std::string, Value> hosts;
+  for (const live::ServiceNode& node : services.nodes) {
+    for (const std::string& name : services.other_names_of(node)) {
+      const auto [entry, is_new] = hosts.try_emplace(name, node.name);
+      if (!is_new) entry->second = Value();
+    }
+  }
+  std::erase_if(hosts, [](const auto& entry) { return entry.second.is_nil(); });
+  if (given.has("hosts")) {
+    for (const auto& [name, node] : given.entries().at("hosts").value.as_map()) hosts[name] = node;
+  }
+  return {hosts.begin(), hosts.end()};
+}
+
+void adopt_clients(const live::ClientChoice& choice, const live::Services& services,
+                   const ServiceStartParts& parts, StartedTarget& target) {
+  Options& client = target.manifest.client;
+  client.set("protocol", choice.protocol);
+  for (const auto& [name, value] : choice.options) client.set(name, value);
+  Value::Map ports;
+  Value::List names;
+  for (const auto& [node, port] : choice.ports) {
+    ports.emplace_back(node, std::int64_t{port});
+    names.emplace_back(node);
+  }
+  client.set("ports", Value(std::move(ports)));
+  RunPlan plan = parts.plan;
+  if (choice.protocol == "redis") {  // a redirect or a Sentinel may name any node
+    client.set("hosts", Value(host_names(services, client)));
+  } else {  // clients that look for the primary need not try the other services
+    plan.nodes = static_cast<int>(names.size());
+    plan.backend_options.at("docker").set("names", Value(std::move(names)));
+  }
+  target.clients = live::read_clients(target.manifest, plan)(parts.folder.file("clients.txt"));
+}
+
+void adopt_leader(const live::ClientChoice& choice, StartedTarget& target) {
+  TargetManifest& manifest = target.manifest;
+  target.leader_needs_refusals = choice.leader == live::LeaderEvidence::refusals;
+  if (choice.leader != live::LeaderEvidence::log || !manifest.leader_log.empty()) return;
+  manifest.leader_log = live::system_of_protocol(choice.protocol)->leader_log;
+  if (manifest.leader_log.empty()) manifest.leader_event.clear();
+}
+
+ClientPorts named_ports(const live::Services& services, const live::ClientWish& wish, int common) {
+  ClientPorts ports;
+  for (const live::ServiceNode& node : services.nodes) {
+    if (std::ranges::count(wish.ask, services.plans[node.service].name) == 0) continue;
+    const std::uint16_t own = wish.port_of(node.name);
+    ports[node.name] = own != 0 ? own : static_cast<std::uint16_t>(common);
+  }
+  return ports;
+}
+
+// Returns the choice in words, which is empty if the user has made it or the run was cancelled.
+std::string start_and_choose(const ServiceStartParts& parts, live::ServiceCluster& cluster,
+                             StartedTarget& target) {
+  const live::Services& services = *cluster.services();
+  const live::ClientWish wish = client_wish(services, parts.plan);
+  const live::SurveyParts survey{parts.cluster, cluster, parts.folder, parts.plan.ready,
+                                 [&] { return parts.cancellation.is_requested(); }};
+  live::ClientChoice choice;
+  if (wish.protocols.empty()) {
+    choice.ports = named_ports(services, wish, target.manifest.port);
+    cluster.set_client_ports(choice.ports);
+    if (!live::await_services(survey)) return "";
+    target.leader_needs_refusals = true;
+  } else {
+    std::optional<live::ClientChoice> found = live::survey_services(survey, wish);
+    if (!found) return "";
+    choice = std::move(*found);
+    cluster.set_client_ports(choice.ports);
+    adopt_clients(choice, services, parts, target);
+    adopt_leader(choice, target);
+  }
+  cluster.finish_start();
+  for (const NodeName& node : parts.cluster.nodes()) {
+    if (!choice.ports.contains(node)) target.unasked.insert(node);
+  }
+  return choice.description;
+}
+
+}  // namespace
+
+void start_services(const ServiceStartParts& parts, StartedTarget& target) {
+  auto* const cluster = dynamic_cast<live::ServiceCluster*>(&parts.cluster);
+  if (cluster == nullptr || cluster->services() == nullptr) return;
+  std::string choice;
+  try {
+    choice = start_and_choose(parts, *cluster, target);
+  } catch (const EnvironmentError&) {
+    cluster->fail_start(std::current_exception());
+  }
+  if (parts.is_quiet) return;
+  for (const std::string& note : cluster->start_notes())
+    fmt::print(stderr, "{}\n", visible_line(note));
+  if (!choice.empty()) fmt::print(stderr, "{}\n", visible_line(choice));
+}
+
+}  // namespace faultrig

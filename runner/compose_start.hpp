@@ -1,0 +1,36 @@
+// Starts the services of a compose file ahead of the run, and completes the provisional manifest
+// with the clients and the source of roles that fit what the services turn out to be.
+#pragma once
+
+#include <set>
+#include <string>
+
+#include "harness/plan/manifest.hpp"
+#include "harness/plan/plan.hpp"
+#include "harness/store.hpp"
+#include "live/live_cluster.hpp"
+#include "live/node_client.hpp"
+#include "runner/cancellation.hpp"
+
+namespace faultrig {
+
+struct StartedTarget {
+  TargetManifest manifest;
+  live::ClientMaker clients;
+  std::set<NodeName> unasked = {};     // nodes that no client starts from
+  bool leader_needs_refusals = false;  // see AcknowledgedLeader
+};
+
+struct ServiceStartParts {
+  live::LiveCluster& cluster;
+  const RunPlan& plan;
+  const RunFolder& folder;
+  const Cancellation& cancellation;
+  bool is_quiet;
+};
+
+// Does nothing unless the cluster is that of a compose file. If the services do not get ready, the
+// cluster keeps the error for the run to record. Throws UsageError if the user has to decide.
+void start_services(const ServiceStartParts& parts, StartedTarget& target);
+
+}  // namespace faultrig

@@ -1,0 +1,3 @@
+services:
+  a: {image: x, ports: !reset []}
+#! does not support `!reset`; install Docker Compose
