@@ -11,27 +11,12 @@
 #include "live/compose/known_systems.hpp"
 #include "live/compose/service_survey.hpp"
 #include "runner/compose_target.hpp"
+#include "runner/service_hosts.hpp"
 
 namespace faultrig {
 namespace {
 
 using ClientPorts = std::map<NodeName, std::uint16_t>;
-
-// For `client.hosts`. A name that several nodes share identifies none of them.
-Value::Map host_names(const live::Services& services, const Options& given) {
-  std::map<std::string, Value> hosts;
-  for (const live::ServiceNode& node : services.nodes) {
-    for (const std::string& name : services.other_names_of(node)) {
-      const auto [entry, is_new] = hosts.try_emplace(name, node.name);
-      if (!is_new) entry->second = Value();
-    }
-  }
-  std::erase_if(hosts, [](const auto& entry) { return entry.second.is_nil(); });
-  if (given.has("hosts")) {
-    for (const auto& [name, node] : given.entries().at("hosts").value.as_map()) hosts[name] = node;
-  }
-  return {hosts.begin(), hosts.end()};
-}
 
 void adopt_clients(const live::ClientChoice& choice, const live::Services& services,
                    const ServiceStartParts& parts, StartedTarget& target) {
@@ -47,7 +32,8 @@ void adopt_clients(const live::ClientChoice& choice, const live::Services& servi
   client.set("ports", Value(std::move(ports)));
   RunPlan plan = parts.plan;
   if (choice.protocol == "redis") {  // a redirect or a Sentinel may name any node
-    client.set("hosts", Value(host_names(services, client)));
+    const Value given = client.has("hosts") ? client.entries().at("hosts").value : Value();
+    client.set("hosts", service_hosts(services, given));
   } else {  // clients that look for the primary need not try the other services
     plan.nodes = static_cast<int>(names.size());
     plan.backend_options.at("docker").set("names", Value(std::move(names)));

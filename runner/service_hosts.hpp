@@ -13,13 +13,8 @@ namespace faultrig {
 inline Value service_hosts(const live::Services& services, const Value& given = {}) {
   if (!given.is_nil() && !given.is_map()) return given;  // the clients refuse it
   std::map<std::string, Value> hosts;
-  std::map<std::size_t, int> numbers;
   for (const live::ServiceNode& node : services.nodes) {
-    const live::ServicePlan& service = services.plans[node.service];
-    std::vector<std::string> names = service.aliases;
-    const std::string numbered = service.name + "-" + std::to_string(++numbers[node.service]);
-    names.insert(names.end(), {service.name, numbered, services.project + "-" + numbered});
-    for (const std::string& name : names) {
+    for (const std::string& name : services.other_names_of(node)) {
       const auto [entry, is_new] = hosts.try_emplace(name, node.name);
       if (!is_new && entry->second != Value(node.name)) entry->second = Value();
     }

@@ -179,6 +179,17 @@ Words sentinel_auth_command(const Options& options) {
                       options.text(has_own ? "sentinel_password" : "password", ""));
 }
 
+// `sentinel_port` is one port, or a table with a port for each node.
+std::uint16_t sentinel_port_of(Options options, const std::string& node) {
+  constexpr std::int64_t usual = 26'379;
+  const auto given = options.entries().find("sentinel_port");
+  if (given != options.entries().end() && given->second.value.is_map()) {
+    const Value* const own = given->second.value.find(node);
+    options.set("sentinel_port", own == nullptr ? Value(usual) : *own);
+  }
+  return static_cast<std::uint16_t>(options.integer("sentinel_port", usual, 1, 65'535));
+}
+
 class RedisConversation final : public Conversation {
  public:
   RedisConversation(const ClientPlace& place, ClientSettings settings)
@@ -269,8 +280,7 @@ class RedisConversation final : public Conversation {
   // Logs in only on demand: many Sentinels have no password, and would reject that of the servers.
   asio::awaitable<Value> ask_sentinel(std::string node) {
     NodeAddress address = client_address(place_, settings_, node);
-    address.port =
-        static_cast<std::uint16_t>(settings_.options.integer("sentinel_port", 26'379, 1, 65'535));
+    address.port = sentinel_port_of(settings_.options, node);
     co_await watcher_.connect(address);
     const Words question = {"SENTINEL", "get-master-addr-by-name", sentinel_};
     try {
@@ -398,7 +408,7 @@ ClientMaker redis_client(const ClientSettings& settings) {
                                  "`client.cluster` and `client.sentinel` exclude each other");
   }
   const Outcomes readable(redis_outcomes(), settings.options);
-  settings.options.integer("sentinel_port", 1, 1, 65'535);
+  for (const std::string& node : settings.nodes) sentinel_port_of(settings.options, node);
   return talking_client([settings](const ClientPlace& place) {
     return std::make_shared<RedisConversation>(place, settings);
   });

@@ -401,7 +401,7 @@ Services read_with_compose(const ComposeProgram& program, std::string_view text,
   const YamlTree* const name = root.find("name");
   if (name != nullptr && name->text != normalized_project(project)) project = name->text;
   Services services = services_of(root, project, unset, reading);
-  services.reader = "Docker Compose " + program.version;
+  services.reader = fmt::format("Docker Compose (version {})", program.version);
   services.compose = compose_command(program, files);
   return services;
 }

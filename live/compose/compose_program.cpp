@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <cctype>
 #include <cstdlib>
 #include <sstream>
 
@@ -23,10 +22,8 @@ std::optional<ComposeProgram> try_compose(const std::vector<std::string>& comman
   }
   std::string version = result.output.substr(0, result.output.find('\n'));
   if (version.starts_with('v')) version.erase(0, 1);
-  const bool is_number =
-      !version.empty() && std::isdigit(static_cast<unsigned char>(version[0])) != 0;
   // Compose 1 knows neither `name` nor `include`.
-  if (result.exit_code != 0 || !is_number || version.starts_with("1.")) return std::nullopt;
+  if (result.exit_code != 0 || version.empty() || version.starts_with("1.")) return std::nullopt;
   return ComposeProgram{command, version};
 }
 

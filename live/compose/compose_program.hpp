@@ -13,7 +13,7 @@ namespace faultrig::live {
 
 struct ComposeProgram {
   std::vector<std::string> command;  // {"docker", "compose"}
-  std::string version;               // "5.5.1"
+  std::string version;               // "5.5.1", or "dev" in some builds
 };
 
 // Compose 2 or newer, as a plugin of `docker` or as `docker-compose`. FAULTRIG_COMPOSE may name the
