@@ -68,7 +68,8 @@ class ComposeValkey : public testing::Test {
 
 TEST_F(ComposeValkey,
        an_unchanged_cluster_with_a_password_and_host_names_loses_writes_in_a_failover) {
-  const std::filesystem::path files = FAULTRIG_SOURCE_DIR "/tests/docker/compose_files";
+  const std::filesystem::path files =
+      std::filesystem::path(FAULTRIG_SOURCE_DIR) / "tests/docker/compose_files";
   const Result result = run_file(
       read_file(files / "valkey_cluster.yaml"),
       {"--faults", "partition-leader", "--duration", "30s", "--set", "nemesis.duration_ms=12000"});
