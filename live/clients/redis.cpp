@@ -186,6 +186,17 @@ bool is_failed_login(std::string_view error) {
          error.starts_with("ERR invalid password");
 }
 
+// `sentinel_port` is one port, or a table with a port for each node.
+std::uint16_t sentinel_port_of(Options options, const std::string& node) {
+  constexpr std::int64_t usual = 26'379;
+  const auto given = options.entries().find("sentinel_port");
+  if (given != options.entries().end() && given->second.value.is_map()) {
+    const Value* const own = given->second.value.find(node);
+    options.set("sentinel_port", own == nullptr ? Value(usual) : *own);
+  }
+  return static_cast<std::uint16_t>(options.integer("sentinel_port", usual, 1, 65'535));
+}
+
 class RedisConversation final : public Conversation {
  public:
   RedisConversation(const ClientPlace& place, ClientSettings settings, Words sentinel_login)
@@ -284,8 +295,7 @@ class RedisConversation final : public Conversation {
   // Logs in only on demand: many Sentinels have no password, and would reject that of the servers.
   asio::awaitable<Value> ask_sentinel(std::string node) {
     NodeAddress address = client_address(place_, settings_, node);
-    address.port =
-        static_cast<std::uint16_t>(settings_.options.integer("sentinel_port", 26'379, 1, 65'535));
+    address.port = sentinel_port_of(settings_.options, node);
     co_await watcher_.connect(address);
     const Words question = {"SENTINEL", "get-master-addr-by-name", sentinel_};
     try {
@@ -418,7 +428,7 @@ ClientMaker redis_client(const ClientSettings& given) {
                                  "`client.cluster` and `client.sentinel` exclude each other");
   }
   const Outcomes readable(redis_outcomes(), settings.options);
-  settings.options.integer("sentinel_port", 1, 1, 65'535);
+  for (const std::string& node : settings.nodes) sentinel_port_of(settings.options, node);
   return talking_client(
       [settings, sentinel_login](const ClientPlace& place) {
         return std::make_shared<RedisConversation>(place, settings, sentinel_login);
