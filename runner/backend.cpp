@@ -17,7 +17,8 @@ std::string backend_cannot(const std::string& backend, Capability capability) {
 
 std::string summary_of_backend(const std::string& backend) {
   const live::Backend* live = live::find_backend(backend);
-  return live == nullptr ? "this process, in virtual time: one seed, one history" : live->summary;
+  return live == nullptr ? "a simulation in virtual time; the same seed reproduces the run"
+                         : live->summary;
 }
 
 void refuse_unknown_backend(const std::string& backend, const SourcePlace& place) {

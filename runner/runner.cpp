@@ -21,9 +21,9 @@ Trial Runner::keep(const Trial& trial) {
 Trial Runner::restore(const StoredRun& stored, bool must_repeat, const Cancellation& cancellation) {
   Trial trial = run({.seed = *stored.plan.seed}, cancellation);
   if (must_repeat && !trial.was_cancelled && trial.result.digest != stored.digest) {
-    throw UsageError(fmt::format("`{}` does not repeat, so it has no other futures",
+    throw UsageError(fmt::format("`{}` is not reproducible, so it cannot be branched",
                                  visible_line(stored.folder.string())),
-                     "`faultrig replay` says what is different");
+                     "`faultrig replay` shows what differs");
   }
   return trial;
 }

@@ -47,26 +47,25 @@ void AgentCaller::await_boot() {
     BootReport report;
     try {
       in_stream([&](AgentStream& stream) { report = stream.ask_for_boot(follow_); });
-      seen = report.boot.empty() ? "it does not say which boot this is"
-                                 : "it is still on the boot before";
+      seen = report.boot.empty() ? "it does not report its boot id" : "it has not rebooted yet";
     } catch (const EnvironmentError& error) {
       seen = error.what();
     }
     if (!report.boot.empty() && report.boot != boot_) {
       if (report.has_folder) return adopt_files(report.sizes);
       throw EnvironmentError(
-          "cannot go on",
-          fmt::format("on {}: the reset took its folder {} away", where_, reset_.folder), 0,
-          "choose another `folder` there, on a disk and not emptied at boot");
+          "cannot continue",
+          fmt::format("on {}: the reset removed its folder {}", where_, reset_.folder), 0,
+          "choose a `folder` that is on a disk and is not emptied at boot");
     }
     std::unique_lock lock(mutex_);
     if (changed_.wait_for(lock, between_boot_looks, [&] { return is_ending_; })) break;
   }
   throw EnvironmentError(
-      "cannot get back to",
+      "cannot reconnect to",
       fmt::format("{} within {} s of its reset: {}", where_, reset_.boot_patience.count(), seen), 0,
-      fmt::format("does it boot by itself, and sshd with it? If it only takes longer: "
-                  "`boot_patience_s` in the hosts file; then remove {} there",
+      fmt::format("does it boot and start sshd by itself? If it only needs longer, raise "
+                  "`boot_timeout_s` in the hosts file. Remove {} on the host afterward",
                   reset_.folder));
 }
 

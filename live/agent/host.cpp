@@ -119,7 +119,7 @@ HelloAnswer AgentHost::hello() {
   ::uname(&about);
   run_probe_program(*server_);
   if (!place_.units.empty()) units_.emplace(place_);
-  no_node_clock_ = units_ ? "a program that runs already reads the clock of its host"
+  no_node_clock_ = units_ ? "a program that is already running reads its host's clock"
                           : node_clock_obstacle(*server_);
   const char* connection = std::getenv("SSH_CONNECTION");
   const std::string client = connection == nullptr ? "" : connection;
@@ -143,7 +143,7 @@ SetUpAnswer AgentHost::set_up(const SetUpRequest& request) {
   no_power_off_ =
       reset_obstacle(kernel_facts(), request.other_boots, place_.disposable, place_.folder);
   if (units_) {
-    no_power_off_ = "a host whose cluster runs already is never reset";
+    no_power_off_ = "a host whose cluster was already running is never reset";
     units_->take_over();
   }
   answer.no_power = no_power_off_;
@@ -162,8 +162,9 @@ std::string AgentHost::set_up_clock(const std::vector<std::string>& other_boots,
   sets_kernel_clock_ = place_.disposable && shared_kernel(kernel_facts(), other_boots).empty() &&
                        kernel_clock_obstacle().empty();
   if (sets_kernel_clock_ || no_node_clock_.empty()) return "";
-  return no_node_clock_ + "; the clock of a machine that is the node's alone can be set by root " +
-         "where it is declared disposable (`disposable = true` in the hosts file)";
+  return no_node_clock_ +
+         "; root can set the clock of a host with its own kernel if the hosts file says "
+         "`disposable = true`";
 }
 
 void AgentHost::start(const StartRequest& request) {
@@ -226,10 +227,9 @@ std::vector<std::string> AgentHost::remarks() const {
   std::vector<std::string> all = units_->remarks(node_);
   const NodeStatus watcher = server_->status(node_);
   if (watcher.state == NodeState::exited) {
-    all.push_back(
-        fmt::format("the log and the role of node {} are not known to the end: "
-                    "journalctl ended ({})",
-                    node_, watcher.how));
+    all.push_back(fmt::format(
+        "the log and the role of node {} are incomplete, because journalctl exited ({})", node_,
+        watcher.how));
   }
   return all;
 }
@@ -259,7 +259,7 @@ void AgentHost::set_clock(const ClockSetting& setting) {
     if (can_drift) rest.drift_ppm = 0;
     if (rest == ClockSetting{} && !node_clocks_.has(node_)) return;
     if (!no_node_clock_.empty())
-      throw EnvironmentError("cannot set", "a clock to and fro, or still", 0, no_node_clock_);
+      throw EnvironmentError("cannot set", "a strobing or frozen clock", 0, no_node_clock_);
   }
   node_clocks_.set(node_, rest);
 }

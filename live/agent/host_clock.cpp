@@ -45,7 +45,7 @@ void HostClock::remember() {
   if (state_.is_changed) return;
   timex now{};
   if (const int error = calls_.adjust(now); error != 0)
-    throw EnvironmentError("cannot read", "how the clock is steered", error);
+    throw EnvironmentError("cannot read", "the clock's frequency adjustment", error);
   state_.tick = now.tick;
   state_.frequency = now.freq;
   state_.wall_at_raw_zero =
@@ -56,8 +56,8 @@ void HostClock::remember() {
 void HostClock::set(const ClockSetting& setting) {
   if (std::abs(setting.drift_ppm) > farthest_ppm) {
     throw EnvironmentError("cannot make the clock run",
-                           fmt::format("{} ppm wrong", setting.drift_ppm), EINVAL,
-                           fmt::format("the kernel takes up to {}", farthest_ppm));
+                           fmt::format("{} ppm off", setting.drift_ppm), EINVAL,
+                           fmt::format("the kernel allows up to {}", farthest_ppm));
   }
   remember();
   timex request{};
@@ -69,7 +69,7 @@ void HostClock::set(const ClockSetting& setting) {
   if (error == 0) error = calls_.set_wall_clock(true_time() + setting.offset);
   if (error != 0) {
     throw EnvironmentError("cannot set", "the wall clock", error,
-                           error == EPERM ? "it takes root" : "");
+                           error == EPERM ? "this requires root" : "");
   }
 }
 

@@ -134,7 +134,7 @@ HostUnits::HostUnits(AgentPlace place) : place_(std::move(place)) {
     if (unit["ActiveState"] != "active") {
       throw EnvironmentError("cannot take over",
                              fmt::format("{}, which is {},", name, unit["ActiveState"]), 0,
-                             "a run begins with a cluster that works: start it first");
+                             "a run needs a healthy cluster, so start the unit first");
     }
     refuse_dependants(name, unit, place_.units);
     units_.push_back({name});
@@ -143,7 +143,7 @@ HostUnits::HostUnits(AgentPlace place) : place_(std::move(place)) {
   if (processes().alive > 0) return;
   throw EnvironmentError("cannot find",
                          fmt::format("a process of {}", fmt::join(place_.units, ", ")), 0,
-                         "name the unit that has the server, such as postgresql@15-main");
+                         "name the unit that runs the server, such as postgresql@15-main");
 }
 
 void HostUnits::take_over() {
@@ -157,7 +157,8 @@ void HostUnits::take_over() {
   if (!end.has_worked) {
     throw EnvironmentError(
         "cannot start", "the guard that heals the units", 0,
-        end.said + "; where systemd may not run programs of `folder`, install an `agent`");
+        end.said +
+            "; if systemd may not run programs in `folder`, install the agent and set `agent`");
   }
   write_file(place_.folder / units_mark, "");
 }

@@ -27,7 +27,7 @@ bool is_namespace(const char* kind, const char* name) {
 }
 
 bool is_in_memory(const std::filesystem::path& folder) {
-  struct statfs about {};
+  struct statfs about{};
   return ::statfs(folder.c_str(), &about) == 0 &&
          (about.f_type == TMPFS_MAGIC || about.f_type == RAMFS_MAGIC);
 }
@@ -51,19 +51,18 @@ KernelFacts kernel_facts() {
 }
 
 std::string shared_kernel(const KernelFacts& facts, const std::vector<std::string>& others) {
-  if (facts.boot.empty()) return "it cannot be told which kernel it runs on (no boot id)";
+  if (facts.boot.empty()) return "its kernel cannot be identified (it has no boot id)";
   if (std::find(others.begin(), others.end(), facts.boot) != others.end())
     return "it shares its kernel with this machine or with another host of the run";
-  if (!facts.is_first_namespace)
-    return "it is a container, which shares its kernel with the machine below";
+  if (!facts.is_first_namespace) return "it is a container, which shares its kernel with its host";
   return "";
 }
 
 std::string reset_obstacle(const KernelFacts& facts, const std::vector<std::string>& others,
                            bool is_disposable, const std::filesystem::path& folder) {
   if (!is_disposable)
-    return "it is not declared disposable, so it is not reset (`disposable = true` in the hosts "
-           "file, for a machine that may be spoilt)";
+    return "it is not declared disposable, so it is not reset (set `disposable = true` in the "
+           "hosts file if the host may be damaged)";
   if (std::string why = shared_kernel(facts, others); !why.empty())
     return why + ", so it is not reset";
   if (!facts.is_root) return "only root may reset it (`user = \"root\"` in the hosts file)";

@@ -116,7 +116,7 @@ int device_towards(Ipv4 peer) {
   if (!socket.is_open() ||
       ::connect(socket.get(), reinterpret_cast<sockaddr*>(&address), sizeof address) != 0 ||
       ::getsockname(socket.get(), reinterpret_cast<sockaddr*>(&address), &size) != 0)
-    throw EnvironmentError("cannot find", "the way to a peer", errno);
+    throw EnvironmentError("cannot find", "the route to a peer", errno);
   ifaddrs* found = nullptr;
   if (::getifaddrs(&found) != 0) throw EnvironmentError("cannot list", "network devices", errno);
   const std::unique_ptr<ifaddrs, void (*)(ifaddrs*)> owner(found, ::freeifaddrs);
@@ -149,13 +149,13 @@ std::string kernel_obstacle(const std::string& table) {
   const std::uint32_t handle = handle_of(table);
   int error = add_prio(loopback, handle);
   if (error != 0)
-    return fmt::format("the queueing discipline prio cannot be had: {}", std::strerror(error));
+    return fmt::format("the queueing discipline prio is not available: {}", std::strerror(error));
   Netem netem;
   netem.limit = 1;
   netem.corrupts = true;
   error = set_netem(loopback, handle | (first_band + 1), netem);
   if (error != 0)
-    return fmt::format("the queueing discipline netem cannot be had: {}", std::strerror(error));
+    return fmt::format("the queueing discipline netem is not available: {}", std::strerror(error));
   FilterPlan plan;
   plan.table = table;
   plan.peers = {{"probe", 0x7f7f7f7f}};
@@ -247,7 +247,7 @@ std::string PacketShaper::obstacle(const std::string& table, const std::vector<N
                                    ShaperTrial trial) {
   constexpr std::size_t most = (TCQ_PRIO_BANDS - first_band) / lanes;
   if (peers.size() > most)
-    return fmt::format("a host can shape packets to {} others at most, here are {}", most,
+    return fmt::format("a host can shape packets to at most {} others, but there are {}", most,
                        peers.size());
   try {
     const PacketShaper shaper(table, peers);
@@ -255,7 +255,7 @@ std::string PacketShaper::obstacle(const std::string& table, const std::vector<N
       if (way.device == loopback) return fmt::format("node {} is on the same host", name);
       if (has_chosen_discipline(way.device)) {
         return fmt::format(
-            "device {} has a queueing discipline that somebody chose, which packet "
+            "device {} has a custom queueing discipline, which packet "
             "faults would replace (tc qdisc show; tc qdisc del dev {} root)",
             name_of(way.device), name_of(way.device));
       }

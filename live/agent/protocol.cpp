@@ -61,10 +61,11 @@ void expect_version(std::string_view text) {
   const auto version = whole<int>(text);
   if (!version) throw EnvironmentError("cannot understand", "the greeting of the agent", EPROTO);
   if (*version == agent_version) return;
-  throw EnvironmentError("cannot work with",
-                         fmt::format("an agent of version {}, ours is {}", *version, agent_version),
-                         EPROTONOSUPPORT,
-                         "install the same faultrig there, or let it be uploaded (no `agent`)");
+  throw EnvironmentError(
+      "cannot work with",
+      fmt::format("an agent of version {}; version {} is required", *version, agent_version),
+      EPROTONOSUPPORT,
+      "install the same version of faultrig there, or remove `agent` so that it is uploaded");
 }
 
 }  // namespace

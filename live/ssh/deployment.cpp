@@ -32,8 +32,8 @@ std::string listen_ipv4(const std::string& name, const std::string& node) {
     throw EnvironmentError("cannot resolve",
                            fmt::format("host {} (node {}): {}", name, node, ::gai_strerror(result)),
                            0,
-                           "correct it in the hosts file, or write its IPv4 address; an alias of "
-                           "~/.ssh/config takes ssh_config = true");
+                           "correct it in the hosts file, or write its IPv4 address; an alias from "
+                           "~/.ssh/config needs ssh_config = true");
   }
   sockaddr_in address{};
   std::memcpy(&address, found->ai_addr, sizeof address);
@@ -84,7 +84,8 @@ void refuse_twins(const std::vector<Deployment>& all, const std::string& file) {
       if (&one == &other || one.address.ip != other.address.ip) continue;
       throw UsageError(fmt::format("nodes {} and {} both have the address {}", one.node, other.node,
                                    one.address.ip),
-                       "one node a host: links are told apart by address", file);
+                       "each node needs its own host, because links are identified by address",
+                       file);
     }
   }
 }
@@ -132,10 +133,10 @@ std::vector<Deployment> plan_deployment(const RunPlan& plan, const TargetManifes
 
 std::string remedy_for_exit(int status) {
   if (status == 126) {
-    return "is the folder mounted noexec (choose another `folder`), or is the machine of another "
-           "kind than ours (install an agent built for it and name it with `agent`)?";
+    return "if the folder is mounted noexec, choose another `folder`; if the host has another CPU "
+           "architecture, install an agent built for it and set `agent`";
   }
-  return status == 127 ? "name the agent that is installed there with `agent`, or none" : "";
+  return status == 127 ? "set `agent` to the path of the installed agent, or remove that key" : "";
 }
 
 }  // namespace faultrig::live

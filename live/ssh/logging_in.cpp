@@ -73,8 +73,8 @@ EnvironmentError changed_host_key(const SshHost& host, const std::string& where,
           fmt::format("{}: its key {} is not the one in {}", where, fingerprint,
                       known_hosts_file(host)),
           0,
-          fmt::format("another machine answers there, or somebody in between; if it was installed "
-                      "anew: ssh-keygen -f {} -R '{}'",
+          fmt::format("another host may be responding, or the connection may be intercepted; if "
+                      "the host was reinstalled, run ssh-keygen -f {} -R '{}'",
                       known_hosts_file(host), name)};
 }
 
@@ -89,9 +89,8 @@ EnvironmentError unknown_host_key(const SshHost& host, const std::string& where,
 
 EnvironmentError unreadable_key(const std::string& file, const std::string& where,
                                 bool is_missing) {
-  return {
-      "cannot read the key", fmt::format("{} for {}", file, where), is_missing ? ENOENT : 0,
-      "name a private key; one with a passphrase goes through ssh-agent (ssh-add, and no `key`)"};
+  return {"cannot read the key", fmt::format("{} for {}", file, where), is_missing ? ENOENT : 0,
+          "give a private key; if it has a passphrase, load it with ssh-add and remove `key`"};
 }
 
 EnvironmentError unreadable_certificate(const std::string& file, const std::string& where,
@@ -105,7 +104,7 @@ EnvironmentError refused_user(const SshHost& host, const std::string& where) {
   const std::string with = host.key.empty() ? "no key of ssh-agent or ~/.ssh was accepted"
                                             : fmt::format("the key {} was refused", host.key);
   return {"cannot log in to", fmt::format("{}{}: {}", where, who, with), 0,
-          "add its public half to ~/.ssh/authorized_keys there, or name another with `key`"};
+          "add its public key to ~/.ssh/authorized_keys there, or name another with `key`"};
 }
 
 }  // namespace faultrig::live

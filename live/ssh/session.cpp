@@ -78,7 +78,7 @@ class SshSession::Implementation {
     if (ssh_connect(session_.get()) != SSH_OK) {
       fail("cannot connect to", "",
            fmt::format("is it up, and does sshd listen on port {}?{}", host_.port,
-                       host_.jump.empty() ? "" : " Does the jump host let us through?"));
+                       host_.jump.empty() ? "" : " Does the jump host allow the connection?"));
     }
     set_socket_options();
     check_host_key();
@@ -198,7 +198,7 @@ class SshSession::Implementation {
     const std::string place = object.empty() ? where_ : object + " " + where_;
     if (is_late_) {
       throw EnvironmentError(
-          action, fmt::format("{}: no answer within {} ms", place, patience_.count()), 0, hint);
+          action, fmt::format("{}: no response within {} ms", place, patience_.count()), 0, hint);
     }
     const std::string said = trimmed(ssh_get_error(session_.get()));
     if (error != 0) throw EnvironmentError(action, place, error, hint);
@@ -273,8 +273,7 @@ class SshSession::Implementation {
     if (!host_.accept_new_host) throw unknown_host_key(host_, where_, fingerprint());
     const std::lock_guard lock(known_hosts_mutex());
     if (ssh_session_update_known_hosts(session_.get()) != SSH_OK) {
-      fail("cannot write down the key of", "",
-           fmt::format("is {} writable?", known_hosts_file(host_)));
+      fail("cannot record the key of", "", fmt::format("is {} writable?", known_hosts_file(host_)));
     }
   }
 

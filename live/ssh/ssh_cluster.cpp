@@ -48,7 +48,7 @@ std::string own_address_towards(const NodeAddress& there) {
   if (!socket.is_open() ||
       ::connect(socket.get(), reinterpret_cast<sockaddr*>(&address), sizeof address) != 0 ||
       ::getsockname(socket.get(), reinterpret_cast<sockaddr*>(&address), &size) != 0)
-    throw EnvironmentError("cannot find a way to", there.ip, errno);
+    throw EnvironmentError("cannot find a route to", there.ip, errno);
   char text[INET_ADDRSTRLEN];
   ::inet_ntop(AF_INET, &address.sin_addr, text, sizeof text);
   return text;
@@ -150,10 +150,10 @@ void Ssh::send_agents(const SshOptions& options, const ClusterParts& parts,
   for (Deployment& there :
        plan_deployment(parts.plan, parts.manifest, parts.programs, options, run)) {
     nodes_.push_back(there.node);
-    parts.journal.note(fmt::format(
-        "on host {} node {}, its folder {} and the nftables table ip faultrig_{}; an agent there "
-        "undoes them within {} s of losing us",
-        there.host.address, there.node, there.folder, run, agent_lease.count() / 1000));
+    parts.journal.note(
+        fmt::format("on host {} node {}, its folder {} and the nftables table ip faultrig_{}; an "
+                    "agent there removes them within {} s of losing the connection",
+                    there.host.address, there.node, there.folder, run, agent_lease.count() / 1000));
     if (runs_already_) {
       parts.journal.note(fmt::format("on host {} kills and pauses of {}, which that agent heals",
                                      there.host.address, fmt::join(parts.manifest.units, ", ")));
@@ -200,9 +200,10 @@ void Ssh::set_up(bool clocks_are_to_lie) {
       const std::string& address = other->deployment().address.ip;
       if (other.get() != &machine) request.peers.push_back({other->node(), ipv4_of(address)});
       if (address != own) continue;
-      links_.obstacles.clients =
-          fmt::format("we run on the host of node {}, whose packets cannot be told from a client's",
-                      other->node());
+      links_.obstacles.clients = fmt::format(
+          "faultrig runs on the host of node {}, whose packets cannot be distinguished from a "
+          "client's",
+          other->node());
     }
     if (links_.obstacles.clients.empty()) request.clients.push_back({client, ipv4_of(own)});
     request.cuts_links = links_.obstacles.filter.empty();
@@ -317,7 +318,8 @@ std::string ssh_cannot(Capability capability) {
     case Capability::disk:
     case Capability::crash_points:
     case Capability::disk_errors:
-      return "the ssh backend leaves the hosts' disks alone; `--backend local` makes them fail";
+      return "the ssh backend does not touch the hosts' disks; `--backend local` can make disks "
+             "fail";
   }
   return "";
 }

@@ -93,7 +93,7 @@ SshHost with_ssh_config(SshHost host) {
                                      output.substr(0, output.find_last_not_of('\n') + 1)),
                          0,
                          code == no_such_program
-                             ? "it takes the `ssh` of this machine: apt-get install openssh-client"
+                             ? "this needs a local `ssh`: apt-get install openssh-client"
                              : "correct it, or leave `ssh_config` out of the hosts file");
 }
 

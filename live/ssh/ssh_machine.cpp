@@ -196,7 +196,7 @@ std::vector<std::string> SshMachine::remarks() {
   }
   if (resets_ > 0) {
     remarks.push_back(fmt::format(
-        "{} was reset {} time{} and back after {:.1f} s at most; its boot id was {} and is {}",
+        "{} was reset {} time{} and was back within {:.1f} s; its boot id was {} and is {}",
         where(), resets_, resets_ == 1 ? "" : "s", longest_boot_.count(), first_boot_,
         is_off_ ? "not known" : facts_.boot));
   }

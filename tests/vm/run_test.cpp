@@ -189,7 +189,7 @@ TEST(vm_run, a_machine_loses_power_and_what_it_synced_is_there_again) {
     const auto holds = [&](const std::string& words) {
       return remarks.find(words) != std::string::npos;
     };
-    EXPECT_TRUE(holds("host 10.78.0.1 (node n1) was reset 1 time and back after")) << remarks;
+    EXPECT_TRUE(holds("host 10.78.0.1 (node n1) was reset 1 time and was back within")) << remarks;
     EXPECT_TRUE(holds("its boot id was " + before[0] + " and is " + boot(0))) << remarks;
     EXPECT_FALSE(holds("10.78.0.2")) << remarks;
     EXPECT_NE(boot(0), before[0]);
@@ -200,8 +200,8 @@ TEST(vm_run, a_machine_loses_power_and_what_it_synced_is_there_again) {
                                            machines.hosts_file(disposable), "--quiet", "--set",
                                            "ssh.boot_patience_s=1"});
     EXPECT_EQ(late.exit_code, 3) << late.output;
-    for (const char* words : {"annot get back to host 10.78.0.1 (node n1) within 1 s of its reset",
-                              "does it boot", "`boot_patience_s`", "remove /var/tmp/faultrig-"})
+    for (const char* words : {"annot reconnect to host 10.78.0.1 (node n1) within 1 s of its reset",
+                              "does it boot", "`boot_timeout_s`", "remove /var/tmp/faultrig-"})
       EXPECT_TRUE(says(late, words)) << words << "\nnot in:\n" << late.output;
     machines.await_ssh(0);  // it is left booted
   });

@@ -21,7 +21,7 @@ TEST(packet_shaper, says_why_it_cannot_be) {
     std::vector<NamedAddress> many;
     for (Ipv4 i = 0; i < 8; ++i) many.push_back({"n", machines.address(1) + i});
     EXPECT_EQ(obstacle_on(machines, many),
-              "a host can shape packets to 7 others at most, here are 8");
+              "a host can shape packets to at most 7 others, but there are 8");
     EXPECT_EQ(obstacle_on(machines, {{"n1", 0x7f000001}}), "node n1 is on the same host");
     EXPECT_NE(obstacle_on(machines, {{"n1", 0x08080808}}).find("cannot find the way to a peer"),
               std::string::npos);

@@ -63,8 +63,8 @@ std::string why_refused(AgentReader reader, const std::string& bytes) {
 
 TEST(agent_protocol, another_version_is_refused_by_both_numbers) {
   const std::string said = why_refused(AgentReader(false), agent_greeting(agent_version + 41));
-  const std::string both =
-      fmt::format("an agent of version {}, ours is {}", agent_version + 41, agent_version);
+  const std::string both = fmt::format("an agent of version {}; version {} is required",
+                                       agent_version + 41, agent_version);
   EXPECT_NE(said.find(both), std::string::npos) << said;
   EXPECT_EQ(why_refused(AgentReader(false), agent_greeting()), "");
   EXPECT_NE(why_refused(AgentReader(false),
