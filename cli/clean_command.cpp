@@ -13,16 +13,16 @@ ExitCode clean_command(const CleanFlags& flags) {
   const std::vector<live::Leftover> leftovers = live::clean_leftovers(flags.runs_folder);
   for (const live::Leftover& leftover : leftovers) {
     fmt::print("{}: {}\n", leftover.folder.string(), leftover.outcome);
-    for (const std::string& made : leftover.found) fmt::print("  it had made {}\n", made);
+    for (const std::string& made : leftover.found) fmt::print("  it had created {}\n", made);
   }
   bool found = !leftovers.empty();
   for (const std::filesystem::path& room : remove_left_rooms()) {
-    fmt::print("{}: removed, its grader is gone\n", room.string());
+    fmt::print("{}: removed, because its grader has exited\n", room.string());
     found = true;
   }
   for (const live::Backend& backend : live::backends()) {
     if (backend.clean == nullptr) continue;
-    for (const std::string& line : backend.clean()) {
+    for (const std::string& line : backend.clean(flags.runs_folder)) {
       fmt::print("{}: {}\n", backend.name, line);
       found = true;
     }

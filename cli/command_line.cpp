@@ -18,6 +18,7 @@
 #include "cli/grade/grade_command.hpp"
 #include "cli/help_formatter.hpp"
 #include "cli/init_command.hpp"
+#include "cli/init_kubernetes.hpp"
 #include "cli/live_page.hpp"
 #include "cli/maelstrom_words.hpp"
 #include "cli/manual_pages.hpp"
@@ -46,6 +47,7 @@ struct Selected {
   CleanFlags clean;
   ClientTestFlags client_test;
   InitFlags init;
+  InitKubernetesFlags init_kubernetes;
   std::function<ExitCode()> command;
 };
 
@@ -64,8 +66,7 @@ void add_fields(CLI::App* run, std::map<std::string, std::string>& given) {
     const std::string flag(field.flag), help(field.help);
     const std::string names = flag == "--workload" ? "-w," + flag : flag;
     if (type_of(field).empty()) {
-      run->add_flag_callback(
-          flag, [&given, flag] { given[flag] = ""; }, help);
+      run->add_flag_callback(flag, [&given, flag] { given[flag] = ""; }, help);
       continue;
     }
     const auto keep = [&given, flag](const std::string& text) { given[flag] = text; };
@@ -249,7 +250,36 @@ void add_init(CLI::App& app, Selected& selected) {
       "Write an example node with this kit, such as python or go; without one, write a suite");
   add(init, "--lab", selected.init.lab, "LAB", "Write this lab's starter instead of the example");
   add(init, "folder", selected.init.folder, "FOLDER", "Where the files go", ".");
-  init->callback([&] { selected.command = [&] { return init_command(selected.init); }; });
+  init->callback([&] {
+    if (!selected.command) selected.command = [&] { return init_command(selected.init); };
+  });
+}
+
+// The flags of `run` are short for --set kubernetes.KEY=VALUE.
+void add_kubernetes(CLI::App& app, Selected& selected) {
+  CLI::App* run = app.get_subcommand("run");
+  const auto set = [&selected](const std::string& key, const Value& value) {
+    selected.run.settings.push_back(fmt::format("kubernetes.{}={}", key, value.to_string()));
+  };
+  for (const std::string key : {"context", "namespace"}) {
+    run->add_option_function<std::string>(
+           "--" + key, [set, key](const std::string& name) { set(key, name); },
+           fmt::format("On Kubernetes: use this {} instead of the manifest's", key))
+        ->type_name("NAME");
+  }
+  run->add_flag_callback(
+      "--dry-run", [set] { set("dry_run", true); },
+      "On Kubernetes: only print what the run would create and the rights it needs");
+
+  InitKubernetesFlags& flags = selected.init_kubernetes;
+  CLI::App* init = app.get_subcommand("init")->add_subcommand(
+      "kubernetes", "Write the manifest of a running StatefulSet");
+  add(init, "--context", flags.context, "NAME", "The context of kubectl")->required();
+  add(init, "--namespace", flags.name_space, "NAME", "The StatefulSet's namespace")->required();
+  add(init, "--statefulset", flags.statefulset, "NAME", "The StatefulSet to test")->required();
+  add(init, "--image", flags.image, "IMAGE", "An image with a shell, for the agent pods");
+  add(init, "folder", flags.folder, "FOLDER", "Where to write target.toml", ".");
+  init->callback([&] { selected.command = [&] { return init_kubernetes(flags); }; });
 }
 
 void add_client(CLI::App& app, Selected& selected) {
@@ -357,6 +387,7 @@ int run_command_line(int argc, char** argv) {
   add_suite_commands(app, selected.command);
   add_grade_commands(app, selected.command);
   add_init(app, selected);
+  add_kubernetes(app, selected);
   add_client(app, selected);
   show_examples(app);
   if (const auto text = text_for_tools(app, argc, argv)) {

@@ -37,6 +37,10 @@ ExitCode run_command(const RunFlags& flags) {
   std::random_device entropy;
   // The seed is short enough to be typed again.
   Experiment experiment = resolve_experiment(flags, entropy() % 1'000'000);
+  if (experiment.machines.dry_run) {
+    experiment.machines.dry_run();
+    return ExitCode::valid;
+  }
   const OutputOptions output = output_options(flags);
   if (const std::optional<ExitCode> code = run_inside_vm(experiment, output)) return *code;
   if (!flags.search && !flags.seeds && !flags.until_anomaly) {

@@ -19,7 +19,8 @@ struct BackendTraits {
   bool runs_in_vm = false;
   bool runs_in_namespaces = false;  // nodes are programs of this host, which a VM can take along
   bool runs_in_containers = false;
-  bool uses_remote_hosts = false;  // which serve one run at a time
+  bool uses_remote_hosts = false;   // which serve one run at a time
+  bool runs_on_kubernetes = false;  // nodes are pods that are running already
 };
 
 inline constexpr BackendTraits all_backend_traits[] = {
@@ -27,6 +28,7 @@ inline constexpr BackendTraits all_backend_traits[] = {
     {.name = "local", .runs_in_namespaces = true},
     {.name = "docker", .runs_in_containers = true},
     {.name = "ssh", .uses_remote_hosts = true},
+    {.name = "kubernetes", .uses_remote_hosts = true, .runs_on_kubernetes = true},
     {.name = "machine", .is_deterministic = true, .runs_in_vm = true},
 };
 

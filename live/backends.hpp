@@ -24,6 +24,7 @@ struct ClusterParts {
   const RunFolder& folder;
   const std::filesystem::path& programs;  // what {bin} stands for
   UndoJournal& journal;                   // told of everything outside the folder before it is made
+  std::function<bool()> is_cancelled = [] { return false; };  // ends long waits early
 };
 
 // What a plan says of the backend it names, understood.
@@ -31,6 +32,8 @@ struct ReadyBackend {
   // Machines and network are up when it returns; no node runs yet.
   std::function<std::unique_ptr<LiveCluster>(const ClusterParts& parts)> make;
   std::optional<int> machines = {};  // how many nodes they can take; nothing: as many as wanted
+  // Set if the plan asks for a dry run, which prints what `make` would create.
+  std::function<void()> dry_run = nullptr;
 };
 
 struct Backend {
@@ -49,8 +52,8 @@ struct Backend {
   // What the machine offers it, beside what probe_machine tries, by doing. May be nullptr.
   std::vector<Probe> (*probe)(const std::filesystem::path& programs) = nullptr;
   // Removes what dead runs left outside this machine's namespaces; a line about each thing. May be
-  // nullptr: nothing is ever left.
-  std::vector<std::string> (*clean)() = nullptr;
+  // nullptr: nothing is ever left. `runs` holds the run folders.
+  std::vector<std::string> (*clean)(const std::filesystem::path& runs) = nullptr;
 };
 
 const std::vector<Backend>& backends();

@@ -11,6 +11,7 @@
 #include "harness/node/runner_wire.hpp"
 #include "harness/plan/stdio_command.hpp"
 #include "live/compose/compose_name.hpp"
+#include "live/kubernetes/kubernetes_options.hpp"
 #include "runner/backend.hpp"
 #include "runner/bundled.hpp"
 #include "runner/compose_target.hpp"
@@ -139,6 +140,7 @@ Experiment resolve_plan(RunPlan plan, PlanSource source, std::uint64_t fresh_see
   } else {
     experiment.manifest = manifest_of(experiment.plan);
   }
+  live::apply_kubernetes_manifest(experiment.manifest, experiment.plan);
   fill_in(experiment, source, fresh_seed);
   if (compose) {
     experiment.plan.target = compose->manifest.file;  // repeats the run from anywhere

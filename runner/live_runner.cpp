@@ -1,6 +1,7 @@
 #include "runner/live_runner.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <unistd.h>
 
 #include <chrono>
@@ -122,7 +123,9 @@ class LiveRunner final : public InProcessRunner {
     if (traits().runs_in_vm) turn.emplace();
     live::UndoJournal journal(folder, launcher_);
     const std::filesystem::path programs = programs_folder();
-    const auto cluster = experiment.machines.make({plan, manifest, folder, programs, journal});
+    const auto is_cancelled = [&] { return cancellation.is_requested(); };
+    const auto cluster =
+        experiment.machines.make({plan, manifest, folder, programs, journal, is_cancelled});
     const live::ClientSetup setup = live::read_clients(manifest, plan);
     const live::ClientMaker clients = setup ? setup(folder.file("clients.txt")) : nullptr;
     const auto driver = live::make_live_driver(*cluster, plan.timeout, clients);
@@ -153,10 +156,16 @@ class LiveRunner final : public InProcessRunner {
     std::string note = live::isolation_note(manifest, plan);
     if (!note.empty()) record.hints.push_back(std::move(note));
     record.costs.emplace().first_operation = set_up;  // up to time zero of the run
+    std::vector<std::string> names;
     for (NodeRecord& node : record.nodes) {
       const live::NodeAddress address = cluster->address_of(node.name);
       node.address = fmt::format("{}:{}", address.ip, address.port);
+      const std::string name = cluster->platform_name(node.name);
+      if (name.empty()) continue;
+      node.address += fmt::format(" ({})", name);
+      names.push_back(fmt::format("{} is {}", node.name, name));
     }
+    if (!names.empty()) record.hints.push_back(fmt::format("{}", fmt::join(names, ", ")));
     return record;
   }
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "harness/plan/manifest_kubernetes.hpp"
 #include "harness/plan/manifest_life.hpp"
 #include "harness/plan/manifest_operations.hpp"
 #include "harness/plan/manifest_words.hpp"
@@ -19,7 +20,7 @@ void read_node(const TomlTable& table, TargetManifest& manifest) {
   const Options& node = table.options;
   table.expect_only_tables({"environment", "processes", "files"});
   node.expect_only({"command", "port", "environment", "user", "stdio", "units"});
-  manifest.command = node.texts("command", {});
+  manifest.command = node.texts("command", manifest.command);
   manifest.user = static_cast<int>(node.integer("user", 0, 0, 65'533));
   read_processes(table, manifest);
   read_files(table, manifest);
@@ -119,7 +120,7 @@ TargetManifest read_manifest(std::string_view toml, const std::string& file) {
   const std::vector<std::string> tables = {
       "node",     "docker",      "ready", "roles",   "progress", "setup",      "client",
       "logs",     "convergence", "bugs",  "options", "events",   "membership", "crashes",
-      "recovery", "catch_up",    "vary",  "upgrade", "operator", "programs"};
+      "recovery", "catch_up",    "vary",  "upgrade", "operator", "programs",   "kubernetes"};
   root.expect_only_tables(tables);
   std::vector<std::string> keys = {"name",  "summary",  "workloads", "promises", "lacks",
                                    "nodes", "packages", "keep_data", "rules",    "max_value_bytes"};
@@ -138,6 +139,7 @@ TargetManifest read_manifest(std::string_view toml, const std::string& file) {
   manifest.promises = root.options.texts("promises", {});
   manifest.lacks = root.options.texts("lacks", {});
   read_options(root.table("options").plain(), manifest);
+  read_pods(root, manifest);
   read_node(root.table("node"), manifest);
   read_container(root.table("docker").plain(), manifest);
   read_life(root, manifest);

@@ -14,7 +14,6 @@ using std::chrono::milliseconds;
 using std::chrono::steady_clock;
 
 constexpr milliseconds start_patience{15'000};
-constexpr milliseconds between_news{20};
 // How often somebody who waits looks whether a step takes too long.
 constexpr milliseconds between_looks{100};
 
@@ -27,11 +26,13 @@ bool changes_status(AgentVerb verb) {
 }  // namespace
 
 AgentCaller::AgentCaller(std::string where, std::vector<FollowedFile> follow,
-                         std::function<std::unique_ptr<AgentStream>()> open, ResetPlan reset)
+                         std::function<std::unique_ptr<AgentStream>()> open, ResetPlan reset,
+                         milliseconds news_interval)
     : where_(std::move(where)),
       follow_(std::move(follow)),
       open_(std::move(open)),
       reset_(std::move(reset)),
+      news_interval_(news_interval),
       thread_([this] { run(); }) {}
 
 void AgentCaller::begin_end() {
@@ -128,9 +129,9 @@ AgentMessage AgentCaller::exchange(AgentStream& stream, const AgentMessage& requ
     }
     const auto left = std::chrono::ceil<milliseconds>(deadline - steady_clock::now());
     if (left.count() <= 0) {
-      throw EnvironmentError("lost",
-                             fmt::format("{}: no answer within {} ms", where_, patience.count()), 0,
-                             "is the host up and reachable? Its agent undoes all by itself");
+      throw EnvironmentError(
+          "lost", fmt::format("{}: no response within {} ms", where_, patience.count()), 0,
+          "is the host up and reachable? Its agent heals all faults by itself");
     }
     reader_.append(stream.read(left));
   }
@@ -165,7 +166,7 @@ AgentCaller::Parting AgentCaller::serve(AgentStream& stream) {
     std::uint64_t ticket = 0;
     {
       std::unique_lock lock(mutex_);
-      changed_.wait_for(lock, between_news, [&] { return request_ || is_ending_; });
+      changed_.wait_for(lock, news_interval_, [&] { return request_ || is_ending_; });
       if (is_ending_) break;
       request.swap(request_);
       patience = patience_;

@@ -63,7 +63,8 @@ class AgentCaller {
  public:
   // `where` is how messages call it: "host 10.0.0.1 (node n1)". `open` is called by the thread.
   AgentCaller(std::string where, std::vector<FollowedFile> follow,
-              std::function<std::unique_ptr<AgentStream>()> open, ResetPlan reset = {});
+              std::function<std::unique_ptr<AgentStream>()> open, ResetPlan reset = {},
+              std::chrono::milliseconds news_interval = std::chrono::milliseconds(20));
   // Tells the agent to undo everything, and waits for that.
   virtual ~AgentCaller();
   // Begins with that, so that several do it at once.
@@ -114,6 +115,7 @@ class AgentCaller {
   std::vector<FollowedFile> follow_;
   std::function<std::unique_ptr<AgentStream>()> open_;
   ResetPlan reset_;
+  std::chrono::milliseconds news_interval_;
   std::string boot_;                        // the host's boot id, the last text of its hello
   std::chrono::milliseconds round_trip_{};  // of the last news, rounded up
   AgentReader reader_{false};

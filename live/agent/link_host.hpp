@@ -18,6 +18,7 @@ class LinkHost {
   // Makes the table. Answers why there can be no packet faults; empty when there can. Throws
   // EnvironmentError.
   std::string set_up(const FilterPlan& plan, ShaperTrial trial);
+  void readdress(const FilterPlan& plan) { filter().readdress(plan); }
   // The answer to link, shape, counters, heal or probe. `node` is who asks the peers in a probe.
   // Throws EnvironmentError.
   AgentMessage answer(const AgentMessage& request, const std::string& node);

@@ -3,6 +3,7 @@
 //   faultrig_agent --guard ...   with the same: started by that one through systemd; see undo.hpp
 //   faultrig_agent live LIFE     the program of a node; see live/runner/node_life.hpp
 //   faultrig_agent members ORDER   tells a system who belongs to it; live/runner/member_order.hpp
+//   faultrig_agent kubernetes ...  in an agent pod; see pod_programs.hpp
 #include <fmt/format.h>
 #include <unistd.h>
 
@@ -13,6 +14,7 @@
 #include "harness/errors.hpp"
 #include "harness/plan/unit_name.hpp"
 #include "live/agent/agent.hpp"
+#include "live/agent/pod_programs.hpp"
 #include "live/agent/protocol.hpp"
 #include "live/agent/user_namespace.hpp"
 #include "live/runner/member_order.hpp"
@@ -31,6 +33,9 @@ int run(const std::vector<std::string>& arguments) {
     const MemberOrderThere order = member_order_from(arguments[1]);
     if (order.is_single_attempt) ::alarm(static_cast<unsigned>(single_attempt_timeout.count()));
     return tell_system(order) ? 0 : 1;
+  }
+  if (!arguments.empty() && arguments[0] == "kubernetes") {
+    return run_pod_program({arguments.begin() + 1, arguments.end()});
   }
   AgentPlace place;
   bool is_guard = false;

@@ -26,7 +26,7 @@ std::span<const std::byte> bytes_of(const Number& number) {
 // What becomes of a packet, each with a counter in every chain and a place in LinkCounters.
 struct Fate {
   const char* word;
-  std::uint64_t LinkCounters::*count;
+  std::uint64_t LinkCounters::* count;
 };
 constexpr Fate dropped{"dropped", &LinkCounters::dropped_by_cut};
 constexpr Fate rejected{"rejected", &LinkCounters::rejected};
@@ -63,20 +63,39 @@ void let_through(NftBatch& batch, const std::string& table, const KeptConnection
                 .accept());
 }
 
-NftBatch set_up(const FilterPlan& plan, bool owned) {
-  NftBatch batch;
+// A handshake fails in either direction if the segment with SYN does not arrive, so connections
+// that exist already go on, and no connection tracking is needed.
+void drop_strangers(NftBatch& batch, const FilterPlan& plan) {
+  constexpr std::uint32_t tcp_flags = 13;
+  constexpr std::uint8_t loopback_network = 127;
+  // SYN and SYN-ACK, each with and without ECN.
+  constexpr std::uint8_t handshakes[] = {0x02, 0xc2, 0x12, 0x52};
+  std::vector<Ipv4> known = plan.trusted;
+  for (const auto& all : {plan.peers, plan.clients}) {
+    for (const NamedAddress& one : all) known.push_back(one.address);
+  }
+  const auto rule = [&] { return NftRule(plan.table, "input"); };
+  for (const Ipv4 address : known) {
+    batch.add(rule().network_header(source_address, bytes_of(htonl(address))).accept());
+  }
+  batch.add(rule().network_header(source_address, bytes_of(loopback_network)).accept());
+  for (const std::uint8_t flags : handshakes) {
+    batch.add(rule().protocol(IPPROTO_TCP).transport_header(tcp_flags, bytes_of(flags)).drop());
+  }
+  const std::uint16_t dns = htons(53);
+  batch.add(rule().protocol(IPPROTO_UDP).transport_header(source_port, bytes_of(dns)).accept());
+  batch.add(rule().protocol(IPPROTO_UDP).drop());
+}
+
+// Fills the base chains, which lead each packet to the chain of its peer or client.
+void add_dispatch(NftBatch& batch, const FilterPlan& plan) {
   const std::string& table = plan.table;
-  batch.add_table(table, owned);
-  batch.add_base_chain(table, "input", NftHook::input);
-  batch.add_base_chain(table, "output", NftHook::output);
   if (plan.kept) let_through(batch, table, *plan.kept);
   for (const NamedAddress& peer : plan.peers) {
     const std::string chain = "from_" + peer.name;
-    add_peer_chain(batch, table, chain);
     const std::uint32_t address = htonl(peer.address);
     batch.add(
         NftRule(table, "input").network_header(source_address, bytes_of(address)).jump(chain));
-    add_peer_chain(batch, table, "to_" + peer.name);
     batch.add(NftRule(table, "output")
                   .network_header(destination_address, bytes_of(address))
                   .jump("to_" + peer.name));
@@ -84,19 +103,33 @@ NftBatch set_up(const FilterPlan& plan, bool owned) {
   const std::uint16_t port = htons(plan.port);
   for (const NamedAddress& client : plan.clients) {
     const std::uint32_t address = htonl(client.address);
-    add_peer_chain(batch, table, "from_" + client.name);
     batch.add(NftRule(table, "input")
                   .protocol(IPPROTO_TCP)
                   .network_header(source_address, bytes_of(address))
                   .transport_header(destination_port, bytes_of(port))
                   .jump("from_" + client.name));
-    add_peer_chain(batch, table, "to_" + client.name);
     batch.add(NftRule(table, "output")
                   .protocol(IPPROTO_TCP)
                   .network_header(destination_address, bytes_of(address))
                   .transport_header(source_port, bytes_of(port))
                   .jump("to_" + client.name));
   }
+  if (!plan.trusted.empty()) drop_strangers(batch, plan);
+}
+
+NftBatch set_up(const FilterPlan& plan, bool owned) {
+  NftBatch batch;
+  const std::string& table = plan.table;
+  batch.add_table(table, owned);
+  batch.add_base_chain(table, "input", NftHook::input);
+  batch.add_base_chain(table, "output", NftHook::output);
+  for (const auto& all : {plan.peers, plan.clients}) {
+    for (const NamedAddress& one : all) {
+      add_peer_chain(batch, table, "from_" + one.name);
+      add_peer_chain(batch, table, "to_" + one.name);
+    }
+  }
+  add_dispatch(batch, plan);
   return batch;
 }
 
@@ -115,8 +148,8 @@ PacketFilter::PacketFilter(const FilterPlan& plan) : table_(plan.table) {
   if (error == EOPNOTSUPP || error == EINVAL) error = socket_.carry_out(set_up(plan, false));
   if (error != 0) {
     throw EnvironmentError("cannot make", fmt::format("the nftables table ip {}", table_), error,
-                           error == EPERM ? "cutting links takes root"
-                                          : "it takes the kernel's nf_tables, nft_reject");
+                           error == EPERM ? "cutting links requires root"
+                                          : "the kernel needs nf_tables and nft_reject");
   }
 }
 
@@ -170,6 +203,16 @@ void PacketFilter::set(FilterSide side, const std::string& name, LinkRule::Block
   if (!loss.is_zero())
     rules.emplace_back(table_, chain).chance(loss).count(counter(chain, lost)).drop();
   change(chain, std::move(rules));
+}
+
+void PacketFilter::readdress(const FilterPlan& plan) {
+  NftBatch batch;
+  batch.clear_chain(table_, "input");
+  batch.clear_chain(table_, "output");
+  add_dispatch(batch, plan);
+  if (const int error = socket_.carry_out(std::move(batch)); error != 0)
+    throw EnvironmentError("cannot change", "the addresses of the peers in nftables", error);
+  for (const NamedAddress& peer : plan.peers) addresses_[peer.name] = peer.address;
 }
 
 void PacketFilter::steer(const std::string& peer, const Steering& steering) {

@@ -40,6 +40,9 @@ struct FilterPlan {
   std::vector<NamedAddress> clients;  // only from and to `port` over TCP
   std::uint16_t port = 0;             // of the node here
   std::optional<KeptConnection> kept;
+  // If this is not empty, no new TCP connection and no UDP packet other than a DNS response is
+  // accepted from any address but these, the loopback's, the peers' and the clients'.
+  std::vector<Ipv4> trusted = {};
 };
 
 // Which packets to a peer go where; priorities are what NftRule::set_priority takes. A packet is
@@ -62,6 +65,8 @@ class PacketFilter {
 
   // In force when it returns. Throws EnvironmentError; std::logic_error for an unknown name.
   void set(FilterSide side, const std::string& name, LinkRule::Block block, Ratio loss = {});
+  // The same peers and clients have other addresses now. Faults and counters carry over.
+  void readdress(const FilterPlan& plan);
   void steer(const std::string& peer, const Steering& steering);
   // Packets that met each fate since the table was made; peers have both sides.
   LinkCounters counters(FilterSide side, const std::string& name);

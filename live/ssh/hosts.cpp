@@ -66,7 +66,8 @@ std::string local_path(const std::string& text, const fs::path& base) {
 std::string remote_path(const Options& options, const char* name, const std::string& fallback) {
   const std::string text = options.text(name, fallback);
   if (text.empty() || (text.front() == '/' && is_plain(text, "/_-.+"))) return text;
-  throw options.error(name, fmt::format("`{}` is \"{}\", no path for a host", name, text),
+  throw options.error(name,
+                      fmt::format("`{}` is \"{}\", which is not a valid remote path", name, text),
                       "begin with /, and use letters, digits and / _ - . +");
 }
 
@@ -74,7 +75,7 @@ bool accepts_new(const Options& options, bool fallback) {
   const std::string word = options.text("host_keys", fallback ? "accept-new" : "strict");
   if (word == "strict" || word == "accept-new") return word == "accept-new";
   throw options.error("host_keys", fmt::format("`host_keys` is \"{}\"", word),
-                      "it is \"strict\" or \"accept-new\"");
+                      "use \"strict\" or \"accept-new\"");
 }
 
 // true and false, or a file to read in place of the usual ones.
@@ -135,7 +136,7 @@ SshHost host_from(const std::string& text, const SshHost& shared, const Options&
   }
   if (!is_port || !is_plain(host.address, "_-.") || (at == 0) ||
       (!host.user.empty() && !is_plain(host.user, "_-."))) {
-    throw options.error("hosts", fmt::format("`{}` is no host", text),
+    throw options.error("hosts", fmt::format("`{}` is not a valid host", text),
                         "write ADDRESS, USER@ADDRESS or USER@ADDRESS:PORT");
   }
   return host;
@@ -146,8 +147,8 @@ std::vector<std::string> allowed_units(const Options& options) {
   for (const std::string& text : options.texts("allow_units", {})) {
     units.push_back(unit_name(text));
     if (!units.back().empty()) continue;
-    throw options.error("allow_units", fmt::format("`{}` is no name of a service", text),
-                        "name each of them; there are no patterns");
+    throw options.error("allow_units", fmt::format("`{}` is not a valid service name", text),
+                        "list each service by name; patterns are not supported");
   }
   return units;
 }
@@ -162,13 +163,14 @@ void refuse_twins(const std::vector<SshHost>& hosts, const std::string& file) {
   for (std::size_t i = 0; i < hosts.size(); ++i) {
     for (std::size_t j = 0; j < hosts.size(); ++j) {
       if (i < j && hosts[i].address == hosts[j].address && hosts[i].listen == hosts[j].listen) {
-        throw UsageError(fmt::format("host {} is there twice", hosts[i].address),
-                         "one node a host: links are told apart by address", file);
+        throw UsageError(fmt::format("host {} is listed twice", hosts[i].address),
+                         "each node needs its own host, because links are identified by address",
+                         file);
       }
       if (host_of_jump(hosts[i].jump) == hosts[j].address) {
         throw UsageError(fmt::format("host {} is reached through {}, which has a node of its own",
                                      hosts[i].address, hosts[j].address),
-                         "cutting its links would cut us off: jump over another host", file);
+                         "cutting its links would cut faultrig off; use another jump host", file);
       }
     }
   }
@@ -200,10 +202,11 @@ std::vector<SshHost> read_ssh_hosts(std::string_view toml, const std::string& fi
   root.expect_only_tables({"hosts"});
   const auto& list = root.list("hosts");
   if (list.empty())
-    throw UsageError("there is no [[hosts]]", "a host says at least address = \"...\"", file);
+    throw UsageError("the file has no [[hosts]]", "each host needs at least address = \"...\"",
+                     file);
   if (root.options.has("allow_units")) {
-    throw root.options.error("allow_units", "`allow_units` stands above the hosts",
-                             "write it under each [[hosts]] that may be struck");
+    throw root.options.error("allow_units", "`allow_units` cannot be set for all hosts at once",
+                             "put it in each [[hosts]] table whose services may get faults");
   }
   root.options.expect_only(settings_and({"hosts"}));
   const fs::path base = fs::path(file).parent_path();
@@ -218,7 +221,8 @@ std::vector<SshHost> read_ssh_hosts(std::string_view toml, const std::string& fi
     apply(options, base, host);
     host.allowed_units = allowed_units(options);
     if (host.address.empty())
-      throw options.error("address", "a host has no `address`", "a name, or digits and dots");
+      throw options.error("address", "a host has no `address`",
+                          "give a host name or an IPv4 address");
     hosts.push_back(std::move(host));
   }
   refuse_twins(hosts, file);
@@ -252,7 +256,7 @@ std::vector<SshHost> read_ssh_hosts(const RunPlan& plan) {
     try {
       text = read_file(file);
     } catch (const EnvironmentError& error) {
-      throw UsageError(error.what(), "name the path of a hosts file (TOML)");
+      throw UsageError(error.what(), "give the path of a hosts file (TOML)");
     }
     return read_ssh_hosts(text, file, options);
   }
@@ -265,17 +269,18 @@ std::vector<SshHost> read_ssh_hosts(const RunPlan& plan) {
 }
 
 void expect_allowed_units(const RunPlan& plan, const std::vector<std::string>& units) {
-  if (units.empty()) return;
+  if (units.empty() || traits_of(plan.backend).runs_on_kubernetes) return;
   const std::string file = backend_options(plan, "ssh").text("hosts_file", "");
   if (!traits_of(plan.backend).uses_remote_hosts || file.empty()) {
-    throw UsageError(fmt::format("{} runs on hosts already, and no file names them", units.front()),
-                     "add --backend ssh --hosts FILE");
+    throw UsageError(
+        fmt::format("{} is a service on remote hosts, but no hosts file is given", units.front()),
+        "add --backend ssh --hosts FILE");
   }
   const std::vector<SshHost> hosts = read_ssh_hosts(plan);
   if (hosts.size() != static_cast<std::size_t>(plan.nodes)) {
     throw UsageError(fmt::format("the cluster runs on {} hosts, and the run has {} nodes",
                                  hosts.size(), plan.nodes),
-                     "leave --nodes out: a partition has to know all members", file);
+                     "leave out --nodes, since a partition must know all members", file);
   }
   for (const SshHost& host : hosts) {
     for (const std::string& unit : units) {

@@ -169,12 +169,12 @@ TEST(ssh_bad_input, agents_of_another_version_missing_and_broken) {
         return host == 1 ? "agent = \"/run/agent\"" : "";
       }));
     };
-    expect_refused(hosts,
-                   with_agent("echo hello; printf '\\001faultrig_agent 99\\n'; cat >/dev/null"),
-                   environment,
-                   {fmt::format("an agent of version 99, ours is {} on host 10.77.1.2 (node n2)",
-                                agent_version),
-                    "install the same faultrig"});
+    expect_refused(
+        hosts, with_agent("echo hello; printf '\\001faultrig_agent 99\\n'; cat >/dev/null"),
+        environment,
+        {fmt::format("an agent of version 99; version {} is required on host 10.77.1.2 (node n2)",
+                     agent_version),
+         "install the same version"});
     expect_refused(hosts, with_agent("echo no rights >&2; exit 7"), environment,
                    {"the agent on host 10.77.1.2 (node n2): it ended (exit 7): no rights"});
     expect_refused(
@@ -194,7 +194,7 @@ TEST(ssh_bad_input, an_agent_that_is_silent_is_given_up) {
     SshHosts hosts(1);
     write_text(hosts.inside(0, "/run/agent"), "#!/bin/sh\ncat >/dev/null\n", 0755);
     expect_refused(hosts, short_run(hosts, hosts.hosts_file("agent = \"/run/agent\"")), environment,
-                   {"host 10.77.1.1 (node n1): no answer within 15000 ms"});
+                   {"host 10.77.1.1 (node n1): no response within 15000 ms"});
   });
 }
 
@@ -212,9 +212,9 @@ TEST(ssh_bad_input, what_the_hosts_do_not_allow_is_a_matter_of_usage) {
                    {"host 10.77.1.1 (node n1): it shares its kernel with this machine"});
     const fs::path as_student = hosts.hosts_file("", [](int) { return "user = \"student\""; });
     expect_refused(hosts, short_run(hosts, as_student, "partition"), usage,
-                   {"host 10.77.1.1 (node n1)", "nftables", "takes root"});
+                   {"host 10.77.1.1 (node n1)", "nftables", "requires root"});
     expect_refused(hosts, short_run(hosts, as_student, "packet-delay"), usage,
-                   {"host 10.77.1.1 (node n1)", "nftables", "takes root"});
+                   {"host 10.77.1.1 (node n1)", "nftables", "requires root"});
     expect_refused(hosts, hosts.faultrig({"run", "raft_kv", "--hosts", file, "--duration", "1s"}),
                    usage, {"add --backend ssh"});
     expect_refused(hosts, hosts.faultrig({"run", "raft_kv", "--backend", "ssh"}), usage,

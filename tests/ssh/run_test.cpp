@@ -204,7 +204,7 @@ TEST(ssh_run, a_host_that_vanishes_ends_the_run_and_what_was_seen_is_judged) {
     const ProgramEnd end = hosts.wait(run, "output");
     EXPECT_EQ(end.exit_code, 3) << end.output;
     EXPECT_TRUE(says(end, "host 10.77.1.3 (node n3)")) << end.output;
-    EXPECT_TRUE(says(end, "no answer within") || says(end, "lost the connection")) << end.output;
+    EXPECT_TRUE(says(end, "no response within") || says(end, "lost the connection")) << end.output;
     EXPECT_TRUE(fs::exists(folder / "verdict.json"));
     EXPECT_EQ(hosts.faultrig({"check", "runs/latest"}).exit_code, 2) << "no anomaly, half a run";
     EXPECT_TRUE(hosts.await_clean()) << hosts.leftovers();

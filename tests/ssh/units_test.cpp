@@ -115,7 +115,7 @@ TEST(ssh_units, what_is_not_allowed_or_does_not_run_is_left_as_it_is) {
     hosts.hosts_file("", [](int host) { return host == 1 ? "" : "allow_units = [\"kv\"]"; });
     expect_refusal(hosts.faultrig(run), 254, "host 10.77.1.2 does not allow faults of kv.service");
     hosts.hosts_file("allow_units = [\"kv\"]");
-    expect_refusal(hosts.faultrig(run), 254, "stands above the hosts");
+    expect_refusal(hosts.faultrig(run), 254, "cannot be set for all hosts");
     expect_refusal(hosts.faultrig(cluster.run({"--nodes", "2"})), 254, "runs on 3 hosts");
     expect_refusal(hosts.faultrig({"run", "./target.toml"}), 254, "--backend ssh --hosts FILE");
 

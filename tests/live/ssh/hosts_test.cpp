@@ -70,7 +70,7 @@ keep_data = true
 TEST(ssh_hosts, what_is_wrong_is_told_with_its_place) {
   const std::string one = "[[hosts]]\naddress = \"a\"\n";
   EXPECT_EQ(refused(one), "");
-  EXPECT_NE(refused("").find("there is no [[hosts]]"), std::string::npos);
+  EXPECT_NE(refused("").find("the file has no [[hosts]]"), std::string::npos);
   EXPECT_NE(refused("[[hosts]]\nport = 1\n").find("hosts.toml:1:1: a host has no `address`"),
             std::string::npos)
       << refused("[[hosts]]\nport = 1\n");
@@ -82,7 +82,7 @@ TEST(ssh_hosts, what_is_wrong_is_told_with_its_place) {
   EXPECT_NE(refused(one + "port = 0\n").find("outside 1 to 65535"), std::string::npos);
   EXPECT_NE(refused(one + "host_keys = \"lax\"\n").find("\"strict\" or \"accept-new\""),
             std::string::npos);
-  EXPECT_NE(refused(one + one).find("host a is there twice"), std::string::npos);
+  EXPECT_NE(refused(one + one).find("host a is listed twice"), std::string::npos);
   EXPECT_NE(refused(one + "[[hosts]]\naddress = \"b\"\njump = \"root@a\"\n")
                 .find("host b is reached through a, which has a node of its own"),
             std::string::npos);

@@ -1,0 +1,118 @@
+#include "cli/init_kubernetes.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "harness/plan/toml_reader.hpp"
+#include "harness/store.hpp"
+#include "live/kubernetes/survey.hpp"
+#include "runner/shell_words.hpp"
+
+namespace faultrig {
+namespace {
+
+struct ServerByPort {
+  std::int64_t port;
+  const char* protocol;
+  const char* workloads;
+  const char* lines;  // more of the manifest
+};
+
+constexpr const char* redis_cli_in_pod = "$(command -v valkey-cli || command -v redis-cli)";
+constexpr std::int64_t usual_sentinel_port = 26'379;
+
+constexpr ServerByPort servers_by_port[] = {
+    {2379, "etcd", R"("register", "set")", "roles.leader_log = 'became leader at term (\\d+)'\n"},
+    {6379, "redis", R"("set", "register")", ""},
+    {5432, "postgres", R"("append", "bank")",
+     "# Add client.user, client.password and client.database.\n"},
+    {3306, "mysql", R"("append", "bank")",
+     "# Add client.user, client.password and client.database.\n"},
+    {4222, "nats", R"("set")", ""},
+};
+
+const live::ContainerFacts* container_with_port(const live::PodFacts& pod, std::int64_t port) {
+  for (const live::ContainerFacts& container : pod.containers) {
+    if (std::ranges::count(container.ports, port) > 0) return &container;
+  }
+  return nullptr;
+}
+
+live::KubectlResult run_in_pod(const live::Kubectl& kubectl, const live::PodFacts& pod,
+                               const live::ContainerFacts& container, const std::string& script) {
+  return live::KubectlCall(
+             kubectl, {"exec", "--container=" + container.name, pod.name, "--", "sh", "-c", script})
+      .finish();
+}
+
+std::string redis_lines(const live::Kubectl& kubectl, const live::PodFacts& pod) {
+  std::string lines = fmt::format(
+      "roles.leader_command = [\"sh\", \"-c\", \"{} role | grep -qx master\"]\n", redis_cli_in_pod);
+  const live::ContainerFacts* sentinel = container_with_port(pod, usual_sentinel_port);
+  if (sentinel == nullptr) return lines;
+  const std::string question = fmt::format("{} -p {} sentinel masters | sed -n '/^name$/{{n;p;q}}'",
+                                           redis_cli_in_pod, usual_sentinel_port);
+  const std::string answer = run_in_pod(kubectl, pod, *sentinel, question).output;
+  const std::string name = answer.substr(0, answer.find('\n'));
+  return fmt::format("client.sentinel = {}{}\n{}", toml_value(name.empty() ? "mymaster" : name),
+                     name.empty() ? "  # a guess, since Sentinel could not be asked" : "", lines);
+}
+
+std::string manifest_for_pods(const InitKubernetesFlags& flags, const live::Kubectl& kubectl,
+                              const live::PodFacts& pod) {
+  const auto* const server = std::ranges::find_if(servers_by_port, [&](const ServerByPort& one) {
+    return container_with_port(pod, one.port) != nullptr;
+  });
+  const live::ContainerFacts* container = &pod.containers.at(0);
+  std::string text = fmt::format("name = {}\n", toml_value(flags.statefulset));
+  if (server == std::end(servers_by_port)) {
+    text += fmt::format(
+        "workloads = [\"register\"]\nnode.port = {}\n"
+        "# No known port is declared. Check the port, and add [client] as docs/clients.md shows.\n",
+        container->ports.empty() ? 8080 : container->ports.front());
+  } else {
+    container = container_with_port(pod, server->port);
+    text += fmt::format("workloads = [{}]\nnode.port = {}\nclient.protocol = \"{}\"\n{}",
+                        server->workloads, server->port, server->protocol, server->lines);
+    if (std::string_view(server->protocol) == "redis") text += redis_lines(kubectl, pod);
+  }
+  text += fmt::format("[kubernetes]\ncontext = {}\nnamespace = {}\nstatefulset = {}\n",
+                      toml_value(flags.context), toml_value(flags.name_space),
+                      toml_value(flags.statefulset));
+  if (container != &pod.containers.front()) {
+    text += fmt::format("container = {}\n", toml_value(container->name));
+  }
+  if (!flags.image.empty()) return text + fmt::format("image = {}\n", toml_value(flags.image));
+  const char* const needs = "command -v sleep && command -v head && command -v chmod";
+  if (run_in_pod(kubectl, pod, *container, needs).has_succeeded) return text;
+  return text + "image = \"busybox\"  # for the agent pods, which need a shell\n";
+}
+
+}  // namespace
+
+ExitCode init_kubernetes(const InitKubernetesFlags& flags) {
+  const std::filesystem::path file = std::filesystem::path(flags.folder) / "target.toml";
+  if (std::filesystem::exists(file)) {
+    throw UsageError(fmt::format("{} exists already", file.string()),
+                     "remove it, or name another folder");
+  }
+  RunPlan plan;
+  Options& table = plan.backend_options.try_emplace("kubernetes").first->second;
+  table.set("context", flags.context);
+  table.set("namespace", flags.name_space);
+  table.set("statefulset", flags.statefulset);
+  const live::KubernetesOptions options = live::kubernetes_options(plan);
+  const live::PodSurvey survey = live::list_pods(options);
+  const std::string text = manifest_for_pods(flags, options.kubectl, survey.pods.front());
+  std::error_code ignored;  // writing the file reports it
+  std::filesystem::create_directories(flags.folder, ignored);
+  write_file(file, text);
+  fmt::print("Wrote {} for {} pods:\n\n{}\nNext:\n", file.string(), survey.pods.size(), text);
+  if (!survey.allows_faults) fmt::print("  {}\n", live::opt_in_command(options));
+  fmt::print("  faultrig run {0} --dry-run\n  faultrig run {0}\n", shell_word(file.string()));
+  return ExitCode::valid;
+}
+
+}  // namespace faultrig

@@ -1,0 +1,20 @@
+// `faultrig init kubernetes`: writes the manifest of a running StatefulSet. It recognizes the
+// protocol by the ports that the pods declare, and changes nothing in the cluster.
+#pragma once
+
+#include <string>
+
+#include "runner/error_exit.hpp"
+
+namespace faultrig {
+
+struct InitKubernetesFlags {
+  std::string context, name_space, statefulset;
+  std::string image;  // for the agent pods; by default the pods' own if it has a shell
+  std::string folder = ".";
+};
+
+// Throws UsageError and EnvironmentError.
+ExitCode init_kubernetes(const InitKubernetesFlags& flags);
+
+}  // namespace faultrig

@@ -1,0 +1,50 @@
+// The processes of one pod, as a privileged process in the PID namespace of its Kubernetes node
+// sees them. kubelet puts the pod's uid into the name of its control group, whatever the container
+// runtime, so the runtime's socket is not needed.
+//
+// Signals must come from here: the first process of a container ignores SIGKILL and SIGSTOP from
+// inside its own PID namespace. Cost: each call reads one file for every process of the node.
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "live/spawn/process_list.hpp"
+
+namespace faultrig::live {
+
+class PodProcesses {
+ public:
+  // Moves the calling thread into the pod's network namespace. Throws EnvironmentError if the pod
+  // has no process here, or shares the network of its node.
+  explicit PodProcesses(std::string uid);
+
+  // These act on all containers, and leave the pod's sandbox alone. `kill` returns the control
+  // groups of each process that it ended, which contain the id of its container.
+  std::vector<std::string> kill() const;
+  int pause() const { return signal_until_done(true); }
+  int resume() const { return signal_until_done(false); }
+  // The oldest process of that container; 0 if it has none.
+  int first_process_of(const std::string& container_id) const;
+
+ private:
+  struct Process {
+    int pid;
+    std::string groups;
+  };
+  std::string groups_if_in_pod(const std::string& pid) const;
+  ProcessCounts count(std::vector<Process>& found) const;
+  int signal_until_done(bool stops) const;
+
+  std::string uid_;
+  std::string network_;  // the pod's namespace, as "net:[4026532000]"
+};
+
+// Runs a command as `kubectl exec` would, with the namespaces, user and environment of a
+// container's process, but without capabilities and for two seconds at most. `container` is a file
+// with the id of that process and the id of its container. Returns the exit code.
+int run_in_container(const std::filesystem::path& container,
+                     const std::vector<std::string>& command);
+
+}  // namespace faultrig::live

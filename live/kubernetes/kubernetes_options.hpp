@@ -1,0 +1,41 @@
+// The table [kubernetes] of a manifest or a plan. The plan's keys override the manifest's.
+//
+//   context = "staging"   namespace = "db"     required; kubectl's defaults are never used
+//   statefulset = "etcd", or selector = "app=etcd"
+//   image = "busybox"     for the agent pods; by default that of the pods' container
+//   container = "etcd"    where the manifest's commands run; by default the first
+//   ready_timeout_s = 20  how long to wait for pods that are not ready before the run
+//   actions = [...]       those that the fault `operator` chooses from
+//   dry_run = false
+#pragma once
+
+#include <chrono>
+#include <string>
+#include <vector>
+
+#include "harness/plan/manifest.hpp"
+#include "harness/plan/plan.hpp"
+#include "live/kubernetes/kubectl.hpp"
+
+namespace faultrig::live {
+
+struct KubernetesOptions {
+  Kubectl kubectl;
+  std::string statefulset, selector;  // exactly one is given
+  std::string image, container;
+  std::chrono::seconds ready_timeout{};
+  std::vector<std::string> actions;
+  bool is_dry_run = false;
+  bool may_evict = false;  // the plan has faults that may evict a pod
+};
+
+// All throw UsageError. The first accepts a table that is incomplete.
+void check_kubernetes_options(const RunPlan& plan);
+KubernetesOptions kubernetes_options(const RunPlan& plan);
+
+// Copies the manifest's table into the plan, selects the backend, and turns the faults delete-pod,
+// evict-pod and rolling-restart into `operator` with these actions. Refuses a manifest and a
+// backend that do not go together.
+void apply_kubernetes_manifest(TargetManifest& manifest, RunPlan& plan);
+
+}  // namespace faultrig::live

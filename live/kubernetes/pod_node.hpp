@@ -1,0 +1,89 @@
+// One node of a run: a pod, the pods that replace it, and the agent of whichever is the current
+// one.
+//
+// Link faults are remembered here, and are set up again in a new pod before its address is
+// announced to the other nodes. Until then the node is "away". Not thread-safe.
+#pragma once
+
+#include <chrono>
+#include <filesystem>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "live/agent/agent_links.hpp"
+#include "live/agent/pod_host.hpp"
+#include "live/kubernetes/agent_pods.hpp"
+#include "live/kubernetes/container_exits.hpp"
+
+namespace faultrig::live {
+
+// Unless noted otherwise, members throw EnvironmentError if the agent refuses or is lost.
+class PodNode final : public LinkAgent {
+ public:
+  // Starts the agent without waiting for it. `agent_pods` must outlive this.
+  PodNode(NodeName name, const PodFacts& pod, AgentPods& agent_pods, std::filesystem::path log);
+  void begin_end();
+
+  const NodeName& name() const { return name_; }
+  const PodFacts& pod() const { return pod_; }
+  bool is_gone() const { return is_gone_; }
+  // The address at which the node's faults are in place; 0 while there is none.
+  Ipv4 settled_address() const { return is_attached_ ? ipv4_of(agent_address_) : 0; }
+  bool is_away() const { return !is_attached_ || pod_.is_terminating || is_being_deleted; }
+  bool is_running() const;
+  bool has_pending_exit() const { return exits_.has_pending(); }
+  bool is_held_down() const { return exits_.is_held(); }
+
+  // A change of its pod, or the pod that replaces it.
+  void update(const PodEvent& event);
+  // To be called often. `view` has the links; the rest is filled in here.
+  void tend(PodView view, const std::vector<std::string>& commands);
+
+  void start() { exits_.release(std::chrono::steady_clock::now()); }
+  int kill();
+  int pause();
+  int resume();
+  NodeStatus status();
+  std::vector<std::string> remarks();  // never throws
+
+  void impose(const LinkRequest& request) override;
+  void impose(const ShapeRequest& request) override;
+  LinkCounters counters(const CountersRequest& request) override;
+  void begin(AgentMessage request, std::chrono::milliseconds patience) override;
+  AgentMessage finish() override;
+
+  bool is_being_deleted = false;     // we have asked for it, and the watch may not know yet
+  std::string no_filter, no_packet;  // why its links cannot be cut or shaped
+
+ private:
+  void start_agent();
+  void drop_agent();
+  bool has_greeted();
+  void attach(const PodView& view, const std::vector<std::string>& commands);
+  void note_outage(const char* cause);
+
+  const NodeName name_;
+  AgentPods& agent_pods_;
+  const std::filesystem::path log_;
+  const std::string first_uid_;
+  PodFacts pod_;
+  bool is_gone_ = false, is_paused_ = false, has_logs_ = true;
+  ContainerExits exits_;
+
+  std::unique_ptr<AgentCaller> agent_, old_agent_;
+  std::string agent_address_;
+  bool is_attached_ = false, was_attached_ = false, is_asked_ = false;
+  int failed_starts_ = 0;
+  AgentMessage sent_view_;
+  std::map<std::pair<FilterSide, std::string>, LinkRequest> cuts_;
+  std::map<std::string, ShapeRequest> shapes_;
+  std::map<std::pair<FilterSide, std::string>, LinkCounters> earlier_counts_;  // in earlier pods
+
+  std::optional<std::pair<std::string, ContainerExits::Moment>> outage_;  // its cause and start
+  std::map<std::string, std::vector<double>> outage_seconds_;             // by cause
+};
+
+}  // namespace faultrig::live

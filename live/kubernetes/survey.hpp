@@ -1,0 +1,45 @@
+// Finds the pods of a run, and refuses whatever would make the run unsafe or pointless. It only
+// reads from the cluster.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "live/kubernetes/kubernetes_options.hpp"
+#include "live/kubernetes/pod_facts.hpp"
+
+namespace faultrig::live {
+
+struct PodSurvey {
+  std::string selector;
+  std::string owner_uid;       // of the StatefulSet; empty if the pods are chosen by a selector
+  std::size_t replicas = 0;    // how many pods there should be
+  bool allows_faults = false;  // the StatefulSet or every pod has the opt-in label
+  std::vector<PodFacts> pods;  // in the order of their ordinals or names
+
+  // Whether a pod that matches the selector may be tested.
+  bool includes(const PodFacts& pod) const {
+    return owner_uid.empty() ? pod.allows_faults : pod.owner_uid == owner_uid;
+  }
+};
+
+// Both throw EnvironmentError, or UsageError for a name that matches nothing. The second also
+// requires the opt-in label, and waits a little for pods that are not ready.
+PodSurvey list_pods(const KubernetesOptions& options);
+PodSurvey survey_pods(const KubernetesOptions& options);
+
+// The container in which the manifest's commands run. Throws UsageError if there is none.
+const ContainerFacts& main_container(const PodFacts& pod, const KubernetesOptions& options);
+// The command that adds the opt-in label to the StatefulSet.
+std::string opt_in_command(const KubernetesOptions& options);
+
+struct KubernetesRight {
+  std::string verb, resource;  // "create", "pods/exec"
+  bool is_granted = false;
+};
+// Asks the API server about each right that the run needs. Throws EnvironmentError.
+std::vector<KubernetesRight> check_rights(const KubernetesOptions& options);
+// Throws EnvironmentError that names the missing ones.
+void expect_rights(const std::vector<KubernetesRight>& rights, const Kubectl& kubectl);
+
+}  // namespace faultrig::live
