@@ -107,6 +107,8 @@ add_dependencies(end_to_end_tests faultrig ${bundled_targets})
 faultrig_tests(ssh ssh DEPENDS faultrig_test_support faultrig_live ${FAULTRIG_SSH}
                PROPERTIES RESOURCE_LOCK hosts LABELS ssh)
 add_dependencies(ssh_tests faultrig faultrig_agent raft_kv)
+faultrig_tests(kubernetes kubernetes DEPENDS faultrig_live)
+add_subdirectory(kubernetes)
 # Against virtual machines: needs root, QEMU and the image of vm/build_image, and is skipped without.
 faultrig_tests(vm vm DEPENDS faultrig_test_support faultrig_live ${FAULTRIG_SSH}
                PROPERTIES RUN_SERIAL TRUE LABELS vm TIMEOUT 1200)
@@ -179,6 +181,7 @@ if(FAULTRIG_FUZZ)
                                      checkers/models/twin_histories_support.cpp
                                      checkers/linearizability/random_history_support.cpp)
   target_link_libraries(fuzz_docker_frames PRIVATE faultrig_live)
+  target_link_libraries(fuzz_kubernetes PRIVATE faultrig_live)
   target_link_libraries(fuzz_stepped PRIVATE faultrig_live)
   target_link_libraries(fuzz_nats PRIVATE faultrig_clients)
   target_link_libraries(fuzz_known_store PRIVATE faultrig_clients)

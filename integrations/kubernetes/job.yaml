@@ -18,6 +18,7 @@ spec:
       containers:
         - name: faultrig
           image: faultrig   # made by the project's Dockerfile
+          imagePullPolicy: IfNotPresent   # otherwise an image without a tag is always pulled
           workingDir: /work
           command: [/bin/sh, -c]
           args:
