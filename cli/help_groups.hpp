@@ -22,6 +22,7 @@ inline constexpr HelpGroup help_groups[] = {
      "--rules --limits --availability --ladder --stop-on-anomaly --keep-last --check-limit"},
     {"run", "Many runs", "--attempts --search --budget --seeds --until-anomaly --threads"},
     {"run", "Exhaustive simulation", "--exhaustive --operations --crashes --timers --max-runs"},
+    {"run", "Kubernetes", "--context --namespace --dry-run"},
     {"run", "Output", "--live --html --junit --quiet --verbose --no-color --capture --name --runs"},
     {"check", "What to check", "--consistency --model --checker --ladder --rules --initial"},
     {"check", "Input", "--format --keyed --merge --assume --transaction-order"},

@@ -38,7 +38,8 @@ void adopt_clients(const live::ClientChoice& choice, const live::Services& servi
     plan.nodes = static_cast<int>(names.size());
     plan.backend_options.at("docker").set("names", Value(std::move(names)));
   }
-  target.clients = live::read_clients(target.manifest, plan)(parts.folder.file("clients.txt"));
+  target.clients =
+      live::read_clients(target.manifest, plan, parts.client_run)(parts.folder.file("clients.txt"));
 }
 
 void adopt_leader(const live::ClientChoice& choice, StartedTarget& target) {

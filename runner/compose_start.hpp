@@ -2,12 +2,14 @@
 // with the clients and the source of roles that fit what the services turn out to be.
 #pragma once
 
+#include <memory>
 #include <set>
 #include <string>
 
 #include "harness/plan/manifest.hpp"
 #include "harness/plan/plan.hpp"
 #include "harness/store.hpp"
+#include "live/clients/client_run.hpp"
 #include "live/live_cluster.hpp"
 #include "live/node_client.hpp"
 #include "runner/cancellation.hpp"
@@ -26,6 +28,7 @@ struct ServiceStartParts {
   const RunPlan& plan;
   const RunFolder& folder;
   const Cancellation& cancellation;
+  std::shared_ptr<live::ClientRun> client_run;
   bool is_quiet;
 };
 

@@ -1,6 +1,7 @@
 #include "runner/live_runner.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <unistd.h>
 
 #include <chrono>
@@ -160,8 +161,9 @@ class LiveRunner final : public InProcessRunner {
     if (traits().runs_in_vm) turn.emplace();
     live::UndoJournal journal(folder, launcher_);
     const std::filesystem::path programs = programs_folder();
-    const auto cluster =
-        experiment.machines.make({plan, experiment.manifest, folder, programs, journal});
+    const auto is_cancelled = [&] { return cancellation.is_requested(); };
+    const auto cluster = experiment.machines.make(
+        {plan, experiment.manifest, folder, programs, journal, is_cancelled});
     const live::ClientSetup setup = live::read_clients(experiment.manifest, plan, tap.clients);
     StartedTarget target{experiment.manifest, setup ? setup(folder.file("clients.txt")) : nullptr};
     // The run's clock includes the start of a compose file's services, which may change the
@@ -171,7 +173,7 @@ class LiveRunner final : public InProcessRunner {
     };
     const auto driver = live::make_live_driver(*cluster, plan.timeout, setup ? clients : nullptr);
     const Duration set_up = std::chrono::steady_clock::now() - start;
-    start_services({*cluster, plan, folder, cancellation, output_.quiet}, target);
+    start_services({*cluster, plan, folder, cancellation, tap.clients, output_.quiet}, target);
     const TargetManifest& manifest = target.manifest;
 
     using Style = ProgressDisplay::Style;
@@ -204,10 +206,16 @@ class LiveRunner final : public InProcessRunner {
     std::string note = live::isolation_note(manifest, plan);
     if (!note.empty()) record.hints.push_back(std::move(note));
     record.costs.emplace().first_operation = set_up;  // up to time zero of the run
+    std::vector<std::string> names;
     for (NodeRecord& node : record.nodes) {
       const live::NodeAddress address = cluster->address_of(node.name);
       node.address = fmt::format("{}:{}", address.ip, address.port);
+      const std::string name = cluster->platform_name(node.name);
+      if (name.empty()) continue;
+      node.address += fmt::format(" ({})", name);
+      names.push_back(fmt::format("{} is {}", node.name, name));
     }
+    if (!names.empty()) record.hints.push_back(fmt::format("{}", fmt::join(names, ", ")));
     return record;
   }
 
