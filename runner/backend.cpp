@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "harness/errors.hpp"
+#include "harness/plan/spellings.hpp"
 #include "harness/sim/settings.hpp"
 #include "harness/sim/sim_cluster.hpp"
 #include "live/backends.hpp"
@@ -24,7 +25,8 @@ std::string summary_of_backend(const std::string& backend) {
 void refuse_unknown_backend(const std::string& backend, const SourcePlace& place) {
   const std::vector<std::string>& known = backend_names();
   if (std::find(known.begin(), known.end(), backend) != known.end()) return;
-  throw place.error(fmt::format("unknown backend `{}`", backend), did_you_mean(backend, known));
+  throw place.error(fmt::format("unknown backend `{}`", backend),
+                    did_you_mean(backend, shown_backend_names()));
 }
 
 void check_backend_options(const RunPlan& plan) {

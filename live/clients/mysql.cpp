@@ -25,6 +25,7 @@ namespace asio = boost::asio;
 
 struct MysqlLogin {
   std::string user, password, database, isolation;
+  bool may_create_database;  // the default one, which current servers do not come with
 };
 
 struct FreeMysqlResult {
@@ -96,6 +97,26 @@ class MysqlSession final : public SqlSession {
 
   asio::awaitable<void> connect(NodeAddress address) override {
     if (connection_ != nullptr && !socket_.is_hung_up()) co_return;
+    const bool has_database = co_await log_in(address, login_.database.c_str());
+    if (!has_database) {
+      co_await log_in(address, nullptr);
+      try {
+        std::string create = "CREATE DATABASE IF NOT EXISTS " + login_.database;
+        co_await run(std::move(create));
+        std::string use = "USE " + login_.database;
+        co_await run(std::move(use));
+      } catch (...) {
+        close();
+        throw;
+      }
+    }
+    if (login_.isolation.empty()) co_return;
+    std::string statement = "SET SESSION TRANSACTION ISOLATION LEVEL " + login_.isolation;
+    co_await run(std::move(statement));
+  }
+
+  // Returns false if the database does not exist and may be created.
+  asio::awaitable<bool> log_in(NodeAddress address, const char* database) {
     end();
     std::string fingerprint;
     if (settings_.tls != nullptr) fingerprint = co_await verified_fingerprint(probe_, address);
@@ -111,23 +132,23 @@ class MysqlSession final : public SqlSession {
     MYSQL* made = nullptr;
     int status = 0;
     login_step([&] {
-      status = ::mysql_real_connect_start(&made, connection_, address.ip.c_str(),
-                                          login_.user.c_str(), login_.password.c_str(),
-                                          login_.database.c_str(), address.port, nullptr,
-                                          CLIENT_FOUND_ROWS);  // counts rows that fit
+      status =
+          ::mysql_real_connect_start(&made, connection_, address.ip.c_str(), login_.user.c_str(),
+                                     login_.password.c_str(), database, address.port, nullptr,
+                                     CLIENT_FOUND_ROWS);  // counts rows that fit
     });
     while (status != 0) {
       const int seen = co_await wait(status);
       login_step([&] { status = ::mysql_real_connect_cont(&made, connection_, seen); });
     }
-    if (made == nullptr) {
-      socket_.hang_up();
-      note_failed_login(name_of_server(place_, settings_, address));
-      throw_error();
-    }
-    if (login_.isolation.empty()) co_return;
-    std::string statement = "SET SESSION TRANSACTION ISOLATION LEVEL " + login_.isolation;
-    co_await run(std::move(statement));
+    if (made != nullptr) co_return true;
+    socket_.hang_up();
+    constexpr unsigned unknown_database = 1049;
+    if (login_.may_create_database && database != nullptr &&
+        ::mysql_errno(connection_) == unknown_database)
+      co_return false;
+    note_failed_login(name_of_server(place_, settings_, address));
+    throw_error();
   }
 
   asio::awaitable<SqlRows> run(std::string statement) override {
@@ -254,7 +275,8 @@ ClientMaker mysql_client(const ClientSettings& given) {
   const ClientSettings settings = with_login(given);
   const Options& options = settings.options;
   const MysqlLogin login{options.text("user", "root"), settings.password,
-                         options.text("database", "test"), options.text("isolation", "")};
+                         options.text("database", "test"), options.text("isolation", ""),
+                         !options.has("database")};
   constexpr std::string_view levels[] = {"", "read uncommitted", "read committed",
                                          "repeatable read", "serializable"};
   if (std::ranges::count(levels, login.isolation) == 0) {

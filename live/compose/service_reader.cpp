@@ -262,9 +262,10 @@ class ServiceReader {
       if (protocol != nullptr && protocol->text != "tcp") continue;
       take_port(port_inside(reading_.text(target == nullptr ? item : *target, "ports")));
     }
-    reading_.note(value,
-                  fmt::format("the ports of {} are not published; clients run inside the network",
-                              plan_.name));
+    // This holds for nearly every service, so it is said once.
+    const std::string note = "ports are not published; clients run inside the network";
+    const auto says_it = [&](const std::string& other) { return other.ends_with(note); };
+    if (std::ranges::none_of(reading_.notes, says_it)) reading_.note(value, note);
   }
   void read_expose(const YamlTree& value) {
     for (const std::string& word : reading_.texts(value, "expose")) take_port(port_inside(word));

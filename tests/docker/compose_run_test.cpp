@@ -64,7 +64,7 @@ TEST(docker_compose, services_are_nodes_and_valid_under_faults) {
   const Result result =
       run_compose(scratch, store(true, job) + asked, {"--faults", "partition,kill,pause"});
   EXPECT_EQ(result.exit_code, 0) << result.output;
-  EXPECT_TRUE(says(result.output, "the ports of app are not published"));
+  EXPECT_TRUE(says(result.output, "ports are not published"));
   const Value record = parse_json(read_file(scratch.path() / "runs/latest/run.json"));
   EXPECT_EQ(record.string_or("backend", "?"), "docker");
   const std::string history = read_file(scratch.path() / "runs/latest/history.jsonl");

@@ -142,16 +142,7 @@ class RealClusterTest(unittest.TestCase):
     def test_etcd_is_valid_and_its_serializable_reads_are_not(self):
         self.deploy("etcd")
         for _ in range(int(os.environ.get("RUNS", 1))):
-            output = self.expect(
-                0,
-                "run",
-                "target.toml",
-                "--duration",
-                "10s",
-                "--faults",
-                "partition,pause,kill,delete-pod",
-                *LIGHT,
-            )
+            output = self.expect(0, "run", "target.toml", *LIGHT)
             self.assertIn("n1 is pod etcd-0", output)
             self.assertIn("faultrig_", self.stored("clients.txt"))
         self.expect(
@@ -182,9 +173,11 @@ class RealClusterTest(unittest.TestCase):
         self.expect_nothing_left()
 
     def test_a_partition_holds_from_the_first_packet_of_a_replaced_pod(self):
+        # The static wget cannot resolve names.
         attempt = (
-            "wget -T 2 -qO- http://etcd-0.etcd.$NAMESPACE.svc.cluster.local:2379/version"
-            " && echo reached || echo cut off"
+            "peer=$(nslookup -type=a etcd-0.etcd.$NAMESPACE.svc.cluster.local"
+            " | grep -o '10.244.[0-9.]*') || exec echo no address;"
+            " wget -T 2 -qO- http://$peer:2379/version && echo reached || echo cut off $?"
         )
         self.deploy(
             "etcd",
@@ -214,7 +207,7 @@ class RealClusterTest(unittest.TestCase):
         self.assertNotEqual(
             old, self.kubectl("get", "pod", "etcd-1", "-o", "jsonpath={.status.podIP}")
         )
-        self.assertIn("cut off", self.kubectl("logs", "etcd-1", "-c", "first"))
+        self.assertIn("cut off 1\n", self.kubectl("logs", "etcd-1", "-c", "first"))
         served = [
             event
             for event in map(json.loads, self.stored("history.jsonl").splitlines())

@@ -56,7 +56,7 @@ volumes: {data: }
 #= web ReadonlyRootfs: true
 #= web ports: 80
 #= note 17: the resource limits of web are ignored
-#= note 18: the ports of web are not published; clients run inside the network
+#= note 18: ports are not published; clients run inside the network
 #= note 29: `net.core.somaxconn` of service web is ignored
 #= note 31: service web cannot reach host.docker.internal, which is outside the run's network
 #= note 21: service web cannot have the address 10.5.0.4 (the service is not a single container)

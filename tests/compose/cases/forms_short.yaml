@@ -31,4 +31,4 @@ volumes: {data: {}}
 #= web ports: 80 8081 9000 7000
 #= db image: localhost:5000/team/redis@sha256:0123
 #= db aliases: database
-#= note 11: the ports of web are not published; clients run inside the network
+#= note 11: ports are not published; clients run inside the network

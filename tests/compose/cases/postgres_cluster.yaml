@@ -38,4 +38,4 @@ volumes:
 #= standby health: /bin/sh|-c|pg_isready -U postgres each 5000 ms, 50000 ms
 #= standby needs: primary healthy
 #= standby restarts
-#= note 16: the ports of primary are not published; clients run inside the network
+#= note 16: ports are not published; clients run inside the network
