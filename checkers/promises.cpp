@@ -111,7 +111,7 @@ std::vector<Rung> climb_ladder(const History& history, std::string_view model, c
     Verdict verdict = guarded_check(*checker, history, budget);
     // Out of budget, though a stronger promise, by an easier procedure, was shown to hold.
     if (verdict.validity == Validity::unknown && is_implied(rungs, checker->name())) {
-      verdict = {checker->name(), Validity::valid, "implied by a stronger promise", {}, {}, {}};
+      verdict = {checker->name(), Validity::valid, "implied by a stronger model", {}, {}, {}};
     }
     rungs.push_back({checker->name(), std::move(verdict)});
   };

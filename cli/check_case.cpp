@@ -395,7 +395,7 @@ void refuse_check_flags(const CheckFlags& flags) {
   }
   if (flags.checker.empty()) {
     if (flags.promise.empty()) return;
-    throw UsageError("--consistency eventual and --promise can only be used with --checker",
+    throw UsageError("this value of --consistency can only be used with --checker",
                      "add --checker NAME, or choose another consistency model with --consistency");
   }
   if (make_invariant_checker(flags.checker) == nullptr) {

@@ -105,7 +105,7 @@ Verdict CausalChecker::check(const History& history, const CheckBudget& budget) 
     Verdict part = verdict_of(reduced, judge, level, initial_);
     verdict.statistics.emplace_back(
         to_string(level),
-        fmt::format("{}{}", outcome_word(part.validity), is_contained ? "" : " (not promised)"));
+        fmt::format("{}{}", outcome_word(part.validity), is_contained ? "" : " (not required)"));
     const bool is_to_blame = is_contained && part.validity == Validity::invalid;
     if (is_to_blame) blame(std::move(part), promise_, verdict);
   }

@@ -287,7 +287,7 @@ TEST_F(CommandLine, help_has_an_example_of_each_command_and_no_long_lines) {
     const Result result = call({command, "--help"});
     EXPECT_TRUE(says(result, fmt::format("Examples:\n  faultrig {}", command))) << result.output;
     std::istringstream lines(result.output);
-    for (std::string line; std::getline(lines, line);) EXPECT_LE(line.size(), 100u) << line;
+    for (std::string line; std::getline(lines, line);) EXPECT_LE(line.size(), 80u) << line;
   }
 }
 

@@ -70,7 +70,7 @@ TEST(CausalChecker, names_every_broken_guarantee_the_weakest_first) {
   EXPECT_TRUE(verdict.reasons[1].starts_with("monotonic writes are violated: "));
   EXPECT_EQ(verdict.reasons[2], "so causal consistency is violated");
   EXPECT_EQ(statistic(verdict, "read-your-writes"), "broken");
-  EXPECT_EQ(statistic(verdict, "monotonic-reads"), "broken (not promised)");
+  EXPECT_EQ(statistic(verdict, "monotonic-reads"), "broken (not required)");
   EXPECT_EQ(statistic(verdict, "monotonic-writes"), "broken");
   EXPECT_EQ(statistic(verdict, "writes-follow-reads"), "holds");
   EXPECT_EQ(statistic(verdict, "sessions"), "2");
