@@ -12,6 +12,7 @@
 #include "harness/generators/workers.hpp"
 #include "harness/run/refusal.hpp"
 #include "live/clients/client_run.hpp"
+#include "reports/words.hpp"
 #include "runner/live_runner.hpp"
 
 namespace faultrig {
@@ -27,10 +28,19 @@ struct TriedExchange {
   std::string text;
 };
 
+// The first node gets all steps, and each of the others gets the first one.
+std::vector<TryStep> with_other_nodes(const RunPlan& plan) {
+  std::vector<TryStep> steps = try_steps(plan);
+  for (int worker = 1; !steps.empty() && worker < std::min(plan.nodes, plan.clients); ++worker) {
+    steps.push_back({.operation = steps.front().operation, .worker = worker});
+  }
+  return steps;
+}
+
 // Decides which request comes next, and prints each with its outcome.
 class Tryout final : public RunObserver {
  public:
-  explicit Tryout(const Experiment& experiment) : steps_(try_steps(experiment.plan)) {
+  explicit Tryout(const Experiment& experiment) : steps_(with_other_nodes(experiment.plan)) {
     const Options client =
         live::merged_client_options(experiment.manifest.client, experiment.plan.client_options);
     is_http_ = client.text("protocol", "") == "http" && !client.has("command");
@@ -72,8 +82,14 @@ class Tryout final : public RunObserver {
       problem = "Too few requests succeeded. Check `client.protocol`, the port and the logs.";
     }
     if (problem.empty()) {
-      fmt::print("The requests work as expected. Now test the system under faults:\n  {}\n",
-                 next_command);
+      if (silent_.empty())
+        fmt::print("The requests work as expected.\n");
+      else
+        fmt::print(
+            "The requests work on one node, but failed on {}.\nThat is fine if only a leader "
+            "serves requests. Otherwise, check how the\nnodes find each other.\n",
+            visible_line(listed(silent_)));
+      fmt::print("Now test the system under faults:\n  {}\n", next_command);
       return ExitCode::valid;
     }
     fmt::print("{}\n", visible(clients_->secrets.masked(problem)));
@@ -85,15 +101,15 @@ class Tryout final : public RunObserver {
   }
 
  private:
-  // The first client sends all steps.
   struct Load {
     Tryout* tryout;
     Offer next(const GeneratorContext& context) const {
       if (tryout->is_done_) return Exhausted{};
-      if (!context.free.contains(0)) return Pending{};
-      const OperationSpec& spec = tryout->steps_[tryout->step_].operation;
-      return OfferedOperation{0, std::max(context.now, tryout->not_before_), spec.f, spec.key,
-                              spec.value};
+      const TryStep& step = tryout->steps_[tryout->step_];
+      if (!context.free.contains(step.worker)) return Pending{};
+      const OperationSpec& spec = step.operation;
+      return OfferedOperation{step.worker, std::max(context.now, tryout->not_before_), spec.f,
+                              spec.key, spec.value};
     }
     void see(const GeneratorEvent&) const {}
   };
@@ -112,6 +128,11 @@ class Tryout final : public RunObserver {
     if (steps_.empty()) {
       if (is_mistake) problem_ = problem_with({}, event, is_http_);
       is_done_ = is_mistake || printed_ == try_requests;
+      return;
+    }
+    if (steps_[step_].worker > 0) {
+      if (event.type != EventType::ok) silent_.push_back(event.node);
+      is_done_ = ++step_ == steps_.size();
       return;
     }
     const std::string problem = problem_with(steps_[step_], event, is_http_);
@@ -164,6 +185,7 @@ class Tryout final : public RunObserver {
   Time not_before_{};
   bool has_success_ = false, is_done_ = false;
   std::string problem_;
+  std::vector<std::string> silent_;  // other nodes that did not serve their request
 };
 
 class TappedCodec final : public ClientCodec {

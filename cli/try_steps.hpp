@@ -14,6 +14,7 @@ struct TryStep {
   OperationSpec operation;
   std::optional<Value> expected = {};  // of a read
   bool must_fail = false;
+  int worker = 0;  // any but the first only shows whether its node serves requests
 };
 
 // Empty for a workload that has none; its own generator is used then. The first step is harmless to

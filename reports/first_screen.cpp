@@ -142,7 +142,7 @@ std::string fault_counts(const RunRecord& record) {
                      parts.empty() ? "" : ": ", parts.empty() ? "" : listed(parts));
 }
 
-void tell_run(const Report& report, ScreenText& text) {
+void tell_run(const Report& report, std::string_view lead, ScreenText& text) {
   const RunRecord& record = *report.record;
   if (record.dropped) text.entry("", dropped_words(*record.dropped));
   text.entry("faults", fault_counts(record));
@@ -153,7 +153,9 @@ void tell_run(const Report& report, ScreenText& text) {
   for (std::size_t i = 0; i < figures.size() && figures.size() > 1; ++i) {
     text.entry(i == 0 ? "messages" : "", figures[i]);
   }
-  if (!record.environment_error.empty()) text.entry("error", record.environment_error);
+  if (!record.environment_error.empty() && !says_the_same(lead, record.environment_error)) {
+    text.entry("error", record.environment_error);
+  }
   if (!record.interrupted.empty()) text.entry("interrupted", record.interrupted);
   if (!record.saw_enough.empty()) text.entry("ended early", record.saw_enough);
   const std::vector<std::string> warnings = warnings_of(record);
@@ -174,7 +176,14 @@ void tell_run(const Report& report, ScreenText& text) {
 std::string first_screen(const Report& report, const Story& told, const Screen& screen) {
   ScreenText text(screen.width);
   const std::string verdict = painted(report.validity, screen.colour);
-  if (report.validity == Validity::valid || told.chapters.empty()) {
+  const bool has_not_started = report.validity == Validity::unknown && report.operations.empty() &&
+                               report.record != nullptr &&
+                               !report.record->environment_error.empty();
+  if (has_not_started) {  // every checker would only say that the history is empty
+    text.line(verdict + ": the run could not start");
+    text.paragraph(told.lead, 0);
+    text.line("");
+  } else if (report.validity == Validity::valid || told.chapters.empty()) {
     text.line(verdict + "  " + visible_line(told.lead));
     if (!told.caveat.empty()) text.paragraph(told.caveat, 0);
     text.line("");
@@ -192,7 +201,7 @@ std::string first_screen(const Report& report, const Story& told, const Screen& 
   }
   if (report.record != nullptr) text.entry("run", experiment_words(*report.record));
   text.entry("operations", operation_counts(report));
-  if (report.record != nullptr) tell_run(report, text);
+  if (report.record != nullptr) tell_run(report, told.lead, text);
   if (!screen.next.empty()) text.line("");
   for (const NextStep& step : screen.next) text.command(step);
   return text.take();

@@ -56,7 +56,7 @@ Sentence fate_of_element(const Operation& operation) {
 void tell_loss(const Finding& finding, Chapter& chapter) {
   std::ranges::transform(finding.operations, std::back_inserter(chapter.steps), fate_of_element);
   if (finding.in_common.empty()) return;
-  chapter.steps.push_back({shown("Of those lost " + finding.in_common, longest_finding) + ".",
+  chapter.steps.push_back({shown("Of those lost, " + finding.in_common, longest_finding) + ".",
                            {finding.operations.front().invoked_at},
                            lost_marks});
 }

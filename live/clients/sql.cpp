@@ -73,7 +73,11 @@ class SqlConversation final : public Conversation {
     }
     co_return refusal(code, refused);
   }
-  void hang_up() override { session_->close(); }
+  // An isolated primary may keep its role and block all writes, so the search goes on.
+  void hang_up() override {
+    session_->close();
+    if (seeks_primary_) known_->searches[place_.worker].is_in_vain = true;
+  }
   // Making tables takes longer than a request on a busy machine.
   std::chrono::milliseconds extra_time() const override {
     return std::chrono::seconds(known_->has_tables ? 0 : 10);

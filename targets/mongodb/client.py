@@ -116,7 +116,8 @@ def main() -> None:
         if last_server.node:
             body["served_by"] = last_server.node
         body["in_reply_to"] = request["body"]["msg_id"]
-        print(json.dumps({"src": request["dest"], "dest": request["src"], "body": body}), flush=True)
+        response = {"src": request["dest"], "dest": request["src"], "body": body}
+        print(json.dumps(response), flush=True)
 
 
 main()

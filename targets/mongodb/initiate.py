@@ -13,7 +13,9 @@ if "setName" not in first.admin.command("hello"):
     first.admin.command("replSetInitiate", {
         "_id": "rs",
         "members": [{"_id": index, "host": host} for index, host in enumerate(hosts)],
-        "settings": {"electionTimeoutMillis": election_timeout_ms, "heartbeatIntervalMillis": 500},
+        # A new primary takes no writes until its heartbeats to the old one have timed out.
+        "settings": {"electionTimeoutMillis": election_timeout_ms, "heartbeatIntervalMillis": 500,
+                     "heartbeatTimeoutSecs": 2},
     })
 # Concurrent transactions would conflict if each of them had to create the collection.
 cluster: Any = pymongo.MongoClient(hosts, replicaSet="rs", heartbeatFrequencyMS=500)

@@ -85,7 +85,7 @@ TEST(Chapters, ALossIsToldByWhoWasShownTheElement) {
   EXPECT_TRUE(chapter.steps[1].text.ends_with("and saw it.")) << chapter.steps[1].text;
   EXPECT_TRUE(chapter.steps[2].text.starts_with("In the end process 2 invoked a read on n2"));
   EXPECT_TRUE(chapter.steps[2].text.ends_with("and did not see it."));
-  EXPECT_TRUE(chapter.steps[3].text.starts_with("Of those lost all 7 were acknowledged by n1"));
+  EXPECT_TRUE(chapter.steps[3].text.starts_with("Of those lost, all 7 were acknowledged by n1"));
 }
 
 TEST(Chapters, NodesThatNeverAgreedAreToldWithTheirTimes) {

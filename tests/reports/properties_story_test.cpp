@@ -118,7 +118,7 @@ TEST(PropertiesStoryOfARun, tells_what_lost_elements_have_in_common) {
       "\n"
       "  Add 0 was acknowledged by n2 at 3.310 s (process 0, event 1).\n"
       "  Process 9 invoked a read on n1 at 7.000 s (event 202) and did not see it.\n"
-      "  Of those lost all 100 were acknowledged by n2 (90) and n3 (10) between 3.310 s and 5.290 "
+      "  Of those lost, all 100 were acknowledged by n2 (90) and n3 (10) between 3.310 s and 5.290 "
       "s.\n";
   EXPECT_EQ(text.substr(0, expected.size()), expected);
 }
