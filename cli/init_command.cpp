@@ -69,7 +69,7 @@ nodes = 3
 # {{manifest}} is the folder of this file. {{data}} is a folder that survives kills.
 command = {command}
 port = {port}
-environment = {{ NODE = "{{node}}", PORT = "{{port}}", DATA = "{{data}}", PEERS = "{{peers:http://ADDRESS:PORT}}" }}
+environment = {environment}
 
 [client]
 protocol = "http"

@@ -22,6 +22,7 @@ std::string word_of(const CellResult& result) {
 
 std::string figures(const CellResult& result) {
   if (!result.reason.empty()) return visible(result.reason);
+  if (result.faults_struck == 0) return fmt::format("{} operations, no faults", result.operations);
   return fmt::format("{} operations, {} of {} faults took effect", result.operations,
                      result.faults_effective, result.faults_struck);
 }

@@ -159,7 +159,7 @@ std::string checks_part(const Report& report) {
     std::string figures;
     for (const auto& [name, figure] : verdict.statistics) {
       if (name == assumed_for_verdict) continue;  // the procedure says it
-      figures += fmt::format("{}{} {}", figures.empty() ? "" : ", ", figure, name);
+      figures += (figures.empty() ? "" : ", ") + statistic_words(name, figure);
     }
     if (!verdict.procedure.empty()) figures += (figures.empty() ? "" : "; ") + verdict.procedure;
     text += fmt::format("<tr><td>{}</td><td class='word {}'>{}</td><td>{}</td><td>{}</td></tr>\n",

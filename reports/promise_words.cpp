@@ -60,8 +60,7 @@ constexpr std::array<Meaning, 39> meanings = {{
      "write the same key."},
     {"serializable", "Serializable: the transactions could have run one after the other."},
     {"strict-serializable",
-     "Strict serializable: the transactions could have run one after the other, in an order "
-     "consistent with real time."},
+     "Strict serializable: transactions take effect one by one, in real-time order."},
     {"read-atomic", "Read atomic: a transaction is seen either completely or not at all."},
     {"long-fork", "All readers see independent writes in one order."},
     {"cart", "What was put into a cart and never removed is in it at the end."},

@@ -83,9 +83,9 @@ std::string suite_markdown(const SuiteResults& results, const SuiteChanges* chan
   };
   bool is_whole = true;
   if (changes != nullptr) {
-    is_whole = add(fmt::format("\nSince the baseline: {} cells worse, {} better, {} new problems\n",
-                               changes->worse.size(), changes->better.size(),
-                               changes->new_problems.size()));
+    is_whole = add(
+        fmt::format("\nSince the baseline: cells worse: {}, better: {}; new problems: {}\n",
+                    changes->worse.size(), changes->better.size(), changes->new_problems.size()));
   }
   for (const SuiteProblem& problem : problems_of(results)) {
     if (!add(problem_head(problem, changes))) {

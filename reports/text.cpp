@@ -46,7 +46,7 @@ std::string figures_in_short(const Verdict& verdict) {
   for (std::size_t i = 0; i < verdict.statistics.size() && i < 2; ++i) {
     const auto& [name, figure] = verdict.statistics[i];
     if (figure.size() > longest) break;
-    text += fmt::format("{}{} {}", text.empty() ? "" : ", ", figure, name);
+    text += (text.empty() ? "" : ", ") + statistic_words(name, figure);
   }
   return text;
 }

@@ -56,6 +56,10 @@ std::string without_asides(std::string text) {
   return text;
 }
 
+std::string statistic_words(const std::string& name, const std::string& figure) {
+  return fmt::format("{} {}", figure, name == "struck" ? "injected" : name);
+}
+
 std::string verdict_word(Validity validity) {
   switch (validity) {
     case Validity::valid:

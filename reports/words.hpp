@@ -26,6 +26,8 @@ std::string value_words(const Value& value);
 std::string capital(std::string text);  // the first letter, where it is one
 // "n1 takes write 5 without write 4" of "n1 takes write 5 without write 4 (it has [3,1])".
 std::string without_asides(std::string text);
+// "4 injected". The names of statistics are JSON keys, so an odd one is replaced only here.
+std::string statistic_words(const std::string& name, const std::string& figure);
 std::string verdict_word(Validity validity);  // "VALID", "UNKNOWN", "INVALID"
 
 // The instant of its completion; of its invocation where none is known.

@@ -174,8 +174,9 @@ class LabCheck {
     for (const ItemGrade& item : grade.items) {
       if (item.standing == ItemStanding::waiting) continue;
       if (!said_.insert(grade.submission + " " + item.id).second) continue;
-      fmt::print("{:<24} {} {}: {}\n", grade.submission, to_string(item.standing), item.id,
-                 item.reason);
+      const std::string_view word =
+          item.standing == ItemStanding::unjudged ? "ungraded" : to_string(item.standing);
+      fmt::print("{:<24} {} {}: {}\n", grade.submission, word, item.id, item.reason);
       std::fflush(stdout);
     }
   }

@@ -137,7 +137,7 @@ struct Services {
   std::vector<std::string> compose;  // runs Compose on these files; empty if it did not read them
   std::vector<ServicePlan> plans;
   std::vector<ServiceNode> nodes;  // in the order of the file
-  // Of all nodes and client hosts, if the file fixes any. Otherwise empty.
+  // The addresses of all nodes and client hosts, if the file fixes any. Otherwise empty.
   std::map<std::string, std::uint32_t> addresses;
   ComposeWish wish;
   std::vector<std::string> notes;              // what does not hold here, with its place

@@ -52,24 +52,25 @@ std::int64_t number(std::string_view line, const Value& object, const char* name
   const Value* field = object.find(name);
   if (field == nullptr || !field->is_integer() || field->as_integer() < 0 ||
       field->as_integer() > most) {
-    refuse(line, fmt::format("`{}` is no whole number from 0 to {}", name, most));
+    refuse(line, fmt::format("`{}` is not an integer from 0 to {}", name, most));
   }
   return field->as_integer();
 }
 
 std::string word(std::string_view line, const Value& object, const char* name) {
   const Value* field = object.find(name);
-  if (field == nullptr || !field->is_string()) refuse(line, fmt::format("`{}` is no text", name));
+  if (field == nullptr || !field->is_string())
+    refuse(line, fmt::format("`{}` is not a string", name));
   return field->as_string();
 }
 
 ProgramLine message_of(std::string_view line, const Value& object, const NodeName& self) {
   const Value& body = *object.find("body");
-  if (!body.is_map()) refuse(line, "the body of a message is an object with a `type`");
+  if (!body.is_map()) refuse(line, "the body of a message must be an object with a `type`");
   Message message{object.string_or("src", self), word(line, object, "dest"), body};
   if (message.dest != runner_name) return Effect(SendEffect{std::move(message)});
   if (body.string_or("type", "") != "init_ok") {
-    refuse(line, "`init` is answered by a message of type init_ok");
+    refuse(line, "the response to `init` must have the type init_ok");
   }
   if (body.integer_or("in_reply_to", -1) != init_number) {
     refuse(line, fmt::format("its in_reply_to is not the msg_id of `init`, {}", init_number));
@@ -92,7 +93,8 @@ ProgramLine write_of(std::string_view line, const Value& object, const char* kin
 
 ProgramLine event_of(std::string_view line, const Value& object) {
   const Value* fields = object.find("fields");
-  if (fields != nullptr && !fields->is_map()) refuse(line, "`fields` of an event is an object");
+  if (fields != nullptr && !fields->is_map())
+    refuse(line, "the `fields` of an event must be an object");
   return Effect(
       TraceEffect{word(line, object, "event"), fields == nullptr ? Value::map({}) : *fields});
 }
@@ -153,8 +155,8 @@ ProgramLine from_program(std::string_view line, const NodeName& self) {
   }
   if (!object.is_map()) {
     refuse(line,
-           "standard output is for the protocol alone, one JSON object a line; what people are to "
-           "read goes to standard error, or into an event");
+           "standard output is only for the protocol, with one JSON object per line; print "
+           "other text to standard error, or log an event");
   }
   if (object.find("done") != nullptr) {
     return StepDone{static_cast<std::uint64_t>(number(line, object, "done", INT64_MAX))};
@@ -172,7 +174,7 @@ ProgramLine from_program(std::string_view line, const NodeName& self) {
   if (object.find("append") != nullptr) return write_of(line, object, "append");
   if (object.find("replace") != nullptr) return write_of(line, object, "replace");
   if (object.find("event") != nullptr) return event_of(line, object);
-  refuse(line, "it has none of body, timer, cancel, append, replace, event and done");
+  refuse(line, "expected one of the fields body, timer, cancel, append, replace, event or done");
 }
 
 }  // namespace faultrig::live

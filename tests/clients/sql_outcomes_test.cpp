@@ -74,9 +74,13 @@ std::string postgres_message(char kind, const std::string& content) {
 void speak_postgres(Peer& peer, const std::function<ToldError()>& next_error) {
   using namespace std::string_literals;
   const std::string ready = postgres_message('Z', "I");
-  const std::string login = peer.read_bytes(4);
-  if (login.size() < 4) return;
-  peer.read_bytes(number_in(login) - 4);
+  for (;;) {
+    const std::string login = peer.read_bytes(4);
+    if (login.size() < 4) return;
+    peer.read_bytes(number_in(login) - 4);
+    if (number_in(login) != 8) break;
+    peer.write("N");  // declines a request for encryption
+  }
   peer.write(postgres_message('R', big_endian(0, 4)) + ready);
   while (peer.read_bytes(1) == "Q") {
     const std::string statement = peer.read_bytes(number_in(peer.read_bytes(4)) - 4);

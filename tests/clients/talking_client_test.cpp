@@ -66,7 +66,7 @@ TEST(TalkingClient, tells_of_what_is_no_answer) {
   });
   EXPECT_TRUE(AskingClient(writing_client(server), server)
                   .told(write_one)
-                  .starts_with("strange: expected an HTTP answer"));
+                  .starts_with("strange: expected an HTTP response"));
 }
 
 TEST(TalkingClient, goes_on_with_a_connection_and_leaves_one_that_was_closed) {

@@ -128,7 +128,8 @@ TEST_F(ComposeValkey, jobs_get_health_checks_and_restarts) {
   const Result result = run_file(R"(services:
   prepare:
     image: valkey/valkey:9
-    command: sh -c 'echo protected-mode no > /shared/conf; until test -e /shared/seeded; do sleep 1; done'
+    command: sh -c 'echo protected-mode no > /shared/conf;
+      until test -e /shared/seeded; do sleep 1; done'
     volumes: [shared:/shared]
     healthcheck: {test: [CMD, test, -s, /shared/conf]}
   db:

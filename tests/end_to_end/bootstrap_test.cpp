@@ -25,7 +25,8 @@ class Echo(socketserver.StreamRequestHandler):
             if not os.path.exists(here + "/formed"):
                 body = {"type": "error", "code": 11}
             body["in_reply_to"] = request["body"]["msg_id"]
-            self.wfile.write(json.dumps({"src": node, "dest": request["src"], "body": body}).encode() + b"\n")
+            reply = {"src": node, "dest": request["src"], "body": body}
+            self.wfile.write(json.dumps(reply).encode() + b"\n")
 socketserver.ThreadingTCPServer.allow_reuse_address = True
 socketserver.ThreadingTCPServer(("", 7000), Echo).serve_forever()
 )";

@@ -49,8 +49,8 @@ TEST_F(Branches, a_future_that_ends_otherwise_is_kept_and_repeats) {
   ASSERT_EQ(call({"shrink", "runs/latest"}).exit_code, 1);  // to the fault that it takes
   const Result result = call({"branch", "runs/latest", "--without", "1"});
   EXPECT_EQ(result.exit_code, 0) << result.output;
-  EXPECT_TRUE(tells(result.output, "without fault 1: 0 of 10 futures fail")) << result.output;
-  EXPECT_TRUE(tells(result.output, "one that does not fail:")) << result.output;
+  EXPECT_TRUE(tells(result.output, "without fault 1: 0 of 10 branches fail")) << result.output;
+  EXPECT_TRUE(tells(result.output, "a branch that does not fail:")) << result.output;
   EXPECT_NE(call({"replay", "runs/latest"}).exit_code, 1);
   EXPECT_TRUE(tells(file("runs/latest/plan.toml"), "branch_seed = 1"));
 }

@@ -71,7 +71,7 @@ INSTANTIATE_TEST_SUITE_P(
               1},
         Paste{"a reset", counter,
               records({R"("op":"incr")", R"("op":"reset")", R"("op":"read","value":0)"}), 2,
-              "counter knows add, increment, decrement, read, and not reset"},
+              "counter supports add, increment, decrement, read, but not reset"},
         Paste{"an insert that is kept", set_full,
               records({R"("op":"insert","value":1)", R"("op":"read","value":[1])"}), 0},
         Paste{"an insert that is lost", set_full,
@@ -154,17 +154,17 @@ INSTANTIATE_TEST_SUITE_P(
     testing::Values(
         Paste{"none", {}, lines_with(""), 1},
         Paste{"dots", {}, lines_with("..."), 2, "omitted on line 3"},
-        Paste{"dots in brackets", {}, lines_with("[...]"), 2, "left out"},
-        Paste{"one character", {}, lines_with("…"), 2, "left out"},
-        Paste{"a word", {}, lines_with("(snip)"), 2, "left out"},
-        Paste{"a comment", {}, lines_with(";; 12 lines omitted"), 2, "left out"},
+        Paste{"dots in brackets", {}, lines_with("[...]"), 2, "is omitted"},
+        Paste{"one character", {}, lines_with("…"), 2, "is omitted"},
+        Paste{"a word", {}, lines_with("(snip)"), 2, "is omitted"},
+        Paste{"a comment", {}, lines_with(";; 12 lines omitted"), 2, "is omitted"},
         Paste{"the rest of a trace", {}, lines_with("\tat a.B(C.java:1)\n\t... 12 more"), 1},
         Paste{"around the events", {}, "...\n" + lines_with("") + "...\n", 1},
         Paste{"where events no longer fit",
               {},
               "0\t:invoke\t:write\t1\n...\n0\t:invoke\t:write\t2\n",
               2,
-              "left out"},
+              "is omitted"},
         Paste{"a set that lost an element", set_full,
               "0\t:invoke\t:add\t1\n0\t:ok\t:add\t1\n...\n0\t:invoke\t:add\t2\n"
               "0\t:ok\t:add\t2\n1\t:invoke\t:read\tnil\n1\t:ok\t:read\t[1]\n",
@@ -172,7 +172,7 @@ INSTANTIATE_TEST_SUITE_P(
         Paste{"a set with one that was added there", set_full,
               "0\t:invoke\t:add\t1\n0\t:ok\t:add\t1\n...\n1\t:invoke\t:read\tnil\n"
               "1\t:ok\t:read\t[1 2]\n",
-              2, "left out"}));
+              2, "is omitted"}));
 
 Paste with_status(const char* what, const char* status, int seen, int exit_code) {
   return {what,

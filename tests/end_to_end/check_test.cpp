@@ -204,7 +204,7 @@ TEST_F(Check, the_one_model_that_has_the_operations_is_taken) {
                 "{:process 0 :type :ok :f :get :key 1 :value \"a\"}\n");
   const Result taken = call({"kv.edn"});
   EXPECT_EQ(taken.exit_code, 0);
-  EXPECT_TRUE(says(taken, "judged as a kv-map")) << taken.output;
+  EXPECT_TRUE(says(taken, "checked as a kv-map")) << taken.output;
   EXPECT_EQ(call({"kv.edn", "--model", "kv-map", "--initial", "\"\""}).exit_code, 0);
   scratch.write("queue.edn",
                 "{:process 0 :type :invoke :f :enqueue :value 1}\n"

@@ -56,7 +56,7 @@ TEST_F(CommandLine, a_limit_in_seconds_ends_a_check_that_would_take_years) {
   scratch.write("hard.edn", history);
   const Result result = call({"check", "hard.edn", "--model", "counter", "--check-limit", "1s"});
   EXPECT_EQ(result.exit_code, 2) << result.output;
-  EXPECT_TRUE(says(result, "timed out")) << result.output;
+  EXPECT_TRUE(says(result, "the time limit was reached")) << result.output;
 }
 
 TEST_F(CommandLine, a_queue_may_hand_out_a_value_again_where_that_is_promised) {
@@ -266,8 +266,8 @@ TEST_F(CommandLine, doctor_prints_a_line_for_every_probe) {
 TEST_F(CommandLine, old_names_of_flags_work_and_are_not_in_the_help) {
   const std::string help = call({"run", "--help"}).output;
   for (const char* flag : {"--promise", "--consistency"}) {
-    const Result result =
-        call({"run", "raft_kv", "--backend", "sim", "--seed", "1", flag, "sequential"});
+    const Result result = call({"run", "raft_kv", "--backend", "sim", "--seed", "1", "--duration",
+                                "1s", "--faults", "none", flag, "sequential"});
     EXPECT_TRUE(says(result, "sequential")) << result.output;
     EXPECT_EQ(result.exit_code, 0) << result.output;
   }

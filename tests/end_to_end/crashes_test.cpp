@@ -87,7 +87,7 @@ TEST_F(FailingServer, a_crash_loop_is_one_finding_with_a_count) {
 
 TEST_F(FailingServer, an_exit_that_the_manifest_allows_is_a_warning) {
   run_server("segfault", "crashes.allow_status = [139]");
-  expect_outcome(0, "n1 ended by itself: signal 11");
+  expect_outcome(0, "n1 exited unexpectedly: signal 11");
 }
 
 TEST_F(FailingServer, an_exit_without_a_report_is_unknown_even_if_the_node_starts_again) {
@@ -103,7 +103,7 @@ TEST_F(FailingServer, a_traceback_of_a_running_process_is_a_warning) {
 
 TEST_F(FailingServer, a_node_that_cannot_start_on_its_data_fails_recovery) {
   run_server("cannot-start", "recovery.within = '3s'", one_kill);
-  expect_outcome(1, "INVALID: recovery n1 cannot start on its own data");
+  expect_outcome(1, "INVALID: recovery n1 cannot start from its own data");
   expect_outcome(1, "the snapshot is newer than the log");
 }
 
@@ -126,7 +126,7 @@ TEST_F(FailingServer, a_slow_system_is_waited_for) {
 
 TEST_F(FailingServer, two_leaders_in_one_term_need_no_rule) {
   run_server("two-leaders", R"(roles.leader_log = 'leader in term (\d+)')", "", 2);
-  expect_outcome(1, "two leaders in term 4");
+  expect_outcome(1, "Two leaders in term 4");
   run_server("two-leaders", "roles.leader_log = 'leader in term'", "", 2);
   expect_outcome(0, "VALID");
 }

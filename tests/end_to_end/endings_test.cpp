@@ -36,10 +36,10 @@ TEST_F(Endings, a_promised_anomaly_that_never_came_is_unknown_after_all_attempts
   const Result one = call({"run", "--plan", "p.toml", "--seed", "1", "--quiet"});
   EXPECT_EQ(one.exit_code, 2) << one.output;
   EXPECT_EQ(times(one, "no anomaly yet"), 2u) << one.output;
-  EXPECT_EQ(times(one, "the plan promised invalid and the run did not show it"), 1u) << one.output;
+  EXPECT_EQ(times(one, "the plan expected invalid, but the run did not show it"), 1u) << one.output;
   const Result many = call({"run", "--plan", "p.toml", "--seeds", "1..3", "--quiet"});
   EXPECT_EQ(many.exit_code, 2) << many.output;
-  EXPECT_EQ(times(many, "the plan promised invalid and no seed showed it"), 1u) << many.output;
+  EXPECT_EQ(times(many, "the plan expected invalid, but no seed showed it"), 1u) << many.output;
 }
 
 TEST_F(Endings, a_promise_that_is_kept_needs_one_attempt) {

@@ -62,9 +62,9 @@ TEST_F(Maelstrom, total_availability_convicts_a_single_leader) {
   ProgramRun leader("leader_ids.py", cuts), each("unique_ids.py", cuts);
   const Result convicted = leader.wait(), right = each.wait();
   EXPECT_EQ(convicted.exit_code, 1) << convicted.output;
-  expect_said(convicted, "requests succeeded, all were to: missed");
+  expect_said(convicted, "requests succeeded, all were required to: missed");
   EXPECT_EQ(right.exit_code, 0) << right.output;
-  expect_said(right, "requests succeeded, all were to: passed");
+  expect_said(right, "requests succeeded, all were required to: passed");
 }
 
 TEST_F(Maelstrom, partitions_bite_where_nodes_never_talk) {

@@ -52,7 +52,7 @@ node.command = ["sh", "-c", "echo no such option; exit 2"]
 )");
   const Result result = faultrig({"run", "./target.toml", "--search"}, scratch.path());
   EXPECT_EQ(result.exit_code, 3) << result.output;
-  EXPECT_TRUE(prints(result, "a first run without faults did not start")) << result.output;
+  EXPECT_TRUE(prints(result, "its first run, without faults, did not start")) << result.output;
   EXPECT_TRUE(prints(result, "no such option")) << result.output;
 }
 

@@ -61,7 +61,7 @@ TEST_F(OldRuns, are_repeated_or_it_is_said_why_not) {
   EXPECT_TRUE(smaller.exit_code <= 2) << smaller.output;
   const Result live = call({"replay", "runs/0003-live"});
   EXPECT_EQ(live.exit_code, 254);
-  EXPECT_TRUE(says(live, "its choices are repeated by: faultrig run raft_kv")) << live.output;
+  EXPECT_TRUE(says(live, "with the same random choices: faultrig run raft_kv")) << live.output;
 }
 
 TEST_F(OldRuns, of_a_newer_release_are_refused_by_name) {

@@ -53,6 +53,10 @@ memory_mb = 2048
 [docker]
 network = "bridge"
 address = "10.0.0.5"
+[kubernetes]
+context = "test"
+namespace = "db"
+statefulset = "etcd"
 [ssh]
 hosts = ["root@10.0.0.5"]
 folder = "/srv"
@@ -234,6 +238,7 @@ TEST_F(Resolve, a_number_outside_its_bounds_is_refused_for_every_field) {
 TEST_F(Resolve, a_fault_that_a_backend_cannot_do_is_refused_with_its_place) {
   std::size_t impossible = 0;
   for (const std::string& backend : backend_names()) {
+    if (backend == "kubernetes") continue;  // it needs a cluster; see tests/kubernetes
     const std::string plan = fmt::format(
         "[run]\ntarget = \"raft_kv\"\nworkload = \"register\"\nbackend = \"{}\"\n"
         "nodes = 1\n[ssh]\nhosts = [\"10.0.0.5\"]\n[nemesis]\n",
@@ -294,7 +299,8 @@ TEST_F(OwnManifest, a_misspelt_workload_or_promise_is_refused_with_its_file) {
   EXPECT_TRUE(complaint("name = \"kv\"\nworkloads = [\"registers\"]\n")
                   .ends_with("did you mean `register`?"));
   EXPECT_EQ(complaint("name = \"kv\"\nworkloads = [\"register\"]\npromises = [\"linearisable\"]\n"),
-            "`promises` has an unknown word `linearisable`; did you mean `linearizable`?");
+            "`consistency` names an unknown consistency model `linearisable`; did you mean "
+            "`linearizable`?");
 }
 
 TEST_F(OwnManifest, a_plan_without_nodes_gets_the_number_of_its_target) {

@@ -146,7 +146,7 @@ TEST(StoredRules, judge_logs_that_no_run_has_left) {
   };
   const Result broken = check({"n1.log", "n2.log"}, "./target.toml");
   EXPECT_EQ(broken.exit_code, 1);
-  expect_words(broken, "node n1 at line 1 (n1)");
+  expect_words(broken, "n1 at line 1, then n2");
   EXPECT_EQ(check({"n1.log"}, "./target.toml").exit_code, 0);
   EXPECT_EQ(check({"n1.log"}, "elected: one node").exit_code, 2) << "nothing says what to find";
   EXPECT_EQ(check({"n3.log"}, "./target.toml").exit_code, 254);

@@ -23,7 +23,7 @@ TEST_F(Searched, a_find_is_told_and_replayed) {
                              "--search", "--until-anomaly"});
   EXPECT_EQ(found.exit_code, 1) << found.output;
   EXPECT_TRUE(has_words(found, "first failure")) << found.output;
-  EXPECT_TRUE(has_words(found, "again")) << found.output;
+  EXPECT_TRUE(has_words(found, "reproduce")) << found.output;
   EXPECT_EQ(call({"replay", "runs/latest"}).exit_code, 1);
   const std::string history = read_file(scratch.path() / "runs/latest/history.jsonl");
   EXPECT_EQ(call({"run", "--plan", "runs/latest/plan.toml", "--quiet"}).exit_code, 1);
@@ -50,14 +50,14 @@ TEST_F(Searched, one_valid_run_says_what_it_never_reached) {
   const Result calm = call({"run", "raft_kv", "--backend", "sim", "--seed", "1", "--faults", "none",
                             "--duration", "1s"});
   EXPECT_EQ(calm.exit_code, 0) << calm.output;
-  EXPECT_TRUE(has_words(calm, "never: ")) << calm.output;
+  EXPECT_TRUE(has_words(calm, "never seen: ")) << calm.output;
 }
 
 TEST_F(Searched, a_small_system_is_finished) {
   const Result all = call({"run", "raft_kv", "--exhaustive", "--operations", "2"});
   EXPECT_EQ(all.exit_code, 0) << all.output;
   EXPECT_TRUE(has_words(all, "orders with up to 1 crash")) << all.output;
-  EXPECT_TRUE(has_words(all, "left out")) << all.output;
+  EXPECT_TRUE(has_words(all, "not tried")) << all.output;
   EXPECT_FALSE(has_words(all, "unfinished")) << all.output;
 }
 

@@ -29,7 +29,7 @@ TEST_F(Simulated, a_bug_is_found_explained_replayed_and_shrunk) {
       call({"run", "raft_kv", "--backend", "sim", "--bug", "raft-double-vote", "--until-anomaly"});
   EXPECT_EQ(found.exit_code, 1) << found.output;
   EXPECT_TRUE(said(found, "is broken at")) << found.output;
-  EXPECT_TRUE(said(found, "`raft-double-vote`: A vote is free only")) << found.output;
+  EXPECT_TRUE(said(found, "`raft-double-vote`: Grant a vote only if")) << found.output;
 
   const Result replayed = call({"replay", "runs/latest"});
   EXPECT_EQ(replayed.exit_code, 1) << replayed.output;
@@ -176,7 +176,7 @@ TEST_F(Simulated, a_run_with_wrong_clocks_is_the_same_when_it_is_replayed) {
   write_file(scratch.path() / "runs/latest/history.jsonl", history.substr(0, history.size() / 2));
   const Result shorter = call({"replay", "runs/latest"});
   EXPECT_EQ(shorter.exit_code, 2) << shorter.output;
-  EXPECT_TRUE(said(shorter, "another run: line ")) << shorter.output;
+  EXPECT_TRUE(said(shorter, "differs from the stored run: line ")) << shorter.output;
 }
 
 // A stored run that says it was made by `version`, and whose digest is not what it is here.
@@ -235,11 +235,12 @@ TEST_F(Simulated, shrinking_ends_at_the_first_interruption) {
   shrink.signal(SIGINT);
   const Result result = shrink.wait();
   EXPECT_EQ(result.exit_code, 130) << result.output;
-  EXPECT_TRUE(said(result, "interrupted by SIGINT before the run had failed")) << result.output;
+  EXPECT_TRUE(said(result, "interrupted by SIGINT before the failure was reproduced"))
+      << result.output;
 
   const Result late = call({"shrink", "runs/latest", "--budget", "1ms"});
   EXPECT_EQ(late.exit_code, 2) << late.output;
-  EXPECT_TRUE(said(late, "the budget ran out before the failure was reproduced")) << late.output;
+  EXPECT_TRUE(said(late, "the budget ended before the failure was reproduced")) << late.output;
 }
 
 }  // namespace

@@ -150,10 +150,11 @@ TEST(SiftedQueue, knows_a_dropped_value_that_comes_out_again) {
     QueueText queue;
     ASSERT_EQ(queue.put(1).take(1).put(2).take(2).sift_by(workload).dropped, 2);
     const std::string again = queue.take(1).sift_by(workload).anomaly;
-    EXPECT_EQ(again.find("took out 1, which had come out") == std::string::npos, may_come_again);
+    EXPECT_EQ(again.find("returned 1, which was already dequeued") == std::string::npos,
+              may_come_again);
     if (!may_come_again) continue;
     EXPECT_EQ(again, "");
-    EXPECT_NE(queue.take(3).sift_by(workload).anomaly.find("nobody put in"), std::string::npos);
+    EXPECT_NE(queue.take(3).sift_by(workload).anomaly.find("never enqueued"), std::string::npos);
   }
 }
 

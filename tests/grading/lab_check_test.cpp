@@ -146,7 +146,7 @@ loses = ["works"]
 TEST_F(LabCheck, calls_no_lab_fair_when_the_time_was_up) {
   const Result result = check({"--seeds", "1..500", "--time", "1ms"});
   EXPECT_EQ(result.exit_code, 2) << result.output;
-  EXPECT_NE(result.output.find("item `works` was judged with 1 of 500 seeds"), std::string::npos)
+  EXPECT_NE(result.output.find("item `works` was checked with 1 of 500 seeds"), std::string::npos)
       << result.output;
   EXPECT_EQ(result.output.find("as expected"), std::string::npos) << result.output;
 }

@@ -75,7 +75,7 @@ TEST(Grades, of_a_class_are_text_in_every_form) {
   EXPECT_NE(html.find("&lt;script&gt;alert(2)"), std::string::npos);
   const std::string csv = grades_csv(grades);
   EXPECT_NE(csv.find("\"'=cmd(\"\"<script>"), std::string::npos) << csv;
-  EXPECT_NE(csv.find(",0,45,0,0,0,\"not complete: 1 of 3 items"), std::string::npos) << csv;
+  EXPECT_NE(csv.find(",0,45,0,0,0,\"incomplete: 1 of 3 items"), std::string::npos) << csv;
   EXPECT_NE(csv.find(",30\r\n"), std::string::npos) << csv;
   const std::string junit = grades_junit(grades);
   EXPECT_NE(junit.find("tests=\"3\" failures=\"1\" errors=\"0\" skipped=\"2\""), std::string::npos);
@@ -104,7 +104,7 @@ TEST(Grades, say_how_much_was_judged) {
   grade.items[0].standing = ItemStanding::earned;
   grade.items[0].asked = 200;
   grade.items[0].seeds = 70;
-  EXPECT_EQ(summary_of(grade), "15 of 15 points, judged by 35 % of the seeds");
+  EXPECT_EQ(summary_of(grade), "15 of 15 points, graded on 35% of the seeds");
 }
 
 }  // namespace

@@ -67,7 +67,7 @@ test("the page of 10,000 cells", async () => {
     );
     console.log(`opened and drawn after ${Math.round(seen.milliseconds)} ms`);
     assert.deepEqual(troubles, []);
-    assert.match(seen.text, /400 anomalies, 9600 passed/);
+    assert.match(seen.text, /400 invalid, 9600 valid/);
     assert.equal(seen.squares, 10_000);
     assert.ok(seen.width <= 1280);
   } finally {

@@ -121,7 +121,7 @@ TEST_F(LuaScript, that_cannot_run_is_refused_in_words) {
       complaint("function initial() return print end function step() end").find("returned nil"),
       std::string::npos);
   EXPECT_NE(complaint("function initial() return function() end end function step() end")
-                .find("has a function in it"),
+                .find("contains a function"),
             std::string::npos);
 }
 

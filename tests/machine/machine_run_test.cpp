@@ -57,7 +57,7 @@ TEST_F(MachineRun, one_seed_gives_one_folder) {
   const Result branch =
       faultrig({"branch", "runs/latest", "--at", "1500ms", "--futures", "1"}, scratch.path());
   EXPECT_EQ(branch.exit_code, 0) << branch.output;
-  EXPECT_TRUE(is_said("from 1.500 s on: 0 of 1 futures fail", branch)) << branch.output;
+  EXPECT_TRUE(is_said("branching at 1.500 s: 0 of 1 branches fail", branch)) << branch.output;
   // Another history is another run.
   std::string history = read_file(folder / "history.jsonl");
   const std::size_t third = history.find('\n', history.find('\n') + 1) + 1;
@@ -228,7 +228,7 @@ TEST_F(MachineRun, a_suite_has_cells_in_machines) {
   }
   EXPECT_EQ(result.exit_code, 0) << result.output;
   EXPECT_TRUE(is_said("raft_kv/none/machine/seed=1", result)) << result.output;
-  EXPECT_TRUE(is_said("1 passed", result)) << result.output;
+  EXPECT_TRUE(is_said("1 valid", result)) << result.output;
 }
 
 TEST_F(MachineRun, one_that_does_not_end_is_stopped_and_leaves_a_folder) {

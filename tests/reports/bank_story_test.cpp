@@ -68,7 +68,7 @@ TEST(BankStory, AnOnlyOneIsToldOnce) {
   Verdict verdict = broken();
   verdict.evidence = evidence;
   const std::string text = story({nullptr, {}, {&verdict, 1}, Validity::invalid, 1});
-  EXPECT_NE(text.find("1 of 1 read returned invalid balances"), std::string::npos);
+  EXPECT_NE(text.find("1 of 1 read returned"), std::string::npos);
   EXPECT_NE(text.find("First: "), std::string::npos);
   EXPECT_EQ(text.find("Worst: "), std::string::npos);
   EXPECT_EQ(text.find("Last: "), std::string::npos);

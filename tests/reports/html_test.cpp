@@ -112,7 +112,7 @@ TEST(Html, ShowsTheStoryTheFaultsAndTheCommand) {
 
 TEST(Html, ShowsHowWrongTheClocksWere) {
   LongRun run;
-  EXPECT_EQ(html_report(run.report()).find("clock of"), std::string::npos);
+  EXPECT_EQ(html_report(run.report()).find("clock of n"), std::string::npos);
   run.record.clocks.push_back({at_seconds(10), {{"n1", std::chrono::hours(1)}, {"n2", {}}}});
   run.record.clocks.push_back(
       {at_seconds(12), {{"n1", {}}, {"n2", std::chrono::milliseconds(-8)}}});

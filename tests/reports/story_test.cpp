@@ -51,6 +51,10 @@ Where the search gets stuck
   come next:
     read -> 38 (process 7 on n2, event 4): the register holds 41, the read returned 38
 
+Likely cause
+  Stale reads often come from a node that responds without consulting the others: a leader that
+  does not know it was replaced, or a lagging replica.
+
 Bugs planted in this run: raft-stale-read-from-old-leader.
 Reproduce with: faultrig run raft_kv --bug raft-stale-read-from-old-leader --seed 4711
 )");
@@ -111,13 +115,11 @@ TEST(Story, SaysOnlyWhatTheFaultDidToTheNodeThatAnswered) {
   EXPECT_TRUE(says(told_with("partition", "partition-one-way", "n2", 6), "in one direction for"));
   EXPECT_TRUE(
       says(told_with("partition", "partition-one", "n2", 4), "had been reconnected 0.125 s"));
-  EXPECT_TRUE(
-      says(told_with("kill", "kill-one", "n2", 4), "had been started again 0.125 s before"));
-  EXPECT_TRUE(
-      says(told_with("power", "power-one", "n2", 4), "had been started again 0.125 s before"));
+  EXPECT_TRUE(says(told_with("kill", "kill-one", "n2", 4), "had been restarted 0.125 s before"));
+  EXPECT_TRUE(says(told_with("power", "power-one", "n2", 4), "had been restarted 0.125 s before"));
   EXPECT_TRUE(says(told_with("power", "power-one", "n2", 6), "n2 was without power from"));
   EXPECT_FALSE(says(told_with("clock", "clock-jump", "n2", 6), "impossible response, had"));
-  EXPECT_TRUE(says(told_with("pause", "pause-one", "n2", 4), "had woken up 0.125 s before"));
+  EXPECT_TRUE(says(told_with("pause", "pause-one", "n2", 4), "had resumed 0.125 s before"));
   for (const char* kind : {"partition-bridge", "partition-majorities-ring", "partition-clients"}) {
     EXPECT_FALSE(says(told_with("partition", kind, "n2", 6), "impossible response")) << kind;
   }

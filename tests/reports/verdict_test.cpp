@@ -38,7 +38,8 @@ TEST(VerdictJson, TellsTheStoryWithItsOperations) {
   const Value& chapter = value.find("story")->as_list().at(0);
   EXPECT_EQ(chapter.string_or("headline", ""), value.string_or("headline", "?"));
   const Value& step = chapter.find("steps")->as_list().at(2);
-  EXPECT_TRUE(step.string_or("text", "").ends_with("read 38 from key 17"));
+  EXPECT_TRUE(
+      step.string_or("text", "").ends_with("read 38 from key 17 on n2 at 4.125 s (event 4)."));
   EXPECT_EQ(step.find("operations")->to_string(), "[4]");
   EXPECT_EQ(chapter.find("in_force")->as_list().size(), 2u);
 }

@@ -108,7 +108,7 @@ TEST(ssh_bad_input, keys_wrong_missing_and_locked) {
         hosts,
         short_run(hosts,
                   hosts.hosts_file("", [&](int) { return fmt::format("key = \"{}\"", locked); })),
-        environment, {"cannot read the key", "passphrase", "ssh-agent"});
+        environment, {"cannot read the key", "passphrase", "ssh-add"});
   });
 }
 

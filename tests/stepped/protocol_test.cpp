@@ -92,21 +92,21 @@ TEST(SteppedProtocol, a_program_says_by_init_ok_whether_it_can_be_stepped) {
 
 TEST(SteppedProtocol, what_is_no_effect_is_named) {
   const std::vector<std::pair<std::string, std::string>> strays = {
-      {"hello", "one JSON object a line"},
-      {"", "one JSON object a line"},
-      {"[1]", "one JSON object a line"},
-      {"{}", "it has none of body"},
+      {"hello", "one JSON object per line"},
+      {"", "one JSON object per line"},
+      {"[1]", "one JSON object per line"},
+      {"{}", "expected one of the fields body"},
       {R"({"done":"x"})", "`done` is not an integer"},
-      {R"({"dest":"n2","body":7})", "the body of a message is an object"},
-      {R"({"dest":7,"body":{}})", "`dest` is no text"},
-      {R"({"dest":"faultrig","body":{"type":"ready"}})", "answered by a message of type init_ok"},
+      {R"({"dest":"n2","body":7})", "the body of a message must be an object"},
+      {R"({"dest":7,"body":{}})", "`dest` is not a string"},
+      {R"({"dest":"faultrig","body":{"type":"ready"}})", "must have the type init_ok"},
       {R"({"dest":"faultrig","body":{"type":"init_ok","in_reply_to":9}})",
        "in_reply_to is not the msg_id"},
       {R"({"timer":-1,"after":1})", "`timer` is not an integer"},
       {R"({"timer":4000000000,"after":1})", "`timer` is not an integer"},
       {R"({"timer":1})", "`after` is not an integer"},
-      {R"({"append":"log","id":1})", "`text` is no text"},
-      {R"({"event":"a","fields":[]})", "`fields` of an event is an object"},
+      {R"({"append":"log","id":1})", "`text` is not a string"},
+      {R"({"event":"a","fields":[]})", "`fields` of an event must be an object"},
   };
   for (const auto& [line, words] : strays) {
     EXPECT_NE(breach_of(line).find(words), std::string::npos) << line << ": " << breach_of(line);

@@ -50,7 +50,7 @@ options = [{ target.mode = "5" }]
 seeds = "1"
 )",
                                  "s.toml", "p");
-  ASSERT_EQ(ids_of(suite), Ids{"raft_kv/target.mode=5/1"});
+  ASSERT_EQ(ids_of(suite), Ids{"raft_kv/target.mode=5/seed=1"});
   const Cell& cell = suite.cells.front();
   EXPECT_EQ(cell.settings, (Ids{"workload.keys=4", "workload.read_weight=2",
                                 "nemesis.partition.duration_ms=500", "target.mode=\"5\""}));

@@ -142,10 +142,10 @@ TEST(SuiteProblems, of_cells_in_quarantine_are_neither_unknown_nor_errors) {
 TEST(SuiteCounts, are_words_in_the_plural) {
   SuiteResults results;
   results.cells.assign(2, reported_cell("a", Standing::missing_anomaly, "valid"));
-  EXPECT_EQ(counts_in_words(results), "2 missing anomalies");
+  EXPECT_EQ(counts_in_words(results), "2 without the expected anomaly");
   results.cells.assign(2, reported_cell("a", Standing::anomaly, "stale read"));
   results.cells.push_back(reported_cell("a", Standing::missing_anomaly, "valid"));
-  EXPECT_EQ(counts_in_words(results), "2 anomalies, 1 missing anomaly");
+  EXPECT_EQ(counts_in_words(results), "2 invalid, 1 without the expected anomaly");
 }
 
 TEST(SuiteChanges, tell_what_is_new_by_cell_and_by_problem) {

@@ -47,7 +47,7 @@ TEST(Suite, of_clean_cells_passes_and_leaves_little) {
   folder.write("suite.toml", clean);
   const auto result = faultrig({"suite", "--junit", "report.xml"}, folder.path());
   EXPECT_EQ(result.exit_code, 0) << result.output;
-  EXPECT_NE(result.output.find("VALID: 4 passed"), std::string::npos) << result.output;
+  EXPECT_NE(result.output.find("VALID: 4 valid"), std::string::npos) << result.output;
   const SuiteResults results = results_in(folder.path());
   ASSERT_EQ(results.cells.size(), 4u);
   EXPECT_EQ(results.cells.at(1).id, "raft_kv/none/sim/seed=2");
@@ -71,7 +71,7 @@ TEST(Suite, an_anomaly_fails_it_and_tells_its_story) {
   const std::string junit = read_file(folder.path() / "suites/latest/junit.xml");
   EXPECT_NE(junit.find("<failure type=\"anomaly\""), std::string::npos);
   EXPECT_NE(junit.find("The operations that prove it"), std::string::npos);
-  EXPECT_NE(result.output.find("Repeat with: faultrig run raft_kv"), std::string::npos)
+  EXPECT_NE(result.output.find("Reproduce with: faultrig run raft_kv"), std::string::npos)
       << result.output;
 }
 
@@ -158,7 +158,7 @@ TEST(Suite, of_few_cells_leaves_some_shards_without_any) {
   EXPECT_TRUE(has_empty_one);
   const auto merged = faultrig(merge, folder.path());
   EXPECT_EQ(merged.exit_code, 0) << merged.output;
-  EXPECT_NE(merged.output.find("VALID: 4 passed"), std::string::npos) << merged.output;
+  EXPECT_NE(merged.output.find("VALID: 4 valid"), std::string::npos) << merged.output;
 }
 
 std::size_t lines_in(const fs::path& file) {

@@ -65,12 +65,13 @@ TEST(SuiteTrouble, a_baseline_tells_what_is_new) {
   const fs::path latest = folder.path() / "suites/latest";
   const std::string summary = read_file(latest / "summary.md");
   EXPECT_TRUE(holds(summary, "Since the baseline: ")) << summary;
-  EXPECT_TRUE(holds(summary, "**anomaly** (new): ")) << summary;
+  EXPECT_TRUE(holds(summary, "**invalid** (new): ")) << summary;
   EXPECT_TRUE(holds(read_file(latest / "index.html"), "baseline"));
   // What was there before is not new.
   const auto again = faultrig({"suite", "--baseline", "suites/latest/suite.json"}, folder.path());
   EXPECT_EQ(again.exit_code, 1);
-  EXPECT_TRUE(holds(read_file(latest / "summary.md"), "0 cells worse, 0 better, 0 new problems"));
+  EXPECT_TRUE(
+      holds(read_file(latest / "summary.md"), "cells worse: 0, better: 0; new problems: 0"));
   const auto diff = faultrig({"diff", "suites/0001-suite", "suites/0002-suite"}, folder.path());
   EXPECT_EQ(diff.exit_code, 1) << diff.output;
 }
@@ -96,7 +97,7 @@ TEST(SuiteTrouble, a_matrix_that_selects_nothing_says_so) {
   EXPECT_TRUE(holds(result.output, "nothing selected")) << result.output;
   EXPECT_FALSE(fs::exists(folder.path() / "suites"));
   folder.write("suite.toml", "[matrix]\ntargets = [\"raft_kv\"]\nfaults = []\n");
-  EXPECT_TRUE(holds(faultrig({"suite"}, folder.path()).output, "an axis of the matrix")) << "empty";
+  EXPECT_TRUE(holds(faultrig({"suite"}, folder.path()).output, "has an empty axis")) << "empty";
 }
 
 TEST(SuiteTrouble, figures_of_a_simulated_cell_are_those_of_its_run) {
@@ -230,7 +231,7 @@ TEST(SuiteTrouble, a_target_that_does_not_start_is_told_once_with_its_log) {
                "backends = [\"sim\"]\nfaults = [\"none\"]\nseeds = [1]\n");
   const auto result = faultrig({"suite"}, folder.path());
   EXPECT_EQ(result.exit_code, 3) << result.output;
-  EXPECT_TRUE(holds(result.output, "2 environment, 1 passed")) << result.output;
+  EXPECT_TRUE(holds(result.output, "2 errors, 1 valid")) << result.output;
   const std::size_t log = result.output.find("there is no key file");
   EXPECT_NE(log, std::string::npos) << result.output;
   EXPECT_EQ(result.output.find("there is no key file", log + 1), std::string::npos);

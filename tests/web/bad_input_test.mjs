@@ -88,7 +88,7 @@ for (const [name, files] of [["newer-record", ["run.json"]], ["newer-verdict", [
   test(`a run folder with a ${files} of a newer faultrig is refused, and its page shows what is certain`, async () => {
     const { page, troubles } = await open(await pageOfNewer(name, files));
     assert.equal(await page.textContent("h1"), "UNKNOWN");
-    assert.match(await page.textContent("header .lead"), /^Not judged\. .* newer faultrig/);
+    assert.match(await page.textContent("header .lead"), /^Not checked\. .* newer faultrig/);
     const story = await page.textContent(".story");
     assert.ok(story.includes(`File ${files[0]}: format 9 is newer than this faultrig supports (1)`), story);
     assert.match(story, /is shown below\. Nobody has judged it/);
@@ -105,7 +105,7 @@ test("of a history of a newer faultrig nothing is shown", async () => {
   const story = await page.textContent(".story");
   assert.match(story, /File history\.jsonl: format 9 is newer/);
   assert.match(story, /File run\.json: format 9 is newer/);
-  assert.match(story, /Nothing of it can be shown with certainty/);
+  assert.match(story, /None of it can be shown reliably/);
   assert.equal(await page.locator("#explorer, canvas").count(), 0);
   assert.doesNotMatch(await page.innerText("main"), /\bVALID\b|no operations|[Nn]o anomalies found/);
   assert.deepEqual(troubles, []);

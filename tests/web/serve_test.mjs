@@ -84,7 +84,7 @@ test("that a run has no page is said without reading its history", async () => {
   const read = () => Number(/rchar: (\d+)/.exec(readFileSync(`/proc/${server.pid}/io`, "utf8"))[1]);
   const before = read();
   const { page } = await openAddress(new URL("/run/0008-cut-short/", address).href);
-  assert.match(await page.textContent("body"), /This run has no page/);
+  assert.match(await page.textContent("body"), /This run has no report/);
   assert.ok(read() - before < size / 2, `${read() - before} bytes were read`);
   rmSync(run, { recursive: true });
 });
@@ -119,5 +119,5 @@ test("a live page follows the run, becomes its report and keeps nobody waiting",
 test("a run whose live page is looked at ends all the same", async () => {
   const done = spawnSync(program, ["run", "raft_kv", "--backend", "sim", "--live", "--quiet"], { cwd: folder, encoding: "utf8", timeout: 60_000 });
   assert.equal(done.error, undefined);
-  assert.match(done.stdout, /follows the run/);
+  assert.match(done.stdout, /shows the run as it happens/);
 });

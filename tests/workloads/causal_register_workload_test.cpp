@@ -156,8 +156,8 @@ TEST(CausalRegister, RefusesWhatItDoesNotKnow) {
     return "accepted";
   };
   EXPECT_NE(refusal("kesy", 3).find("did you mean `keys`?"), std::string::npos);
-  EXPECT_NE(refusal("keys", 0).find("outside 1 to 1000"), std::string::npos);
-  EXPECT_NE(refusal("stray_percent", 101).find("outside 0 to 100"), std::string::npos);
+  EXPECT_NE(refusal("keys", 0).find("between 1 and 1000"), std::string::npos);
+  EXPECT_NE(refusal("stray_percent", 101).find("between 0 and 100"), std::string::npos);
   EXPECT_NE(refusal("write_weight", 0).find("nothing to do"), std::string::npos);
   EXPECT_NE(refusal("cas_weight", 1), "accepted");
   EXPECT_EQ(refusal("keys", 1), "accepted");

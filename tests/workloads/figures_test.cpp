@@ -47,7 +47,7 @@ TEST(Figures, one_run_convicts_nobody_and_silence_is_no_proof) {
 
 TEST(Figures, limits_that_are_none_are_refused) {
   EXPECT_TRUE(read_limits(Value()).empty());
-  for (const char* kind : {"p", "p0", "p101", "99", "max", "p9x"}) {
+  for (const char* kind : {"p", "p0", "p101", "99", "maximum", "p9x"}) {
     EXPECT_THROW(limit("wait", kind, 1), std::invalid_argument) << kind;
   }
   EXPECT_THROW(limit("wait", "most", "1"), std::invalid_argument);

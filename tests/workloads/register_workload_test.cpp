@@ -165,7 +165,7 @@ TEST(WorkloadCatalog, RefusesWhatItDoesNotKnow) {
   EXPECT_NE(refusal(plan).find("did you mean `operations_per_key`?"), std::string::npos);
   plan = plan_for();
   plan.workload_options.set("keys", 0);
-  EXPECT_NE(refusal(plan).find("outside 1 to 1000"), std::string::npos) << refusal(plan);
+  EXPECT_NE(refusal(plan).find("between 1 and 1000"), std::string::npos) << refusal(plan);
   plan = plan_for();
   for (const char* name : {"read_weight", "write_weight", "cas_weight"}) {
     plan.workload_options.set(name, 0);
@@ -176,7 +176,7 @@ TEST(WorkloadCatalog, RefusesWhatItDoesNotKnow) {
 TEST(WorkloadCatalog, SomebodyMustWriteUnlessOnlyReadsAreAskedFor) {
   RunPlan plan = plan_for(6);
   plan.workload_options.set("readers", 6);
-  EXPECT_NE(refusal(plan).find("outside 0 to 5"), std::string::npos) << refusal(plan);
+  EXPECT_NE(refusal(plan).find("between 0 and 5"), std::string::npos) << refusal(plan);
   for (const char* name : {"write_weight", "cas_weight"}) plan.workload_options.set(name, 0);
   EXPECT_EQ(refusal(plan), "accepted");
   plan = plan_for(1);

@@ -21,7 +21,8 @@ TEST(LoneTransactions, a_completion_began_when_its_process_was_free) {
   EXPECT_LT(operations[1].invoked_at, operations[0].completed_at);
   EXPECT_GT(operations[2].invoked_at, operations[0].completed_at);
   ASSERT_EQ(read.warnings.size(), 2U);
-  EXPECT_NE(read.warnings[0].find("h:1: no invocation"), std::string::npos) << read.warnings[0];
+  EXPECT_NE(read.warnings[0].find("h:1: this completion has no invocation"), std::string::npos)
+      << read.warnings[0];
   EXPECT_NE(read.warnings[1].find("h:2: this event is a duplicate"), std::string::npos);
 }
 

@@ -210,7 +210,8 @@ TEST(WrappedKinds, tables_name_their_columns) {
   EXPECT_EQ(all_told("client,op,key,value,start,end\n0,write,x,\"a,b\",10,20\n"),
             Told{"0 [\"x\"] write \"a,b\""});
   const std::string header = "process,type,f,value\n";
-  EXPECT_NE(refusal_for(header + "0,invoke,cas,[1, 2]\n").find("h:2: 5 cells"), std::string::npos);
+  EXPECT_NE(refusal_for(header + "0,invoke,cas,[1, 2]\n").find("h:2: found 5 cells"),
+            std::string::npos);
   EXPECT_NE(refusal_for("0,invoke,write,1\n0,ok,write,1\n").find("needs the columns"),
             std::string::npos);
   EXPECT_NE(refusal_for("type,event,f,process\ninvoke,invoke,write,0\n").find("both `type`"),

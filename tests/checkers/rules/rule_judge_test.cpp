@@ -39,7 +39,7 @@ TEST(RuleJudge, two_leaders_of_one_term_are_named_with_their_times) {
                                          event(3'420, "n3", "became_leader", {{"term", 4}})};
   for (const auto& hearing : {simulated, live}) {
     EXPECT_EQ(broken_by("became_leader: one node per term", hearing, events),
-              "became_leader with term 4: node n1 at 3.201 s (n1), then node n3 at 3.420 s (n3)");
+              "became_leader with term 4: n1 at 3.201 s, then n3 at 3.420 s");
   }
 }
 

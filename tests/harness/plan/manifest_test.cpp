@@ -85,14 +85,14 @@ keep = ["*.log"]
 
 TEST(Manifest, refuses_what_makes_no_sense_around_a_program) {
   EXPECT_TRUE(complaint(head + "nodes = 0\n" + node).starts_with("target.toml:3:"));
-  EXPECT_NE(complaint(head + node + "[ready]\nlog = '('").find("no regular expression"),
+  EXPECT_NE(complaint(head + node + "[ready]\nlog = '('").find("not a valid regular expression"),
             std::string::npos);
   EXPECT_NE(complaint(head + node + "[setup]\nwithin = '5'").find("not a valid duration"),
             std::string::npos);
-  EXPECT_NE(complaint(head + node + "[ready]\nwithin = 60").find("write for example \"60s\""),
+  EXPECT_NE(complaint(head + node + "[ready]\nwithin = 60").find("add a unit, as in \"60s\""),
             std::string::npos);
   EXPECT_NE(complaint(head + node + "[[node.processes]]\nname = 'a'\ncommand = ['a']")
-                .find("exclude each other"),
+                .find("cannot be combined"),
             std::string::npos);
   EXPECT_NE(complaint(head + "[node]\ncommand = ['a', '{peers:NAME}', '{poers:NAME}']")
                 .find("unknown placeholder"),
@@ -136,14 +136,14 @@ TEST(Manifest, says_what_is_wrong_and_where) {
        "example "
        "workloads = [\"register\"]"},
       {head + "[node]\nport = 1",
-       "target.toml:3:1: `node.command` is missing: the program of one node, and its arguments; "
+       "target.toml:3:1: `node.command` is missing: the command that starts one node; "
        "for example command = [\"{bin}/my_server\", \"--listen\", \"{address}:{port}\"]"},
       {head + "[node]\ncommand = ['x']\nport = 65536",
        "target.toml:5:1: `node.port` is 65536, but must be between 1 and 65535"},
       {head + "[node]\ncommand = ['x', '{adress}']",
        "target.toml:4:1: unknown placeholder {adress}; did you mean {address}?"},
       {head + "[node]\ncommand = ['x', '{']",
-       "target.toml:4:1: a lone { in \"{\"; write {{ for the character itself"},
+       "target.toml:4:1: unmatched { in \"{\"; write {{ for a literal brace"},
       {head + "[node]\ncommand = ['x']\nenvironment = { A = '{nod}' }",
        "target.toml:5:17: unknown placeholder {nod}; did you mean {node}?"},
       {head + "[node]\ncommand = ['x']\nenvironment = { A = 3 }",
@@ -157,7 +157,7 @@ TEST(Manifest, says_what_is_wrong_and_where) {
       {head + node +
            "[[bugs]]\nname='a'\nsummary='s'\nbreaks='b'\n[[bugs]]\nname='a'\nsummary='s'"
            "\nbreaks='b'",
-       "target.toml:10:1: planted bug `a` is there twice"},
+       "target.toml:10:1: planted bug `a` is declared twice"},
       {head + node + "[[bugs]]\nname='a@b'\nsummary='s'\nbreaks='b'",
        "target.toml:6:1: `bugs.name` is \"a@b\"; names have no comma, @ or space"},
       {head + node + "[options]\nnode = 3",

@@ -98,9 +98,10 @@ TEST(Run, a_node_that_never_gets_ready_is_named_with_its_log) {
   const RunRecord record = experiment.run();
   EXPECT_FALSE(record.ready);
   EXPECT_FALSE(record.main_ended);
-  EXPECT_EQ(record.environment_error,
-            "cannot get the target ready: node n2 accepted no connections within 2000 ms (c1 -> "
-            "n2: connection refused)");
+  EXPECT_EQ(
+      record.environment_error,
+      "the cluster did not become ready: node n2 accepted no connections within 2000 ms (c1 -> "
+      "n2: connection refused)");
   ASSERT_TRUE(record.last_lines);
   EXPECT_EQ(record.last_lines->node, "n2");
   EXPECT_EQ(record.last_lines->file, "nodes/n2/log.txt");
@@ -118,10 +119,10 @@ TEST(Run, a_node_that_does_not_say_it_is_ready_is_named_with_its_log) {
     parts.not_ready = [] { return AwaitedNode{"n3", "did not log \"ready\""}; };
   };
   const RunRecord record = experiment.run();
-  EXPECT_EQ(
-      record.environment_error,
-      "cannot get the target ready: n3 did not log \"ready\" within 2000 ms; it refuses root: "
-      "set node.user = 1000 in the manifest");
+  EXPECT_EQ(record.environment_error,
+            "the cluster did not become ready: n3 did not log \"ready\" within 2000 ms; the "
+            "program refuses to run as root; "
+            "set node.user = 1000 in the manifest");
   ASSERT_TRUE(record.last_lines);
   EXPECT_EQ(record.last_lines->node, "n3");
 }
@@ -133,7 +134,8 @@ TEST(Run, a_node_that_exits_early_is_named_with_how_it_ended) {
   };
   const RunRecord record = experiment.run();
   EXPECT_EQ(record.environment_error,
-            "cannot get the target ready: node n3 ended by itself (signal 11 (SIGSEGV)); its log "
+            "the cluster did not become ready: node n3 exited unexpectedly (signal 11 (SIGSEGV)); "
+            "its log "
             "nodes/n3/log.txt is empty");
   EXPECT_LT(*record.ended, milliseconds(1000));  // did not wait for the others
 }

@@ -79,7 +79,7 @@ TEST(ssh_hosts, what_is_wrong_is_told_with_its_place) {
                       "mean `user`?"),
             std::string::npos)
       << refused(one + "usr = \"x\"\n");
-  EXPECT_NE(refused(one + "port = 0\n").find("outside 1 to 65535"), std::string::npos);
+  EXPECT_NE(refused(one + "port = 0\n").find("between 1 and 65535"), std::string::npos);
   EXPECT_NE(refused(one + "host_keys = \"lax\"\n").find("\"strict\" or \"accept-new\""),
             std::string::npos);
   EXPECT_NE(refused(one + one).find("host a is listed twice"), std::string::npos);
