@@ -116,6 +116,8 @@ ExitCode init_http(const InitFlags& flags) {
       file,
       fmt::format(http_manifest, fmt::arg("name", toml_value(folder.empty() ? "service" : folder)),
                   fmt::arg("command", toml_value(start_command(flags))),
+                  fmt::arg("environment", R"({ NODE = "{node}", PORT = "{port}", DATA = "{data}", )"
+                                          R"(PEERS = "{peers:http://ADDRESS:PORT}" })"),
                   fmt::arg("port", flags.port.value_or(8080))));
   fmt::print(
       "\nAdapt the command, the environment and the requests in it to your service. Then:\n"
