@@ -55,16 +55,18 @@ std::vector<ListeningSocket> listening_sockets() {
   return all;
 }
 
-std::set<std::string> connected_addresses() {
-  std::set<std::string> addresses;
+std::map<std::string, std::set<std::uint16_t>> connected_addresses() {
+  std::map<std::string, std::set<std::uint16_t>> addresses;
   std::istringstream lines(text_of_process("/proc/thread-self/net/tcp") +
                            text_of_process("/proc/thread-self/net/tcp6"));
   for (std::string line; std::getline(lines, line);) {
     std::istringstream words(line);
     std::string number, local, remote, state;
     words >> number >> local >> remote >> state;
-    if (state == state_established)
-      addresses.insert(address_in(remote.substr(0, remote.find(':'))));
+    const std::size_t colon = remote.find(':');
+    if (state != state_established || colon == std::string::npos) continue;
+    const unsigned long port = std::stoul(remote.substr(colon + 1), nullptr, 16);
+    addresses[address_in(remote.substr(0, colon))].insert(static_cast<std::uint16_t>(port));
   }
   return addresses;
 }

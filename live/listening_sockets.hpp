@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string>
 #include <string_view>
@@ -22,8 +23,8 @@ std::vector<ListeningSocket> listening_sockets();
 // From the text of /proc/net/tcp or tcp6; lines that are no sockets are left out.
 std::vector<ListeningSocket> read_listening(std::string_view table);
 
-// The addresses with which the calling thread's namespace has established TCP connections.
-std::set<std::string> connected_addresses();
+// The remote ports of the calling thread's namespace's established TCP connections, by address.
+std::map<std::string, std::set<std::uint16_t>> connected_addresses();
 
 // Why a node that has these cannot be reached at `wanted`, and what to do, as a clause; empty when
 // it should be reached.

@@ -97,6 +97,7 @@ class ClientChooser {
     if (!awaited_) expect_one_cluster();
     if (awaited_) return *awaited_;
     if (choice_.protocol == "redis") set_redis_options();
+    if (choice_.protocol == "mysql") leave_out_replicas();
     if (choice_.protocol == "postgres" || choice_.protocol == "mysql") set_sql_options();
     for (const auto& [node, endpoint] : servers_) choice_.ports[node->name] = endpoint.port;
     choice_.leader = leader_evidence();
@@ -320,6 +321,25 @@ class ClientChooser {
                     "to be one cluster: {}",
                     choice_.protocol, fmt::join(seen, " | ")),
         lines);
+  }
+
+  // A MySQL replica accepts root's writes even if it is read-only, and never passes them on. That
+  // would look like a loss. It is known by its connection to the port of its source.
+  void leave_out_replicas() {
+    if (!wish_.ask.empty() || is_given("primary")) return;
+    const auto follows = [](const Server& one, const Server& other) {
+      const auto ports = one.node->view.peers.find(other.node->name);
+      return ports != one.node->view.peers.end() && ports->second.contains(other.endpoint.port);
+    };
+    Servers sources = servers_;
+    std::erase_if(sources, [&](const Server& one) {
+      return std::ranges::any_of(servers_, [&](const Server& other) {
+        return follows(one, other) && !follows(other, one);
+      });
+    });
+    if (sources.empty() || sources.size() == servers_.size()) return;
+    servers_ = std::move(sources);
+    details_.emplace_back("replicas get no requests");
   }
 
   // False if there is no value, or the user has given one.

@@ -16,10 +16,10 @@ namespace faultrig::live {
 
 // What the kernel shows of one container.
 struct ServiceView {
-  std::set<std::uint16_t> ports;        // on which other hosts can connect
-  std::set<std::uint16_t> local_ports;  // bound to another address, such as 127.0.0.1
-  std::set<NodeName> peers;             // with which it has an established connection
-  std::vector<std::string> processes;   // command lines, with spaces between the arguments
+  std::set<std::uint16_t> ports;                      // on which other hosts can connect
+  std::set<std::uint16_t> local_ports;                // bound to another address, such as 127.0.0.1
+  std::map<NodeName, std::set<std::uint16_t>> peers;  // remote ports of its connections
+  std::vector<std::string> processes;  // command lines, with spaces between the arguments
 };
 
 class ServiceCluster {

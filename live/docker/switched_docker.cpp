@@ -274,7 +274,7 @@ std::vector<Connectivity::Broken> SwitchedDocker::advance() {
 
 ServiceView SwitchedDocker::view(const NodeName& node) {
   std::vector<ListeningSocket> sockets;
-  std::set<std::string> connected;
+  std::map<std::string, std::set<std::uint16_t>> connected;
   space_of(node).inside([&] {
     sockets = listening_sockets();
     connected = connected_addresses();
@@ -285,7 +285,8 @@ ServiceView SwitchedDocker::view(const NodeName& node) {
     (is_reachable ? view.ports : view.local_ports).insert(socket.port);
   }
   for (const NodeName& other : members_) {
-    if (connected.contains(address_of(other).ip)) view.peers.insert(other);
+    const auto found = connected.find(address_of(other).ip);
+    if (found != connected.end()) view.peers[other] = found->second;
   }
   view.processes = runner(node).command_lines();
   if (!view.ports.empty() && listeners_.insert(node).second) order_.keep_as_node(node);

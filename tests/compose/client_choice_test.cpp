@@ -27,7 +27,7 @@ class Choice : public testing::Test {
     service.image = "patroni";
     NodeFindings& node = nodes.emplace_back(NodeFindings{name, &service});
     node.view.processes = {process};
-    node.view.peers = {nodes.front().name};
+    node.view.peers[nodes.front().name];
     node.unchanged_for = quiet_period;
     if (port != 0) node.view.ports = {port};
     if (protocol.empty()) return node;
@@ -54,6 +54,14 @@ class Choice : public testing::Test {
  private:
   std::deque<ServicePlan> plans_;
 };
+
+TEST_F(Choice, a_mysql_replica_gets_no_writes_unless_its_source_follows_it_too) {
+  add("source", "mysqld", 3306, "mysql");
+  add("replica", "mysqld", 3306, "mysql").view.peers["source"] = {3306};
+  EXPECT_TRUE(has(outcome(), "and not to replica"));
+  nodes.front().view.peers["replica"] = {3306};
+  EXPECT_TRUE(has(outcome(), "to source:3306, replica:3306"));
+}
 
 TEST_F(Choice, patroni_is_awaited_and_neither_its_etcd_nor_its_proxy_is_used) {
   add("p1", "/usr/bin/python3 /patroni.py", 8008, "http");

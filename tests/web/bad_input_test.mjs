@@ -91,7 +91,7 @@ for (const [name, files] of [["newer-record", ["run.json"]], ["newer-verdict", [
     assert.match(await page.textContent("header .lead"), /^Not checked\. .* newer faultrig/);
     const story = await page.textContent(".story");
     assert.ok(story.includes(`File ${files[0]}: format 9 is newer than this faultrig supports (1)`), story);
-    assert.match(story, /is shown below\. Nobody has judged it/);
+    assert.match(story, /is shown below, but this version has not checked it/);
     assert.doesNotMatch(await page.innerText("main"), /\bVALID\b|[Nn]o anomalies found/);
     await page.keyboard.press("0");
     await page.waitForFunction(() => document.querySelector(".operations tbody tr") !== null);

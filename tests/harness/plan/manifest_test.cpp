@@ -159,7 +159,7 @@ TEST(Manifest, says_what_is_wrong_and_where) {
            "\nbreaks='b'",
        "target.toml:10:1: planted bug `a` is declared twice"},
       {head + node + "[[bugs]]\nname='a@b'\nsummary='s'\nbreaks='b'",
-       "target.toml:6:1: `bugs.name` is \"a@b\"; names have no comma, @ or space"},
+       "target.toml:6:1: `bugs.name` is \"a@b\"; a name cannot contain a comma, @ or space"},
       {head + node + "[options]\nnode = 3",
        "target.toml:6:1: `options.node` would hide the placeholder {node}; choose another name"},
       {head + node + "[ready]\nhttp = 'x'",
