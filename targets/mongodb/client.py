@@ -6,6 +6,7 @@ output.
 The driver's retries are off. Transactions are sent as plain commands, because the driver's own
 commit is always retried, and with a different write concern.
 """
+# mypy: disable-error-code=import, allow-subclassing-any
 import contextlib
 import itertools
 import json
@@ -23,7 +24,7 @@ TIMEOUT_MS = int(sys.argv[4])
 NOT_SUPPORTED, UNAVAILABLE, UNKNOWN, ABORTED, PRECONDITION_FAILED = 10, 11, 13, 14, 22
 
 
-class LastServer(monitoring.CommandListener):  # type: ignore[misc, unused-ignore]
+class LastServer(monitoring.CommandListener):
     """Remembers the node to which the last command was sent."""
 
     node: str | None = None

@@ -2,6 +2,7 @@
 
     initiate.py ADDRESS:PORT,... ELECTION_TIMEOUT_MS
 """
+# mypy: disable-error-code=import
 import sys
 from typing import Any
 

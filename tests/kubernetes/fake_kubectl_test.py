@@ -158,7 +158,8 @@ class FakeKubectlTest(unittest.TestCase):
         self.expect_refusal(
             "run target.toml",
             254,
-            "kubectl --context test --namespace shop label statefulset db faultrig/allow-faults=true",
+            "kubectl --context test --namespace shop label statefulset db"
+            " faultrig/allow-faults=true",
         )
 
     def test_with_a_selector_every_pod_needs_the_label(self):
