@@ -23,8 +23,8 @@ std::string field_path_to(const Value& wanted, const Value& within) {
 std::string advice_on_value(const Value& expected, const Value& read, bool is_http) {
   if (const std::string path = field_path_to(expected, read); is_http && !path.empty()) {
     return fmt::format(
-        "The value is in a field of the response: set `answer = \"{}\"` in [client], or append "
-        "that field to the `answer` that is there.",
+        "The value is in a field of the response, so set `answer = \"{}\"` in [client]. If "
+        "`answer` is already set, add this field to it after a dot.",
         path);
   }
   if (read == Value(expected.to_string())) {

@@ -334,11 +334,12 @@ class CollectionRecogniser {
       const auto a = std::find(shown.begin(), shown.end(), after);
       const auto b = std::find(shown.begin(), shown.end(), before);
       if (other == &witness || a == shown.end() || b == shown.end() || b < a) continue;
-      return report(Shape::wrong_order, "Two reads disagree on the order of elements",
-                    {answer_of(witness), answer_of(*other),
-                     fmt::format("One has {} before {}, the other after it.", value_words(before),
-                                 value_words(after))},
-                    witness);
+      return report(
+          Shape::wrong_order, "Two reads disagree on the order of elements",
+          {answer_of(witness), answer_of(*other),
+           fmt::format("One read lists {} before {}, and the other lists them in reverse.",
+                       value_words(before), value_words(after))},
+          witness);
     }
     return false;
   }

@@ -63,7 +63,7 @@ constexpr std::array<Meaning, 39> meanings = {{
      "Strict serializable: transactions take effect one by one, in real-time order."},
     {"read-atomic", "Read atomic: a transaction is seen either completely or not at all."},
     {"long-fork", "All readers see independent writes in one order."},
-    {"cart", "What was put into a cart and never removed is in it at the end."},
+    {"cart", "An item that was added to a cart and never removed is still there at the end."},
     {"deleted", "What was deleted stays deleted."},
     {"convergence", "Once the faults are healed, the nodes converge within the time limit."},
     {"progress", "A healthy majority serves its clients within the time limit."},
