@@ -284,6 +284,15 @@ class MapFinder {
     for (const FoundMap& one : inner.events) keep(one.map, one.line, one.is_edn);
   }
 
+  // Whether a line has an event after a prefix, such as a quotation mark or a log's timestamp.
+  static bool has_prefixed_event(std::string_view text) {
+    for (bool is_whole = true; !text.empty();) {
+      const std::string_view line = take_line(text, is_whole);
+      if (looks_like_event(line.substr(std::min(line.find('{'), line.size())))) return true;
+    }
+    return false;
+  }
+
   // A brace of prose, or an event that is not whole.
   void take_broken() {
     const std::string_view rest = text_.substr(at_);
@@ -299,7 +308,8 @@ class MapFinder {
       ++at_;
       return;
     }
-    if (has_event_below(rest, 1) || without_blanks(line).ends_with('}') || found_.events.empty()) {
+    if (has_event_below(rest, 1) || has_prefixed_event(rest.substr(line.size())) ||
+        without_blanks(line).ends_with('}') || found_.events.empty()) {
       refuse(why_not_);
     }
     found_.cut_off_line = line_;

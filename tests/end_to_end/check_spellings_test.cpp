@@ -153,6 +153,14 @@ INSTANTIATE_TEST_SUITE_P(
     Gaps, Pastes,
     testing::Values(
         Paste{"none", {}, lines_with(""), 1},
+        Paste{"a quoted event that breaks off before others",
+              {},
+              "> {:process 0, :type :invoke, :f :write, :value 1}\n"
+              "> {:process 0, :type :ok, :f :write, :value 1}\n"
+              "> {:process 1, :type :invoke, :f :read, :value\n"
+              "> {:process 0, :type :invoke, :f :read, :value nil}\n"
+              "> {:process 0, :type :ok, :f :read, :value 7}\n",
+              254},
         Paste{"dots", {}, lines_with("..."), 2, "omitted on line 3"},
         Paste{"dots in brackets", {}, lines_with("[...]"), 2, "is omitted"},
         Paste{"one character", {}, lines_with("…"), 2, "is omitted"},
