@@ -220,8 +220,8 @@ class Diagram {
     // One that does not arrive ends just short of its destination, away from other lanes.
     const double end = arrived ? to : to - std::clamp((to - from) * 0.3, -12.0, 12.0);
     const bool is_own = message.from == subject_.node || message.to == subject_.node;
-    put(out, "<g class='message{}{}'><title>{}</title>\n", arrived ? "" : " lost",
-        is_own ? " own" : "",
+    put(out, "<g class='message{}{}'><title>{}</title>\n",
+        !arrived && message.is_lost ? " lost" : "", is_own ? " own" : "",
         escape_markup(shown(fmt::format("{} to {}, sent at {}{}: {}", message.from, message.to,
                                         seconds(message.sent), fate(message),
                                         message.message.wire_body().to_string()),
@@ -230,7 +230,7 @@ class Diagram {
         moment.y);
     if (arrived) {
       put_head(out, from, begin, end, moment.y);
-    } else {
+    } else if (message.is_lost) {
       put(out, "<path d='M{0:.1f} {1:.1f}l8 8m0 -8l-8 8' class='cross'/>\n", end - 4, moment.y - 4);
     }
     out += "</g>\n";

@@ -48,7 +48,7 @@ std::string close_up(const Report& report, const Chapter& chapter) {
   } else if (report.record != nullptr) {
     caption += ": process and node; shaded: active faults";
   }
-  if (picture.find("class='gap'") != std::string::npos) caption += "; dotted: pauses";
+  if (picture.find("class='gap'") != std::string::npos) caption += "; dotted: skipped time";
   return figure(caption, picture + narrow_close_up_chart(drawn, chapter.impossible, report.record,
                                                          chapter.labels, chapter.ties));
 }

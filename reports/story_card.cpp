@@ -73,7 +73,7 @@ std::string doubts_part(const std::vector<FalseAlarm>& doubts) {
   std::string text;
   for (const FalseAlarm& doubt : doubts) {
     text += fmt::format("<li><b>{}</b>: {}</li>\n", escape_markup(doubt.topic),
-                        escape_markup(doubt.answer));
+                        markup_with_code(doubt.answer));
   }
   return text.empty() ? text
                       : part("doubtful", "Could it be a false alarm?",

@@ -47,6 +47,10 @@ std::string conflict_headline(const Rule& rule, const std::string& keys, const L
   if (rule.field == "node") {
     return fmt::format("Two nodes logged {}{}: {} and {}", event, scope, first.value, second.value);
   }
+  if (first.node == second.node && event == "voted" && rule.field == "candidate") {
+    return fmt::format("{} voted twice{}: for {} and for {}", first.node,
+                       keys.empty() ? "" : " in " + keys, first.value, second.value);
+  }
   if (first.node == second.node) {
     return fmt::format("Conflicting {0} events on {1}{2}: {3} {4}, then {3} {5}", event, first.node,
                        scope, rule.field, first.value, second.value);

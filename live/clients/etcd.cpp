@@ -180,6 +180,13 @@ class EtcdConversation final : public Conversation {
   // again; the next one logs in first.
   void note_rejected_token(const std::string& node, const HttpAnswer& answer) {
     note_rejected_certificate(node, answer);
+    if (answer.status != 200 && answer.body.find("permission denied") != std::string::npos) {
+      settings_.run->note_rejection(
+          "cannot use the keys on", node, "permission denied",
+          fmt::format(
+              "check `client.user`, and that its role may read and write keys that begin with {}",
+              settings_.prefix));
+    }
     if (!is_about_token(answer)) return;
     if (settings_.user.empty()) {
       settings_.run->note_failed_login(node, json_of(answer).string_or("message", answer.body),
