@@ -46,7 +46,8 @@ const std::string& bundled_login_plugins() {
 // libmariadb accepts a certificate only for the address that it connects to. So we verify it on a
 // connection of our own, and have the library insist on its fingerprint. This is the beginning of
 // the connection phase of MySQL's protocol: Handshake, then SSLRequest.
-asio::awaitable<std::string> verified_fingerprint(Wire& wire, NodeAddress address) {
+asio::awaitable<std::string> verified_fingerprint(Wire& wire, NodeAddress address,
+                                                  bool awaits_alert = false) {
   constexpr std::size_t header = 4, version_to_flags = 14, request_size = 32;
   constexpr char has_tls = 0x08;  // CLIENT_SSL, in the second byte of the flags
   wire.close();
@@ -68,6 +69,11 @@ asio::awaitable<std::string> verified_fingerprint(Wire& wire, NodeAddress addres
   request.resize(header + request_size);
   co_await wire.write(request);
   co_await wire.start_tls();
+  if (awaits_alert) {  // an empty packet makes a server that accepts the certificate respond, too
+    const std::string empty_packet("\0\0\0\x02", header);
+    co_await wire.write(empty_packet);
+    co_await wire.read();
+  }
   wire.close();
   co_return wire.tls()->fingerprint();
 }
@@ -143,10 +149,15 @@ class MysqlSession final : public SqlSession {
     }
     if (made != nullptr) co_return true;
     socket_.hang_up();
-    constexpr unsigned unknown_database = 1049;
+    constexpr unsigned unknown_database = 1049, lost_connection = 2013;
     if (login_.may_create_database && database != nullptr &&
         ::mysql_errno(connection_) == unknown_database)
       co_return false;
+    // libmariadb does not report the alert with which TLS 1.3 rejects the client's certificate.
+    if (settings_.tls != nullptr && ::mysql_errno(connection_) == lost_connection &&
+        settings_.run->suspects_setup()) {
+      co_await verified_fingerprint(probe_, address, true);
+    }
     note_failed_login(name_of_server(place_, settings_, address));
     throw_error();
   }
