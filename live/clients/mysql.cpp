@@ -1,5 +1,6 @@
 #include "live/clients/mysql.hpp"
 
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <mariadb/mysql.h>
 #include <sys/socket.h>
@@ -147,7 +148,12 @@ class MysqlSession final : public SqlSession {
       const int seen = co_await wait(status);
       login_step([&] { status = ::mysql_real_connect_cont(&made, connection_, seen); });
     }
-    if (made != nullptr) co_return true;
+    if (made != nullptr) {
+      // The TLS handshake leaves the socket blocking, so a paused server would stop the whole run.
+      const int socket = ::mysql_get_socket(connection_);
+      ::fcntl(socket, F_SETFL, ::fcntl(socket, F_GETFL) | O_NONBLOCK);
+      co_return true;
+    }
     socket_.hang_up();
     constexpr unsigned unknown_database = 1049, lost_connection = 2013;
     if (login_.may_create_database && database != nullptr &&

@@ -209,7 +209,8 @@ VariableList read_variable_file(std::string_view text, const std::string& file,
     }
     std::erase_if(list, [&](const auto& entry) { return entry.first == name; });
     list.emplace_back(name, std::move(value));
-    line_number += static_cast<int>(std::count(rest.data(), text.data(), '\n'));
+    line_number +=
+        static_cast<int>(std::ranges::count(rest.substr(0, rest.size() - text.size()), '\n'));
   }
   return list;
 }
