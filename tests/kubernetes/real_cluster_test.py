@@ -173,11 +173,11 @@ class RealClusterTest(unittest.TestCase):
         self.expect_nothing_left()
 
     def test_a_partition_holds_from_the_first_packet_of_a_replaced_pod(self):
-        # The static wget cannot resolve names.
+        # The image's static wget does not run. etcd hangs up on this client if it is reached.
         attempt = (
             "peer=$(nslookup -type=a etcd-0.etcd.$NAMESPACE.svc.cluster.local"
             " | grep -o '10.244.[0-9.]*') || exec echo no address;"
-            " wget -T 2 -qO- http://$peer:2379/version && echo reached || echo cut off $?"
+            " valkey-cli -t 2 -h $peer -p 2379 ping 2>&1; true"
         )
         self.deploy(
             "etcd",
@@ -207,7 +207,7 @@ class RealClusterTest(unittest.TestCase):
         self.assertNotEqual(
             old, self.kubectl("get", "pod", "etcd-1", "-o", "jsonpath={.status.podIP}")
         )
-        self.assertIn("cut off 1\n", self.kubectl("logs", "etcd-1", "-c", "first"))
+        self.assertIn("Could not connect", self.kubectl("logs", "etcd-1", "-c", "first"))
         served = [
             event
             for event in map(json.loads, self.stored("history.jsonl").splitlines())
@@ -218,7 +218,7 @@ class RealClusterTest(unittest.TestCase):
         )
         self.assertEqual([event for event in served if healed - 20e9 < event["time"] < healed], [])
         self.expect(0, *self.script(5, deletion))
-        self.assertIn("reached", self.kubectl("logs", "etcd-1", "-c", "first"))
+        self.assertIn("Server closed", self.kubectl("logs", "etcd-1", "-c", "first"))
         self.expect_nothing_left()
 
     def test_an_eviction_respects_the_disruption_budget(self):
