@@ -5,6 +5,7 @@
 #include "cli/commands.hpp"
 #include "live/backends.hpp"
 #include "live/probes.hpp"
+#include "reports/words.hpp"
 #include "runner/bundled.hpp"
 
 namespace faultrig {
@@ -19,9 +20,15 @@ ExitCode doctor_command(const DoctorFlags& flags) {
   for (const live::Probe& probe : probes) {
     fmt::print("{:<8} {}\n", probe.ok ? "ok" : "missing", probe.name);
     if (probe.ok) continue;
-    if (!probe.why.empty()) fmt::print("         why:  {}\n", probe.why);
-    if (!probe.remedy.empty()) fmt::print("         fix:  {}\n", probe.remedy);
-    if (!probe.lost.empty()) fmt::print("         lost: {}\n", probe.lost);
+    const auto say = [](const char* label, const std::string& text) {
+      constexpr std::size_t indent = 21, width = 80;
+      if (text.empty()) return;
+      fmt::print("         {:<12}{}", label,
+                 wrapped(text, std::string(indent, ' '), width).substr(indent));
+    };
+    say("why:", probe.why);
+    say("fix:", probe.remedy);
+    say("needed for:", probe.lost);
     all_well = all_well && !probe.is_required;
   }
   fmt::print("{}\n", all_well ? "this host is ready; try `faultrig run raft_kv`"

@@ -1,7 +1,6 @@
 #include "live/clients/http_exchange.hpp"
 
 #include <fmt/format.h>
-#include <strings.h>
 
 #include <algorithm>
 #include <boost/asio/error.hpp>
@@ -42,7 +41,7 @@ bool asks_for_https(const HttpAnswer& answer) {
 }  // namespace
 
 bool is_same_header(std::string_view one, std::string_view other) {
-  return one.size() == other.size() && ::strncasecmp(one.data(), other.data(), one.size()) == 0;
+  return boost::beast::iequals({one.data(), one.size()}, {other.data(), other.size()});
 }
 
 void HttpRequest::set_header(const std::string& name, const std::string& value) {

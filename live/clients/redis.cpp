@@ -224,7 +224,7 @@ class RedisConversation final : public Conversation {
     bool is_asking_sentinel = true;
     try {
       if (!follows_ask) server = co_await find_primary(node);
-      is_asking_sentinel = false;
+      is_asking_sentinel = false;  // NOLINT(clang-analyzer-deadcode.DeadStores): read after a throw
       if (server) address = locate(*server);
       const bool is_new = co_await primary_.connect(address);
       if (is_new && !login_.empty()) co_await primary_.log_in(login_);
