@@ -6,6 +6,7 @@
 #include <boost/asio/error.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/system/system_error.hpp>
+#include <cctype>
 #include <memory>
 #include <utility>
 #include <vector>
@@ -41,7 +42,8 @@ bool asks_for_https(const HttpAnswer& answer) {
 }  // namespace
 
 bool is_same_header(std::string_view one, std::string_view other) {
-  return boost::beast::iequals({one.data(), one.size()}, {other.data(), other.size()});
+  const auto lower = [](unsigned char letter) { return std::tolower(letter); };
+  return std::ranges::equal(one, other, {}, lower, lower);
 }
 
 void HttpRequest::set_header(const std::string& name, const std::string& value) {
