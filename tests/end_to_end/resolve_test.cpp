@@ -129,6 +129,9 @@ bool is_free(const std::string& table, const std::string& key) {
                                       "[[workload.script]] value",
                                       "[[nemesis.script]] note",
                                       "[ssh] user",
+                                      "[kubernetes] context",
+                                      "[kubernetes] namespace",
+                                      "[kubernetes] statefulset",
                                       "[ssh] hosts",
                                       "[ssh] address"};
   return free.contains(table + " " + key);
@@ -143,6 +146,9 @@ bool is_idle(const std::string& table, const std::string& key) {
                                       "[nemesis.kill] targets",
                                       "[nemesis.packet] delay_ms",
                                       "[nemesis.swarm] allow",
+                                      "[kubernetes] context",
+                                      "[kubernetes] namespace",
+                                      "[kubernetes] statefulset",
                                       "[ssh] hosts",
                                       "[ssh] folder",
                                       "[ssh] host_keys",

@@ -43,7 +43,7 @@ class GoRaft : public testing::Test {
     expect_words(result, "rule `voted: one candidate per term, node` is broken");
     std::ifstream file(scratch_.path() / "runs/latest/story.txt");
     const std::string story((std::istreambuf_iterator<char>(file)), {});
-    EXPECT_NE(story.find("then candidate n"), std::string::npos) << story;
+    EXPECT_NE(story.find(" voted twice in term "), std::string::npos) << story;
   }
 
   ScratchFolder scratch_;
