@@ -51,7 +51,7 @@ void expect_words(const std::string& said, const std::string& words) {
 }
 
 TEST(StrangePrograms, each_is_told_by_name) {
-  expect_words(Script("echo hello; cat").start(), "it printed `hello`: standard output is for");
+  expect_words(Script("echo hello; cat").start(), "it printed `hello`: standard output is only");
   expect_words(Script("read x; echo '{\"done\":1}'; cat").start(), "did not answer `init`");
   expect_words(Script("echo no module >&2; exit 3").start(),
                "it ended with exit code 3; its last words: no module");
