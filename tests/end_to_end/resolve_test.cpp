@@ -129,9 +129,6 @@ bool is_free(const std::string& table, const std::string& key) {
                                       "[[workload.script]] value",
                                       "[[nemesis.script]] note",
                                       "[ssh] user",
-                                      "[kubernetes] context",
-                                      "[kubernetes] namespace",
-                                      "[kubernetes] statefulset",
                                       "[ssh] hosts",
                                       "[ssh] address"};
   return free.contains(table + " " + key);
@@ -146,9 +143,6 @@ bool is_idle(const std::string& table, const std::string& key) {
                                       "[nemesis.kill] targets",
                                       "[nemesis.packet] delay_ms",
                                       "[nemesis.swarm] allow",
-                                      "[kubernetes] context",
-                                      "[kubernetes] namespace",
-                                      "[kubernetes] statefulset",
                                       "[ssh] hosts",
                                       "[ssh] folder",
                                       "[ssh] host_keys",
@@ -171,7 +165,8 @@ TEST_F(Resolve, every_word_and_every_value_of_a_plan_is_understood_or_refused_wi
       Lines changed = stored;
       changed[i] = fmt::format("{} = {}", key, wrong);
       const bool is_a_word_of_promise = key == "checker" && wrong != "5";  // warned of
-      const bool is_accepted = is_idle(table, key) || is_a_word_of_promise;
+      const bool is_free_name = table == "[kubernetes]" && wrong != "5";
+      const bool is_accepted = is_idle(table, key) || is_a_word_of_promise || is_free_name;
       EXPECT_EQ(refusal(text_of(changed)), is_accepted ? "accepted" : std::to_string(i + 1))
           << table << " " << changed[i];
       ++tried;
