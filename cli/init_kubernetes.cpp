@@ -21,15 +21,18 @@ struct ServerByPort {
 };
 
 constexpr const char* redis_cli_in_pod = "$(command -v valkey-cli || command -v redis-cli)";
-constexpr std::int64_t usual_sentinel_port = 26'379;
+constexpr std::int64_t default_sentinel_port = 26'379;
+
+// A replica may accept root's writes and never pass them on, which would look like a loss. The
+// workload is `set`, because the others depend on the isolation level.
+constexpr const char* sql_manifest_lines =
+    "client.primary = true  # also add client.user, client.password and client.database\n";
 
 constexpr ServerByPort servers_by_port[] = {
     {2379, "etcd", R"("register", "set")", "roles.leader_log = 'became leader at term (\\d+)'\n"},
     {6379, "redis", R"("set", "register")", ""},
-    {5432, "postgres", R"("append", "bank")",
-     "# Add client.user, client.password and client.database.\n"},
-    {3306, "mysql", R"("append", "bank")",
-     "# Add client.user, client.password and client.database.\n"},
+    {5432, "postgres", R"("set")", sql_manifest_lines},
+    {3306, "mysql", R"("set")", sql_manifest_lines},
     {4222, "nats", R"("set")", ""},
 };
 
@@ -50,10 +53,10 @@ live::KubectlResult run_in_pod(const live::Kubectl& kubectl, const live::PodFact
 std::string redis_lines(const live::Kubectl& kubectl, const live::PodFacts& pod) {
   std::string lines = fmt::format(
       "roles.leader_command = [\"sh\", \"-c\", \"{} role | grep -qx master\"]\n", redis_cli_in_pod);
-  const live::ContainerFacts* sentinel = container_with_port(pod, usual_sentinel_port);
+  const live::ContainerFacts* sentinel = container_with_port(pod, default_sentinel_port);
   if (sentinel == nullptr) return lines;
   const std::string question = fmt::format("{} -p {} sentinel masters | sed -n '/^name$/{{n;p;q}}'",
-                                           redis_cli_in_pod, usual_sentinel_port);
+                                           redis_cli_in_pod, default_sentinel_port);
   const std::string answer = run_in_pod(kubectl, pod, *sentinel, question).output;
   const std::string name = answer.substr(0, answer.find('\n'));
   return fmt::format("client.sentinel = {}{}\n{}", toml_value(name.empty() ? "mymaster" : name),

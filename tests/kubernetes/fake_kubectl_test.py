@@ -234,6 +234,14 @@ class FakeKubectlTest(unittest.TestCase):
         self.set["metadata"]["labels"] = OPT_IN
         self.expect("run new/target.toml --dry-run", 0, '"image":"busybox"')
 
+    def test_init_keeps_sql_clients_away_from_replicas(self):
+        for port in (3306, 5432):
+            for one in self.pods:
+                one["spec"]["containers"][0]["ports"] = [{"containerPort": port}]
+            init = f"init kubernetes --context test --namespace shop --statefulset db {port}"
+            self.expect(init, 0, "client.primary = true", 'workloads = ["set"]')
+            self.expect(f"run {port}/target.toml --dry-run", 0)
+
     def test_clean_deletes_the_agent_pods_of_a_dead_run_until_that_succeeds(self):
         (self.folder / "runs/dead").mkdir(parents=True)
         self.write(
