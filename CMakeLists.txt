@@ -5,7 +5,7 @@ project(faultrig VERSION 0.3.0 LANGUAGES CXX)
 
 option(FAULTRIG_BUILD_TESTS "Build the tests, if GoogleTest is installed" ON)
 option(FAULTRIG_BUILD_BENCHMARKS "Build the benchmarks, if the tests are built and Google Benchmark is installed" ON)
-set(FAULTRIG_SYSTEMS "" CACHE STRING "The reference systems to build; empty for all")
+set(FAULTRIG_SYSTEMS "" CACHE STRING "The reference systems to build beside raft_kv; empty for all")
 option(FAULTRIG_FUZZ "Build the libFuzzer drivers (clang only)" OFF)
 set(FAULTRIG_SANITIZER "" CACHE STRING "Value of -fsanitize=, for example address,undefined")
 
@@ -42,15 +42,12 @@ endif()
 if(FAULTRIG_ARCHIVE MATCHES "\\.a$")
   list(APPEND shared_libraries nettle bz2 lzma zstd z -Wl,--gc-sections)
 endif()
-# The static programs do without these, so the files that use them are in batches of their own.
+# The static programs do without these.
 list(TRANSFORM shared_libraries REPLACE ".+" "$<$<NOT:$<BOOL:$<TARGET_PROPERTY:FAULTRIG_STATIC>>>:\\0>")
 
-faultrig_layer(harness harness
-               APART harness/archives.cpp harness/base64.cpp
-                     harness/plan/log_expression.cpp harness/crash/exit_cause.cpp  # RE2 and its users
-                     harness/plan/failure_policy.cpp harness/plan/manifest.cpp harness/plan/manifest_life.cpp
-                     harness/run/run.cpp harness/run/run_watch.cpp harness/run/supervisor.cpp
-               DEPENDS faultrig_checkers)
+# harness/ is two libraries, because reading plans and logs needs less optimization than running simulations.
+faultrig_layer(harness harness EXCLUDE harness/plan harness/crash DEPENDS faultrig_plans)
+faultrig_layer(plans "harness/plan;harness/crash" DEPENDS faultrig_harness faultrig_checkers)
 target_link_libraries(faultrig_harness INTERFACE ${shared_libraries})
 faultrig_layer(live live
                EXCLUDE live/clock/image live/docker/holder_main.cpp
@@ -59,12 +56,9 @@ faultrig_layer(live live
                        live/disk/main.cpp live/disk/passthrough.cpp
                        live/confine live/compose live/backtrace
                        live/machine/guest_main.cpp live/machine/gate.cpp
-               APART live/backends.cpp live/probes.cpp  # they know every backend
                DEPENDS faultrig_harness Boost::headers)
-set_property(SOURCE live/machine/archive.cpp live/machine/guest_ports.cpp live/machine/guest_preemption.cpp
-                    live/docker/helper_host.cpp live/docker/meeting.cpp live/docker/stock_filter.cpp
-             PROPERTY UNITY_GROUP static_programs)
-set_property(SOURCE live/child_command.cpp PROPERTY UNITY_GROUP child_command)
+# These know every backend. Static programs must not link them, or they would need glibc's name service.
+set_property(SOURCE live/backends.cpp live/probes.cpp PROPERTY UNITY_GROUP backends)
 include(cmake/clock_image.cmake)
 find_library(FAULTRIG_YAML yaml-cpp REQUIRED)
 faultrig_layer(compose live/compose DEPENDS faultrig_live ${FAULTRIG_YAML})
@@ -107,12 +101,9 @@ set(bundled_targets raft_kv causal_kv bank_2pc dynamo mvcc_kv pb_kv crdt_store p
                     clocks rate_limiter events file_cache registry blocks spanner tablets chord synod epaxos_kv
                     hotstuff_kv bank_3pc saga calvin crdt_text accrual kademlia hash_ring txn_queue session_files
                     indexed_kv tendermint_kv algorand_kv)
-set(other_targets "")
 if(FAULTRIG_SYSTEMS)
-  set(other_targets ${bundled_targets})
-  list(REMOVE_ITEM other_targets ${FAULTRIG_SYSTEMS})
-  list(REMOVE_ITEM bundled_targets ${other_targets})
-  list(TRANSFORM other_targets PREPEND targets/)
+  set(bundled_targets raft_kv ${FAULTRIG_SYSTEMS})
+  list(REMOVE_DUPLICATES bundled_targets)
 endif()
 set(bundled_list "")
 include(cmake/bug_table.cmake)
@@ -123,9 +114,18 @@ foreach(target IN LISTS bundled_targets)
   string(APPEND bundled_list "BUNDLED_TARGET(${target})\n")
 endforeach()
 file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/generated/bundled_targets.inc CONTENT "${bundled_list}")
-faultrig_layer(bundled targets EXCLUDE targets/host targets/programs.cpp ${other_targets} SIZE 14
-               DEPENDS faultrig_harness)
-target_include_directories(faultrig_bundled PUBLIC ${PROJECT_BINARY_DIR}/generated)
+# raft_kv, the other systems and the list of them are compiled apart, so that adding the others to the demo's build
+# compiles nothing twice.
+faultrig_layer(raft "targets/kit;targets/raft_kv" ACROSS_FOLDERS DEPENDS faultrig_harness)
+target_include_directories(faultrig_raft PUBLIC ${PROJECT_BINARY_DIR}/generated)
+add_library(faultrig_bundled INTERFACE)
+target_link_libraries(faultrig_bundled INTERFACE faultrig_raft)
+list(TRANSFORM bundled_targets PREPEND targets/ OUTPUT_VARIABLE other_systems)
+list(REMOVE_ITEM other_systems targets/raft_kv)
+if(other_systems)
+  faultrig_layer(systems "${other_systems}" ACROSS_FOLDERS DEPENDS faultrig_raft)
+  target_link_libraries(faultrig_bundled INTERFACE faultrig_systems)
+endif()
 
 # Models in Lua, where it is; no part of the library of the checkers.
 find_library(FAULTRIG_LUA lua5.4)
@@ -134,26 +134,30 @@ if(FAULTRIG_LUA)
   set(lua_library faultrig_lua)
 endif()
 
-faultrig_layer(workloads workloads APART workloads/lock.cpp DEPENDS faultrig_harness)
+faultrig_layer(workloads workloads DEPENDS faultrig_harness)
 faultrig_layer(nemesis nemesis DEPENDS faultrig_harness)
-faultrig_layer(reports reports APART reports/grade_class.cpp reports/grade_results.cpp reports/gradescope.cpp
+faultrig_layer(reports reports
                DEPENDS faultrig_harness ${FAULTRIG_GV_CORE} ${FAULTRIG_GV_DOT} ${FAULTRIG_GVC} ${FAULTRIG_CGRAPH})
 include(cmake/web_page.cmake)
 faultrig_layer(experiment experiment
                DEPENDS faultrig_workloads faultrig_nemesis faultrig_reports faultrig_bundled)
-target_include_directories(faultrig_experiment PRIVATE ${PROJECT_BINARY_DIR}/generated)
+set_property(SOURCE experiment/targets.cpp PROPERTY SKIP_UNITY_BUILD_INCLUSION ON)  # it includes the list
 # libssh is linked here and not with the live layer: the agent is of that layer, and static.
 faultrig_layer(runner runner DEPENDS faultrig_experiment faultrig_live faultrig_clients faultrig_compose ${FAULTRIG_SSH})
 faultrig_layer(campaign campaign DEPENDS faultrig_runner Boost::filesystem)
 faultrig_layer(commands cli EXCLUDE cli/main.cpp cli/allocator.cpp cli/launcher.cpp cli/stdio_node.cpp
-               APART cli/branch/branch_options.cpp cli/command_line.cpp cli/grade/grade_options.cpp  # they read CLI11
-                     cli/help_formatter.cpp cli/manual_pages.cpp cli/search/search_flags.cpp cli/suite_options.cpp
-                     cli/init_options.cpp cli/try_options.cpp
                DEPENDS faultrig_campaign CLI11::CLI11)
 
 # The program alone, which is all that a run on this machine takes; `faultrig` is it with its helpers.
 faultrig_program(faultrig_program cli/main.cpp DEPENDS faultrig_commands ${lua_library})
 set_target_properties(faultrig_program PROPERTIES OUTPUT_NAME faultrig)
+# The linker keeps the first copy of each template instantiation, which must be one that was compiled with -O2.
+foreach(library IN ITEMS faultrig_checkers faultrig_harness faultrig_raft faultrig_systems)
+  if(TARGET ${library})
+    target_link_options(faultrig_program PRIVATE
+      LINKER:--push-state,--whole-archive,$<TARGET_FILE:${library}>,--pop-state)
+  endif()
+endforeach()
 if(FAULTRIG_LUA)
   target_compile_definitions(faultrig_program PRIVATE FAULTRIG_HAS_LUA)
 endif()
@@ -225,13 +229,11 @@ target_compile_options(faultrig_launcher PRIVATE -fno-sanitize=all)
 target_link_options(faultrig_launcher PRIVATE -fno-sanitize=all -static -s)
 # The bundled nodes are one program under many names.
 faultrig_program(faultrig_nodes targets/programs.cpp STATIC DEPENDS faultrig_bundled faultrig_host)
-target_include_directories(faultrig_nodes PRIVATE ${PROJECT_BINARY_DIR}/generated)
 foreach(target IN LISTS bundled_targets)
   faultrig_name(${target} faultrig_nodes)
 endforeach()
-
-# All that runs on this machine take: what `./dev demo` builds.
-add_custom_target(faultrig_local DEPENDS faultrig_program ${bundled_targets})
+add_dependencies(faultrig ${bundled_targets})
+add_custom_target(faultrig_local DEPENDS faultrig)  # its earlier name
 
 # The manifests and plans of the bundled targets travel with their binaries.
 file(GLOB_RECURSE manifests CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} targets/*.toml

@@ -32,7 +32,7 @@ ExitCode doctor_command(const DoctorFlags& flags) {
     all_well = all_well && !probe.is_required;
   }
   fmt::print("{}\n", all_well ? "this host is ready; try `faultrig run raft_kv`"
-                              : "this host cannot use the local backend yet");
+                              : "this host is not ready; see what is missing above");
   return all_well ? ExitCode::valid : ExitCode::environment;
 }
 

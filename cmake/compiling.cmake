@@ -5,21 +5,25 @@ set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 
-# What ships, and what a plain `cmake -S . -B build` makes: optimised, with assertions and Debian's hardening flags.
+# What ships, what `./dev` builds and tests, and what a plain `cmake -S . -B build` makes: optimized,
+# with assertions and Debian's hardening flags.
 if(NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CXX_FLAGS)
   set(CMAKE_BUILD_TYPE Release)
 endif()
 if(CMAKE_BUILD_TYPE STREQUAL "Release")
   set(CMAKE_CXX_FLAGS_RELEASE -O2)
   add_compile_options(-fstack-protector-strong -fstack-clash-protection -Werror=format-security -U_FORTIFY_SOURCE
-                      -D_FORTIFY_SOURCE=2 -ffunction-sections -fdata-sections)
+                      -D_FORTIFY_SOURCE=2)
   if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
     add_compile_options(-fcf-protection)
   elseif(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
     add_compile_options(-mbranch-protection=standard)
   endif()
-  add_link_options(LINKER:-z,relro,-z,now,--gc-sections)
+  add_link_options(LINKER:-z,relro,-z,now)
 endif()
+# A static program links whole batches, but not the libraries that their other functions need.
+add_compile_options(-ffunction-sections -fdata-sections)
+add_link_options(LINKER:--gc-sections)
 
 find_program(FAULTRIG_CCACHE ccache)
 if(FAULTRIG_CCACHE)
@@ -43,26 +47,6 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_L
   # False alarms on moves of variants and optionals.
   add_compile_options(-Wno-maybe-uninitialized)
 endif()
-if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND NOT FAULTRIG_SANITIZER)
-  # A compiler may take 1 GB (./dev), so it need not collect its garbage below that: a tenth of the time.
-  add_compile_options(--param=ggc-min-heapsize=400000)
-  # One changed file has some twenty programs linked again; gold takes half the time for each.
-  include(CheckLinkerFlag)
-  check_linker_flag(CXX -fuse-ld=gold FAULTRIG_GOLD)
-  if(NOT CMAKE_BUILD_TYPE)
-    if(FAULTRIG_GOLD)
-      add_link_options(-fuse-ld=gold)
-    endif()
-    # Checking format strings takes a fifth of the compile time, and the release build does it.
-    find_package(fmt REQUIRED GLOBAL)
-    if(fmt_VERSION VERSION_LESS 11)
-      add_compile_definitions(FMT_CONSTEVAL=)
-    endif()
-  endif()
-  if(FAULTRIG_BATCHES)  # clang-tidy cannot read what g++ has precompiled
-    include(cmake/everyday.cmake)
-  endif()
-endif()
 if(FAULTRIG_SANITIZER)
   add_compile_options(-fsanitize=${FAULTRIG_SANITIZER} -fno-omit-frame-pointer
                       -fno-sanitize-recover=all)
@@ -78,4 +62,17 @@ if(FAULTRIG_FUZZ)
   endif()
   # The layers too, or the fuzzer would see which branches a driver takes and nothing of the reader.
   add_compile_options(-fsanitize=fuzzer-no-link)
+endif()
+
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  # A compiler may take 2 GB (./dev), so it need not collect its garbage early: a tenth of the time.
+  add_compile_options(--param=ggc-min-heapsize=900000)
+  # Checking format strings takes a fifth of the compile time, and `./dev lint` does it.
+  find_package(fmt REQUIRED GLOBAL)
+  if(fmt_VERSION VERSION_LESS 11)
+    add_compile_definitions(FMT_CONSTEVAL=)
+  endif()
+  if(FAULTRIG_BATCHES)  # clang-tidy cannot read what g++ has precompiled
+    include(cmake/optimization.cmake)
+  endif()
 endif()

@@ -401,11 +401,6 @@ std::string find_program(const std::string& name) {
 
 void expect_executable(const NodeProgram& program, const TargetManifest& manifest) {
   const std::string& name = program.command[0];
-  const bool is_ours = has_life(manifest) && name.ends_with(std::string("/") + runner_program);
-  if (is_ours && ::access(name.c_str(), X_OK) != 0) {
-    throw EnvironmentError("cannot run", name + ", which starts the programs of a node", errno,
-                           "it is part of faultrig; install or build all of faultrig");
-  }
   const std::string object =
       fmt::format("{}, the program of target {} (node {})", name, manifest.name, program.name);
   const std::string hint = how_to_get_program(manifest);

@@ -3,7 +3,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/statvfs.h>
-#include <sys/wait.h>
+#include <unistd.h>
 
 #include <cerrno>
 #include <cstdlib>
@@ -14,6 +14,7 @@
 #include "harness/errors.hpp"
 #include "live/clock/node_clock.hpp"
 #include "live/disk/node_disk.hpp"
+#include "live/own_programs.hpp"
 #include "live/spawn/launcher.hpp"
 #include "live/spawn/server.hpp"
 #include "live/switch/descriptor.hpp"
@@ -225,28 +226,15 @@ Probe probe_runs_folder(const fs::path& runs) {
   return probe;
 }
 
-// The program that is sent to hosts; it must run here, or it will hardly run there.
-Probe probe_agent() {
+void probe_own_programs(std::vector<Probe>& probes) {
   std::error_code unknown;
-  const std::string agent =
-      (fs::read_symlink("/proc/self/exe", unknown).parent_path() / "faultrig_agent").string();
-  Probe probe;
-  probe.name = "agent for hosts that are reached by ssh";
-  probe.lost = "--backend ssh, except with hosts that already have an agent installed";
-  probe.is_required = false;
-  const pid_t child = ::fork();
-  if (child == 0) {
-    const Descriptor nothing(::open("/dev/null", O_RDWR | O_CLOEXEC));
-    for (const int number : {1, 2}) ::dup2(nothing.get(), number);
-    ::execl(agent.c_str(), agent.c_str(), "--version", nullptr);
-    ::_exit(127);
+  const fs::path folder = fs::read_symlink("/proc/self/exe", unknown).parent_path();
+  const std::vector<OwnProgram> missing = missing_own_programs(folder);
+  if (missing.empty()) probes.push_back({"faultrig's own programs", true, "", "", ""});
+  for (const OwnProgram& program : missing) {
+    probes.push_back({std::string(program.name), false, "it is not in " + folder.string(),
+                      std::string(own_programs_remedy), std::string(program.needed_for)});
   }
-  int status = 0;
-  probe.ok = child > 0 && ::waitpid(child, &status, 0) == child && status == 0;
-  if (probe.ok) return probe;
-  probe.why = fmt::format("{} does not run", agent);
-  probe.remedy = "build it with `./dev build faultrig_agent`, or install it beside faultrig";
-  return probe;
 }
 
 }  // namespace
@@ -254,7 +242,7 @@ Probe probe_agent() {
 std::vector<Probe> probe_machine(const fs::path& runs) {
   std::vector<Probe> probes;
   probe_sandbox(probes);
-  probes.push_back(probe_agent());
+  probe_own_programs(probes);
   probes.push_back(probe_runs_folder(runs));
   return probes;
 }

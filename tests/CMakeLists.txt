@@ -1,9 +1,10 @@
 # One test program a layer, mirroring the source tree; a new file is picked up by itself.
 find_package(rapidcheck QUIET)
 include(GoogleTest)
-# Test code is optimised little in every build, and linked with the quickest linker.
-set(test_options -Og)
-if(FAULTRIG_GOLD)
+# gold links the test programs in half the time.
+include(CheckLinkerFlag)
+check_linker_flag(CXX -fuse-ld=gold FAULTRIG_GOLD)
+if(FAULTRIG_GOLD AND NOT FAULTRIG_SANITIZER)
   add_link_options(-fuse-ld=gold)
 endif()
 
@@ -16,7 +17,7 @@ target_include_directories(faultrig_folders PUBLIC ${PROJECT_SOURCE_DIR})
 target_compile_options(faultrig_folders INTERFACE
   "$<$<NOT:$<BOOL:$<TARGET_PROPERTY:PRECOMPILE_HEADERS_REUSE_FROM>>>:SHELL:-include ${PROJECT_SOURCE_DIR}/tests/folders.hpp>")
 if(COMMAND faultrig_precompile)
-  faultrig_precompile(faultrig_headers_tests OPTIONS ${test_options} DEPENDS GTest::gtest
+  faultrig_precompile(faultrig_headers_tests OPTIONS -Og DEPENDS GTest::gtest
                       HEADERS <gtest/gtest.h> <tests/folders.hpp> ${run_headers})
 endif()
 
@@ -28,8 +29,7 @@ list(TRANSFORM shared_support PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
 add_library(faultrig_test_support STATIC ${shared_support})
 target_link_libraries(faultrig_test_support PUBLIC faultrig_live faultrig_folders GTest::gtest)
 if(TARGET faultrig_headers_tests)
-  target_compile_options(faultrig_test_support PRIVATE ${test_options})
-  target_precompile_headers(faultrig_test_support REUSE_FROM faultrig_headers_tests)
+  faultrig_use_headers(faultrig_test_support faultrig_headers_tests)
 endif()
 
 # faultrig_tests(NAME FOLDER [DEPENDS target...] [PROPERTIES property value...]
@@ -48,8 +48,7 @@ function(faultrig_tests name folder)
   target_link_libraries(${name}_tests PRIVATE ${suite_DEPENDS} faultrig_fmt faultrig_folders
                         GTest::gtest_main rapidcheck)
   if(TARGET faultrig_headers_tests)
-    target_compile_options(${name}_tests PRIVATE ${test_options})
-    target_precompile_headers(${name}_tests REUSE_FROM faultrig_headers_tests)
+    faultrig_use_headers(${name}_tests faultrig_headers_tests)
   endif()
   list(APPEND suite_PROPERTIES ENVIRONMENT_MODIFICATION "RC_PARAMS=string_prepend:seed=1 ")
   set(rest "")

@@ -19,6 +19,7 @@
 #include "harness/errors.hpp"
 #include "harness/plan/confined_command.hpp"
 #include "harness/plan/plan_fields.hpp"
+#include "live/own_programs.hpp"
 #include "live/spawn/control_group.hpp"
 #include "live/spawn/orphans.hpp"
 #include "live/spawn/processor_time.hpp"
@@ -94,7 +95,7 @@ void refuse_without_tools(const Lab& lab, const std::vector<ClassWork>& works,
   const fs::path helper = tools.programs / confining_program;
   if (::access(helper.c_str(), X_OK) != 0) {
     throw EnvironmentError("cannot grade without", helper.string(), errno,
-                           "it is part of faultrig; install or build all of faultrig's programs");
+                           std::string(live::own_programs_remedy));
   }
   std::map<std::string, std::vector<std::string>> needed_by;
   for (const ClassWork& work : works) {

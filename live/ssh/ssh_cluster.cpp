@@ -145,8 +145,6 @@ Ssh::Ssh(const SshOptions& options, const ClusterParts& parts)
 void Ssh::send_agents(const SshOptions& options, const ClusterParts& parts,
                       const std::string& run) {
   const fs::path program = parts.programs / "faultrig_agent";
-  if (!fs::exists(program))
-    throw EnvironmentError("cannot find", program.string(), ENOENT, "build or install it as well");
   for (Deployment& there :
        plan_deployment(parts.plan, parts.manifest, parts.programs, options, run)) {
     nodes_.push_back(there.node);

@@ -1,4 +1,6 @@
 #include "runner/resolve/refusals.hpp"
+#include "live/own_programs.hpp"
+#include "runner/bundled.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -112,6 +114,7 @@ void understand(Experiment& experiment) {
         ready_simulation(plan, manifest, experiment.faults, experiment.workload);
     check_simulable(*experiment.simulation);
   } else {
+    live::require_own_programs(plan, manifest, programs_folder());
     provide_programs(plan, experiment.manifest);
     // Programs of clients may be among the packages.
     if (!manifest.packages_folder.empty()) live::read_clients(manifest, plan);

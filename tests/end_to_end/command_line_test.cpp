@@ -263,6 +263,31 @@ TEST_F(CommandLine, doctor_prints_a_line_for_every_probe) {
   EXPECT_TRUE(says(result, "ok ")) << result.output;
 }
 
+TEST(OwnPrograms, a_missing_one_is_named_with_its_remedy_before_anything_starts) {
+  const ScratchFolder scratch;
+  const std::filesystem::path alone = scratch.path() / "bin/faultrig";
+  std::filesystem::create_directory(alone.parent_path());
+  std::filesystem::copy(program("faultrig"), alone);
+  std::filesystem::copy(program("raft_kv"), alone.parent_path());
+  std::filesystem::create_directory_symlink(std::filesystem::path(FAULTRIG_BINARY_DIR) / "share",
+                                            scratch.path() / "share");
+  std::filesystem::permissions(scratch.write("node", "#!/bin/sh\n"),
+                               std::filesystem::perms::owner_all);
+  const std::vector<std::pair<std::vector<std::string>, std::string>> cases = {
+      {{alone, "run", "postgres"}, "faultrig_agent"},
+      {{alone, "run", "./node", "--workload", "echo"}, "faultrig_stdio"},
+      {{alone, "run", "dynamo"}, "faultrig_nodes"},
+      {{alone, "doctor"}, "faultrig_holder"}};
+  for (const auto& [command, missing] : cases) {
+    const Result result = run(command, scratch.path());
+    EXPECT_EQ(result.exit_code, 3) << result.output;
+    EXPECT_TRUE(says(result, missing)) << result.output;
+    EXPECT_TRUE(says(result, "`./dev build`")) << result.output;
+    EXPECT_FALSE(says(result, "fetching")) << result.output;
+    EXPECT_FALSE(std::filesystem::exists(scratch.path() / "runs"));
+  }
+}
+
 TEST_F(CommandLine, old_names_of_flags_work_and_are_not_in_the_help) {
   const std::string help = call({"run", "--help"}).output;
   for (const char* flag : {"--promise", "--consistency"}) {

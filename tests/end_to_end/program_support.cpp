@@ -113,7 +113,8 @@ std::vector<std::string> as_ordinary_user(const std::vector<std::string>& argume
   const fs::path home = folder / "installed";
   if (!fs::exists(home)) {
     fs::create_directories(home / "bin");
-    for (const char* name : {"faultrig", "faultrig_helper", "raft_kv"})
+    for (const char* name :
+         {"faultrig", "faultrig_helper", "faultrig_holder", "faultrig_init", "raft_kv"})
       fs::copy(program(name), home / "bin" / name);
     fs::copy(fs::path(FAULTRIG_BINARY_DIR) / "share", home / "share", fs::copy_options::recursive);
   }

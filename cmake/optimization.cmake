@@ -1,21 +1,15 @@
-# What makes everyday builds with g++ quick: headers that most files include are precompiled, and code that computes
-# little is optimised less.
+# How much g++ optimizes each target, and the headers that are precompiled for it. Optimizing is most of a build's
+# time, so only the code that computes gets -O2. Everything else mostly waits for the network, a process or the user,
+# and gets -Og, which compiles in half the time.
+set(computing_targets faultrig_checkers faultrig_harness faultrig_raft faultrig_systems)
 set(common_headers <algorithm> <array> <charconv> <chrono> <cstdint> <deque> <filesystem> <fstream> <functional>
                    <limits> <map> <memory> <optional> <set> <span> <sstream> <stdexcept> <string> <string_view>
                    <tuple> <unordered_map> <utility> <variant> <vector> <fmt/format.h> <fmt/ranges.h>)
 # Nearly every batch above harness/ reads these.
 set(run_headers <checkers/checker.hpp> <harness/client.hpp> <harness/plan/manifest.hpp> <harness/run/run_record.hpp>)
-# These layers mostly wait for the machine or the user. They and the tests get -Og in place of -O1, which compiles
-# a sixth to a quarter faster. Other flags stay as they are.
-set(waiting_targets faultrig_live faultrig_clients faultrig_compose faultrig_reports faultrig_campaign faultrig_commands
-                    faultrig_runner faultrig_experiment faultrig_nemesis faultrig_workloads)
-set(waiting_options "")
-if(CMAKE_CXX_FLAGS MATCHES "-O1")
-  set(waiting_options -Og)
-endif()
 
 # faultrig_precompile(NAME [OPTIONS option...] [HEADERS header...] [DEPENDS target...]): the common headers and
-# these. Targets that use them are compiled with the same options.
+# these, for targets that are compiled with these options.
 function(faultrig_precompile name)
   cmake_parse_arguments(PARSE_ARGV 1 precompile "" "" "OPTIONS;HEADERS;DEPENDS")
   set(source ${PROJECT_BINARY_DIR}/precompiled/${name}.cpp)
@@ -23,6 +17,7 @@ function(faultrig_precompile name)
   add_library(${name} OBJECT ${source})
   target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
   target_compile_options(${name} PRIVATE ${precompile_OPTIONS})
+  set_target_properties(${name} PROPERTIES FAULTRIG_OPTIONS "${precompile_OPTIONS}")
   target_link_libraries(${name} PRIVATE faultrig_fmt ${precompile_DEPENDS})
   target_precompile_headers(${name} PRIVATE ${common_headers} ${precompile_HEADERS})
   # `#pragma once` knows a precompiled header by its bytes, so the cache must not overlook a changed comment.
@@ -32,15 +27,24 @@ function(faultrig_precompile name)
   endif()
 endfunction()
 
-faultrig_precompile(faultrig_headers)
-faultrig_precompile(faultrig_headers_waiting OPTIONS ${waiting_options} HEADERS ${run_headers})
+# faultrig_use_headers(TARGET PRECOMPILED): compiles a target with the headers and options of PRECOMPILED.
+function(faultrig_use_headers target precompiled)
+  get_target_property(options ${precompiled} FAULTRIG_OPTIONS)
+  target_compile_options(${target} PRIVATE ${options})
+  target_precompile_headers(${target} REUSE_FROM ${precompiled})
+endfunction()
 
-# faultrig_everyday(TARGET): compiles a layer or a program so.
-function(faultrig_everyday target)
-  if(target IN_LIST waiting_targets)
-    target_compile_options(${target} PRIVATE ${waiting_options})
-    target_precompile_headers(${target} REUSE_FROM faultrig_headers_waiting)
+faultrig_precompile(faultrig_headers)
+if(CMAKE_BUILD_TYPE STREQUAL "Release")
+  faultrig_precompile(faultrig_headers_waiting OPTIONS -Og HEADERS ${run_headers})
+else()
+  faultrig_precompile(faultrig_headers_waiting HEADERS ${run_headers})
+endif()
+
+function(faultrig_optimize target)
+  if(target IN_LIST computing_targets)
+    faultrig_use_headers(${target} faultrig_headers)
   else()
-    target_precompile_headers(${target} REUSE_FROM faultrig_headers)
+    faultrig_use_headers(${target} faultrig_headers_waiting)
   endif()
 endfunction()
