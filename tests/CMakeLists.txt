@@ -268,6 +268,11 @@ add_test(NAME docs.simulated_course_topics COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/s
          $<TARGET_FILE:faultrig_program> ${PROJECT_BINARY_DIR}/simulated_course_topics " --seed ")
 set_tests_properties(systems.known_truth systems.own_manifests systems.goroutines_graded systems.course_topics PROPERTIES
                      SKIP_RETURN_CODE 77 LABELS systems TIMEOUT 3600 RUN_SERIAL TRUE)
+add_test(NAME docs.commands COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/docs/commands_test.py ${PROJECT_BINARY_DIR})
+set_tests_properties(docs.commands PROPERTIES RESOURCE_GROUPS runs:1 TIMEOUT 1200 COST 2000)
+add_test(NAME docs.slow_commands COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/docs/commands_test.py
+         ${PROJECT_BINARY_DIR} --slow)
+set_tests_properties(docs.slow_commands PROPERTIES LABELS systems TIMEOUT 3600 RUN_SERIAL TRUE)
 add_test(NAME clients.tls_and_secrets COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/systems/tls_and_logins
          $<TARGET_FILE:faultrig_program> ${PROJECT_BINARY_DIR}/tls_and_secrets http json)
 add_test(NAME systems.tls_and_logins COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/systems/tls_and_logins

@@ -1,4 +1,4 @@
-# Builds the archives and Debian packages of a tag, and attaches them to a draft release.
+# Builds and tests the archives and Debian packages of a tag, and attaches them to a draft release.
 name: release
 on:
   push:
@@ -9,8 +9,10 @@ permissions:
 jobs:
   package:
     runs-on: ubuntu-latest
-    container: debian:12  # the packages bring along this release's libraries
-    timeout-minutes: 60
+    container:
+      image: debian:12  # the packages bring along this release's libraries
+      options: --privileged  # live tests need namespaces and FUSE
+    timeout-minutes: 90
     strategy:
       matrix:
         architecture: [amd64, arm64]
@@ -18,6 +20,8 @@ jobs:
       - run: apt-get update && apt-get install --yes --no-install-recommends git ca-certificates
       - uses: actions/checkout@v7
       - run: git config --global --add safe.directory "$PWD"
+      - if: matrix.architecture == 'amd64'  # the packages are made of this same build
+        run: ./dev test
       - run: ./dev package ${{ matrix.architecture }}
       - uses: actions/upload-artifact@v7
         with:

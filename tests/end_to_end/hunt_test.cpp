@@ -65,8 +65,9 @@ TEST_F(LiveSearch, a_budget_too_short_for_any_run_is_not_valid) {
 }
 
 TEST_F(LiveSearch, attempts_vary_the_faults_unless_they_are_named) {
-  std::vector<std::string> words = {"run",        "raft_kv", "--nodes", "3",  "--attempts", "2",
-                                    "--duration", "1s",      "--rate",  "50", "--quiet"};
+  std::vector<std::string> words = {"run",    "raft_kv",    "--nodes", "3",      "--attempts",
+                                    "2",      "--duration", "1s",      "--rate", "50",
+                                    "--seed", "1",          "--quiet"};
   const Result varied = faultrig(words, scratch.path());
   EXPECT_NE(varied.exit_code, 1) << varied.output;
   EXPECT_NE(read_file(scratch.path() / "runs/0002-raft_kv/plan.toml").find("packet"),

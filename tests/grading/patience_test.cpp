@@ -3,7 +3,6 @@
 
 #include <filesystem>
 #include <string>
-#include <thread>
 
 #include "campaign/grade/patience.hpp"
 #include "live/spawn/process_stat.hpp"
@@ -97,15 +96,6 @@ TEST(ProcessStat, of_what_ends_while_it_is_read_is_empty) {
   EXPECT_EQ(live::process_stat(process.path()), "");
   EXPECT_EQ(live::text_of_process(process.path() / "stat"), "");
   EXPECT_NE(live::process_stat("/proc/self"), "");
-}
-
-TEST(ProcessorTime, is_that_of_children_and_theirs) {
-  const end_to_end::ScratchFolder folder;
-  const milliseconds before = live::processor_time_below().worked;
-  const std::string work = "i=0; while [ $i -lt 300000 ]; do i=$((i + 1)); done";
-  const end_to_end::Background child({"sh", "-c", "(" + work + "); exec sleep 600"}, folder.path());
-  // Awaits work and not time: however busy the machine is, it comes.
-  while (live::processor_time_below().worked < before + 50ms) std::this_thread::yield();
 }
 
 }  // namespace

@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "harness/store.hpp"
-#include "live/node_commands.hpp"
 #include "tests/end_to_end/program_support.hpp"
 
 namespace faultrig::end_to_end {
@@ -23,9 +22,9 @@ bool is_said(const std::string& words, const Result& result) {
 struct MachineRun : testing::Test {
   ScratchFolder scratch;
   void SetUp() override {
-    if (live::find_program("qemu-system-x86_64").empty()) {
-      GTEST_SKIP() << "NOT TESTED, it needs QEMU: apt-get install qemu-system-x86";
-    }
+    const Result missing =
+        run({FAULTRIG_SOURCE_DIR + std::string("/tests/machine/prerequisites")}, scratch.path());
+    if (missing.exit_code == 77) GTEST_SKIP() << missing.output;
   }
   // Three nodes are enough, and quick.
   Result run_raft(const std::vector<std::string>& more) const {
@@ -38,9 +37,6 @@ struct MachineRun : testing::Test {
 TEST_F(MachineRun, one_seed_gives_one_folder) {
   const Result run =
       run_raft({"--seed", "7", "--rate", "60", "--faults", "partition", "--duration", "2s"});
-  if (is_said("could not fetch", run)) {
-    GTEST_SKIP() << "NOT TESTED, it needs Debian's kernel:\n" << run.output;
-  }
   ASSERT_EQ(run.exit_code, 0) << run.output;
   const fs::path folder = scratch.path() / "runs/latest";
   for (const char* name :
@@ -72,9 +68,6 @@ TEST_F(MachineRun, one_seed_gives_one_folder) {
 TEST_F(MachineRun, a_bundle_repeats_on_another_computer) {
   const Result run = run_raft(
       {"--seed", "3", "--rate", "20", "--faults", "none", "--duration", "1s", "--name", "carried"});
-  if (is_said("could not fetch", run)) {
-    GTEST_SKIP() << "NOT TESTED, it needs Debian's kernel:\n" << run.output;
-  }
   ASSERT_EQ(faultrig({"bundle", "runs/latest"}, scratch.path()).exit_code, 0);
   const auto there = [&](const std::vector<std::string>& words) {
     std::vector<std::string> command = {"env", "XDG_CACHE_HOME=" + (scratch.path() / "x").string(),
@@ -92,9 +85,6 @@ TEST_F(MachineRun, the_first_seed_that_fails_is_kept) {
   const Result result =
       run_raft({"--until-anomaly", "--bug", "raft-no-fsync", "--faults", "partition-leader,kill",
                 "--rate", "50", "--duration", "5s", "--threads", "1", "--quiet"});
-  if (is_said("could not fetch", result)) {
-    GTEST_SKIP() << "NOT TESTED, it needs Debian's kernel:\n" << result.output;
-  }
   EXPECT_EQ(result.exit_code, 1) << result.output;
   EXPECT_TRUE(is_said("INVALID", result)) << result.output;
   EXPECT_TRUE(fs::exists(scratch.path() / "runs/0001-raft_kv/story.txt"));
@@ -111,9 +101,6 @@ TEST_F(MachineRun, the_first_seed_that_fails_is_kept) {
 TEST_F(MachineRun, a_search_learns_from_what_nodes_log) {
   const Result result = run_raft({"--search", "--seeds", "1..1", "--faults", "partition", "--rate",
                                   "60", "--duration", "2s", "--threads", "1"});
-  if (is_said("could not fetch", result)) {
-    GTEST_SKIP() << "NOT TESTED, it needs Debian's kernel:\n" << result.output;
-  }
   EXPECT_TRUE(is_said(" 0 invalid", result)) << result.output;
   EXPECT_TRUE(is_said(" after 1 run", result)) << result.output;
   EXPECT_FALSE(is_said(" 0 after 1 run", result)) << result.output;
@@ -136,9 +123,6 @@ function judge(run) share("one", 1, 1) end
   const Result result = faultrig({"run", "--plan", "plan.toml", "--seeds", "1..2", "--threads", "1",
                                   "--junit", "out.xml", "--html", "out.html"},
                                  scratch.path());
-  if (is_said("could not fetch", result)) {
-    GTEST_SKIP() << "NOT TESTED, it needs Debian's kernel:\n" << result.output;
-  }
   EXPECT_EQ(result.exit_code, 1) << result.output;
   EXPECT_TRUE(is_said("`one` is 1, and its limit is at most 0.5", result)) << result.output;
   EXPECT_TRUE(is_said("the plan expected invalid, but no seed showed it", result)) << result.output;
@@ -223,9 +207,6 @@ TEST_F(MachineRun, a_suite_has_cells_in_machines) {
                 "seeds = [1]\n[run]\nnodes = 1\nrate = 60\nduration_ms = 3000\n"
                 "set = 'machine.start=healthy'\n");
   const Result result = faultrig({"suite", "suite.toml"}, scratch.path());
-  if (is_said("could not fetch", result)) {
-    GTEST_SKIP() << "NOT TESTED, it needs Debian's kernel:\n" << result.output;
-  }
   EXPECT_EQ(result.exit_code, 0) << result.output;
   EXPECT_TRUE(is_said("raft_kv/none/machine/seed=1", result)) << result.output;
   EXPECT_TRUE(is_said("1 valid", result)) << result.output;
@@ -233,9 +214,6 @@ TEST_F(MachineRun, a_suite_has_cells_in_machines) {
 
 TEST_F(MachineRun, one_that_does_not_end_is_stopped_and_leaves_a_folder) {
   const Result result = run_raft({"--duration", "10m", "--set", "machine.budget_s=1"});
-  if (is_said("could not fetch", result)) {
-    GTEST_SKIP() << "NOT TESTED, it needs Debian's kernel:\n" << result.output;
-  }
   EXPECT_EQ(result.exit_code, 3) << result.output;
   EXPECT_NE(read_file(scratch.path() / "runs/latest/report.html").find("did not finish within 1 s"),
             std::string::npos);

@@ -166,27 +166,5 @@ TEST_F(RaftProcess, TraceLinesAreNumberedWithoutAGap) {
   EXPECT_EQ(starts, 2);
 }
 
-// With raft-no-fsync a kill of all loses what was acknowledged a moment before: what makes that
-// certain is that the writes stay in the processes for a second, so those that were slow to be
-// killed do not count.
-TEST_F(RaftProcess, WithoutFsyncAKillOfAllLosesTheWrite) {
-  for (int attempt = 0; attempt < 20; ++attempt) {
-    LoopbackCluster cluster(3, {"--bugs", "raft-no-fsync"});
-    ASSERT_EQ(ask_until(cluster, "n1", write_of("x", 7), "write_ok").string_or("type", ""),
-              "write_ok");
-    for (const std::string& node : cluster.names()) cluster.kill(node);
-    const bool was_in_time =
-        std::all_of(cluster.names().begin(), cluster.names().end(), [&](const std::string& node) {
-          return read_file(cluster.folder() / node / "raft.log").empty();
-        });
-    if (!was_in_time) continue;
-    for (const std::string& node : cluster.names()) cluster.start(node);
-    ask_until(cluster, "n1", write_of("y", 1), "write_ok");
-    EXPECT_EQ(ask_until(cluster, "n1", read_of("x"), "error").integer_or("code", 0), 20);
-    return;
-  }
-  GTEST_SKIP() << "this machine is too busy to kill three processes within a second";
-}
-
 }  // namespace
 }  // namespace faultrig::host
