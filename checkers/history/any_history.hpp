@@ -61,6 +61,7 @@ struct ReadOptions {
   std::size_t most_bytes = std::numeric_limits<std::size_t>::max();  // of the text
   // Reads etcd's requests as gets, puts and deletes of single keys. Naming a model implies it.
   bool splits_etcd_requests = false;
+  bool tries_fast_path = true;  // regular_events.hpp; false only to compare the two readers
 };
 
 // What the text looks like; nothing when like none of them.

@@ -46,10 +46,7 @@ std::string key_in_space(const Value& key, std::string_view space) {
 
 // The words of transactions are no values, and their keys are those of maps elsewhere.
 Value list_of(Value::List items) {
-  constexpr std::array<std::string_view, 5> steps = {"r", "w", "append", "read", "write"};
-  const bool is_step = items.size() == 3 && items[0].is_keyword() &&
-                       std::find(steps.begin(), steps.end(), items[0].as_string()) != steps.end();
-  if (is_step) {
+  if (items.size() == 3 && is_edn_step_word(items[0])) {
     items[0] = Value(items[0].as_string());
     if (items[1].is_keyword()) items[1] = Value(items[1].as_string());
   }
@@ -315,6 +312,12 @@ Value EdnReader::value_of_token(std::string_view token) const {
     if (static_cast<unsigned char>(c) < 0x20) refuse("a control character is not valid in EDN");
   }
   return Value(token);
+}
+
+bool is_edn_step_word(const Value& first) {
+  if (!first.is_keyword()) return false;
+  const std::string_view word = first.as_string();
+  return word == "r" || word == "w" || word == "append" || word == "read" || word == "write";
 }
 
 Value parse_edn(std::string_view text) {

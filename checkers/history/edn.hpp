@@ -84,6 +84,9 @@ class EdnReader {
   Value::List items_;  // of the lists that are open, one after the other
 };
 
+// Whether a list of three items that starts with `first` is a step of a transaction.
+bool is_edn_step_word(const Value& first);
+
 // Exactly one form. Throws EdnError.
 Value parse_edn(std::string_view text);
 

@@ -42,6 +42,25 @@ Time zero_of_clock(Time first) {
   return first > longest_run ? first : Time{};
 }
 
+Event event_of(const ToldFields& told) {
+  Event event;
+  const bool begins = told.half == Half::invocation;
+  event.type = begins                           ? EventType::invoke
+               : told.ending <= Ending::absent  ? EventType::ok
+               : told.ending == Ending::refused ? EventType::fail
+                                                : EventType::info;
+  event.f = told.f;
+  event.key = told.key;
+  event.error = told.error;
+  event.value = begins || !told.has_answer ? told.argument : told.answer;
+  if (told.place.is_string()) event.node = told.place.as_string();
+  return event;
+}
+
+bool marks_final_operation(std::string_view field) {
+  return field == "final?" || field == "final" || field == "seek-to-beginning?";
+}
+
 void ForeignEvents::refuse(std::int64_t line, std::string rule) const {
   throw HistoryError(source_, line, std::move(rule));
 }
@@ -84,21 +103,12 @@ std::int64_t ForeignEvents::add(Event event, std::int64_t line, const Told& told
 
 void ForeignEvents::add_told(const ToldFields& told, std::int64_t line) {
   is_log_ = false;
-  Event event;
-  const bool begins = told.half == Half::invocation;
-  event.type = begins                           ? EventType::invoke
-               : told.ending <= Ending::absent  ? EventType::ok
-               : told.ending == Ending::refused ? EventType::fail
-                                                : EventType::info;
-  event.f = told.f;
-  event.key = told.key;
-  event.error = told.error;
-  event.value = begins || !told.has_answer ? told.argument : told.answer;
+  Event event = event_of(told);
+  const bool begins = event.type == EventType::invoke;
   if (begins && event.f.empty()) {
     if (!is_transaction(event.value)) refuse(line, "the invocation has no f");
     event.f = "txn";
   }
-  if (told.place.is_string()) event.node = told.place.as_string();
   Told beside;
   beside.process = !told.process.is_nil()   ? told.process
                    : !told.call_id.is_nil() ? told.call_id
@@ -118,8 +128,7 @@ void ForeignEvents::add_told(const ToldFields& told, std::int64_t line) {
   if (!begins && !told.refusal.empty()) doubt_refusal(number, told.refusal);
   for (const ToldFields::Rest& rest : told.rest) {
     if (beside.process.is_nil() && loosely_spelled(*rest.name) == "id") ids_.push_back(*rest.value);
-    const std::string& name = *rest.name;
-    if (name == "final?" || name == "final" || name == "seek-to-beginning?") {
+    if (marks_final_operation(*rest.name)) {
       events_.back().is_final = *rest.value == Value(true);
       continue;
     }
@@ -331,13 +340,11 @@ History ForeignEvents::finish(Keyed keyed, bool mends) {
     doubts_.is_beginning_known = add_what_was_there(events_, new_process("before the excerpt"));
     is_doubtful_ = is_doubtful_ || !doubts_.is_beginning_known;
   }
-  if (const std::string names = open_.differing(); !names.empty()) {
-    warnings_.push_back(fmt::format(
-        "{}: these fields were ignored although they vary between events: {}", source_, names));
-  }
+  open_.warn_of_differing(source_, warnings_);
   if (mends && !open_.empty()) skip_versions();
   settle_final_operations();
   HistoryBuilder builder(source_, origin_);
+  builder.expect(events_.size() / 2);
   for (std::size_t i = 0; i < events_.size(); ++i) {
     events_[i].event.index = static_cast<std::int64_t>(i);
     builder.add(events_[i].event, events_[i].line,

@@ -38,6 +38,10 @@ namespace faultrig {
 // The first time of a clock that cannot have been started with the run; else 0.
 Time zero_of_clock(Time first);
 
+// The event that these fields describe, without its process, index and time.
+Event event_of(const ToldFields& told);
+bool marks_final_operation(std::string_view field);
+
 class ForeignEvents {
  public:
   explicit ForeignEvents(std::string source) : source_(std::move(source)) {}

@@ -39,36 +39,10 @@ bool needs_a_key(const Event& event, const Value& value) {
   return value.is_nil() && event.f != "write" && event.f != "put";
 }
 
-// What came back where an invocation makes sense with a key only. One answer without its pair is
-// odd; where none has a pair, [0 nil] was a value like any other.
-struct Answers {
-  std::size_t with_key = 0;
-  std::size_t without = 0;
-
-  void add(const Event& invocation, const Event& completion) {
-    const auto asked = taken_apart(invocation.f, invocation.value);
-    if (!asked || !needs_a_key(invocation, asked->value) || completion.value.is_nil()) return;
-    const auto told = taken_apart(completion.f, completion.value);
-    ++(told && told->key == asked->key ? with_key : without);
-  }
-  bool deny_keys() const { return with_key == 0 && without > 0; }
-};
-
 bool is_invocation(const ForeignEvent& told) { return told.event.type == EventType::invoke; }
 
 // More copies of operations without a key than this for each event are a mistake.
 constexpr std::size_t most_copies = 20;
-
-// The completion may have lost its pair, or its value.
-void give_key_of(const Event& invocation, Event& completion) {
-  const auto apart = taken_apart(completion.f, completion.value);
-  completion.key = invocation.key;
-  if (!apart) return;
-  // An answer about another key is for the contract to refuse.
-  if (apart->key != *invocation.key && completion.type != EventType::ok) return;
-  completion.key = apart->key;
-  completion.value = apart->value;
-}
 
 class CopiesForEveryKey {
  public:
@@ -112,26 +86,60 @@ class CopiesForEveryKey {
 
 }  // namespace
 
+void KeyEvidence::add_event(const Event& event, std::int64_t line) {
+  has_key_field_ = has_key_field_ || event.key.has_value();
+  if (event.type != EventType::invoke || event.value.is_nil()) return;
+  if (const auto apart = taken_apart(event.f, event.value)) {
+    look_.is_keyed = look_.is_keyed || needs_a_key(event, apart->value);
+  } else if (look_.odd_line == 0) {
+    look_.odd_line = line;
+    look_.odd_one = event.f + " " + event.value.to_string().substr(0, 60);
+  }
+}
+
+// One answer without its pair is odd; where none has a pair, [0 nil] was a value like any other.
+void KeyEvidence::add_answer(const Event& invocation, const Event& completion) {
+  if (has_answer_with_key_ || completion.value.is_nil()) return;
+  const auto asked = taken_apart(invocation.f, invocation.value);
+  if (!asked || !needs_a_key(invocation, asked->value)) return;
+  const auto told = taken_apart(completion.f, completion.value);
+  (told && told->key == asked->key ? has_answer_with_key_ : has_answer_without_key_) = true;
+}
+
+KeyedLook KeyEvidence::look() const {
+  const bool is_denied = has_answer_without_key_ && !has_answer_with_key_;
+  if (!suggests_keys() || is_denied) return {};
+  return {look_.odd_line == 0, look_.odd_line, look_.odd_one};
+}
+
 KeyedLook look_for_keys(const std::vector<ForeignEvent>& events) {
-  KeyedLook look;
-  Answers answers;
+  KeyEvidence evidence;
   for (const ForeignEvent& told : events) {
-    if (told.event.key) return {};
+    evidence.add_event(told.event, told.line);
     if (told.event.type == EventType::ok && told.partner >= 0) {
-      answers.add(events[static_cast<std::size_t>(told.partner)].event, told.event);
-    }
-    if (!is_invocation(told) || told.event.value.is_nil()) continue;
-    const auto apart = taken_apart(told.event.f, told.event.value);
-    if (apart) {
-      look.is_keyed = look.is_keyed || needs_a_key(told.event, apart->value);
-    } else if (look.odd_line == 0) {
-      look.odd_line = told.line;
-      look.odd_one = told.event.f + " " + told.event.value.to_string().substr(0, 60);
+      evidence.add_answer(events[static_cast<std::size_t>(told.partner)].event, told.event);
     }
   }
-  if (!look.is_keyed || answers.deny_keys()) return {};
-  look.is_keyed = look.odd_line == 0;
-  return look;
+  return evidence.look();
+}
+
+bool split_key(Event& invocation) {
+  auto apart = taken_apart(invocation.f, invocation.value);
+  if (!apart) return false;
+  invocation.key = std::move(apart->key);
+  invocation.value = std::move(apart->value);
+  return true;
+}
+
+// The completion may have lost its pair, or its value.
+void give_key_of(const Event& invocation, Event& completion) {
+  const auto apart = taken_apart(completion.f, completion.value);
+  completion.key = invocation.key;
+  if (!apart) return;
+  // An answer about another key is for the contract to refuse.
+  if (apart->key != *invocation.key && completion.type != EventType::ok) return;
+  completion.key = apart->key;
+  completion.value = apart->value;
 }
 
 void settle_key_parts(std::vector<ForeignEvent>& events) {
@@ -173,9 +181,7 @@ void split_keys(std::vector<ForeignEvent>& events, const std::string& source,
       continue;
     }
     if (event.key) continue;
-    if (auto apart = taken_apart(event.f, event.value)) {
-      event.key = std::move(apart->key);
-      event.value = std::move(apart->value);
+    if (split_key(event)) {
       if (known.insert(*event.key).second) keys.push_back(*event.key);
     } else if (++of_all == 1) {
       line_of_all = told.line;

@@ -30,6 +30,28 @@ struct KeyedLook {
 // answered without a key, there are none.
 KeyedLook look_for_keys(const std::vector<ForeignEvent>& events);
 
+// The same, event by event.
+class KeyEvidence {
+ public:
+  void add_event(const Event& event, std::int64_t line);
+  // For each ok completion.
+  void add_answer(const Event& invocation, const Event& completion);
+  // Some invocation makes sense only with a key. Later events may still contradict that.
+  bool suggests_keys() const { return look_.is_keyed && !has_key_field_; }
+  KeyedLook look() const;
+
+ private:
+  KeyedLook look_;
+  bool has_key_field_ = false;
+  bool has_answer_with_key_ = false;
+  bool has_answer_without_key_ = false;
+};
+
+// Moves the key out of the value. Returns false if the value is not a pair.
+bool split_key(Event& invocation);
+// The same for the completion of an invocation that has a key.
+void give_key_of(const Event& invocation, Event& completion);
+
 // `another_process` makes a process of the same name. Throws HistoryError with `source` when there
 // would be too many operations.
 void split_keys(std::vector<ForeignEvent>& events, const std::string& source,

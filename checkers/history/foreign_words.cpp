@@ -34,14 +34,6 @@ std::string without_try(const std::string& f) {
   return is_one_of(locking, plain) ? plain : f;
 }
 
-// "No" is an answer that nothing was done; it claims nothing more, since most locks may say it for
-// no reason at all.
-void settle_lock(Event& event) {
-  event.f = without_try(event.f);
-  const bool said_no = event.type == EventType::ok && event.value == Value(false);
-  if (said_no && is_one_of(locking, event.f)) event.type = EventType::fail;
-}
-
 // What the completions of one kind of write say, where no invocation says anything.
 struct SilentWrites {
   bool is_silent = true;  // no invocation has a value
@@ -133,6 +125,16 @@ bool changes_nothing(std::string_view f) {
       "member",   "len", "length",   "isempty", "ping"};
   if (is_one_of(asking, loosely_spelled(f))) return true;
   return asks_for_a_value(f) && !is_one_of(taking, f);
+}
+
+// "No" is an answer that nothing was done; it claims nothing more, since most locks may say it for
+// no reason at all.
+void settle_lock(Event& event) {
+  const bool may_try = std::ranges::any_of(event.f, [](char c) { return c == 'y' || c == 'Y'; });
+  if (may_try) event.f = without_try(event.f);
+  const bool said_no = event.type == EventType::ok && event.value.kind() == Value::Kind::boolean &&
+                       !event.value.as_boolean();
+  if (said_no && is_one_of(locking, event.f)) event.type = EventType::fail;
 }
 
 void settle_words(std::vector<ForeignEvent>& events, const std::string& source) {

@@ -37,4 +37,7 @@ bool changes_nothing(std::string_view f);
 // operation that may have written nobody knows what.
 void settle_words(std::vector<ForeignEvent>& events, const std::string& source);
 
+// The part of settle_words that needs only one event: try-lock is lock, and `false` is a failure.
+void settle_lock(Event& event);
+
 }  // namespace faultrig

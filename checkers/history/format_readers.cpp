@@ -11,6 +11,7 @@
 #include "checkers/history/jepsen_log.hpp"
 #include "checkers/history/jsonl.hpp"
 #include "checkers/history/log_readers.hpp"
+#include "checkers/history/regular_events.hpp"
 #include "checkers/history/session_histories.hpp"
 #include "checkers/history/timeline.hpp"
 #include "checkers/history/wrapped_history.hpp"
@@ -24,6 +25,10 @@ void append_warnings(const std::vector<std::string>& warnings, AnyHistory& resul
 
 void read_edn(std::string_view text, const ReadOptions& options, const std::string& source,
               AnyHistory& result) {
+  if (options.tries_fast_path &&
+      read_regular_events(text, EventSyntax::edn, source, options.keyed, result)) {
+    return;
+  }
   MapEvents maps(source, record_options(options));
   EdnReader reader(text);
   try {
@@ -43,6 +48,10 @@ void read_edn(std::string_view text, const ReadOptions& options, const std::stri
 
 void read_json(std::string_view text, const ReadOptions& options, const std::string& source,
                AnyHistory& result) {
+  if (options.tries_fast_path &&
+      read_regular_events(text, EventSyntax::json, source, options.keyed, result)) {
+    return;
+  }
   MapEvents maps(source, record_options(options));
   std::int64_t line = 1;
   if (add_json_maps(text, source, maps, line)) {

@@ -127,20 +127,18 @@ char line_end_of(std::string_view text) {
   return has_other ? '\r' : '\n';
 }
 
-// How many operations a text of such lines holds, from those at its beginning; rather too many,
-// since memory that nobody touches costs nothing.
+bool is_blank(std::string_view line) {
+  return line.find_first_not_of(" \t\r") == std::string_view::npos;
+}
+
+}  // namespace
+
 std::size_t expected_operations(std::string_view text, char line_end) {
   constexpr std::size_t looked_at = std::size_t{1} << 16;
   if (text.size() < looked_at) return 0;
   const auto lines = std::count(text.begin(), text.begin() + looked_at, line_end);
   return text.size() / looked_at * static_cast<std::size_t>(lines + 1) * 9 / 16;
 }
-
-bool is_blank(std::string_view line) {
-  return line.find_first_not_of(" \t\r") == std::string_view::npos;
-}
-
-}  // namespace
 
 std::string to_json_line(const Event& event) {
   std::string line =

@@ -131,7 +131,8 @@ std::vector<std::int64_t> lines_left_out(std::string_view text) {
   for (std::int64_t number = 1; !text.empty(); ++number) {
     const std::string_view line = without_blanks(take_line(text, is_whole));
     // Most lines are events.
-    if (line.starts_with("{\"index\":") && line.find('|') == line.npos) {
+    const bool is_map = line.starts_with("{:") || line.starts_with("{\"index\":");
+    if (is_map && line.find('|') == line.npos) {
       is_in_trace = false;
       continue;
     }

@@ -44,6 +44,14 @@ std::string OpenFields::differing() const {
   return names;
 }
 
+void OpenFields::warn_of_differing(const std::string& source,
+                                   std::vector<std::string>& warnings) const {
+  if (const std::string names = differing(); !names.empty()) {
+    warnings.push_back(source +
+                       ": these fields were ignored although they vary between events: " + names);
+  }
+}
+
 std::vector<std::string> OpenFields::versions() const {
   std::vector<std::string> names;
   for (const auto& [name, field] : fields_) {

@@ -29,6 +29,7 @@ class OpenFields {
   bool empty() const { return fields_.empty(); }
   // Names of those that differ from event to event, in quotes, with commas; empty for none.
   std::string differing() const;
+  void warn_of_differing(const std::string& source, std::vector<std::string>& warnings) const;
   // The names of those that hold a version or a condition, which a plain register ignores.
   std::vector<std::string> versions() const;
   // Those whose names nobody knows. They live as long as this.

@@ -1,0 +1,78 @@
+// Splits a text of EDN or JSON into its events, and reads the usual ones without building a map.
+//
+// A usual event has only Jepsen's fields, and its values are integers, ASCII text without escapes,
+// keywords, booleans, nil and lists of these. Any other event is parsed by edn.hpp or json.hpp.
+// Cost: linear.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "checkers/history/event.hpp"
+
+namespace faultrig {
+
+enum class EventSyntax : std::uint8_t { edn, json };
+
+struct ScannedEvent {
+  static constexpr std::int64_t absent = -1;
+
+  Event event;  // its index and time may be `absent`
+  bool is_nemesis = false;
+  std::int64_t line = 1;
+  Value map;  // of an event that is not usual; `event` and `is_nemesis` are then meaningless
+};
+
+class JepsenEventScanner {
+ public:
+  enum class Found : std::uint8_t { usual_event, map, end, something_else };
+
+  JepsenEventScanner(std::string_view text, EventSyntax syntax);
+
+  // Throws EdnError or JsonError.
+  Found next(ScannedEvent& scanned);
+
+ private:
+  enum class Field : std::uint8_t { type, f, process, value, time, index, key, node };
+  // What stood between the previous value and a field's value, such as `, :time `.
+  struct FieldPrefix {
+    std::string_view text;
+    Field field = Field::type;
+  };
+
+  bool usual_event(ScannedEvent& scanned);
+  bool field_name(bool is_first, Field& field);
+  bool field(Field which, ScannedEvent& scanned);
+  Found any_map(ScannedEvent& scanned);
+
+  // Each of these returns false if the text is not usual, and may have consumed some of it.
+  bool value(Value& out, int depth);
+  bool list(Value& out, int depth);
+  bool integer(std::int64_t& out);
+  bool natural(std::int64_t& out) { return integer(out) && out >= 0; }
+  bool quoted(std::string_view& out);
+  bool keyword(std::string_view& out);
+  bool word(std::string_view& out) { return is_edn_ && *at_ == ':' ? keyword(out) : quoted(out); }
+  bool literal(std::string_view expected);
+  bool take(char expected);
+  // Skips blanks, and returns false at the end of the text.
+  bool skip_blanks() { return (at_ != end_ && *at_ > ',') || skip_any_blanks(); }
+  bool skip_any_blanks();
+  bool ends_token() const;
+  // Short texts such as "append" repeat, and share their memory.
+  const Value& text_value(std::string_view text, bool is_keyword);
+
+  const char* at_;
+  const char* const end_;
+  const bool is_edn_;
+  char closing_ = 0;  // of the EDN list around the events
+  std::int64_t line_ = 1;
+  // Of the previous event, which the next one probably repeats. The last one is never a field.
+  std::array<FieldPrefix, 9> layout_;
+  Value::List items_;  // of the lists that are open, one after the other
+  std::array<Value, 64> recent_texts_;
+};
+
+}  // namespace faultrig
