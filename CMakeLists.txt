@@ -21,12 +21,7 @@ if(NOT PROJECT_IS_TOP_LEVEL)
 endif()
 
 find_package(CLI11 REQUIRED)
-find_library(FAULTRIG_SSH ssh REQUIRED)        # libssh
-find_library(FAULTRIG_GVC gvc REQUIRED)        # Graphviz; its headers are included as graphviz/...
-find_library(FAULTRIG_CGRAPH cgraph REQUIRED)
-find_library(FAULTRIG_GV_CORE gvplugin_core PATH_SUFFIXES graphviz REQUIRED)
-find_library(FAULTRIG_GV_DOT gvplugin_dot_layout PATH_SUFFIXES graphviz REQUIRED)
-set(CMAKE_INSTALL_RPATH_USE_LINK_PATH ON)  # those two lie in a folder of their own
+include(cmake/lazy_libraries.cmake)
 
 # Debian's shared libarchive loads libxml2 and ICU, which would add 35 MB to every VM image. Its static
 # library contributes only the formats that we use.
@@ -73,7 +68,9 @@ foreach(client IN ITEMS hiredis:redis pq:postgres mariadb:mysql)
   string(TOUPPER ${library} name)
   find_library(FAULTRIG_${name} ${library})
   if(FAULTRIG_${name})
-    list(APPEND client_libraries ${FAULTRIG_${name}})
+    if(library STREQUAL "hiredis")  # the other two are loaded when needed
+      list(APPEND client_libraries ${FAULTRIG_${name}})
+    endif()
     list(APPEND client_definitions FAULTRIG_HAS_${name})
   else()
     message(STATUS "no clients for ${protocol}: lib${library} was not found")
@@ -136,14 +133,12 @@ endif()
 
 faultrig_layer(workloads workloads DEPENDS faultrig_harness)
 faultrig_layer(nemesis nemesis DEPENDS faultrig_harness)
-faultrig_layer(reports reports
-               DEPENDS faultrig_harness ${FAULTRIG_GV_CORE} ${FAULTRIG_GV_DOT} ${FAULTRIG_GVC} ${FAULTRIG_CGRAPH})
+faultrig_layer(reports reports DEPENDS faultrig_harness)
 include(cmake/web_page.cmake)
 faultrig_layer(experiment experiment
                DEPENDS faultrig_workloads faultrig_nemesis faultrig_reports faultrig_bundled)
 set_property(SOURCE experiment/targets.cpp PROPERTY SKIP_UNITY_BUILD_INCLUSION ON)  # it includes the list
-# libssh is linked here and not with the live layer: the agent is of that layer, and static.
-faultrig_layer(runner runner DEPENDS faultrig_experiment faultrig_live faultrig_clients faultrig_compose ${FAULTRIG_SSH})
+faultrig_layer(runner runner DEPENDS faultrig_experiment faultrig_live faultrig_clients faultrig_compose)
 faultrig_layer(campaign campaign DEPENDS faultrig_runner Boost::filesystem)
 faultrig_layer(commands cli EXCLUDE cli/main.cpp cli/allocator.cpp cli/launcher.cpp cli/stdio_node.cpp
                DEPENDS faultrig_campaign CLI11::CLI11)

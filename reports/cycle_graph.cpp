@@ -9,12 +9,26 @@
 #include <string>
 #include <string_view>
 
+#include "harness/lazy_library.hpp"
 #include "reports/transaction_story.hpp"
 #include "reports/transaction_words.hpp"
 #include "reports/words.hpp"
 
-// The two plugins are linked to the program, so Graphviz needs no files of its own.
+// We hand Graphviz its two plugins, so it needs no configuration file.
 extern "C" gvplugin_library_t gvplugin_core_LTX_library, gvplugin_dot_layout_LTX_library;
+
+#define agattr FAULTRIG_LAZY(cgraph, agattr)
+#define agclose FAULTRIG_LAZY(cgraph, agclose)
+#define agedge FAULTRIG_LAZY(cgraph, agedge)
+#define agnode FAULTRIG_LAZY(cgraph, agnode)
+#define agopen FAULTRIG_LAZY(cgraph, agopen)
+#define agset FAULTRIG_LAZY(cgraph, agset)
+#define Agdirected FAULTRIG_LAZY(cgraph, Agdirected)
+#define gvContextPlugins FAULTRIG_LAZY(gvc, gvContextPlugins)
+#define gvFreeLayout FAULTRIG_LAZY(gvc, gvFreeLayout)
+#define gvFreeRenderData FAULTRIG_LAZY(gvc, gvFreeRenderData)
+#define gvLayout FAULTRIG_LAZY(gvc, gvLayout)
+#define gvRenderData FAULTRIG_LAZY(gvc, gvRenderData)
 
 namespace faultrig {
 namespace {
@@ -22,8 +36,9 @@ namespace {
 // One for all drawings. Without a font plugin, Graphviz estimates the width of text.
 GVC_t* context() {
   static const lt_symlist_t plugins[] = {
-      {"gvplugin_core_LTX_library", &gvplugin_core_LTX_library},
-      {"gvplugin_dot_layout_LTX_library", &gvplugin_dot_layout_LTX_library},
+      {"gvplugin_core_LTX_library", &FAULTRIG_LAZY(gvplugin_core, gvplugin_core_LTX_library)},
+      {"gvplugin_dot_layout_LTX_library",
+       &FAULTRIG_LAZY(gvplugin_dot_layout, gvplugin_dot_layout_LTX_library)},
       {nullptr, nullptr}};
   static GVC_t* const kept = gvContextPlugins(plugins, 0);
   return kept;

@@ -70,7 +70,7 @@ faultrig_tests(checkers checkers DEPENDS faultrig_checkers)
 faultrig_tests(harness harness DEPENDS faultrig_harness)
 faultrig_tests(sim sim DEPENDS faultrig_harness)
 faultrig_tests(compose compose DEPENDS faultrig_compose faultrig_runner)
-faultrig_tests(live live DEPENDS faultrig_test_support faultrig_live ${FAULTRIG_SSH})
+faultrig_tests(live live DEPENDS faultrig_test_support faultrig_live)
 add_dependencies(live_tests faultrig_agent)
 # Clients of other protocols, and what users write in Lua, as far as this machine has the libraries.
 faultrig_tests(clients clients DEPENDS faultrig_test_support faultrig_clients)
@@ -103,13 +103,13 @@ faultrig_tests(end_to_end end_to_end DEPENDS faultrig_test_support faultrig_comm
 add_dependencies(end_to_end_tests faultrig ${bundled_targets})
 # Against sshd in network namespaces: needs root and openssh-server, and is skipped without them. These tests
 # mostly wait, so they run one at a time, but beside others.
-faultrig_tests(ssh ssh DEPENDS faultrig_test_support faultrig_live ${FAULTRIG_SSH}
+faultrig_tests(ssh ssh DEPENDS faultrig_test_support faultrig_live
                PROPERTIES RESOURCE_LOCK hosts LABELS ssh)
 add_dependencies(ssh_tests faultrig faultrig_agent raft_kv)
 faultrig_tests(kubernetes kubernetes DEPENDS faultrig_live)
 add_subdirectory(kubernetes)
 # Against virtual machines: needs root, QEMU and the image of vm/build_image, and is skipped without.
-faultrig_tests(vm vm DEPENDS faultrig_test_support faultrig_live ${FAULTRIG_SSH}
+faultrig_tests(vm vm DEPENDS faultrig_test_support faultrig_live
                PROPERTIES RUN_SERIAL TRUE LABELS vm TIMEOUT 1200)
 add_dependencies(vm_tests faultrig faultrig_agent raft_kv)
 # In a virtual machine that repeats: needs QEMU and Debian's kernel, and is skipped without.

@@ -11,6 +11,7 @@
 
 #include "campaign/grade/lab_files.hpp"
 #include "harness/archives.hpp"
+#include "harness/lazy_library.hpp"
 #include "harness/plan/confined_command.hpp"
 #include "harness/store.hpp"
 
@@ -21,8 +22,9 @@ namespace fs = std::filesystem;
 
 constexpr const char* loader_name = "loader";
 
-// Everything that is mapped into this process, which is all that it needs to start.
+// Everything that is mapped into this process, which is all that it needs.
 std::set<fs::path> own_libraries() {
+  load_lazy_libraries();
   std::set<fs::path> libraries;
   std::istringstream maps(read_file("/proc/self/maps"));
   for (std::string line; std::getline(maps, line);) {

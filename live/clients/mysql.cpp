@@ -11,6 +11,7 @@
 #include <memory>
 #include <thread>
 
+#include "harness/lazy_library.hpp"
 #include "live/clients/conversation.hpp"
 #include "live/clients/in_client_space.hpp"
 #include "live/clients/library_socket.hpp"
@@ -18,6 +19,26 @@
 #include "live/clients/node_lookup.hpp"
 #include "live/clients/sql.hpp"
 #include "live/clients/wire.hpp"
+
+#define mysql_affected_rows FAULTRIG_LAZY(mariadb, mysql_affected_rows)
+#define mysql_close FAULTRIG_LAZY(mariadb, mysql_close)
+#define mysql_errno FAULTRIG_LAZY(mariadb, mysql_errno)
+#define mysql_error FAULTRIG_LAZY(mariadb, mysql_error)
+#define mysql_fetch_lengths FAULTRIG_LAZY(mariadb, mysql_fetch_lengths)
+#define mysql_fetch_row FAULTRIG_LAZY(mariadb, mysql_fetch_row)
+#define mysql_free_result FAULTRIG_LAZY(mariadb, mysql_free_result)
+#define mysql_get_socket FAULTRIG_LAZY(mariadb, mysql_get_socket)
+#define mysql_init FAULTRIG_LAZY(mariadb, mysql_init)
+#define mysql_num_fields FAULTRIG_LAZY(mariadb, mysql_num_fields)
+#define mysql_options FAULTRIG_LAZY(mariadb, mysql_options)
+#define mysql_real_connect_cont FAULTRIG_LAZY(mariadb, mysql_real_connect_cont)
+#define mysql_real_connect_start FAULTRIG_LAZY(mariadb, mysql_real_connect_start)
+#define mysql_real_escape_string FAULTRIG_LAZY(mariadb, mysql_real_escape_string)
+#define mysql_real_query_cont FAULTRIG_LAZY(mariadb, mysql_real_query_cont)
+#define mysql_real_query_start FAULTRIG_LAZY(mariadb, mysql_real_query_start)
+#define mysql_sqlstate FAULTRIG_LAZY(mariadb, mysql_sqlstate)
+#define mysql_store_result_cont FAULTRIG_LAZY(mariadb, mysql_store_result_cont)
+#define mysql_store_result_start FAULTRIG_LAZY(mariadb, mysql_store_result_start)
 
 namespace faultrig::live {
 namespace {

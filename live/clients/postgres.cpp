@@ -5,6 +5,7 @@
 
 #include <memory>
 
+#include "harness/lazy_library.hpp"
 #include "live/clients/conversation.hpp"
 #include "live/clients/in_client_space.hpp"
 #include "live/clients/library_socket.hpp"
@@ -12,6 +13,34 @@
 #include "live/clients/node_lookup.hpp"
 #include "live/clients/sql.hpp"
 #include "live/clients/tls.hpp"
+
+#define PQclear FAULTRIG_LAZY(pq, PQclear)
+#define PQcmdTuples FAULTRIG_LAZY(pq, PQcmdTuples)
+#define PQconnectPoll FAULTRIG_LAZY(pq, PQconnectPoll)
+#define PQconnectStart FAULTRIG_LAZY(pq, PQconnectStart)
+#define PQconnectionNeedsPassword FAULTRIG_LAZY(pq, PQconnectionNeedsPassword)
+#define PQconsumeInput FAULTRIG_LAZY(pq, PQconsumeInput)
+#define PQerrorMessage FAULTRIG_LAZY(pq, PQerrorMessage)
+#define PQescapeLiteral FAULTRIG_LAZY(pq, PQescapeLiteral)
+#define PQfinish FAULTRIG_LAZY(pq, PQfinish)
+#define PQflush FAULTRIG_LAZY(pq, PQflush)
+#define PQfreemem FAULTRIG_LAZY(pq, PQfreemem)
+#define PQgetResult FAULTRIG_LAZY(pq, PQgetResult)
+#define PQgetlength FAULTRIG_LAZY(pq, PQgetlength)
+#define PQgetvalue FAULTRIG_LAZY(pq, PQgetvalue)
+#define PQisBusy FAULTRIG_LAZY(pq, PQisBusy)
+#define PQnfields FAULTRIG_LAZY(pq, PQnfields)
+#define PQntuples FAULTRIG_LAZY(pq, PQntuples)
+#define PQresultErrorField FAULTRIG_LAZY(pq, PQresultErrorField)
+#define PQresultErrorMessage FAULTRIG_LAZY(pq, PQresultErrorMessage)
+#define PQresultStatus FAULTRIG_LAZY(pq, PQresultStatus)
+#define PQsendQuery FAULTRIG_LAZY(pq, PQsendQuery)
+#define PQsetErrorVerbosity FAULTRIG_LAZY(pq, PQsetErrorVerbosity)
+#define PQsetNoticeProcessor FAULTRIG_LAZY(pq, PQsetNoticeProcessor)
+#define PQsetnonblocking FAULTRIG_LAZY(pq, PQsetnonblocking)
+#define PQsocket FAULTRIG_LAZY(pq, PQsocket)
+#define PQsslStruct FAULTRIG_LAZY(pq, PQsslStruct)
+#define PQstatus FAULTRIG_LAZY(pq, PQstatus)
 
 namespace faultrig::live {
 namespace {

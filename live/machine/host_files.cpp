@@ -140,6 +140,12 @@ void HostFiles::need_programs(const std::vector<fs::path>& files) {
   need_programs(interpreters);
 }
 
+void HostFiles::need_loaded_libraries(const std::vector<fs::path>& libraries) {
+  files_.insert(libraries.begin(), libraries.end());
+  libraries_.insert(libraries.begin(), libraries.end());
+  need_libraries(libraries);
+}
+
 void HostFiles::need_libraries(const std::vector<fs::path>& files, const fs::path& root) {
   if (files.empty()) return;
   std::set<std::string> folders;

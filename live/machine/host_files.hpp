@@ -35,6 +35,8 @@ class HostFiles {
   // The shared libraries alone, of programs below `root` that bring some of their own.
   void need_libraries(const std::vector<std::filesystem::path>& files,
                       const std::filesystem::path& root = "");
+  // These shared libraries, and those that they need.
+  void need_loaded_libraries(const std::vector<std::filesystem::path>& libraries);
 
   // Absolute paths of all that was needed so far; links and folders among them.
   const std::set<std::filesystem::path>& files() const { return files_; }

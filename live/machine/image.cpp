@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "harness/errors.hpp"
+#include "harness/lazy_library.hpp"
 #include "harness/store.hpp"
 #include "live/machine/archive.hpp"
 #include "live/machine/guest_wire.hpp"
@@ -178,6 +179,8 @@ void add_faultrig(const ImageParts& parts, HostFiles& host, ImageFiles& files) {
       files.add_as(fs::path(folder) / name, parts.programs / name, false);
     }
     files.add_tree(folder + "/lib", parts.programs / "lib", false);
+  } else {
+    host.need_loaded_libraries(load_lazy_libraries());
   }
   for (const auto& entry : fs::directory_iterator(parts.programs)) {
     if (entry.is_symlink() && fs::read_symlink(entry.path()).filename() == "faultrig_nodes") {

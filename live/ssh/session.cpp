@@ -14,9 +14,53 @@
 #include <mutex>
 
 #include "harness/errors.hpp"
+#include "harness/lazy_library.hpp"
 #include "live/ssh/deployment.hpp"
 #include "live/ssh/logging_in.hpp"
 #include "live/switch/descriptor.hpp"
+
+#define sftp_close FAULTRIG_LAZY(ssh, sftp_close)
+#define sftp_free FAULTRIG_LAZY(ssh, sftp_free)
+#define sftp_get_error FAULTRIG_LAZY(ssh, sftp_get_error)
+#define sftp_init FAULTRIG_LAZY(ssh, sftp_init)
+#define sftp_mkdir FAULTRIG_LAZY(ssh, sftp_mkdir)
+#define sftp_new FAULTRIG_LAZY(ssh, sftp_new)
+#define sftp_open FAULTRIG_LAZY(ssh, sftp_open)
+#define sftp_statvfs FAULTRIG_LAZY(ssh, sftp_statvfs)
+#define sftp_statvfs_free FAULTRIG_LAZY(ssh, sftp_statvfs_free)
+#define sftp_write FAULTRIG_LAZY(ssh, sftp_write)
+#define ssh_channel_free FAULTRIG_LAZY(ssh, ssh_channel_free)
+#define ssh_channel_get_exit_status FAULTRIG_LAZY(ssh, ssh_channel_get_exit_status)
+#define ssh_channel_is_closed FAULTRIG_LAZY(ssh, ssh_channel_is_closed)
+#define ssh_channel_is_eof FAULTRIG_LAZY(ssh, ssh_channel_is_eof)
+#define ssh_channel_new FAULTRIG_LAZY(ssh, ssh_channel_new)
+#define ssh_channel_open_session FAULTRIG_LAZY(ssh, ssh_channel_open_session)
+#define ssh_channel_read_nonblocking FAULTRIG_LAZY(ssh, ssh_channel_read_nonblocking)
+#define ssh_channel_read_timeout FAULTRIG_LAZY(ssh, ssh_channel_read_timeout)
+#define ssh_channel_request_exec FAULTRIG_LAZY(ssh, ssh_channel_request_exec)
+#define ssh_channel_write FAULTRIG_LAZY(ssh, ssh_channel_write)
+#define ssh_clean_pubkey_hash FAULTRIG_LAZY(ssh, ssh_clean_pubkey_hash)
+#define ssh_connect FAULTRIG_LAZY(ssh, ssh_connect)
+#define ssh_disconnect FAULTRIG_LAZY(ssh, ssh_disconnect)
+#define ssh_free FAULTRIG_LAZY(ssh, ssh_free)
+#define ssh_get_error FAULTRIG_LAZY(ssh, ssh_get_error)
+#define ssh_get_fd FAULTRIG_LAZY(ssh, ssh_get_fd)
+#define ssh_get_fingerprint_hash FAULTRIG_LAZY(ssh, ssh_get_fingerprint_hash)
+#define ssh_get_publickey_hash FAULTRIG_LAZY(ssh, ssh_get_publickey_hash)
+#define ssh_get_server_publickey FAULTRIG_LAZY(ssh, ssh_get_server_publickey)
+#define ssh_is_connected FAULTRIG_LAZY(ssh, ssh_is_connected)
+#define ssh_key_free FAULTRIG_LAZY(ssh, ssh_key_free)
+#define ssh_new FAULTRIG_LAZY(ssh, ssh_new)
+#define ssh_options_parse_config FAULTRIG_LAZY(ssh, ssh_options_parse_config)
+#define ssh_options_set FAULTRIG_LAZY(ssh, ssh_options_set)
+#define ssh_pki_copy_cert_to_privkey FAULTRIG_LAZY(ssh, ssh_pki_copy_cert_to_privkey)
+#define ssh_pki_import_cert_file FAULTRIG_LAZY(ssh, ssh_pki_import_cert_file)
+#define ssh_pki_import_privkey_file FAULTRIG_LAZY(ssh, ssh_pki_import_privkey_file)
+#define ssh_session_is_known_server FAULTRIG_LAZY(ssh, ssh_session_is_known_server)
+#define ssh_session_update_known_hosts FAULTRIG_LAZY(ssh, ssh_session_update_known_hosts)
+#define ssh_string_free_char FAULTRIG_LAZY(ssh, ssh_string_free_char)
+#define ssh_userauth_agent FAULTRIG_LAZY(ssh, ssh_userauth_agent)
+#define ssh_userauth_publickey FAULTRIG_LAZY(ssh, ssh_userauth_publickey)
 
 namespace faultrig::live {
 namespace {
@@ -29,18 +73,18 @@ constexpr std::size_t longest_errors = 4096;
 // A host that is gone answers no packet; the kernel need not try for a quarter of an hour.
 constexpr unsigned longest_unacknowledged_ms = 10'000;
 
-template <auto release>
 struct Release {
-  template <typename T>
-  void operator()(T* thing) const {
-    release(thing);
-  }
+  void operator()(ssh_session session) const { ssh_free(session); }
+  void operator()(ssh_channel channel) const { ssh_channel_free(channel); }
+  void operator()(sftp_session session) const { sftp_free(session); }
+  void operator()(sftp_file file) const { sftp_close(file); }
+  void operator()(ssh_key key) const { ssh_key_free(key); }
 };
-using SessionPointer = std::unique_ptr<ssh_session_struct, Release<ssh_free>>;
-using ChannelPointer = std::unique_ptr<ssh_channel_struct, Release<ssh_channel_free>>;
-using SftpPointer = std::unique_ptr<sftp_session_struct, Release<sftp_free>>;
-using FilePointer = std::unique_ptr<sftp_file_struct, Release<sftp_close>>;
-using KeyPointer = std::unique_ptr<ssh_key_struct, Release<ssh_key_free>>;
+using SessionPointer = std::unique_ptr<ssh_session_struct, Release>;
+using ChannelPointer = std::unique_ptr<ssh_channel_struct, Release>;
+using SftpPointer = std::unique_ptr<sftp_session_struct, Release>;
+using FilePointer = std::unique_ptr<sftp_file_struct, Release>;
+using KeyPointer = std::unique_ptr<ssh_key_struct, Release>;
 
 std::string trimmed(std::string text) {
   while (!text.empty() && (text.back() == '\n' || text.back() == '\r')) text.pop_back();
