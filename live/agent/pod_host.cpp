@@ -195,7 +195,7 @@ NewsAnswer PodHost::news(const NewsRequest& request) {
 void heal_pod(const std::filesystem::path& folder) {
   std::error_code ignored;
   try {
-    const PodProcesses processes(read_file(folder / pod_uid_file));
+    PodProcesses processes(read_file(folder / pod_uid_file));
     if (std::filesystem::exists(folder / pod_paused_file, ignored)) processes.resume();
     const std::string table = read_file(folder / pod_table_file);
     PacketFilter::drop_table(table);

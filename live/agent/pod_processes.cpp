@@ -92,10 +92,11 @@ ProcessCounts PodProcesses::count(std::vector<Process>& found) const {
   });
 }
 
-std::vector<std::string> PodProcesses::kill() const {
+std::vector<std::string> PodProcesses::kill() {
   std::vector<Process> victims, left;
   count(victims);
   for (const Process& process : victims) ::kill(process.pid, SIGKILL);
+  paused_.clear();
   const auto is_left = [&](const Process& process) {
     return std::ranges::count(left, process.pid, &Process::pid) > 0;
   };
@@ -112,12 +113,16 @@ std::vector<std::string> PodProcesses::kill() const {
 }
 
 // Only a parent is told that a process has stopped, so this looks until they all have.
-int PodProcesses::signal_until_done(bool stops) const {
+int PodProcesses::signal_until_done(bool stops) {
   const auto deadline = std::chrono::steady_clock::now() + pod_signal_timeout;
   std::vector<Process> processes;
   count(processes);
+  if (!stops) paused_.clear();
   while (true) {
-    for (const Process& process : processes) ::kill(process.pid, stops ? SIGSTOP : SIGCONT);
+    for (const Process& process : processes) {
+      if (stops) paused_.try_emplace(process.pid, process.pid);
+      ::kill(process.pid, stops ? SIGSTOP : SIGCONT);
+    }
     const ProcessCounts counts = count(processes);
     const int reached = stops ? counts.held : counts.alive - counts.stopped;
     if (reached == counts.alive || std::chrono::steady_clock::now() > deadline) return reached;

@@ -7,9 +7,11 @@
 #pragma once
 
 #include <filesystem>
+#include <map>
 #include <string>
 #include <vector>
 
+#include "live/agent/resume_on_exit.hpp"
 #include "live/spawn/process_list.hpp"
 
 namespace faultrig::live {
@@ -22,9 +24,10 @@ class PodProcesses {
 
   // These act on all containers, and leave the pod's sandbox alone. `kill` returns the control
   // groups of each process that it ended, which contain the id of its container.
-  std::vector<std::string> kill() const;
-  int pause() const { return signal_until_done(true); }
-  int resume() const { return signal_until_done(false); }
+  std::vector<std::string> kill();
+  // A pause ends with this process at the latest, however it dies.
+  int pause() { return signal_until_done(true); }
+  int resume() { return signal_until_done(false); }
   // The oldest process of that container; 0 if it has none.
   int first_process_of(const std::string& container_id) const;
 
@@ -35,10 +38,11 @@ class PodProcesses {
   };
   std::string groups_if_in_pod(const std::string& pid) const;
   ProcessCounts count(std::vector<Process>& found) const;
-  int signal_until_done(bool stops) const;
+  int signal_until_done(bool stops);
 
   std::string uid_;
-  std::string network_;  // the pod's namespace, as "net:[4026532000]"
+  std::string network_;                 // the pod's namespace, as "net:[4026532000]"
+  std::map<int, ResumeOnExit> paused_;  // by process id
 };
 
 // Runs a command as `kubectl exec` would, with the namespaces, user and environment of a

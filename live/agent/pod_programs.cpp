@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/file.h>
+#include <sys/resource.h>
 
 #include <cerrno>
 #include <csignal>
@@ -41,6 +42,11 @@ int guard_pods() {
 }
 
 int serve_pod(const std::string& uid, const std::string& logs, const std::string& table) {
+  // A pause takes two descriptors for each process.
+  if (rlimit files{}; ::getrlimit(RLIMIT_NOFILE, &files) == 0) {
+    files.rlim_cur = files.rlim_max;
+    ::setrlimit(RLIMIT_NOFILE, &files);
+  }
   PodHost host(uid, logs, table);
   const auto answer = [&](const AgentMessage& request) {
     return answer_or_refusal([&] { return host.answer(request); });

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <sstream>
+#include <thread>
 
 #include "checkers/history/json.hpp"
 #include "harness/store.hpp"
@@ -16,25 +16,42 @@ namespace {
 constexpr const char* agent_pods_record = "agent-pods.json";
 constexpr const char* run_label = "faultrig/run";
 constexpr std::chrono::seconds agent_pod_timeout{120};
+constexpr std::chrono::seconds agent_deletion_timeout{20};
+constexpr std::chrono::milliseconds agent_deletion_interval{250};
 // Its guard exits after half a minute without an agent, so one that was used just now still runs.
 constexpr std::chrono::seconds agent_pod_freshness{10};
 constexpr const char* image_advice =
     "the image needs sh, sleep, head and chmod; name one that has them, such as "
     "kubernetes.image = \"busybox\"";
 
-// Returns the names of the pods. Throws EnvironmentError.
+// Returns the names of the pods once they are gone. Throws EnvironmentError.
 std::vector<std::string> delete_agent_pods(const Kubectl& kubectl, const std::string& run) {
-  const KubectlResult result =
-      KubectlCall(kubectl,
-                  {"delete", "pods", fmt::format("--selector={}={}", run_label, run),
-                   "--wait=false", "--output=name"},
-                  "", std::chrono::seconds(15))
-          .finish();
-  if (!result.has_succeeded) throw kubectl.failure("cannot delete the agent pods", result.errors);
-  std::istringstream lines(result.output);
+  const std::string action = "cannot delete the agent pods";
+  const std::string selector = fmt::format("--selector={}={}", run_label, run);
+  const auto list = [&] {
+    const Value all = kubectl.json({"get", "pods", selector, "--output=json"}, action);
+    std::vector<PodFacts> pods;
+    for (const Value& item : list_at(all, {"items"})) pods.push_back(pod_facts_of(item));
+    return pods;
+  };
   std::vector<std::string> names;
-  for (std::string line; std::getline(lines, line);) {
-    if (line.starts_with("pod/")) names.push_back(line.substr(4));
+  for (const PodFacts& pod : list()) names.push_back(pod.name);
+  if (names.empty()) return names;
+  const KubectlResult result =
+      KubectlCall(kubectl, {"delete", "pods", selector, "--wait=false"}, "", agent_deletion_timeout)
+          .finish();
+  if (!result.has_succeeded) throw kubectl.failure(action, result.errors);
+  const auto deadline = std::chrono::steady_clock::now() + agent_deletion_timeout;
+  for (std::vector<PodFacts> left = list(); !left.empty(); left = list()) {
+    const PodFacts& pod = left.front();
+    if (!pod.is_terminating) {
+      throw kubectl.failure(action, fmt::format("pod {} still exists", pod.name));
+    }
+    if (std::chrono::steady_clock::now() > deadline) {
+      throw kubectl.failure(action, fmt::format("pod {} is still terminating after {} s", pod.name,
+                                                agent_deletion_timeout.count()));
+    }
+    std::this_thread::sleep_for(agent_deletion_interval);
   }
   return names;
 }

@@ -41,11 +41,28 @@ std::string Kubectl::pods_path() const {
   return fmt::format("/api/v1/namespaces/{}/pods", url_encoded(name_space));
 }
 
+void Kubectl::expect_own_namespace(const Value& object, const std::string& action) const {
+  if (const Value* const items = object.find("items"); items != nullptr && items->is_list()) {
+    for (const Value& item : items->as_list()) expect_own_namespace(item, action);
+  }
+  const Value* const metadata = object.find("metadata");
+  if (metadata == nullptr) return;
+  const std::string found = metadata->string_or("namespace", name_space);
+  if (found == name_space) return;
+  throw EnvironmentError(
+      action,
+      fmt::format("in namespace {} of context {}: kubectl returned {} of namespace {}", name_space,
+                  context, shown(metadata->string_or("name", "")), shown(found)),
+      0, "check whether the kubectl on PATH is a wrapper that adds flags");
+}
+
 Value Kubectl::json(const std::vector<std::string>& arguments, const std::string& action) const {
   const KubectlResult result = KubectlCall(*this, arguments).finish();
   if (!result.has_succeeded) throw failure(action, result.errors);
   try {
-    return parse_json(result.output);
+    Value object = parse_json(result.output);
+    expect_own_namespace(object, action);
+    return object;
   } catch (const JsonError& error) {
     throw failure(action, fmt::format("kubectl's output is not valid JSON ({})", error.what()));
   }

@@ -1,5 +1,5 @@
 // The user's kubectl, which is the only way by which faultrig reaches a cluster. Every call names
-// the context and the namespace, so the current context never matters.
+// the context and the namespace, so the current context never matters, and runs with KUBERC=off.
 #pragma once
 
 #include <chrono>
@@ -21,7 +21,10 @@ struct Kubectl {
   std::vector<std::string> command(const std::vector<std::string>& arguments) const;
   // The API path of the namespace's pods.
   std::string pods_path() const;
-  // Parses the output of a command that must succeed. Throws the error of `failure`.
+  // Throws the error of `failure` if the object, or an item of the list, is in another namespace.
+  void expect_own_namespace(const Value& object, const std::string& action) const;
+  // Parses the output of a command that must succeed, and checks its namespace. Throws the error of
+  // `failure`.
   Value json(const std::vector<std::string>& arguments, const std::string& action) const;
   // `action` is "cannot list the pods"; `errors` is what kubectl printed. Adds the remedy for the
   // usual causes.

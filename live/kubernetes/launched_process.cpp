@@ -10,6 +10,7 @@
 #include <array>
 #include <cerrno>
 #include <csignal>
+#include <cstdlib>
 #include <cstring>
 
 #include "harness/errors.hpp"
@@ -66,6 +67,8 @@ void monitor_process(int handle) {
 [[noreturn]] void serve_as_launcher(int socket) {
   constexpr int own_socket = 3;
   ::setsid();
+  // kubectl's preferences file can add flags such as --interactive and --all-namespaces.
+  ::setenv("KUBERC", "off", 1);
   ::signal(SIGCHLD, SIG_IGN);
   // A descriptor that stayed open here would keep a reader of faultrig's output waiting.
   ::dup2(socket, own_socket);

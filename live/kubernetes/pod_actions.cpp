@@ -84,7 +84,9 @@ void PodActions::await_replacement() {
   const bool is_replaced = pod.uid != victim_.uid;
   if (name_ != rolling_restart_action) {
     if (!is_replaced && !pod.is_terminating) return;
-    return finish(true, fmt::format("pod {} at {} was {}", victim_.name, victim_.address,
+    const bool is_gone = is_replaced || remaining_.back()->is_gone();
+    return finish(true, fmt::format("pod {} at {} {} {}", victim_.name, victim_.address,
+                                    is_gone ? "was" : "is being",
                                     name_ == evict_pod_action ? "evicted" : "deleted"));
   }
   if (!is_replaced || !pod.is_ready || remaining_.back()->is_away()) return;

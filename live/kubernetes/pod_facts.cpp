@@ -161,6 +161,7 @@ std::vector<PodEvent> PodWatch::read(std::chrono::milliseconds timeout) {
                                shown(value_at(event, {"object"}).string_or("message", "")));
       }
       if (type == "ADDED" || type == "MODIFIED" || type == "DELETED") {
+        kubectl_.expect_own_namespace(value_at(event, {"object"}), "cannot watch the pods");
         events.push_back({pod_facts_of(value_at(event, {"object"})), type == "DELETED"});
       }
     } catch (const JsonError& error) {

@@ -25,14 +25,20 @@ ready_timeout_s = 0
 KUBECTL = """#!/bin/sh
 here=$(dirname "$0")
 echo "$*" >>"$here/calls"
+[ "$KUBERC" = off ] || { echo "the preferences file is in use" >&2; exit 1; }
 shift 2
 if [ -e "$here/error-of-$1" ]; then cat "$here/error-of-$1" >&2; exit 1; fi
 case "$1 $2" in
-  "get statefulsets" | "get pods") cat "$here/$2.json" ;;
+  "get statefulsets" | "get pods")
+    cat "$here/$2.json"
+    if [ -e "$here/deleting" ]; then mv "$here/deleting" "$here/pods.json"; fi ;;
   "auth can-i")
     if grep -qsxF -e "$3 $4${5:+ $5}" "$here/denied"; then echo no; exit 1; else echo yes; fi ;;
   "create "*) cat >"$here/created.json" ;;
-  "delete pods") echo pod/faultrig-1a2b3c4d-1 ;;
+  "delete pods")
+    [ -e "$here/terminating" ] || exit 0
+    mv "$here/terminating" "$here/pods.json"
+    echo '{"items": []}' >"$here/deleting" ;;
 esac
 """
 
@@ -41,6 +47,7 @@ def pod(number):
     return {
         "metadata": {
             "name": f"db-{number}",
+            "namespace": "shop",
             "uid": f"uid-{number}",
             "labels": {"app": "db"},
             "ownerReferences": [{"kind": "StatefulSet", "uid": "set", "controller": True}],
@@ -122,6 +129,8 @@ class FakeKubectlTest(unittest.TestCase):
         self.assertFalse((self.folder / "runs").exists())
 
     def test_flags_override_the_manifest(self):
+        for one in self.pods:
+            one["metadata"]["namespace"] = "other"
         self.assertNotIn(
             "eviction", self.expect("run target.toml --dry-run --context 7 --namespace other", 0)
         )
@@ -174,6 +183,14 @@ class FakeKubectlTest(unittest.TestCase):
         self.pods.append(pod(3))
         self.pods[-1]["metadata"]["ownerReferences"] = []
         self.assertNotIn("db-3", self.expect("run target.toml --dry-run", 0))
+
+    def test_objects_of_another_namespace_are_refused(self):
+        self.pods[0]["metadata"]["namespace"] = "other"
+        self.expect_refusal("run target.toml", 3, "db-2 of namespace other")
+        self.leave_agent_pod()["namespace"] = "other"
+        self.expect_refusal("clean", 3, "faultrig-1a2b3c4d-1 of namespace other")
+        self.set["metadata"]["namespace"] = "other"
+        self.expect_refusal("run target.toml", 3, "db of namespace other")
 
     def test_unsuitable_pods_are_refused(self):
         self.expect_refusal(
@@ -242,17 +259,28 @@ class FakeKubectlTest(unittest.TestCase):
             self.expect(init, 0, "client.primary = true", 'workloads = ["set"]')
             self.expect(f"run {port}/target.toml --dry-run", 0)
 
-    def test_clean_deletes_the_agent_pods_of_a_dead_run_until_that_succeeds(self):
+    def leave_agent_pod(self):
         (self.folder / "runs/dead").mkdir(parents=True)
         self.write(
             "runs/dead/agent-pods.json",
             json.dumps({"context": "test", "namespace": "shop", "run": "1a2b3c4d"}),
         )
+        self.pods = [{"metadata": {"name": "faultrig-1a2b3c4d-1", "namespace": "shop"}}]
+        return self.pods[0]["metadata"]
+
+    def test_clean_deletes_the_agent_pods_of_a_dead_run_until_they_are_gone(self):
+        metadata = self.leave_agent_pod()
         error = self.write("error-of-delete", "connection refused")
         self.expect("clean", 3, "cannot delete the agent pods")
         error.unlink()
+        self.assertNotIn("deleted the", self.expect("clean", 3, "1a2b3c4d-1 still exists"))
+        terminating = {"metadata": metadata | {"deletionTimestamp": "2026-01-01T00:00:00Z"}}
+        self.write("terminating", json.dumps({"items": [terminating]}))
         self.expect("clean", 0, "deleted the agent pod faultrig-1a2b3c4d-1")
-        self.assertIn("--selector=faultrig/run=1a2b3c4d", self.calls()[-1])
+        verbs = [call.split()[2] for call in self.calls()]
+        self.assertEqual(verbs[-3:], ["delete", "get", "get"])
+        for call in self.calls():
+            self.assertIn("--selector=faultrig/run=1a2b3c4d", call)
         self.expect("clean", 0, "nothing to clean")
 
 

@@ -248,7 +248,7 @@ class RealClusterTest(unittest.TestCase):
         )
         self.kubectl("delete", "poddisruptionbudget", "etcd")
         self.expect(0, *run)
-        self.assertIn("was evicted", self.stored("faults.jsonl"))
+        self.assertRegex(self.stored("faults.jsonl"), "(was|is being) evicted")
 
     def test_a_rolling_restart_replaces_every_pod(self):
         self.deploy("etcd")
