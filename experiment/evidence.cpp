@@ -186,6 +186,22 @@ bool is_kept_away(const std::string& node, const RunRecord& record) {
   return away * 2 >= ended - begun;
 }
 
+// Whether every client that contacted the node was served by another one in the main phase. A
+// Sentinel only names the primary, so the history has its name for failed requests alone.
+bool has_led_clients_elsewhere(const std::string& node, std::span<const Operation> operations,
+                               const RunRecord& record) {
+  std::set<ProcessId> contacted, served;
+  for (const Operation& operation : operations) {
+    const ProcessId client = operation.process % std::max(record.plan.clients, 1);
+    if (operation.node == node) {
+      contacted.insert(client);
+    } else if (operation.outcome == Outcome::ok && operation.invoke_time < record.main_ended) {
+      served.insert(client);
+    }
+  }
+  return !contacted.empty() && std::ranges::includes(served, contacted);
+}
+
 // "no operation succeeded: 250 timed-out, 12 not-sent"; empty when some did.
 std::string why_nothing_succeeded(std::span<const Operation> operations) {
   if (operations.empty()) return "no operation was invoked";
@@ -255,7 +271,8 @@ std::string why_too_seldom(std::uint64_t served, std::uint64_t seconds) {
                      seconds, most);
 }
 
-Verdict judge_service(const ServiceRecord& service, const RunRecord& record) {
+Verdict judge_service(const ServiceRecord& service, const RunRecord& record,
+                      std::span<const Operation> operations) {
   Verdict verdict;
   verdict.checker = checks::activity;
   verdict.procedure = "what succeeded, when and where";
@@ -268,7 +285,10 @@ Verdict judge_service(const ServiceRecord& service, const RunRecord& record) {
     for (const std::string& doubt : record.dropped->doubts) add_doubt(verdict, {}, doubt);
   }
   for (const auto& [name, node] : service.nodes) {
-    if (node.answered > 0 || name.empty() || is_kept_away(name, record)) continue;
+    if (node.answered > 0 || name.empty() || is_kept_away(name, record) ||
+        has_led_clients_elsewhere(name, operations, record)) {
+      continue;
+    }
     add_doubt(verdict, {UnknownCause::silent_node, name},
               fmt::format("{} never responded, although it was contacted {}", name,
                           node.asked == 1 ? "once" : fmt::format("{} times", node.asked)));
@@ -287,7 +307,7 @@ std::optional<ServiceRecord> judge_evidence(const History& history, const Client
   if (record.ready && record.main_ended) {
     got = measure_service(history.operations(), record.faults, whole_since(record),
                           *record.main_ended, codec);
-    Verdict service = judge_service(*got, record);
+    Verdict service = judge_service(*got, record, history.operations());
     const std::string little = why_too_little(*got, history.operations(), record.plan);
     if (service.validity == Validity::valid && !little.empty()) {
       add_doubt(service, {UnknownCause::too_few_changes}, little);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <optional>
+#include <span>
 
 #include "experiment/judge.hpp"
 #include "harness/client.hpp"
@@ -15,8 +16,9 @@ namespace faultrig {
 // Checker "activity", by what clients got of the system: unknown, with Inactivity, when a kind of
 // operation never succeeded after the first fault, when nothing at all did while a fault was in
 // force that left a majority of the nodes, or when a node that was asked never answered, though no
-// fault kept it from that.
-Verdict judge_service(const ServiceRecord& service, const RunRecord& record);
+// fault kept it from that and its clients were not served elsewhere.
+Verdict judge_service(const ServiceRecord& service, const RunRecord& record,
+                      std::span<const Operation> operations = {});
 
 // That changes succeeded in too few of these seconds to show anything, in a clause; else empty.
 std::string why_too_seldom(std::uint64_t served, std::uint64_t seconds);

@@ -131,6 +131,26 @@ TEST(JudgeService, ANodeThatNeverAnsweredIsAGapUnlessFaultsKeptItAway) {
   EXPECT_EQ(gaps(run), Reasons{}) << "nobody asked it";
 }
 
+TEST(JudgeService, ASentinelThatLedItsClientsToThePrimaryIsNoGap) {
+  Observed run = good_run();
+  run.record.plan.clients = 3;
+  run.service.nodes["n3"] = {1, 0};
+  const auto verdict_after = [&](ProcessId served, int second) {
+    std::vector<Operation> operations(2);
+    operations[0].process = 2;
+    operations[0].node = "n3";
+    operations[0].outcome = Outcome::fail;
+    operations[1].process = served;
+    operations[1].node = "n1";
+    operations[1].outcome = Outcome::ok;
+    operations[1].invoke_time = seconds(second);
+    return judge_service(run.service, run.record, operations).validity;
+  };
+  EXPECT_EQ(verdict_after(5, 7), Validity::valid) << "the same client, as a new process";
+  EXPECT_EQ(verdict_after(1, 7), Validity::unknown) << "another client";
+  EXPECT_EQ(verdict_after(5, 11), Validity::unknown) << "final reads may go to any node";
+}
+
 TEST(Judge, WhatSawNothingIsUnknown) {
   class Content : public Checker {
    public:
