@@ -19,6 +19,8 @@ class ClientNetwork {
   // owns the descriptor. Throws EnvironmentError.
   virtual int open_client_socket(int worker) = 0;
   virtual NodeAddress address_of(const std::string& node) const = 0;
+  // Whether a node has lost its address during the run, as a deleted pod does.
+  virtual bool has_replaced_nodes() const { return false; }
   // The network namespace of that client machine, a descriptor that lives as long as the network;
   // -1: clients are in ours.
   virtual int client_space(int worker) const {

@@ -14,9 +14,11 @@
 #include "harness/plan/stdio_command.hpp"
 #include "live/backends.hpp"
 #include "live/clients/catalog.hpp"
+#include "live/counted_restarts.hpp"
 #include "live/journal.hpp"
 #include "live/live_driver.hpp"
 #include "live/machine/machine_backend.hpp"
+#include "live/optional_listeners.hpp"
 #include "live/service_desk.hpp"
 #include "live/spawn/launcher.hpp"
 #include "runner/acknowledged_leader.hpp"
@@ -192,7 +194,14 @@ class LiveRunner final : public InProcessRunner {
       observers.push_back(&services.emplace(*cluster, *plan.seed));
     }
     if (long_run != nullptr) observers.push_back(long_run);
-    Ground ground{*cluster, *driver, &folder};
+    live::OptionalListeners lenient(*cluster);
+    const auto counted = std::make_shared<live::CountedRestarts>(
+        manifest.ready_when_port_accepts ? static_cast<Cluster&>(*cluster) : lenient);
+    tap.clients->restarts_of = [counted](const NodeName& node) {
+      return counted->restarts_of(node);
+    };
+    tap.clients->unasked = target.unasked;
+    Ground ground{*counted, *driver, &folder};
     if (turn) observers.push_back(&*turn);
     const RunPlan& followed = turn ? turn->lend_to(ground, experiment) : plan;
     RunRecord record =
@@ -203,7 +212,7 @@ class LiveRunner final : public InProcessRunner {
       record.hints.emplace_back(
           "no faults were injected; try --faults partition, or kill, pause, clock and packet");
     }
-    std::string note = live::isolation_note(manifest, plan);
+    std::string note = live::isolation_note(manifest, plan, *tap.clients);
     if (!note.empty()) record.hints.push_back(std::move(note));
     record.costs.emplace().first_operation = set_up;  // up to time zero of the run
     std::vector<std::string> names;

@@ -9,6 +9,7 @@
 
 #include "checkers/history/invariant.hpp"
 #include "harness/run/contract_checks.hpp"
+#include "harness/run/own_node.hpp"
 #include "harness/run/refusal.hpp"
 
 namespace faultrig {
@@ -166,13 +167,7 @@ void Interpreter::replace_process(WorkerId id) {
 }
 
 const std::string& Interpreter::own_node_of(WorkerId id) const {
-  const std::size_t count = options_.nodes.size();
-  std::size_t place = static_cast<std::size_t>(id) % count;
-  for (std::size_t tries = 1; tries < count && !left_out_.empty(); ++tries) {
-    if (!left_out_.contains(options_.nodes[place])) break;
-    place = (place + 1) % count;
-  }
-  return options_.nodes[place];
+  return own_node(id, options_.nodes, left_out_);
 }
 
 void Interpreter::leave_out(const std::set<std::string>& nodes) {

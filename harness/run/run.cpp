@@ -1,4 +1,5 @@
 #include "harness/run/run.hpp"
+#include "harness/run/own_node.hpp"
 
 #include <fmt/format.h>
 
@@ -97,7 +98,11 @@ class RunInProgress {
     const auto clock = [this] { return now(); };
     const auto pause = [this](Duration length) { return wait(length); };
     if (!await_ready(plan_, parts_, clock, pause)) return false;
-    parts_.driver.greet(plan_.clients, parts_.cluster.nodes());
+    std::vector<NodeName> own_nodes;
+    for (WorkerId worker = 0; worker < plan_.clients; ++worker) {
+      own_nodes.push_back(own_node(worker, parts_.cluster.nodes(), parts_.liars));
+    }
+    parts_.driver.greet(plan_.clients, own_nodes);
     record_.ready = now();
     if (parts_.supervisor != nullptr) parts_.supervisor->begin(plan_.ready);
     return true;

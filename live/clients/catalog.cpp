@@ -160,9 +160,8 @@ ClientSetup read_program(const TargetManifest& manifest, const RunPlan& plan,
   program.values["manifest"] = std::filesystem::absolute(manifest.file).parent_path().string();
   program.values["workload"] = plan.workload;
   program.nodes = settings.nodes;
-  program.values["nodes"] = fmt::format("{}", fmt::join(program.nodes, ","));
   std::map<std::string, std::string> known = program.values;
-  for (const char* name : {"node", "address", "port", "peers", "run", "timeout_ms"})
+  for (const char* name : {"node", "nodes", "address", "port", "peers", "run", "timeout_ms"})
     known[name] = "";
   std::vector<NodePlace> nodes;
   for (const std::string& name : program.nodes) nodes.push_back({name, {}, {}});
@@ -267,19 +266,28 @@ std::vector<std::string> operations_without_template(const TargetManifest& manif
   return missing;
 }
 
-std::string isolation_note(const TargetManifest& manifest, const RunPlan& plan) {
+std::string isolation_note(const TargetManifest& manifest, const RunPlan& plan,
+                           const ClientRun& run) {
   struct Level {
     const char *protocol, *name, *allows, *promise;
   };
-  constexpr Level levels[] = {
+  Level innodb = {"mysql", "repeatable read", "InnoDB's repeatable read allows lost updates",
+                  "read-committed"};
+  if (run.has_snapshot_isolation == false) {
+    innodb.allows =
+        "InnoDB's repeatable read allows lost updates, since innodb_snapshot_isolation is off";
+  } else if (run.has_snapshot_isolation == true) {
+    innodb.allows =
+        "with innodb_snapshot_isolation, InnoDB's repeatable read still allows write skew";
+    innodb.promise = "snapshot-isolation";
+  }
+  const Level levels[] = {
       {"postgres", "repeatable read",
        "PostgreSQL's repeatable read is snapshot isolation: it allows write skew",
        "snapshot-isolation"},
       {"postgres", "read committed", "read committed allows lost updates", "read-committed"},
       {"mysql", "read committed", "read committed allows lost updates", "read-committed"},
-      {"mysql", "repeatable read",
-       "InnoDB's repeatable read allows lost updates, unless innodb_snapshot_isolation is on",
-       "read-committed"},
+      innodb,
   };
   // A set loses elements for other reasons.
   constexpr std::string_view touched[] = {"append",    "txn",      "bank",

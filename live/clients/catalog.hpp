@@ -38,6 +38,7 @@ std::vector<std::string> operations_without_template(const TargetManifest& manif
 
 // What the database allows at the isolation level that its clients ask for, in a sentence; empty
 // where nothing has to be known.
-std::string isolation_note(const TargetManifest& manifest, const RunPlan& plan);
+std::string isolation_note(const TargetManifest& manifest, const RunPlan& plan,
+                           const ClientRun& run);
 
 }  // namespace faultrig::live

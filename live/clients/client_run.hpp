@@ -2,6 +2,8 @@
 #pragma once
 
 #include <functional>
+#include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -17,7 +19,12 @@ struct ClientRun {
   std::function<bool()> is_setup_suspect;
   // Is told every HTTP request and response as it is on the wire, secrets included. May be empty.
   std::function<void(bool is_request, std::string_view bytes)> on_http;
+  // How often a node has been stopped or started so far. Empty: never.
+  std::function<int(const std::string& node)> restarts_of;
+  std::set<std::string> unasked;  // nodes that get no requests
   Secrets secrets;
+  // MariaDB's innodb_snapshot_isolation at the last login; nothing if the server does not have it.
+  std::optional<bool> has_snapshot_isolation;
   bool has_response = false;  // some server has sent some client a byte of its protocol
   std::string likely_cause;   // if none ever does; may be empty
 

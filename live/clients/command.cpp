@@ -127,6 +127,10 @@ class ProgramConversation final : public Conversation {
     ignored = running_->output.cancel(ignored);
     return true;
   }
+  // A program that was given one node's name or address would keep asking that node.
+  bool can_ask(const std::string& node) const override {
+    return running_ == nullptr || node == node_ || command_for(node) == command_for(node_);
+  }
   std::chrono::milliseconds extra_time() const override {
     return running_ == nullptr ? time_to_start : std::chrono::milliseconds(0);
   }
@@ -207,7 +211,7 @@ class ProgramConversation final : public Conversation {
     return places;
   }
 
-  void start(const std::string& node) {
+  std::vector<std::string> command_for(const std::string& node) const {
     const NodeAddress address = client_address(place_, settings_, node);
     std::map<std::string, std::string> values = program_->values;
     values.try_emplace("run", settings_.prefix);
@@ -215,15 +219,24 @@ class ProgramConversation final : public Conversation {
     values["node"] = node;
     values["address"] = address.ip;
     values["port"] = fmt::format("{}", address.port);
-    const std::vector<NodePlace> nodes = places_of_nodes();
+    const std::vector<NodePlace> all = places_of_nodes();
+    std::vector<NodePlace> nodes = all;
+    std::erase_if(nodes,
+                  [&](const NodePlace& one) { return settings_.run->unasked.contains(one.name); });
     values["peers"] = *formed_value("peers", "NAME=ADDRESS:PORT", nodes, node);
+    values["nodes"] = *formed_value("peers", "NAME", nodes, node);
     std::vector<std::string> words;
     const FormedValue formed = [&](const std::string& name, const std::string& form) {
-      return formed_value(name, form, nodes, node);
+      return formed_value(name, form, name == "address" ? all : nodes, node);
     };
     for (const std::string& word : program_->command) {
       words.push_back(substitute(word, values, formed));
     }
+    return words;
+  }
+
+  void start(const std::string& node) {
+    const std::vector<std::string> words = command_for(node);
     const std::string file = find_program(words.front());
     if (file.empty() || ::access(file.c_str(), X_OK) != 0) {
       throw EnvironmentError("cannot run the client program", words.front(),
@@ -247,6 +260,7 @@ class ProgramConversation final : public Conversation {
     }
     received_.clear();
     running_ = std::move(running);
+    node_ = node;
   }
 
   std::optional<std::string> next_line() {
@@ -274,6 +288,7 @@ class ProgramConversation final : public Conversation {
   std::shared_ptr<const ClientProgram> program_;
   std::shared_ptr<FirstSteps> first_steps_;
   std::shared_ptr<RunningProgram> running_;
+  std::string node_;  // for which it was started
   std::int64_t last_id_ = 0;
   int turn_ = 0;  // grows when a request is given up
   bool is_writing_ = false;

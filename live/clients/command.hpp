@@ -19,8 +19,8 @@
 namespace faultrig::live {
 
 struct ClientProgram {
-  // With {node}, {address}, {port}, {peers}, {run}, {timeout_ms}, their forms and the names of
-  // `values`.
+  // With {node}, {nodes}, {address}, {port}, {peers}, {run}, {timeout_ms}, their forms and the
+  // names of `values`.
   std::vector<std::string> command;
   std::filesystem::path log;                       // empty: our own standard error
   std::map<std::string, std::string> values = {};  // {manifest} and the like

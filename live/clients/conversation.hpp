@@ -44,6 +44,8 @@ class Conversation {
     hang_up();
     return false;
   }
+  // False if a request to that node needs a new conversation.
+  virtual bool can_ask(const std::string& /*node*/) const { return true; }
   // For the next request, beside the usual time limit.
   virtual std::chrono::milliseconds extra_time() const { return {}; }
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <boost/system/system_error.hpp>
 #include <map>
 
 #include "checkers/history/json.hpp"
@@ -51,6 +52,16 @@ HttpTemplates templates_of(const ClientSettings& settings) {
   return templates;
 }
 
+// Whether the text cannot be the beginning of a longer value, as a number or plain text can.
+bool is_self_delimiting(const std::string& text) {
+  try {
+    const Value value = parse_json(text);
+    return value.is_map() || value.is_list() || value.is_string();
+  } catch (const JsonError&) {
+    return false;
+  }
+}
+
 class HttpConversation final : public Conversation {
  public:
   HttpConversation(const ClientPlace& place, ClientSettings settings,
@@ -72,7 +83,7 @@ class HttpConversation final : public Conversation {
       co_await wire_.connect(address);
       lacks("no response to the read before the conditional write");
       try {
-        current = co_await exchange(wire_, read);
+        current = co_await fetch_value(node, read);
         if (std::optional<Value> obstacle = obstacle_to_cas(body, current)) co_return *obstacle;
       } catch (const StrangeAnswer& error) {
         throw LostPeer(error.what());  // nothing was written, so the operation has failed
@@ -81,7 +92,12 @@ class HttpConversation final : public Conversation {
     const HttpRequest request = found->second.request(body, current.etag);
     co_await wire_.connect(address);
     leaves();
-    const HttpAnswer answer = co_await exchange(wire_, request);
+    HttpAnswer answer;
+    if (type == "read" || type == "dequeue" || type == "generate") {
+      answer = co_await fetch_value(node, request);
+    } else {
+      answer = co_await exchange(wire_, request);
+    }
     // The ETag also changes when the same value is written again, so this says nothing of the
     // value.
     if (is_conditional && meaning_of(answer) == Meaning::differs) {
@@ -94,6 +110,28 @@ class HttpConversation final : public Conversation {
  private:
   Meaning meaning_of(const HttpAnswer& answer) const {
     return templates_->outcomes.of({std::to_string(answer.status)});
+  }
+
+  // A body without a length looks the same if the server died while sending it: "123" may arrive as
+  // "12", or as nothing. Such a body counts only if the server is known to have kept running.
+  asio::awaitable<HttpAnswer> fetch_value(const std::string& node, const HttpRequest& request) {
+    const auto& restarts_of = settings_.run->restarts_of;
+    const int restarts = restarts_of ? restarts_of(node) : 0;
+    HttpAnswer answer = co_await exchange(wire_, request);
+    if (!answer.has_no_length || meaning_of(answer) != Meaning::done ||
+        is_self_delimiting(answer.body)) {
+      co_return answer;
+    }
+    bool has_stopped = false;
+    try {
+      co_await wire_.expect_running_server();
+    } catch (const boost::system::system_error&) {
+      has_stopped = true;
+    }
+    if (has_stopped || (restarts_of && restarts_of(node) != restarts)) {
+      throw LostPeer("the server stopped during a response without a length");
+    }
+    co_return answer;
   }
 
   std::string shown_body(const std::string& body) const {

@@ -63,6 +63,7 @@ boost::asio::awaitable<HttpAnswer> exchange(Wire& wire, const HttpRequest& reque
   if (run.on_http) run.on_http(true, text);
   co_await wire.write(text);
   HttpAnswerReader answer({}, request.method != "HEAD");
+  bool has_no_length = false;
   try {
     while (!answer.is_whole()) {
       const std::string_view bytes = co_await wire.read();
@@ -73,8 +74,10 @@ boost::asio::awaitable<HttpAnswer> exchange(Wire& wire, const HttpRequest& reque
     throw StrangeAnswer(fmt::format("expected an HTTP response: {}", error.what()));
   } catch (const boost::system::system_error& error) {
     if (error.code() != boost::asio::error::eof || !answer.end()) throw;
+    has_no_length = true;
   }
-  HttpAnswer told{answer.status(), answer.body(), answer.header("Location"), answer.header("ETag")};
+  HttpAnswer told{answer.status(), answer.body(), answer.header("Location"), answer.header("ETag"),
+                  has_no_length};
   if (wire.tls() == nullptr && asks_for_https(told)) {
     run.has_response = had_response;  // this one does not count
     wire.refuse_missing_tls();

@@ -30,6 +30,8 @@ struct HttpAnswer {
   std::string body;
   std::string location;  // of a redirect
   std::string etag = {};
+  // Only the end of the connection ended the body, so it may be incomplete (RFC 9112, section 6.3).
+  bool has_no_length = false;
 };
 
 // Requires a wire that is connected. Throws boost::system::system_error; StrangeAnswer for what is

@@ -8,9 +8,11 @@
 #include <algorithm>
 #include <condition_variable>
 #include <filesystem>
+#include <map>
 #include <memory>
 #include <thread>
 
+#include "checkers/history/whole.hpp"
 #include "harness/lazy_library.hpp"
 #include "live/clients/conversation.hpp"
 #include "live/clients/in_client_space.hpp"
@@ -49,6 +51,44 @@ struct MysqlLogin {
   std::string user, password, database, isolation;
   bool may_create_database;  // the default one, which current servers do not come with
 };
+
+using MysqlVariables = std::map<std::string, std::string>;
+
+constexpr std::int64_t max_mysql_rows = 1'000'000'000;
+
+// Whether a COMMIT also begins a transaction, or ends the connection.
+bool chains_transactions(const MysqlVariables& variables) {
+  const auto found = variables.find("completion_type");
+  return found != variables.end() && found->second != "NO_CHAIN" && found->second != "0";
+}
+
+// Throws EnvironmentError for a setting under which a correct server would seem to lose writes.
+void expect_mysql_session(const std::string& node, const MysqlVariables& variables,
+                          const std::string& isolation) {
+  for (const auto& [name, value] : variables) {
+    const bool is_wrong = (name == "autocommit" && value != "ON" && value != "1") ||
+                          (name == "sql_select_limit" &&
+                           whole<std::int64_t>(value).value_or(max_mysql_rows) < max_mysql_rows) ||
+                          (name == "completion_type" && chains_transactions(variables));
+    if (is_wrong) {
+      throw EnvironmentError("cannot set up a session on",
+                             fmt::format("{}: {} is still {} after the clients have set it", node,
+                                         name, printable(value)),
+                             0, "have any proxy before the server pass SET statements on");
+    }
+    if (isolation.empty()) continue;
+    if (name == "transaction_isolation" || name == "tx_isolation") {
+      expect_isolation(node, isolation, value);
+    }
+    if (name == "default_storage_engine" &&
+        (value == "MyISAM" || value == "Aria" || value == "MEMORY")) {
+      throw EnvironmentError(
+          "cannot set the isolation level on",
+          fmt::format("{}: its default storage engine, {}, has no transactions", node, value), 0,
+          "set the server's default_storage_engine to InnoDB, or remove `client.isolation`");
+    }
+  }
+}
 
 struct FreeMysqlResult {
   void operator()(MYSQL_RES* result) const { ::mysql_free_result(result); }
@@ -126,21 +166,50 @@ class MysqlSession final : public SqlSession {
   asio::awaitable<void> connect(NodeAddress address) override {
     if (connection_ != nullptr && !socket_.is_hung_up()) co_return;
     const bool has_database = co_await log_in(address, login_.database.c_str());
-    if (!has_database) {
-      co_await log_in(address, nullptr);
-      try {
+    if (!has_database) co_await log_in(address, nullptr);
+    try {
+      if (!has_database) {
         std::string create = "CREATE DATABASE IF NOT EXISTS " + login_.database;
         co_await run(std::move(create));
         std::string use = "USE " + login_.database;
         co_await run(std::move(use));
-      } catch (...) {
-        close();
-        throw;
       }
+      co_await set_up_session(name_of_server(place_, settings_, address));
+    } catch (...) {
+      close();  // the next request must not find a session that is half set up
+      throw;
     }
-    if (login_.isolation.empty()) co_return;
-    std::string statement = "SET SESSION TRANSACTION ISOLATION LEVEL " + login_.isolation;
-    co_await run(std::move(statement));
+  }
+
+  // The server's configuration may give a session other defaults, and a proxy may ignore a SET.
+  asio::awaitable<void> set_up_session(std::string node) {
+    std::vector<std::string> statements = {
+        "SET autocommit = 1", fmt::format("SET sql_select_limit = {}", max_mysql_rows)};
+    if (!login_.isolation.empty()) {
+      statements.push_back("SET SESSION TRANSACTION ISOLATION LEVEL " + login_.isolation);
+    }
+    for (const std::string& statement : statements) co_await run(statement);
+    MysqlVariables variables = co_await read_variables();
+    if (chains_transactions(variables)) {  // not every server has this setting
+      co_await run("SET completion_type = 0");
+      variables = co_await read_variables();
+    }
+    expect_mysql_session(node, variables, login_.isolation);
+    if (const auto found = variables.find("innodb_snapshot_isolation"); found != variables.end()) {
+      settings_.run->has_snapshot_isolation = found->second == "ON";
+    }
+  }
+
+  asio::awaitable<MysqlVariables> read_variables() {
+    const SqlRows shown = co_await run(
+        "SHOW SESSION VARIABLES WHERE Variable_name IN ('autocommit', 'completion_type', "
+        "'default_storage_engine', 'innodb_snapshot_isolation', 'sql_select_limit', "
+        "'transaction_isolation', 'tx_isolation')");
+    MysqlVariables variables;
+    for (const std::vector<std::string>& row : shown.rows) {
+      if (row.size() == 2) variables[row[0]] = row[1];
+    }
+    co_return variables;
   }
 
   // Returns false if the database does not exist and may be created.

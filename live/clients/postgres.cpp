@@ -79,6 +79,7 @@ class PostgresSession final : public SqlSession {
       : place_(place),
         settings_(std::move(settings)),
         login_(std::move(login)),
+        isolation_(settings_.options.text("isolation", "")),
         outcomes_(std::move(outcomes)),
         socket_(place.loop) {}
   ~PostgresSession() override { end(); }
@@ -112,6 +113,32 @@ class PostgresSession final : public SqlSession {
     ::PQsetnonblocking(connection_, 1);
     ::PQsetNoticeProcessor(
         connection_, [](void*, const char*) {}, nullptr);
+    if (isolation_.empty()) co_return;
+    node_ = name_of_server(place_, settings_, address);
+    try {
+      std::string question = "SHOW transaction_isolation";
+      const SqlRows level = co_await run_and_commit(std::move(question));
+      expect_level(level);
+    } catch (const SqlRefusal&) {
+      close();
+      throw;
+    }
+  }
+
+  // Each transaction names its level. A pooler may drop the options of a login, and may give every
+  // transaction another session, where a session's setting would also affect its other users.
+  asio::awaitable<void> begin() override {
+    if (isolation_.empty()) co_return co_await SqlSession::begin();
+    std::string statements =
+        fmt::format("BEGIN ISOLATION LEVEL {}; SHOW transaction_isolation", isolation_);
+    const SqlRows level = co_await run(std::move(statements));
+    expect_level(level);
+  }
+
+  // The statements of one message are one transaction.
+  asio::awaitable<SqlRows> run_and_commit(std::string statement) override {
+    if (isolation_.empty()) return run(std::move(statement));
+    return run(fmt::format("SET TRANSACTION ISOLATION LEVEL {}; {}", isolation_, statement));
   }
 
   asio::awaitable<SqlRows> run(std::string statement) override {
@@ -175,6 +202,11 @@ class PostgresSession final : public SqlSession {
     socket_.release();
     if (connection_ != nullptr) ::PQfinish(connection_);
     connection_ = nullptr;
+  }
+
+  void expect_level(const SqlRows& shown) const {
+    const bool has_level = !shown.rows.empty() && !shown.rows.front().empty();
+    expect_isolation(node_, isolation_, has_level ? shown.rows.front().front() : "");
   }
 
   bool verify_server(const NodeAddress& address) {
@@ -254,6 +286,8 @@ class PostgresSession final : public SqlSession {
   ClientPlace place_;
   ClientSettings settings_;
   std::string login_;
+  std::string isolation_;  // empty: the server's default
+  std::string node_;
   Outcomes outcomes_;
   LibrarySocket socket_;
   PGconn* connection_ = nullptr;
@@ -264,15 +298,12 @@ class PostgresSession final : public SqlSession {
 ClientMaker postgres_client(const ClientSettings& given) {
   const ClientSettings settings = with_login(given);
   const Options& options = settings.options;
-  std::string isolation = options.text("isolation", "");
+  const std::string isolation = options.text("isolation", "");
   if (!isolation.empty() && isolation != "read committed" && isolation != "repeatable read" &&
       isolation != "serializable") {
     throw options.error(
         "isolation", fmt::format("unknown isolation level \"{}\" in `client.isolation`", isolation),
         "write read committed, repeatable read or serializable");
-  }
-  for (std::size_t at = 0; (at = isolation.find(' ', at)) != std::string::npos; at += 2) {
-    isolation.insert(at, 1, '\\');
   }
   std::string login =
       fmt::format("user={} dbname={}", as_postgres_word(options.text("user", "postgres")),
@@ -287,9 +318,6 @@ ClientMaker postgres_client(const ClientSettings& given) {
     }
   } else if (options.has("tls")) {
     login += " sslmode=disable";
-  }
-  if (!isolation.empty()) {
-    login += " options=" + as_postgres_word("-c default_transaction_isolation=" + isolation);
   }
   const Outcomes outcomes(postgres_outcomes(), options);
   return sql_client(settings, [settings, login, outcomes](const ClientPlace& place) {

@@ -267,11 +267,15 @@ class RedisConversation final : public Conversation {
     boost::system::error_code is_name;
     asio::ip::make_address_v4(server.host, is_name);
     if (!is_name && !settings_.runs_already) return {server.host, server.port};
+    // The cluster names the old address until it fails over, and may learn the new one before us.
+    if (place_.network.has_replaced_nodes()) {
+      throw RedisRefusal(fmt::format("no node is at {} now", printable(server.host)));
+    }
     throw EnvironmentError(
         "cannot follow the cluster to its primary", printable(server.host), 0,
         fmt::format("that host is not a node of this run; {}if it is another name of a node, map "
                     "it to that node in `client.hosts`",
-                    settings_.runs_already ? "list all members in the hosts file, or " : ""));
+                    settings_.runs_already ? "include all members in the run, or " : ""));
   }
 
   // Nothing: the client's own node is asked.

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 #include <map>
 #include <utility>
 
@@ -121,7 +122,7 @@ class SqlConversation final : public Conversation {
   // The statement by which the operation happens.
   asio::awaitable<SqlRows> decide(std::string statement) {
     leaves();
-    SqlRows told = co_await session_->run(std::move(statement));
+    SqlRows told = co_await session_->run_and_commit(std::move(statement));
     co_return told;
   }
 
@@ -179,10 +180,11 @@ class SqlConversation final : public Conversation {
   // Until the COMMIT is sent nothing can have happened.
   asio::awaitable<void> begin_transaction() {
     in_transaction_ = true;
-    co_await session_->run("BEGIN");
+    co_await session_->begin();
   }
   asio::awaitable<void> commit() {
-    co_await decide("COMMIT");
+    leaves();
+    co_await session_->run("COMMIT");
     in_transaction_ = false;
   }
   asio::awaitable<void> roll_back() {
@@ -320,6 +322,21 @@ void throw_sql_error(Meaning meaning, const std::string& text) {
   if (meaning == Meaning::unknown) throw LostPeer(text);
   throw SqlRefusal(text, meaning == Meaning::conflict);
 }
+
+void expect_isolation(const std::string& node, const std::string& wanted, std::string reported) {
+  for (char& letter : reported) {
+    letter =
+        letter == '-' ? ' ' : static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
+  }
+  if (reported == wanted) return;
+  throw EnvironmentError(
+      "cannot set the isolation level on",
+      fmt::format("{}: the clients asked for {}, but the session reports \"{}\"", node, wanted,
+                  printable(reported)),
+      0, "set `client.isolation` to a level that the server, and any proxy before it, supports");
+}
+
+asio::awaitable<void> SqlSession::begin() { co_await run("BEGIN"); }
 
 ClientMaker sql_client(const ClientSettings& settings, SqlSessionMaker maker) {
   settings.options.boolean("primary", false);  // refused here, with its place

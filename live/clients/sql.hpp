@@ -21,6 +21,7 @@
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "live/clients/client_settings.hpp"
@@ -44,6 +45,10 @@ struct SqlRefusal : std::runtime_error {
 // of it; the session is then not to be used any more.
 [[noreturn]] void throw_sql_error(Meaning meaning, const std::string& text);
 
+// Throws EnvironmentError unless the level that a session reports, such as "READ-COMMITTED", is the
+// one that was asked for.
+void expect_isolation(const std::string& node, const std::string& wanted, std::string reported);
+
 class SqlSession {
  public:
   virtual ~SqlSession() = default;
@@ -51,6 +56,12 @@ class SqlSession {
   virtual boost::asio::awaitable<void> connect(NodeAddress address) = 0;
   virtual boost::asio::awaitable<SqlRows> run(std::string statement) = 0;
   virtual void close() = 0;
+  // Both use the isolation level that the manifest asks for. The second makes one statement a
+  // transaction of its own.
+  virtual boost::asio::awaitable<void> begin();
+  virtual boost::asio::awaitable<SqlRows> run_and_commit(std::string statement) {
+    return run(std::move(statement));
+  }
 
   virtual std::string quoted(std::string_view text) = 0;  // as a literal
   // A statement that finds 1 on a server that takes no writes, else 0.

@@ -62,6 +62,7 @@ class TalkingClient final : public NodeClient {
 
     void start(const std::shared_ptr<State>& self, ProcessId process, const std::string& node,
                const Value& body, Done when_done) {
+      if (conversation != nullptr && !conversation->can_ask(node)) drop();
       if (conversation == nullptr) conversation = maker(place);
       conversation->begin(process);
       done = std::move(when_done);

@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdlib>
 
 #include "live/clients/secrets.hpp"
 
@@ -34,6 +35,8 @@ void verify_chain(X509_STORE* trusted, X509* certificate, SSL* connection) {
     throw std::bad_alloc();
   }
   ::X509_STORE_CTX_set_default(check.get(), "ssl_server");
+  // An intermediate CA that is trusted is enough, as it is for Go and curl.
+  ::X509_STORE_CTX_set_flags(check.get(), X509_V_FLAG_PARTIAL_CHAIN);
   if (::X509_verify_cert(check.get()) == 1) return;
   ::ERR_clear_error();
   const int error = ::X509_STORE_CTX_get_error(check.get());
@@ -44,6 +47,23 @@ void verify_chain(X509_STORE* trusted, X509* certificate, SSL* connection) {
       fmt::format(
           "{}, or skip verification with `client.tls_verify = false`",
           is_dated ? "renew the certificate" : "set `client.ca_file` to the CA that signed it"));
+}
+
+// The OpenSSL of the relocatable archive knows only Debian's location, so the usual ones of other
+// distributions are added, unless the environment names a location.
+void trust_host_authorities(SSL_CTX* context) {
+  ::SSL_CTX_set_default_verify_paths(context);
+  if (std::getenv("SSL_CERT_FILE") != nullptr || std::getenv("SSL_CERT_DIR") != nullptr) return;
+  ::SSL_CTX_load_verify_dir(context, "/etc/ssl/certs:/etc/pki/tls/certs");
+  std::error_code missing;
+  if (std::filesystem::exists(::X509_get_default_cert_file(), missing)) return;
+  for (const char* bundle :
+       {"/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt",
+        "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem", "/etc/ssl/ca-bundle.pem",
+        "/etc/ssl/cert.pem"}) {
+    if (::SSL_CTX_load_verify_file(context, bundle) == 1) break;
+  }
+  ::ERR_clear_error();
 }
 
 }  // namespace
@@ -74,7 +94,7 @@ TlsContext::TlsContext(const Options& options, const std::filesystem::path& fold
     expect(::SSL_CTX_load_verify_locations(context, ca_file.c_str(), nullptr), "ca_file",
            "the certificate of a CA");
   } else if (verifies_) {
-    ::SSL_CTX_set_default_verify_paths(context);
+    trust_host_authorities(context);
   }
   if (cert_file_.empty()) {
     if (key_file_.empty()) return;

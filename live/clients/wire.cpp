@@ -5,6 +5,7 @@
 
 #include <boost/asio/buffer.hpp>
 #include <boost/asio/redirect_error.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <boost/asio/write.hpp>
 
@@ -161,6 +162,31 @@ asio::awaitable<bool> Wire::peer_speaks_tls() {
   const std::string_view response = co_await receive(ignored);
   close();
   co_return is_tls_record(response);
+}
+
+// A process that dies may close its connections before its listening socket, so connecting proves
+// nothing. But only a running server accepts the connection and closes it in turn; the kernel
+// resets those that were never accepted. A server that keeps it open has outlived the first one,
+// too.
+asio::awaitable<void> Wire::expect_running_server() {
+  constexpr std::chrono::milliseconds max_wait{200};
+  close();
+  co_await connect(peer_);
+  socket_.shutdown(tcp::socket::shutdown_send);
+  asio::steady_timer timer(place_.loop, max_wait);
+  // The timer may have fired, and its handler run, after this coroutine has ended.
+  const auto waiting = std::make_shared<Wire*>(this);
+  timer.async_wait([weak = std::weak_ptr(waiting)](error_code error) {
+    const auto wire = weak.lock();
+    if (!error && wire) (*wire)->close();
+  });
+  error_code error;
+  while (!error) co_await receive(error);
+  close();
+  // A TLS handshake is proof enough.
+  if (error == asio::error::connection_reset && tls_ == nullptr) {
+    throw boost::system::system_error(error);
+  }
 }
 
 void Wire::refuse_missing_tls() {

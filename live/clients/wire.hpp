@@ -34,6 +34,10 @@ class Wire {
   // What has come, at least a byte; valid until the next call.
   boost::asio::awaitable<std::string_view> read();
 
+  // Throws unless the server that has just closed the connection is still running. It opens another
+  // connection, sends no request, and leaves the wire closed.
+  boost::asio::awaitable<void> expect_running_server();
+
   [[noreturn]] void refuse_missing_tls();
   [[noreturn]] void refuse_tls(const TlsError& error);
 
