@@ -1,6 +1,7 @@
 #include "cli/init_kubernetes.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -22,6 +23,9 @@ struct ServerByPort {
 
 constexpr const char* redis_cli_in_pod = "$(command -v valkey-cli || command -v redis-cli)";
 constexpr std::int64_t default_sentinel_port = 26'379;
+constexpr std::int64_t cluster_bus_port = 16'379;
+constexpr std::int64_t patroni_port = 8008;
+constexpr std::size_t max_stream_replicas = 5;
 
 // A replica may accept root's writes and never pass them on, which would look like a loss. The
 // workload is `set`, because the others depend on the isolation level.
@@ -50,7 +54,27 @@ live::KubectlResult run_in_pod(const live::Kubectl& kubectl, const live::PodFact
       .finish();
 }
 
-std::string redis_lines(const live::Kubectl& kubectl, const live::PodFacts& pod) {
+// Sentinels and redirects may name a pod, with or without the domain of its Service.
+std::string hosts_line(const std::vector<live::PodFacts>& pods) {
+  std::vector<std::string> entries;
+  for (const live::PodFacts& pod : pods) {
+    entries.push_back(fmt::format("{} = \"n{}\"", toml_value(pod.name), entries.size() + 1));
+  }
+  return fmt::format("client.hosts = {{ {} }}\n", fmt::join(entries, ", "));
+}
+
+bool is_redis_cluster(const live::Kubectl& kubectl, const live::PodFacts& pod,
+                      const live::ContainerFacts& server) {
+  if (container_with_port(pod, cluster_bus_port) != nullptr) return true;
+  const std::string question = fmt::format("{} info cluster", redis_cli_in_pod);
+  return run_in_pod(kubectl, pod, server, question).output.find("cluster_enabled:1") !=
+         std::string::npos;
+}
+
+std::string redis_lines(const live::Kubectl& kubectl, const live::PodFacts& pod,
+                        const live::ContainerFacts& server) {
+  // Every shard has a primary, so the leader is the one that acknowledges the writes.
+  if (is_redis_cluster(kubectl, pod, server)) return "client.cluster = true\n";
   std::string lines = fmt::format(
       "roles.leader_command = [\"sh\", \"-c\", \"{} role | grep -qx master\"]\n", redis_cli_in_pod);
   const live::ContainerFacts* sentinel = container_with_port(pod, default_sentinel_port);
@@ -64,7 +88,8 @@ std::string redis_lines(const live::Kubectl& kubectl, const live::PodFacts& pod)
 }
 
 std::string manifest_for_pods(const InitKubernetesFlags& flags, const live::Kubectl& kubectl,
-                              const live::PodFacts& pod) {
+                              const std::vector<live::PodFacts>& pods) {
+  const live::PodFacts& pod = pods.front();
   const auto* const server = std::ranges::find_if(servers_by_port, [&](const ServerByPort& one) {
     return container_with_port(pod, one.port) != nullptr;
   });
@@ -79,11 +104,19 @@ std::string manifest_for_pods(const InitKubernetesFlags& flags, const live::Kube
     container = container_with_port(pod, server->port);
     text += fmt::format("workloads = [{}]\nnode.port = {}\nclient.protocol = \"{}\"\n{}",
                         server->workloads, server->port, server->protocol, server->lines);
-    if (std::string_view(server->protocol) == "redis") text += redis_lines(kubectl, pod);
+    const std::string_view protocol = server->protocol;
+    if (protocol == "redis") text += hosts_line(pods) + redis_lines(kubectl, pod, *container);
+    if (protocol == "nats" && pods.size() > 1) {
+      text += fmt::format("client.replicas = {}\n", std::min(pods.size(), max_stream_replicas));
+    }
   }
   text += fmt::format("[kubernetes]\ncontext = {}\nnamespace = {}\nstatefulset = {}\n",
                       toml_value(flags.context), toml_value(flags.name_space),
                       toml_value(flags.statefulset));
+  if (pods.size() >= 3 && container_with_port(pod, 5432) != nullptr &&
+      container_with_port(pod, patroni_port) != nullptr) {
+    text += "isolate = true  # Patroni fails over only if the primary loses the API server too\n";
+  }
   if (container != &pod.containers.front()) {
     text += fmt::format("container = {}\n", toml_value(container->name));
   }
@@ -108,7 +141,7 @@ ExitCode init_kubernetes(const InitKubernetesFlags& flags) {
   table.set("statefulset", flags.statefulset);
   const live::KubernetesOptions options = live::kubernetes_options(plan);
   const live::PodSurvey survey = live::list_pods(options);
-  const std::string text = manifest_for_pods(flags, options.kubectl, survey.pods.front());
+  const std::string text = manifest_for_pods(flags, options.kubectl, survey.pods);
   std::error_code ignored;  // writing the file reports it
   std::filesystem::create_directories(flags.folder, ignored);
   write_file(file, text);

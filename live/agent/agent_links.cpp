@@ -76,6 +76,9 @@ void AgentLinks::set_link(const std::string& from, const std::string& to, const 
   shape(from, to, rule);
   const CutPlace place = place_of(from, to);
   place.agent.impose(LinkRequest{rule.block, place.side, place.name, rule.loss});
+  if (cuts_at_sender && !has_client(from, to)) {
+    agent(from).impose(LinkRequest{rule.block, FilterSide::to, to, {}});
+  }
   rules_[{from, to}] = rule;
 }
 
@@ -98,7 +101,7 @@ LinkCounters AgentLinks::counters(const std::string& from, const std::string& to
   if (!obstacles.filter.empty()) return {};
   const CutPlace place = place_of(from, to);
   const LinkCounters arriving = place.agent.counters({place.side, place.name});
-  if (has_client(from, to) || !obstacles.packet.empty()) return arriving;
+  if (has_client(from, to) || (!obstacles.packet.empty() && !cuts_at_sender)) return arriving;
   return joined(agent(from).counters({FilterSide::to, to}), arriving);
 }
 

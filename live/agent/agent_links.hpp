@@ -86,6 +86,9 @@ class AgentLinks {
              const std::function<void()>& meanwhile);
 
   LinkObstacles obstacles;
+  // TCP is also cut where it leaves. A reply to a connection through a Kubernetes Service arrives
+  // with the Service's address, so only its sender can tell which link it is on.
+  bool cuts_at_sender = false;
 
  private:
   // Where a link is cut, and what it is called there.

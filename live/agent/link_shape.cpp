@@ -87,6 +87,7 @@ LinkCounters link_counters_of(const std::vector<std::string>& texts) {
 LinkCounters joined(const LinkCounters& leaving, const LinkCounters& arriving) {
   LinkCounters both = arriving;
   for (const auto count : counted) both.*count = leaving.*count + arriving.*count;
+  both.entered = leaving.entered + arriving.entered;
   return both;
 }
 

@@ -63,22 +63,39 @@ void let_through(NftBatch& batch, const std::string& table, const KeptConnection
                 .accept());
 }
 
-// A handshake fails in either direction if the segment with SYN does not arrive, so connections
-// that exist already go on, and no connection tracking is needed.
-void drop_strangers(NftBatch& batch, const FilterPlan& plan) {
-  constexpr std::uint32_t tcp_flags = 13;
+// `field` is the offset of the other side's address.
+void accept_known(NftBatch& batch, const FilterPlan& plan, const char* chain, std::uint32_t field) {
   constexpr std::uint8_t loopback_network = 127;
-  // SYN and SYN-ACK, each with and without ECN.
-  constexpr std::uint8_t handshakes[] = {0x02, 0xc2, 0x12, 0x52};
   std::vector<Ipv4> known = plan.trusted;
   for (const auto& all : {plan.peers, plan.clients}) {
     for (const NamedAddress& one : all) known.push_back(one.address);
   }
-  const auto rule = [&] { return NftRule(plan.table, "input"); };
   for (const Ipv4 address : known) {
-    batch.add(rule().network_header(source_address, bytes_of(htonl(address))).accept());
+    batch.add(NftRule(plan.table, chain).network_header(field, bytes_of(htonl(address))).accept());
   }
-  batch.add(rule().network_header(source_address, bytes_of(loopback_network)).accept());
+  batch.add(NftRule(plan.table, chain).network_header(field, bytes_of(loopback_network)).accept());
+}
+
+// Both directions, or a leader could still renew a lease whose response it never sees.
+void isolate(NftBatch& batch, const FilterPlan& plan) {
+  accept_known(batch, plan, "input", source_address);
+  batch.add(NftRule(plan.table, "input").drop());
+  accept_known(batch, plan, "output", destination_address);
+  batch.add(NftRule(plan.table, "output").drop());
+}
+
+// Where TCP to a peer is cut. It is apart from the chain that steers, so neither replaces the
+// other.
+std::string cut_chain(const std::string& peer) { return "cut_to_" + peer; }
+
+// A handshake fails in either direction if the segment with SYN does not arrive, so connections
+// that exist already go on, and no connection tracking is needed.
+void drop_strangers(NftBatch& batch, const FilterPlan& plan) {
+  constexpr std::uint32_t tcp_flags = 13;
+  // SYN and SYN-ACK, each with and without ECN.
+  constexpr std::uint8_t handshakes[] = {0x02, 0xc2, 0x12, 0x52};
+  const auto rule = [&] { return NftRule(plan.table, "input"); };
+  accept_known(batch, plan, "input", source_address);
   for (const std::uint8_t flags : handshakes) {
     batch.add(rule().protocol(IPPROTO_TCP).transport_header(tcp_flags, bytes_of(flags)).drop());
   }
@@ -97,6 +114,10 @@ void add_dispatch(NftBatch& batch, const FilterPlan& plan) {
     batch.add(
         NftRule(table, "input").network_header(source_address, bytes_of(address)).jump(chain));
     batch.add(NftRule(table, "output")
+                  .protocol(IPPROTO_TCP)
+                  .network_header(destination_address, bytes_of(address))
+                  .jump(cut_chain(peer.name)));
+    batch.add(NftRule(table, "output")
                   .network_header(destination_address, bytes_of(address))
                   .jump("to_" + peer.name));
   }
@@ -114,7 +135,11 @@ void add_dispatch(NftBatch& batch, const FilterPlan& plan) {
                   .transport_header(source_port, bytes_of(port))
                   .jump("to_" + client.name));
   }
-  if (!plan.trusted.empty()) drop_strangers(batch, plan);
+  if (plan.is_isolated) {
+    isolate(batch, plan);
+  } else if (!plan.trusted.empty()) {
+    drop_strangers(batch, plan);
+  }
 }
 
 NftBatch set_up(const FilterPlan& plan, bool owned) {
@@ -129,6 +154,7 @@ NftBatch set_up(const FilterPlan& plan, bool owned) {
       add_peer_chain(batch, table, "to_" + one.name);
     }
   }
+  for (const NamedAddress& peer : plan.peers) batch.add_chain(table, cut_chain(peer.name));
   add_dispatch(batch, plan);
   return batch;
 }
@@ -136,7 +162,10 @@ NftBatch set_up(const FilterPlan& plan, bool owned) {
 }  // namespace
 
 PacketFilter::PacketFilter(const FilterPlan& plan) : table_(plan.table) {
-  for (const NamedAddress& peer : plan.peers) addresses_[peer.name] = peer.address;
+  for (const NamedAddress& peer : plan.peers) {
+    addresses_[peer.name] = peer.address;
+    chains_.push_back(cut_chain(peer.name));
+  }
   for (const auto& all : {plan.peers, plan.clients}) {
     for (const NamedAddress& one : all) {
       chains_.push_back("from_" + one.name);
@@ -166,20 +195,21 @@ std::string PacketFilter::chain_of(FilterSide side, const std::string& name) con
   return chain;
 }
 
-std::vector<NftRule> PacketFilter::blocking(const std::string& chain, LinkRule::Block block) const {
+std::vector<NftRule> PacketFilter::blocking(const std::string& chain, const std::string& link,
+                                            LinkRule::Block block) const {
   std::vector<NftRule> rules;
   switch (block) {
     case LinkRule::Block::none:
       break;
     case LinkRule::Block::drop:
-      rules.emplace_back(table_, chain).count(counter(chain, dropped)).drop();
+      rules.emplace_back(table_, chain).count(counter(link, dropped)).drop();
       break;
     case LinkRule::Block::reject:
       rules.emplace_back(table_, chain)
           .protocol(IPPROTO_TCP)
-          .count(counter(chain, rejected))
+          .count(counter(link, rejected))
           .reset_connection();
-      rules.emplace_back(table_, chain).count(counter(chain, rejected)).say_unreachable();
+      rules.emplace_back(table_, chain).count(counter(link, rejected)).say_unreachable();
       break;
     case LinkRule::Block::jam:
       throw std::logic_error("packet filter: cannot hold packets");
@@ -198,10 +228,12 @@ void PacketFilter::change(const std::string& chain, std::vector<NftRule> rules) 
 
 void PacketFilter::set(FilterSide side, const std::string& name, LinkRule::Block block,
                        Ratio loss) {
-  const std::string chain = chain_of(side, name);
-  std::vector<NftRule> rules = blocking(chain, block);
+  const std::string link = chain_of(side, name);
+  const bool is_to_peer = side == FilterSide::to && addresses_.contains(name);
+  const std::string chain = is_to_peer ? cut_chain(name) : link;
+  std::vector<NftRule> rules = blocking(chain, link, block);
   if (!loss.is_zero())
-    rules.emplace_back(table_, chain).chance(loss).count(counter(chain, lost)).drop();
+    rules.emplace_back(table_, chain).chance(loss).count(counter(link, lost)).drop();
   change(chain, std::move(rules));
 }
 

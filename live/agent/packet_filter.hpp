@@ -43,6 +43,8 @@ struct FilterPlan {
   // If this is not empty, no new TCP connection and no UDP packet other than a DNS response is
   // accepted from any address but these, the loopback's, the peers' and the clients'.
   std::vector<Ipv4> trusted = {};
+  // No packet at all is exchanged with the other addresses, in either direction.
+  bool is_isolated = false;
 };
 
 // Which packets to a peer go where; priorities are what NftRule::set_priority takes. A packet is
@@ -53,7 +55,7 @@ struct Steering {
   std::uint32_t copied = 0, plain = 0, corrupting = 0;
 };
 
-enum class FilterSide { from, to };  // to: clients only, since peers cut what comes from here
+enum class FilterSide { from, to };  // a cut of what goes to a peer or a client covers only TCP
 
 class PacketFilter {
  public:
@@ -80,7 +82,9 @@ class PacketFilter {
  private:
   void change(const std::string& chain, std::vector<NftRule> rules);
   std::string chain_of(FilterSide side, const std::string& name) const;
-  std::vector<NftRule> blocking(const std::string& chain, LinkRule::Block block) const;
+  // Rules for `chain` that count under the name `link`.
+  std::vector<NftRule> blocking(const std::string& chain, const std::string& link,
+                                LinkRule::Block block) const;
   std::string table_;
   std::vector<std::string> chains_;
   std::map<std::string, Ipv4> addresses_;  // of peers

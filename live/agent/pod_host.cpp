@@ -59,7 +59,8 @@ AgentMessage PodView::to_message() const {
     restarts.insert(restarts.end(), {container, std::to_string(restart)});
   }
   message.texts.insert(message.texts.end(),
-                       {pack(addresses), pack(restarts), skips_old_logs ? "1" : "0", container_id});
+                       {pack(addresses), pack(restarts), skips_old_logs ? "1" : "0", container_id,
+                        is_isolated ? "1" : "0"});
   return message;
 }
 
@@ -72,6 +73,7 @@ PodView PodView::from(const AgentMessage& message) {
     return text;
   };
   PodView view;
+  view.is_isolated = take_last() == "1";
   view.container_id = take_last();
   view.skips_old_logs = take_last() == "1";
   const std::vector<std::string> restarts = unpack(take_last());
@@ -147,7 +149,8 @@ SetUpAnswer PodHost::set_up(const PodView& view) {
                fmt::format("{} {}\n", processes_.first_process_of(container_id_), container_id_));
   }
   if (!view.links.cuts_links) return {"links cannot be cut", "", ""};
-  FilterPlan plan{table_, view.links.peers, view.links.clients, view.links.port, {}, view.trusted};
+  FilterPlan plan{table_, view.links.peers, view.links.clients, view.links.port,
+                  {},     view.trusted,     view.is_isolated};
   if (!plan.trusted.empty()) std::ranges::copy(gateways(), std::back_inserter(plan.trusted));
   if (obstacles_) {
     links_.readdress(plan);

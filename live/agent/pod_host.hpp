@@ -28,9 +28,10 @@ inline constexpr const char* pod_container_file = "container";
 // What the agent of a pod has to know about the cluster at this moment.
 struct PodView {
   SetUpRequest links;
-  // The addresses of the pod and its node while a peer that is cut off from it is being replaced;
-  // otherwise empty. See FilterPlan::trusted.
+  // The addresses of the pod and its node while a peer that is cut off from it is being replaced,
+  // or while it is isolated; otherwise empty. See FilterPlan::trusted.
   std::vector<Ipv4> trusted;
+  bool is_isolated = false;
   std::map<std::string, std::int64_t> logs;  // the last restart of each container to be read
   bool skips_old_logs = false;
   std::string container_id;  // where the manifest's commands run

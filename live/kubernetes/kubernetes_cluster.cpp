@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <atomic>
 #include <condition_variable>
 #include <random>
 #include <sstream>
@@ -111,7 +112,9 @@ class KubernetesCluster final : public LiveCluster {
     return locked([&] { return links_.counters(from, to); });
   }
   void heal_links() override {
-    locked([&] { links_.heal(); });
+    const std::lock_guard lock(mutex_);
+    links_.heal();
+    if (!failure_) tend_nodes();
   }
 
   Connectivity probe(std::chrono::milliseconds patience) override;
@@ -134,6 +137,7 @@ class KubernetesCluster final : public LiveCluster {
     const std::lock_guard lock(address_mutex_);
     return {addresses_.at(node), port_};
   }
+  bool has_replaced_nodes() const override { return has_replaced_nodes_; }
   int client_space(int) const override { return tunnel_->space().descriptor(); }
 
  private:
@@ -162,6 +166,7 @@ class KubernetesCluster final : public LiveCluster {
 
   mutable std::mutex address_mutex_;  // clients must not wait for a request to an agent
   std::map<NodeName, std::string> addresses_;
+  std::atomic<bool> has_replaced_nodes_ = false;
 
   mutable std::mutex mutex_;  // guards all of the following
   std::condition_variable tended_;
@@ -181,7 +186,9 @@ KubernetesCluster::KubernetesCluster(KubernetesOptions options, PodSurvey survey
       parts_(parts),
       port_(static_cast<std::uint16_t>(parts.manifest.port)),
       agent_pods_(plan_agent_pods(options_, survey_), parts.programs / "faultrig_agent",
-                  parts.folder.path()) {}
+                  parts.folder.path()) {
+  links_.cuts_at_sender = true;
+}
 
 KubernetesCluster::~KubernetesCluster() {
   agent_pods_.abandon();
@@ -255,6 +262,9 @@ void KubernetesCluster::take(const PodEvent& event) {
       nodes_, [&](const auto& node) { return node->pod().uid == event.pod.uid; });
   if (owner != nodes_.end()) {
     (*owner)->update(event);
+    if ((*owner)->pod().is_terminating || event.pod.address != address_of((*owner)->name()).ip) {
+      has_replaced_nodes_ = true;
+    }
   } else if (event.is_deleted || event.pod.is_terminating || !survey_.includes(event.pod)) {
     spare_pods_.erase(event.pod.uid);
   } else {
@@ -268,6 +278,7 @@ void KubernetesCluster::take(const PodEvent& event) {
     });
     if (successor == spare_pods_.end()) continue;
     node->update({successor->second, false});
+    has_replaced_nodes_ = true;
     spare_pods_.erase(successor);
   }
 }
@@ -296,6 +307,7 @@ PodView KubernetesCluster::view_of(const PodNode& node) const {
   view.links.clients = {{client_host, tunnel_->address()}};
   view.container_id = main_container(node.pod(), options_).id;
   bool fears_strangers = false;
+  std::size_t reachable = 1;  // itself
   for (const auto& peer : nodes_) {
     if (peer.get() == &node) continue;
     view.links.peers.push_back({peer->name(), peer->settled_address()});
@@ -303,11 +315,15 @@ PodView KubernetesCluster::view_of(const PodNode& node) const {
     if (peer->settled_address() == 0 && node.settled_address() == 0) {
       view.links.peers.back().address = ipv4_of(address_of(peer->name()).ip);
     }
-    fears_strangers = fears_strangers || (peer->is_away() && (is_cut(node.name(), peer->name()) ||
-                                                              is_cut(peer->name(), node.name())));
+    const bool cannot_send = is_cut(node.name(), peer->name());
+    const bool cannot_receive = is_cut(peer->name(), node.name());
+    fears_strangers = fears_strangers || (peer->is_away() && (cannot_send || cannot_receive));
+    if (!cannot_send || !cannot_receive) ++reachable;
   }
+  view.is_isolated = options_.isolates && reachable * 2 < nodes_.size();
   for (const std::string& address : {node.pod().address, node.pod().host_address}) {
-    if (fears_strangers && !address.empty()) view.trusted.push_back(ipv4_of(address));
+    if (address.empty() || !(fears_strangers || view.is_isolated)) continue;
+    view.trusted.push_back(ipv4_of(address));
   }
   return view;
 }
@@ -393,6 +409,11 @@ std::vector<std::string> KubernetesCluster::remarks() {
 
 PodSurvey survey_for(const KubernetesOptions& options, const RunPlan& plan, bool is_count_fixed) {
   PodSurvey survey = survey_pods(options);
+  if (options.isolates && survey.pods.size() < 3) {
+    throw UsageError(fmt::format("`kubernetes.isolate` needs at least 3 pods, but there are {}",
+                                 survey.pods.size()),
+                     "it applies to the minority of a partition, and two pods have none");
+  }
   if (!is_count_fixed || std::ssize(survey.pods) == plan.nodes) return survey;
   throw place_of(plan, "run.nodes")
       .error(fmt::format("the run has {} nodes, but there are {} pods", plan.nodes,

@@ -36,7 +36,7 @@ std::string object_name(const Options& table, const char* key) {
 
 KubernetesOptions read_table(const Options& table) {
   table.expect_only({"context", "namespace", "statefulset", "selector", "image", "container",
-                     "ready_timeout_s", "actions", "dry_run"});
+                     "ready_timeout_s", "actions", "isolate", "dry_run"});
   KubernetesOptions options;
   options.kubectl = {table.text("context", ""), object_name(table, "namespace")};
   options.statefulset = object_name(table, "statefulset");
@@ -44,6 +44,7 @@ KubernetesOptions read_table(const Options& table) {
   options.image = table.text("image", "");
   options.container = object_name(table, "container");
   options.ready_timeout = std::chrono::seconds(table.integer("ready_timeout_s", 20, 0, 86'400));
+  options.isolates = table.boolean("isolate", false);
   options.is_dry_run = table.boolean("dry_run", false);
   const std::vector<std::string> known = all_pod_actions();
   options.actions = table.texts("actions", known);

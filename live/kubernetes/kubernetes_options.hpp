@@ -6,6 +6,7 @@
 //   container = "etcd"    where the manifest's commands run; by default the first
 //   ready_timeout_s = 20  how long to wait for pods that are not ready before the run
 //   actions = [...]       those that the fault `operator` chooses from
+//   isolate = false       a pod that is cut off from most others also loses the API server
 //   dry_run = false
 #pragma once
 
@@ -25,6 +26,7 @@ struct KubernetesOptions {
   std::string image, container;
   std::chrono::seconds ready_timeout{};
   std::vector<std::string> actions;
+  bool isolates = false;
   bool is_dry_run = false;
   bool may_evict = false;  // the plan has faults that may evict a pod
 };

@@ -294,6 +294,25 @@ TEST(RedisClient, goes_where_a_cluster_has_moved_its_keys_but_not_to_strangers) 
   EXPECT_THROW(client.told(write_three), EnvironmentError);
 }
 
+TEST(RedisClient, fails_one_request_that_is_sent_to_the_old_address_of_a_replaced_pod) {
+  struct Pods : LoopbackServer {
+    using LoopbackServer::LoopbackServer;
+    bool has_replaced_nodes() const override { return true; }
+  } server([](Peer& peer, int number) {
+    read_command(peer);
+    peer.write(number == 0 ? "-MOVED 1 127.0.0.2:6379\r\n" : "+OK\r\n");
+    peer.wait_for_end();
+  });
+  ClientSettings settings = settings_for(server);
+  settings.options.set("cluster", true);
+  settings.nodes = {"n1"};
+  settings.runs_already = true;
+  AskingClient client(redis_client(settings), server);
+  EXPECT_EQ(parse_code(client.told(write_three)), 14);
+  EXPECT_NE(client.told(write_three).find("no node is at 127.0.0.2"), std::string::npos);
+  EXPECT_EQ(client.told(write_three), R"({"type":"write_ok"})");
+}
+
 // Responds to each command with the next of these, and records the commands.
 struct RedisScript {
   explicit RedisScript(std::vector<std::string> responses)

@@ -259,6 +259,23 @@ class FakeKubectlTest(unittest.TestCase):
             self.expect(init, 0, "client.primary = true", 'workloads = ["set"]')
             self.expect(f"run {port}/target.toml --dry-run", 0)
 
+    def test_init_tests_the_replication_of_each_system(self):
+        hosts = 'client.hosts = { "db-0" = "n1", "db-1" = "n2", "db-2" = "n3" }'
+        for name, ports, lines in (
+            ("nats", [4222], ["client.replicas = 3"]),
+            ("sentinel", [6379, 26379], ["client.sentinel", hosts]),
+            ("cluster", [6379, 16379], ["client.cluster = true", hosts]),
+            ("patroni", [5432, 8008], ["isolate = true"]),
+        ):
+            for one in self.pods:
+                one["spec"]["containers"][0]["ports"] = [{"containerPort": port} for port in ports]
+            init = f"init kubernetes --context test --namespace shop --statefulset db {name}"
+            self.expect(init, 0, *lines)
+            self.expect(f"run {name}/target.toml --dry-run", 0)
+        self.pods.pop()
+        self.set["spec"]["replicas"] = 2
+        self.expect("run patroni/target.toml --dry-run", 254, "needs at least 3 pods")
+
     def leave_agent_pod(self):
         (self.folder / "runs/dead").mkdir(parents=True)
         self.write(

@@ -207,5 +207,46 @@ TEST(packet_filter, packets_to_a_peer_are_sent_twice_and_counted_once) {
   });
 }
 
+TEST(packet_filter, tcp_to_a_peer_can_be_cut_where_it_leaves_whatever_is_steered) {
+  run_isolated([] {
+    Machines machines(2, PortKind::automatic);
+    const auto filter = filter_on(machines, plan_for(machines));
+    const Descriptor listener = machines.listen_tcp(1, port);
+    const Descriptor peer = machines.connect_tcp(0, 1, port);
+    const Descriptor accepted = accept_tcp(listener);
+    filter->set(FilterSide::to, "n0", Block::drop);
+    filter->steer("n0", {});
+    send_all(accepted, "reply");
+    EXPECT_TRUE(
+        eventually([&] { return filter->counters(FilterSide::to, "n0").dropped_by_cut > 0; }));
+    EXPECT_FALSE(wait_readable(peer, 0ms));
+    filter->clear();
+    EXPECT_EQ(receive_bytes(peer, 5), "reply");
+  });
+}
+
+TEST(packet_filter, an_isolated_host_keeps_only_its_clients_and_peers) {
+  run_isolated([] {
+    Machines machines(4, PortKind::automatic);
+    FilterPlan plan = plan_for(machines);
+    const auto filter = filter_on(machines, plan);
+    const Descriptor node = machines.listen_tcp(1, port), api = machines.listen_tcp(3, port);
+    const Descriptor lease = machines.connect_tcp(1, 3, port);
+    const Descriptor accepted = accept_tcp(api);
+    plan.is_isolated = true;
+    filter->readdress(plan);
+    send_all(lease, "renew");
+    send_all(accepted, "event");
+    EXPECT_EQ(connect_result(machines.start_connect(2, 1, port)), 0) << "a client";
+    EXPECT_EQ(connect_result(machines.start_connect(0, 1, port)), 0) << "a peer that is not cut";
+    EXPECT_FALSE(wait_readable(accepted, in_vain));
+    EXPECT_FALSE(wait_readable(lease, 0ms));
+    plan.is_isolated = false;
+    filter->readdress(plan);
+    EXPECT_EQ(receive_bytes(accepted, 5), "renew");
+    EXPECT_EQ(receive_bytes(lease, 5), "event");
+  });
+}
+
 }  // namespace
 }  // namespace faultrig::live
