@@ -62,7 +62,10 @@ SwitchedCluster::SwitchedCluster(const RunPlan& plan, int port_of_nodes)
 
 void SwitchedCluster::attach(const std::string& name, NetworkNamespace space, PortKind kind) {
   const Ipv4 address = addresses_.at(name);
-  const PortId port = switch_.attach(name, address, attach_machine(space, name, address, kind));
+  // A cut that drops only multicast which no client wants must not count as having taken effect.
+  const bool is_node = std::ranges::count(nodes_, name) > 0;
+  const PortId port =
+      switch_.attach(name, address, attach_machine(space, name, address, kind), is_node);
   machines_.emplace(name, Machine{std::move(space), port});
 }
 

@@ -1,10 +1,7 @@
 #include "live/kubernetes/client_tunnel.hpp"
 
-#include <net/route.h>
 #include <netinet/in.h>
-#include <sys/ioctl.h>
 
-#include <cerrno>
 #include <csignal>
 
 #include "live/agent/packet_relay.hpp"
@@ -21,16 +18,9 @@ constexpr int tunnel_mtu = 1280;  // below that of any overlay network
 constexpr std::chrono::seconds tunnel_timeout{30};
 
 void route_everything_to_device() {
-  Device(device_name, "the clients").set_mtu(tunnel_mtu);
-  std::string name = device_name;
-  rtentry route{};
-  route.rt_dst.sa_family = route.rt_genmask.sa_family = AF_INET;
-  route.rt_flags = RTF_UP;
-  route.rt_dev = name.data();
-  const Descriptor socket(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
-  if (::ioctl(socket.get(), SIOCADDRT, &route) != 0) {
-    throw EnvironmentError("cannot add", "the default route of the clients", errno);
-  }
+  Device device(device_name, "the clients");
+  device.set_mtu(tunnel_mtu);
+  device.add_route(0, 0);
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <linux/ethtool.h>
 #include <linux/sockios.h>
 #include <net/if.h>
+#include <net/route.h>
 #include <netinet/in.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
@@ -101,6 +102,18 @@ void Device::bring_up(bool resolves_neighbours) {
   request.ifr_flags |= IFF_UP;
   if (!resolves_neighbours) request.ifr_flags |= IFF_NOARP;
   must(SIOCSIFFLAGS, request, "cannot bring up", machine_);
+}
+
+void Device::add_route(Ipv4 network, Ipv4 netmask) {
+  rtentry route{};
+  put_address(route.rt_dst, network);
+  put_address(route.rt_genmask, netmask);
+  route.rt_flags = RTF_UP;
+  route.rt_dev = name_.data();
+  const Descriptor socket(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+  if (::ioctl(socket.get(), SIOCADDRT, &route) != 0) {
+    throw EnvironmentError("cannot add", "a route of " + machine_, errno);
+  }
 }
 
 int Device::index() const {

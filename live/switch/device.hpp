@@ -22,6 +22,8 @@ class Device {
   void turn_offloads_off();
   // Up; `resolves_neighbours` false: no ARP, every packet leaves with the device's own address.
   void bring_up(bool resolves_neighbours);
+  // Sends packets for that network through this device, which must be up.
+  void add_route(Ipv4 network, Ipv4 netmask);
   int index() const;
   std::array<unsigned char, 6> hardware_address() const;
 

@@ -1,6 +1,7 @@
 #include "live/switch/forwarding.hpp"
 
 #include <fmt/format.h>
+#include <netinet/in.h>
 
 #include <algorithm>
 #include <iterator>
@@ -10,13 +11,14 @@
 
 namespace faultrig::live {
 
-PortId Forwarding::add_port(std::string name, Ipv4 address) {
+PortId Forwarding::add_port(std::string name, Ipv4 address, bool hears_groups) {
   const PortId id = static_cast<PortId>(names_.size());
   if (!port_of_.emplace(address, id).second) {
     throw EnvironmentError("cannot attach", fmt::format("{} at {}", name, to_string(address)), 0,
                            "another host on the switch has this address");
   }
   names_.push_back(std::move(name));
+  if (hears_groups) group_members_.push_back(id);
   links_.emplace_back();
   for (auto& row : links_) row.resize(names_.size());
   return id;
@@ -40,11 +42,23 @@ void Forwarding::accept(PortId from, std::span<std::byte> bytes, Instant now) {
   }
   const auto packet = bytes.first(header->total_length);
   const auto found = port_of_.find(header->destination);
-  if (found == port_of_.end()) {
-    if (output_.watches()) see_sent(from, packet, "dropped: no machine has this address");
-    return;
+  if (found != port_of_.end()) {
+    pass(from, found->second, packet, now);
+  } else if (is_for_group(*header) && header->protocol != IPPROTO_IGMP) {
+    // IGMP is only for switches and routers, and would count as traffic between the nodes.
+    pass_to_all(from, packet, now);
+  } else if (output_.watches()) {
+    see_sent(from, packet, "dropped: no machine has this address");
   }
-  pass(from, found->second, packet, now);
+}
+
+// As on a switch without IGMP snooping, each kernel discards the groups that it has not joined.
+void Forwarding::pass_to_all(PortId from, std::span<const std::byte> packet, Instant now) {
+  for (const PortId to : group_members_) {
+    if (to == from) continue;
+    std::vector<std::byte> copy(packet.begin(), packet.end());  // a link may corrupt it
+    pass(from, to, copy, now);
+  }
 }
 
 void Forwarding::pass(PortId from, PortId to, std::span<std::byte> packet, Instant now) {

@@ -53,7 +53,7 @@ class Forwarding {
   // `output` must outlive this.
   Forwarding(std::uint64_t seed, PacketOutput& output) : seed_(seed), output_(output) {}
 
-  PortId add_port(std::string name, Ipv4 address);
+  PortId add_port(std::string name, Ipv4 address, bool hears_groups = true);
   const std::string& name(PortId port) const { return names_.at(port); }
   std::size_t ports() const { return names_.size(); }
 
@@ -95,6 +95,7 @@ class Forwarding {
   };
 
   const Link& link(PortId from, PortId to) const { return links_.at(from).at(to); }
+  void pass_to_all(PortId from, std::span<const std::byte> packet, Instant now);
   void pass(PortId from, PortId to, std::span<std::byte> packet, Instant now);
   void block(PortId from, PortId to, std::span<const std::byte> packet);
   void apply_chance(PortId from, PortId to, std::span<std::byte> packet, std::uint64_t number,
@@ -113,6 +114,7 @@ class Forwarding {
   std::uint64_t seed_;
   PacketOutput& output_;
   std::vector<std::string> names_;
+  std::vector<PortId> group_members_;
   std::unordered_map<Ipv4, PortId> port_of_;  // looked up only, never iterated
   std::vector<std::vector<Link>> links_;      // [from][to]
   std::vector<Waiting> wire_;                 // a heap by LaterDue

@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <netinet/in.h>
 #include <sched.h>
 
 #include <cerrno>
@@ -18,7 +19,7 @@
 namespace faultrig::live {
 namespace {
 
-constexpr Ipv4 netmask = 0xffff0000;  // /16
+constexpr Ipv4 multicast_network = 0xe0000000, multicast_netmask = 0xf0000000;
 constexpr int queue_length = 1000;
 
 Descriptor open_own_namespace() {
@@ -133,8 +134,10 @@ std::unique_ptr<Port> attach_machine(const NetworkNamespace& space, const std::s
     Device device(device_name, machine);
     device.set_mtu(device_mtu);
     device.set_queue_length(queue_length);
-    device.set_address(address, netmask);
+    device.set_address(address, switch_netmask);
     device.bring_up(false);
+    device.add_route(multicast_network, multicast_netmask);
+    device.add_route(INADDR_BROADCAST, INADDR_BROADCAST);
   });
   return port;
 }

@@ -118,6 +118,11 @@ std::optional<Ipv4Header> parse_ipv4(std::span<const std::byte> packet) {
   return header;
 }
 
+bool is_for_group(const Ipv4Header& header) {
+  return IN_MULTICAST(header.destination) || header.destination == INADDR_BROADCAST ||
+         header.destination == (header.source | ~switch_netmask);
+}
+
 std::uint16_t internet_checksum(std::span<const std::byte> bytes, std::uint32_t initial) {
   std::uint64_t sum = initial;
   for (std::size_t i = 0; i + 1 < bytes.size(); i += 2) sum += get16(bytes, i);
@@ -128,7 +133,7 @@ std::uint16_t internet_checksum(std::span<const std::byte> bytes, std::uint32_t 
 
 std::optional<std::vector<std::byte>> refusal_of(std::span<const std::byte> packet) {
   const auto header = parse_ipv4(packet);
-  if (!header || header->fragment_offset != 0) return std::nullopt;
+  if (!header || header->fragment_offset != 0 || is_for_group(*header)) return std::nullopt;
   const auto whole = packet.first(header->total_length);
   const auto payload = whole.subspan(header->length);
   if (header->protocol == IPPROTO_TCP) return tcp_reset_for(*header, payload);

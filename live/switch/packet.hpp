@@ -26,12 +26,15 @@ struct Ipv4Header {
 // Nothing when the bytes are not a whole IPv4 packet.
 std::optional<Ipv4Header> parse_ipv4(std::span<const std::byte> packet);
 
+// Whether it is multicast, or a broadcast to all hosts or to the sender's network.
+bool is_for_group(const Ipv4Header& header);
+
 // The Internet checksum (RFC 1071) of `bytes`, to which `initial` (a sum of 16-bit words) is added.
 std::uint16_t internet_checksum(std::span<const std::byte> bytes, std::uint32_t initial = 0);
 
 // The packet that tells the sender of `packet` that it is refused, in the name of its destination:
 // a TCP reset, else ICMP "communication administratively prohibited". Nothing where an answer is
-// forbidden: to a reset, an ICMP error or a later fragment.
+// forbidden: to a reset, an ICMP error, a later fragment or a packet for a group.
 std::optional<std::vector<std::byte>> refusal_of(std::span<const std::byte> packet);
 
 // Flips one bit behind the IP header and leaves the checksum as it was, so that the receiver's

@@ -90,7 +90,7 @@ class Switch::Implementation : private PacketOutput {
   explicit Implementation(std::uint64_t seed);
   ~Implementation() override;
 
-  PortId attach(std::string name, Ipv4 address, std::unique_ptr<Port> port);
+  PortId attach(std::string name, Ipv4 address, std::unique_ptr<Port> port, bool hears_groups);
   void start(const std::filesystem::path& capture);
 
   // Runs `body(forwarding)` between bursts.
@@ -173,7 +173,8 @@ Switch::Implementation::~Implementation() {
   thread_.join();
 }
 
-PortId Switch::Implementation::attach(std::string name, Ipv4 address, std::unique_ptr<Port> port) {
+PortId Switch::Implementation::attach(std::string name, Ipv4 address, std::unique_ptr<Port> port,
+                                      bool hears_groups) {
   if (thread_.joinable()) throw std::logic_error("Switch::attach after start");
   epoll_event event{};
   event.events = EPOLLIN;
@@ -181,7 +182,7 @@ PortId Switch::Implementation::attach(std::string name, Ipv4 address, std::uniqu
   if (epoll_ctl(epoll_.get(), EPOLL_CTL_ADD, port->descriptor(), &event) != 0) {
     throw EnvironmentError("cannot watch", "the device of " + name, errno);
   }
-  const PortId id = forwarding_.add_port(std::move(name), address);
+  const PortId id = forwarding_.add_port(std::move(name), address, hears_groups);
   ports_.push_back(Attached{std::move(port), std::nullopt});
   return id;
 }
@@ -318,8 +319,9 @@ void Switch::Implementation::give_up(PortId id, const EnvironmentError& error) {
 Switch::Switch(std::uint64_t seed) : implementation_(std::make_unique<Implementation>(seed)) {}
 Switch::~Switch() = default;
 
-PortId Switch::attach(std::string name, Ipv4 address, std::unique_ptr<Port> port) {
-  return implementation_->attach(std::move(name), address, std::move(port));
+PortId Switch::attach(std::string name, Ipv4 address, std::unique_ptr<Port> port,
+                      bool hears_groups) {
+  return implementation_->attach(std::move(name), address, std::move(port), hears_groups);
 }
 
 void Switch::start(const std::filesystem::path& capture) { implementation_->start(capture); }

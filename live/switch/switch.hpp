@@ -21,6 +21,8 @@ namespace faultrig::live {
 // An IPv4 address in host byte order.
 using Ipv4 = std::uint32_t;
 std::string to_string(Ipv4 address);
+// Of every host on the switch.
+inline constexpr Ipv4 switch_netmask = 0xffff0000;
 
 // One machine's attachment. Reads and writes whole IP packets, never blocks.
 class Port {
@@ -40,8 +42,10 @@ class Switch {
   explicit Switch(std::uint64_t seed);
   ~Switch();  // stops the thread, closes the ports and the capture
 
-  // Before start() only. `name` is for captures and messages.
-  PortId attach(std::string name, Ipv4 address, std::unique_ptr<Port> port);
+  // Before start() only. `name` is for captures and messages. A host that `hears_groups` gets a
+  // copy of every multicast and broadcast packet of the others, over the link from its sender.
+  PortId attach(std::string name, Ipv4 address, std::unique_ptr<Port> port,
+                bool hears_groups = true);
   // Starts the forwarding thread. `capture` empty: none.
   void start(const std::filesystem::path& capture = {});
 

@@ -73,6 +73,25 @@ class ForwardingTest : public testing::Test {
   Forwarding forwarding{seed, out};
 };
 
+TEST_F(ForwardingTest, a_packet_for_a_group_takes_the_link_to_each_other_node) {
+  forwarding.add_port("c1", address_of(3), false);
+  LinkRule refusing;
+  refusing.block = LinkRule::Block::reject;
+  set(refusing);
+  for (const Ipv4 group : {0xef010101, 0xffffffff, 0x0a4dffffU}) {
+    Bytes packet = udp_packet(address_of(0), group, "hello");
+    forwarding.accept(0, packet, 0s);
+    ASSERT_EQ(out.packets.size(), 1u) << "no refusal, and no copy for the sender or the client";
+    EXPECT_EQ(out.packets.front().first, 2u);
+    EXPECT_EQ(out.take(), Texts{"hello"});
+  }
+  constexpr std::uint8_t igmp = 2;
+  Bytes report = ip_packet(address_of(0), 0xe0000016, igmp, Bytes(8));
+  forwarding.accept(0, report, 0s);
+  EXPECT_EQ(counters().rejected, 3u);
+  EXPECT_EQ(counters(0, 2).entered, 3u);
+}
+
 TEST_F(ForwardingTest, a_clear_link_passes_packets_at_once_and_unchanged) {
   send("one", 0s);
   send("two", 0s, 2, 1);
