@@ -36,18 +36,30 @@ void fill_in_variables(YamlTree& tree, const ComposeReading& reading,
   for (auto& [name, value] : tree.fields) fill_in_variables(value, reading, unset);
 }
 
-Value plain_value(const YamlTree& tree) {
+// The key decides the type, since quotes cannot: Compose prints `port: ${PORT}` with quotes, and
+// `password: ${PIN}` has none. Everything else is text, such as the SQLSTATE 08006.
+bool takes_numbers_or_flags(std::string_view key) {
+  constexpr std::string_view keys[] = {
+      "allow_status",  "backtrace",    "check",   "cluster",    "needs_operator",
+      "port",          "ports",        "primary", "replicas",   "restart",
+      "sentinel_port", "serializable", "tls",     "tls_verify", "within"};
+  return std::ranges::count(keys, key) > 0;
+}
+
+Value plain_value(std::string_view key, const YamlTree& tree) {
   if (tree.is_list()) {
     Value::List items;
-    for (const YamlTree& item : tree.items) items.push_back(plain_value(item));
+    for (const YamlTree& item : tree.items) items.push_back(plain_value(key, item));
     return Value(std::move(items));
   }
   if (tree.is_map()) {
     Value::Map fields;
-    for (const auto& [name, value] : tree.fields) fields.emplace_back(name, plain_value(value));
+    for (const auto& [name, value] : tree.fields)
+      fields.emplace_back(name, plain_value(key, value));
     return Value(std::move(fields));
   }
   if (tree.is_nothing()) return {};
+  if (!takes_numbers_or_flags(key)) return Value(tree.text);
   if (tree.text == "true" || tree.text == "false") return Value(tree.text == "true");
   const auto number = whole<std::int64_t>(tree.text);
   return number ? Value(*number) : Value(tree.text);
@@ -68,7 +80,8 @@ Wish read_wish(const YamlTree& root, const ComposeReading& reading) {
   for (const auto& [key, value] : reading.map(*block, "x-faultrig")) {
     if (key == "crashes" || key == "recovery") {
       for (const auto& [name, one] : reading.map(value, key)) {
-        (key == "crashes" ? crashes : recovery).set(name, plain_value(one), one.line, one.column);
+        (key == "crashes" ? crashes : recovery)
+            .set(name, plain_value(name, one), one.line, one.column);
       }
     } else if (key == "ask") {
       all.wish.ask = reading.texts(value, key);
@@ -89,7 +102,7 @@ Wish read_wish(const YamlTree& root, const ComposeReading& reading) {
     } else if (key == "leave_out") {
       all.left_out = reading.texts(value, key);
     } else {  // whoever makes the clients knows their options
-      all.wish.client.set(key, plain_value(value), value.line, value.column);
+      all.wish.client.set(key, plain_value(key, value), value.line, value.column);
     }
   }
   all.wish.failures = failure_policy_from(crashes, recovery);
@@ -125,10 +138,10 @@ ServicePlan* service_named(Services& services, const std::string& name) {
 
 void expect_services(const Services& services, const std::vector<std::string>& names,
                      std::string_view who, const SourcePlace& place) {
-  std::vector<std::string> known;
-  for (const ServicePlan& plan : services.plans) known.push_back(plan.name);
   for (const std::string& name : names) {
     if (services.find(name) != nullptr) continue;
+    std::vector<std::string> known;
+    for (const ServicePlan& plan : services.plans) known.push_back(plan.name);
     throw place.error(fmt::format("{} names `{}`, which is not a service of this file", who, name),
                       did_you_mean(name, known));
   }
@@ -241,10 +254,11 @@ VariableLookup with_env_file(const fs::path& folder, const VariableLookup& value
   const fs::path file = folder / ".env";
   std::error_code missing;
   if (!fs::is_regular_file(file, missing)) return value_of;
-  return [value_of, beside = read_variable_file(read_file(file), file.string(), value_of)](
+  const VariableList list = read_variable_file(read_file(file), file.string(), value_of);
+  return [value_of, beside = std::map(list.begin(), list.end())](
              const std::string& name) -> std::optional<std::string> {
     if (auto value = value_of(name)) return value;
-    const auto found = std::ranges::find(beside, name, &VariableList::value_type::first);
+    const auto found = beside.find(name);
     return found == beside.end() ? std::nullopt : found->second;
   };
 }
@@ -284,13 +298,16 @@ void take_places(YamlTree& printed, const YamlTree& source) {
   for (std::size_t i = 0; i < printed.items.size(); ++i) {
     take_places(printed.items[i], is_alike ? source.items[i] : parent);
   }
-  for (auto& [name, value] : printed.fields) {
-    const YamlTree* const written = source.find(name);
-    take_places(value, written == nullptr ? parent : *written);
+  const FieldIndex index = index_of_fields(source);
+  const auto position = [&](const YamlField& field) {
+    const auto found = index.find(field.name);
+    return found == index.end() ? source.fields.size() : found->second;
+  };
+  for (YamlField& field : printed.fields) {
+    const std::size_t at = position(field);
+    take_places(field.value, at == source.fields.size() ? parent : source.fields[at].value);
   }
-  std::ranges::stable_sort(printed.fields, {}, [&](const YamlField& field) {
-    return std::ranges::find(source.fields, field.name, &YamlField::name) - source.fields.begin();
-  });
+  std::ranges::stable_sort(printed.fields, {}, position);
 }
 
 std::string folder_name(const ComposeReading& reading) {
@@ -329,6 +346,14 @@ Services services_of(const YamlTree& root, const std::string& project,
   for (const auto& [name, service] : found->fields) {
     refuse_service_name(name, service, reading);
     if (!is_on(service, reading) || std::ranges::count(wish.left_out, name) > 0) continue;
+    // Jobs are not nodes, so this is generous. It keeps the comparisons of services below cheap.
+    constexpr std::size_t max_services = 1000;
+    if (services.plans.size() == max_services) {
+      throw reading.error(
+          *found,
+          fmt::format("the file has more than {} services, but a run can have at most 99 nodes",
+                      max_services));
+    }
     services.plans.push_back(read_service(name, service, root, reading));
   }
   expect_services(services, wish.jobs, "`x-faultrig.jobs`", wish.wish.client.place());

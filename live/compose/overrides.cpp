@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <initializer_list>
+#include <set>
 #include <string_view>
 #include <utility>
 
@@ -25,15 +26,17 @@ YamlTree empty_like(const YamlTree& place, YamlTree::Kind kind) {
 // [A=1, B] becomes {A: 1, B: null}.
 YamlTree map_of_list(const YamlTree& list, const char* separators) {
   YamlTree map = empty_like(list, YamlTree::Kind::map);
-  for (const YamlTree& item : list.items) {
+  std::set<std::string> names;
+  for (auto last = list.items.rbegin(); last != list.items.rend(); ++last) {  // the last one wins
+    const YamlTree& item = *last;
     const std::size_t end = item.text.find_first_of(separators);
     const bool has_value = end != std::string::npos;
     YamlTree value = empty_like(item, has_value ? YamlTree::Kind::scalar : YamlTree::Kind::nothing);
     if (has_value) value.text = item.text.substr(end + 1);
     const std::string name = item.text.substr(0, end);
-    std::erase_if(map.fields, [&](const YamlField& field) { return field.name == name; });
-    map.fields.push_back({name, std::move(value)});
+    if (names.insert(name).second) map.fields.push_back({name, std::move(value)});
   }
+  std::ranges::reverse(map.fields);
   return map;
 }
 
@@ -67,18 +70,21 @@ void merge_value(const std::string& parent, const std::string& key, YamlTree& ba
   use_long_form(key, base);
   use_long_form(key, more);
   if (base.is_map() && more.is_map()) {
+    const FieldIndex index = index_of_fields(base);
     for (YamlField& field : more.fields) {
-      const auto found = std::ranges::find(base.fields, field.name, &YamlField::name);
-      if (found == base.fields.end()) {
+      const auto found = index.find(field.name);
+      if (found == index.end()) {
         base.fields.push_back(std::move(field));
       } else {
-        merge_value(is_service ? "" : key, field.name, found->value, std::move(field.value));
+        merge_value(is_service ? "" : key, field.name, base.fields[found->second].value,
+                    std::move(field.value));
       }
     }
   } else if (base.is_list() && more.is_list()) {
+    std::set<std::string> texts;
+    for (const YamlTree& item : base.items) texts.insert(item.text);
     for (YamlTree& item : more.items) {
-      const bool is_there =
-          item.is_scalar() && std::ranges::count(base.items, item.text, &YamlTree::text) > 0;
+      const bool is_there = item.is_scalar() && !texts.insert(item.text).second;
       if (!is_there) base.items.push_back(std::move(item));
     }
   } else {

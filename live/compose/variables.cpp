@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <map>
 
 #include "harness/errors.hpp"
 
@@ -174,10 +175,11 @@ std::string with_variables(std::string_view text, const VariableLookup& value_of
 VariableList read_variable_file(std::string_view text, const std::string& file,
                                 const VariableLookup& value_of, bool is_raw) {
   VariableList list;
+  std::map<std::string, std::size_t> last;  // the position of each name's last entry
   const VariableLookup outside_first = [&](const std::string& name) -> std::optional<std::string> {
     if (auto value = value_of(name)) return value;
-    const auto found = std::ranges::find(list, name, &VariableList::value_type::first);
-    return found == list.end() ? std::nullopt : found->second;
+    const auto found = last.find(name);
+    return found == last.end() ? std::nullopt : list[found->second].second;
   };
   constexpr std::string_view byte_order_mark = "\xef\xbb\xbf";
   if (text.starts_with(byte_order_mark)) text.remove_prefix(byte_order_mark.size());
@@ -207,12 +209,16 @@ VariableList read_variable_file(std::string_view text, const std::string& file,
         throw UsageError(error.message, error.hint, file, line_number, 1);
       }
     }
-    std::erase_if(list, [&](const auto& entry) { return entry.first == name; });
+    last[std::string(name)] = list.size();
     list.emplace_back(name, std::move(value));
     line_number +=
         static_cast<int>(std::ranges::count(rest.substr(0, rest.size() - text.size()), '\n'));
   }
-  return list;
+  VariableList unique;
+  for (std::size_t i = 0; i < list.size(); ++i) {
+    if (last.at(list[i].first) == i) unique.push_back(std::move(list[i]));
+  }
+  return unique;
 }
 
 }  // namespace faultrig::live

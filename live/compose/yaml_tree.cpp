@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <sstream>
 
 namespace faultrig::live {
@@ -45,16 +46,16 @@ class TreeBuilder final : public YAML::EventHandler {
   void OnSequenceStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                        YAML::EmitterStyle::value) override {
     refuse_merge_tag(mark, tag);
-    open_.push_back({at(mark, YamlTree::Kind::list), anchor, 1, {}, false});
+    open_.push_back({at(mark, YamlTree::Kind::list), anchor, 1, {}, false, {}});
   }
   void OnSequenceEnd() override { close(); }
   void OnMapStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                   YAML::EmitterStyle::value) override {
     refuse_merge_tag(mark, tag);
-    open_.push_back({at(mark, YamlTree::Kind::map), anchor, 1, {}, false});
+    open_.push_back({at(mark, YamlTree::Kind::map), anchor, 1, {}, false, {}});
   }
   void OnMapEnd() override {
-    merge(open_.back().tree);
+    merge(open_.back().tree, open_.back().names);
     close();
   }
 
@@ -65,6 +66,7 @@ class TreeBuilder final : public YAML::EventHandler {
     std::size_t size;
     YamlTree key;  // of a map, whose value comes next
     bool has_key;
+    std::set<std::string> names;  // of the map's fields
   };
   struct Anchored {
     YamlTree tree;
@@ -115,14 +117,14 @@ class TreeBuilder final : public YAML::EventHandler {
     } else {
       parent.has_key = false;
       const std::string& name = parent.key.text;
-      const bool is_twice = name != merge_key && parent.tree.find(name) != nullptr;
+      const bool is_twice = name != merge_key && !parent.names.insert(name).second;
       if (is_twice) throw error(parent.key, fmt::format("duplicate key `{}`", name));
       parent.tree.fields.emplace_back(name, std::move(tree));
     }
   }
 
   // What a map says itself goes before what it merges, and earlier merges before later ones.
-  void merge(YamlTree& map) const {
+  void merge(YamlTree& map, std::set<std::string>& names) const {
     std::vector<YamlField> merged;
     for (YamlField& field : map.fields) {
       if (field.name != merge_key) continue;
@@ -139,7 +141,7 @@ class TreeBuilder final : public YAML::EventHandler {
     }
     std::erase_if(map.fields, [](const auto& field) { return field.name == merge_key; });
     for (YamlField& field : merged) {
-      if (map.find(field.name) == nullptr) map.fields.push_back(std::move(field));
+      if (names.insert(field.name).second) map.fields.push_back(std::move(field));
     }
   }
 
@@ -154,6 +156,12 @@ class TreeBuilder final : public YAML::EventHandler {
 const YamlTree* YamlTree::find(std::string_view name) const {
   const auto found = std::ranges::find(fields, name, &YamlField::name);
   return found == fields.end() ? nullptr : &found->value;
+}
+
+FieldIndex index_of_fields(const YamlTree& map) {
+  FieldIndex index;
+  for (const YamlField& field : map.fields) index.emplace(field.name, index.size());
+  return index;
 }
 
 std::vector<YamlTree> read_yaml(std::string_view text, const std::string& file) {

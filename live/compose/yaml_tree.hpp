@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -40,6 +41,10 @@ struct YamlField {
   std::string name;
   YamlTree value;
 };
+
+// The position of each field of a map, for looking up many of them.
+using FieldIndex = std::map<std::string, std::size_t>;
+FieldIndex index_of_fields(const YamlTree& map);
 
 // Something that only Docker Compose can read.
 struct NeedsCompose : UsageError {

@@ -260,6 +260,27 @@ TEST(compose_file, what_would_grow_without_end_is_refused) {
   EXPECT_THROW(with_variables(deep + std::string(10'000, '}'), variable, unset), UsageError);
 }
 
+TEST(compose_file, many_variables_are_read_and_too_many_services_are_refused) {
+  constexpr std::size_t count = 20'000;
+  std::string first = "services:\n  a:\n    image: x\n    environment:\n", second = first;
+  std::string services = "services:\n";
+  for (std::size_t i = 0; i < count; ++i) {
+    first += fmt::format("      V{}: old\n", i);
+    second += fmt::format("      - V{}=new\n", i);
+    if (i <= 1000) services += fmt::format("  s{}: {{image: x}}\n", i);
+  }
+  const auto environment =
+      read_compose(first + "---\n" + second, "/none/many.yaml", variable).plans.at(0).environment;
+  EXPECT_EQ(environment.size(), count);
+  EXPECT_EQ(environment.back().second, "new");
+  try {
+    read_compose(services, "/none/many.yaml", variable);
+    ADD_FAILURE() << "it was read";
+  } catch (const UsageError& error) {
+    EXPECT_NE(error.message.find("more than 1000 services"), std::string::npos) << error.message;
+  }
+}
+
 TEST(compose_file, variables_are_those_of_docker_compose) {
   const std::pair<const char*, const char*> said[] = {{"$TAG ${TAG}", "16 16"},
                                                       {"a$$b", "a$b"},
