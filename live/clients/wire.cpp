@@ -169,11 +169,10 @@ asio::awaitable<bool> Wire::peer_speaks_tls() {
 // resets those that were never accepted. A server that keeps it open has outlived the first one,
 // too.
 asio::awaitable<void> Wire::expect_running_server() {
-  constexpr std::chrono::milliseconds max_wait{200};
   close();
   co_await connect(peer_);
   socket_.shutdown(tcp::socket::shutdown_send);
-  asio::steady_timer timer(place_.loop, max_wait);
+  asio::steady_timer timer(place_.loop, place_.timeout / 4);
   // The timer may have fired, and its handler run, after this coroutine has ended.
   const auto waiting = std::make_shared<Wire*>(this);
   timer.async_wait([weak = std::weak_ptr(waiting)](error_code error) {

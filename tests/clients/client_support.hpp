@@ -23,9 +23,9 @@ class AskingClient {
                std::chrono::milliseconds timeout = patient)
       : client_(maker({loop_, network, 0, timeout})) {}
 
-  RpcResult ask(const Value& body) {
+  RpcResult ask(const Value& body, const std::string& node = "n1") {
     std::optional<RpcResult> result;
-    client_->call(7, "n1", body, [&](const RpcResult& got) { result = got; });
+    client_->call(7, node, body, [&](const RpcResult& got) { result = got; });
     loop_.restart();
     while (!result) loop_.run_one();
     return *result;

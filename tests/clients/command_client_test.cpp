@@ -46,6 +46,21 @@ TEST_F(CommandClient, answers_line_by_line) {
   }
 }
 
+TEST_F(CommandClient, is_given_only_nodes_that_are_asked_and_follows_its_client) {
+  ClientSettings settings;
+  settings.run->unasked = {"db"};
+  const auto starts = folder_.path() / "starts";
+  const std::string script = "echo $0 $1 $2 >> " + starts.string() + "; " + answering;
+  AskingClient asking(
+      command_client(settings, {{"/bin/sh", "-c", script, "{node}", "{nodes}", "{address:db}"},
+                                folder_.path() / "log",
+                                {},
+                                {"n1", "db", "n2"}}),
+      here_);
+  for (const char* node : {"n1", "n1", "n2"}) asking.ask(ask_anything, node);
+  EXPECT_EQ(read_file(starts), "n1 n1,n2 127.0.0.1\nn2 n1,n2 127.0.0.1\n");
+}
+
 TEST_F(CommandClient, that_ends_or_talks_rubbish_is_told_of_and_started_again) {
   EXPECT_EQ(client("read line; exit 1").told(ask_anything), "broken");
   AskingClient rubbish = client("while read line; do echo hello; done");

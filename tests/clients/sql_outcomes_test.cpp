@@ -1,4 +1,5 @@
-// What errors of databases mean, told by servers that speak just enough of their protocols.
+// What errors of databases mean, and how sessions are set up, with servers that speak just enough
+// of their protocols.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -71,8 +72,19 @@ std::string postgres_message(char kind, const std::string& content) {
   return kind + big_endian(static_cast<std::uint32_t>(content.size() + 4), 4) + content;
 }
 
-void speak_postgres(Peer& peer, const std::function<ToldError()>& next_error) {
+std::string postgres_row(const std::string& field) {
   using namespace std::string_literals;
+  return postgres_message('T', big_endian(1, 2) + "n\0"s + big_endian(0, 4) + big_endian(0, 2) +
+                                   big_endian(25, 4) + big_endian(0xFFFF, 2) + big_endian(0, 4) +
+                                   big_endian(0, 2)) +
+         postgres_message(
+             'D',
+             big_endian(1, 2) + big_endian(static_cast<std::uint32_t>(field.size()), 4) + field) +
+         postgres_message('C', "SELECT 1\0"s);
+}
+
+// A server that has its tables. `respond` gives the messages for any other statement.
+void serve_postgres(Peer& peer, const std::function<std::string(const std::string&)>& respond) {
   const std::string ready = postgres_message('Z', "I");
   for (;;) {
     const std::string login = peer.read_bytes(4);
@@ -83,21 +95,47 @@ void speak_postgres(Peer& peer, const std::function<ToldError()>& next_error) {
   }
   peer.write(postgres_message('R', big_endian(0, 4)) + ready);
   while (peer.read_bytes(1) == "Q") {
-    const std::string statement = peer.read_bytes(number_in(peer.read_bytes(4)) - 4);
-    if (statement.find("faultrig_ready") != std::string::npos) {  // one row: 1
-      peer.write(postgres_message('T', big_endian(1, 2) + "n\0"s + big_endian(0, 4) +
-                                           big_endian(0, 2) + big_endian(25, 4) +
-                                           big_endian(0xFFFF, 2) + big_endian(0, 4) +
-                                           big_endian(0, 2)) +
-                 postgres_message('D', big_endian(1, 2) + big_endian(1, 4) + "1") +
-                 postgres_message('C', "SELECT 1\0"s) + ready);
-      continue;
-    }
-    const std::string code = next_error().code;
-    peer.write(
-        postgres_message('E', "SERROR\0VERROR\0C"s.append(code).append("\0Msome words\0\0"s)) +
-        ready);
+    std::string statement = peer.read_bytes(number_in(peer.read_bytes(4)) - 4);
+    statement.pop_back();
+    const bool asks_for_tables = statement.find("faultrig_ready") != std::string::npos;
+    peer.write((asks_for_tables ? postgres_row("1") : respond(statement)) + ready);
   }
+}
+
+void speak_postgres(Peer& peer, const std::function<ToldError()>& next_error) {
+  using namespace std::string_literals;
+  serve_postgres(peer, [&](const std::string&) {
+    return postgres_message('E', "SERROR\0VERROR\0C"s + next_error().code + "\0Msome words\0\0"s);
+  });
+}
+
+TEST(PostgresSessions, name_their_level_in_every_transaction_and_read_it_back) {
+  if (protocol("postgres").make == nullptr) GTEST_SKIP() << "this build has no PostgreSQL client";
+  std::vector<std::string> statements;
+  {
+    int shown = 0;
+    LoopbackServer server([&](Peer& peer, int) {
+      serve_postgres(peer, [&](const std::string& statement) {
+        statements.push_back(statement);
+        if (!statement.ends_with("SHOW transaction_isolation")) return postgres_row("7");
+        return postgres_row(++shown <= 2 ? "serializable" : "read committed");
+      });
+    });
+    ClientSettings settings = settings_for(server, "txn");
+    settings.options.set("isolation", "serializable");
+    AskingClient client(protocol("postgres").make(settings), server);
+    const Value empty = Value::map({{"type", "txn"}, {"txn", Value::list({})}});
+    EXPECT_EQ(client.told(Value::map({{"type", "read"}, {"key", 1}})),
+              R"({"type":"read_ok","value":7})");
+    EXPECT_EQ(client.told(empty), R"({"txn":[],"type":"txn_ok"})");
+    EXPECT_THROW(client.told(empty), EnvironmentError);
+  }
+  const std::string alone = "SET TRANSACTION ISOLATION LEVEL serializable; ";
+  const std::string begin = "BEGIN ISOLATION LEVEL serializable; SHOW transaction_isolation";
+  EXPECT_EQ(statements,
+            (std::vector<std::string>{alone + "SHOW transaction_isolation",
+                                      alone + "SELECT v FROM faultrig_register WHERE k = '1'",
+                                      begin, "COMMIT", begin}));
 }
 
 TEST(PostgresOutcomes, are_those_of_the_table) {
@@ -136,9 +174,27 @@ std::string mysql_error(const std::string& code) {
          (is_state ? code : "HY000") + "some words";
 }
 
-void speak_mysql(Peer& peer, const std::function<ToldError()>& next_error) {
+const std::string mysql_ok("\0\0\0\2\0\0\0", 7);
+
+std::string mysql_rows(const std::vector<std::vector<std::string>>& rows) {
   using namespace std::string_literals;
-  const std::string fine = "\0\0\0\2\0\0\0"s, end = "\xFE\0\0\2\0"s;
+  const std::string end = "\xFE\0\0\2\0"s;
+  const std::string column = "\3def\0\0\0\1n\0\x0C\x21\0\xFF\0\0\0\xFD\0\0\0\0\0"s;
+  int number = 0;
+  std::string packets = mysql_packet(++number, std::string(1, static_cast<char>(rows[0].size())));
+  for (std::size_t i = 0; i < rows[0].size(); ++i) packets += mysql_packet(++number, column);
+  packets += mysql_packet(++number, end);
+  for (const std::vector<std::string>& row : rows) {
+    std::string fields;
+    for (const std::string& field : row) fields += static_cast<char>(field.size()) + field;
+    packets += mysql_packet(++number, fields);
+  }
+  return packets + mysql_packet(++number, end);
+}
+
+// A server that has its tables. `respond` gives the packets for any other statement.
+void serve_mysql(Peer& peer, const std::function<std::string(const std::string&)>& respond) {
+  using namespace std::string_literals;
   constexpr std::uint32_t version_41_with_plugins_and_databases = 0x00088209;
   const std::string abilities = little_endian(version_41_with_plugins_and_databases, 4);
   peer.write(mysql_packet(0,
@@ -148,20 +204,80 @@ void speak_mysql(Peer& peer, const std::function<ToldError()>& next_error) {
                               "\x21" + little_endian(2, 2) + abilities.substr(2) + "\x15" +
                               std::string(10, '\0') + "123456789012\0mysql_native_password\0"s));
   read_mysql(peer);
-  peer.write(mysql_packet(2, fine));
+  peer.write(mysql_packet(2, mysql_ok));
   for (std::string asked; !(asked = read_mysql(peer)).empty() && asked[0] == '\3';) {
-    if (asked.find("faultrig_ready") != std::string::npos) {
-      const std::string column = "\3def\0\0\0\1n\0\x0C\x21\0\xFF\0\0\0\xFD\0\0\0\0\0"s;
-      peer.write(mysql_packet(1, "\1") + mysql_packet(2, column) + mysql_packet(3, end) +
-                 mysql_packet(4,
-                              "\1"
-                              "1") +
-                 mysql_packet(5, end));
-      continue;
-    }
-    const bool is_write = asked.find("faultrig_register") != std::string::npos;
-    peer.write(mysql_packet(1, is_write ? mysql_error(next_error().code) : fine));
+    const bool asks_for_tables = asked.find("faultrig_ready") != std::string::npos;
+    peer.write(asks_for_tables ? mysql_rows({{"1"}}) : respond(asked.substr(1)));
   }
+}
+
+void speak_mysql(Peer& peer, const std::function<ToldError()>& next_error) {
+  serve_mysql(peer, [&](const std::string& statement) {
+    const bool is_write = statement.find("faultrig_register") != std::string::npos;
+    return mysql_packet(1, is_write ? mysql_error(next_error().code) : mysql_ok);
+  });
+}
+
+class MysqlSessions : public testing::Test {
+ protected:
+  void SetUp() override {
+    if (protocol("mysql").make == nullptr) GTEST_SKIP() << "this build has no MySQL client";
+  }
+
+  // Writes to a server whose sessions have that variable, whatever is set, and that refuses the
+  // first `refusals` statements. Returns the result of the write that follows them.
+  std::string write_with(const std::string& name, const std::string& value, int refusals = 0) {
+    statements_.clear();
+    LoopbackServer server([&](Peer& peer, int connection) {
+      serve_mysql(peer, [&](const std::string& statement) {
+        if (connection < refusals) return mysql_packet(1, mysql_error("1047"));
+        statements_.push_back(statement);
+        return statement.starts_with("SHOW") ? mysql_rows({{name, value}})
+                                             : mysql_packet(1, mysql_ok);
+      });
+    });
+    ClientSettings settings = settings_for(server);
+    settings.options.set("isolation", "repeatable read");
+    run_ = settings.run;
+    AskingClient client(protocol("mysql").make(settings), server);
+    const Value write = Value::map({{"type", "write"}, {"key", 1}, {"value", 7}});
+    for (int i = 0; i < refusals; ++i) EXPECT_EQ(shown(client.told(write)), "14");
+    return client.told(write);
+  }
+
+  std::vector<std::string> statements_;
+  std::shared_ptr<ClientRun> run_;
+};
+
+TEST_F(MysqlSessions, are_set_up_before_any_write_also_after_a_refusal) {
+  EXPECT_EQ(write_with("tx_isolation", "REPEATABLE-READ", 1), R"({"type":"write_ok"})");
+  EXPECT_EQ(statements_.at(0), "SET autocommit = 1");
+  EXPECT_EQ(statements_.at(2), "SET SESSION TRANSACTION ISOLATION LEVEL repeatable read");
+}
+
+TEST_F(MysqlSessions, stop_the_run_if_a_setting_does_not_hold) {
+  for (const auto& [name, value] : {std::pair{"autocommit", "OFF"},
+                                    {"tx_isolation", "READ-COMMITTED"},
+                                    {"transaction_isolation", "SERIALIZABLE"},
+                                    {"sql_select_limit", "1000"},
+                                    {"default_storage_engine", "MyISAM"},
+                                    {"completion_type", "CHAIN"}}) {
+    EXPECT_THROW(write_with(name, value), EnvironmentError) << name;
+  }
+  EXPECT_EQ(std::ranges::count(statements_, "SET completion_type = 0"), 1);
+}
+
+TEST_F(MysqlSessions, decide_what_is_said_of_repeatable_read) {
+  RunPlan plan;
+  plan.workload = "bank";
+  plan.client_options.set("protocol", "mysql");
+  plan.client_options.set("isolation", "repeatable read");
+  write_with("autocommit", "ON");
+  EXPECT_EQ(isolation_note({}, plan, *run_), "InnoDB's repeatable read allows lost updates");
+  write_with("innodb_snapshot_isolation", "OFF");
+  EXPECT_TRUE(isolation_note({}, plan, *run_).ends_with("innodb_snapshot_isolation is off"));
+  write_with("innodb_snapshot_isolation", "ON");
+  EXPECT_TRUE(isolation_note({}, plan, *run_).ends_with("still allows write skew"));
 }
 
 TEST(MysqlOutcomes, are_those_of_the_table) {

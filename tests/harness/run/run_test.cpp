@@ -37,6 +37,27 @@ TEST(Run, goes_from_set_up_to_tear_down) {
   EXPECT_EQ(record.nodes[1].log_file, "nodes/n2/log.txt");
 }
 
+TEST(Run, greets_only_nodes_that_clients_ask) {
+  struct GreetingDriver : VirtualDriver {
+    using VirtualDriver::VirtualDriver;
+    void greet(int, const std::vector<std::string>& nodes) override { greeted = nodes; }
+    std::vector<std::string> greeted;
+  };
+  FakeExperiment experiment;
+  GreetingDriver driver(experiment.clock, experiment.service);
+  RunParts parts{experiment.cluster,
+                 driver,
+                 experiment.injector,
+                 experiment.codec,
+                 experiment.main,
+                 experiment.final,
+                 nullptr,
+                 {}};
+  parts.liars = {"n2"};
+  run_experiment(experiment.plan, parts, {});
+  EXPECT_EQ(driver.greeted, (std::vector<std::string>{"n1", "n3", "n3", "n1"}));
+}
+
 TEST(Run, keeps_its_history_plan_and_record) {
   FakeExperiment experiment;
   const RunRecord record = experiment.run();
