@@ -21,7 +21,7 @@ namespace faultrig::live {
 // An IPv4 address in host byte order.
 using Ipv4 = std::uint32_t;
 std::string to_string(Ipv4 address);
-// Of every host on the switch.
+// The netmask of every host on the switch.
 inline constexpr Ipv4 switch_netmask = 0xffff0000;
 
 // One machine's attachment. Reads and writes whole IP packets, never blocks.

@@ -7,8 +7,7 @@
 namespace faultrig::end_to_end {
 namespace {
 
-// Only n1 listens. Its register always holds 123, of which the first read gets the first two digits
-// and then waits to be killed.
+// Only n1 listens. The first request gets two digits of its ID, and then waits for a kill.
 constexpr const char* stalling_server = R"(
 import os, sys, time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -22,7 +21,7 @@ class Handler(BaseHTTPRequestHandler):
             open("stalled", "w").close()
             print("stalling", flush=True)
             time.sleep(3600)
-        self.wfile.write(b"3")
+        self.wfile.write(b"%d" % time.monotonic_ns())
 
 server = ThreadingHTTPServer(("", 7000), Handler) if sys.argv[1] == "n1" else None
 print("started", flush=True)
@@ -51,12 +50,13 @@ timeout_ms = 120000
 duration_ms = 120000
 [nemesis]
 script = [
-  { at_ms = 0, wait = "stall", timeout_ms = 100000 },
-  { at_ms = 0, fault = "kill-one", targets = ["n1"], for_ms = 10 },
-  { at_ms = 10, wait = "success", timeout_ms = 100000 },
+  { at_ms = 1, wait = "stall", timeout_ms = 100000 },
+  { at_ms = 1, fault = "kill-one", targets = ["n1"], for_ms = 10 },
+  { at_ms = 20, wait = "success", timeout_ms = 100000 },
 ]
 )");
   const Result result = faultrig({"run", "--plan", "./plan.toml"}, folder.path());
+  EXPECT_NE(result.exit_code, 1) << result.output;
   const std::string history = read_file(folder.path() / "runs/latest/history.jsonl");
   EXPECT_NE(history.find("the server stopped during a response"), std::string::npos)
       << result.output;

@@ -104,7 +104,7 @@ TEST_F(ForwardingTest, a_clear_link_passes_packets_at_once_and_unchanged) {
 }
 
 TEST_F(ForwardingTest, what_nobody_should_get_is_dropped) {
-  Bytes elsewhere = udp_packet(address_of(0), 0x0a4dffff, "broadcast");
+  Bytes elsewhere = udp_packet(address_of(0), 0x0a4d0909, "no host has this address");
   forwarding.accept(0, elsewhere, 0s);
   Bytes version6(40);
   version6[0] = std::byte{0x60};
