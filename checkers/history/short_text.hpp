@@ -44,6 +44,7 @@ inline bool is_same_text(std::string_view a, std::string_view b) {
     return word_at<std::uint64_t>(a.data()) == word_at<std::uint64_t>(b.data()) &&
            std::memcmp(a.data() + 8, b.data() + 8, a.size() - 8) == 0;
   }
+  // NOLINTNEXTLINE(bugprone-suspicious-stringview-data-usage): the size is passed too.
   return a.empty() || few_bytes(a.data(), a.size()) == few_bytes(b.data(), b.size());
 }
 

@@ -27,7 +27,7 @@ struct ModelRow {
   std::string_view name;
   std::string_view summary;
   std::string_view operations;        // with blanks between them
-  std::string_view other_names = "";  // what others call it; the same
+  std::string_view other_names = {};  // what others call it; the same
 };
 
 inline constexpr std::tuple model_rows{

@@ -23,7 +23,7 @@ inline std::vector<std::string> stdio_command(const std::vector<std::string>& ow
   }
   for (const std::string& name : options) {
     command.emplace_back("--option");
-    command.push_back(name + "={" + name + "}");
+    command.push_back(std::string(name).append("={").append(name).append("}"));
   }
   command.emplace_back("--");
   command.insert(command.end(), own.begin(), own.end());

@@ -165,7 +165,7 @@ class Simulation {
     Time queued_for{};  // when its queued event comes
   };
   struct Machine {
-    Machine(NodeName node_name, Clock node_clock, Disk node_disk)
+    Machine(const NodeName& node_name, Clock node_clock, Disk node_disk)
         : name(node_name), clock(node_clock), disk(std::move(node_disk)), contract(node_name) {}
     NodeName name;
     std::unique_ptr<Node> node;  // null while it is down

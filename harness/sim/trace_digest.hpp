@@ -21,6 +21,7 @@ class TraceDigest {
   // Eight bytes a step; the length takes part, so that "a" "b" and "ab" differ.
   void fold(std::string_view bytes) {
     fold(static_cast<std::uint64_t>(bytes.size()));
+    // NOLINTNEXTLINE(bugprone-suspicious-stringview-data-usage): it reads exactly eight bytes.
     for (; bytes.size() >= 8; bytes.remove_prefix(8)) fold(word_at<std::uint64_t>(bytes.data()));
     if (!bytes.empty()) fold(few_bytes(bytes.data(), bytes.size()));
   }

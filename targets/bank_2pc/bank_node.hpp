@@ -52,7 +52,7 @@ struct Deed {
   std::vector<Place> participants = {};  // of voted_yes and decided_commit
   // For voted_yes, the request of the prepare. For decided_commit, name_of the request where a
   // client waits.
-  std::string request = "";
+  std::string request = {};
 };
 // The trace line of each, and what it says of the transaction, by which rules judge it
 // (target.toml).

@@ -24,8 +24,9 @@ struct ListPart {
   std::int64_t high;
   bool take(const Value& value) const {
     std::optional<T> read = field_from<T>(value, low, high);
-    if (read) part = *std::move(read);
-    return read.has_value();
+    if (!read) return false;
+    part = *std::move(read);
+    return true;
   }
 };
 // False when the value is no list of just these parts.

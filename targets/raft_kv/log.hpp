@@ -46,7 +46,7 @@ inline std::uint64_t digest_of(const Value& key, const Value& value) {
 // The same with what storing and applying it needs to know. That is found out once: in a simulation
 // the logs of all nodes share it.
 struct LogCommand {
-  explicit LogCommand(Value what) : LogCommand(what, field_from<Command>(what)) {}
+  explicit LogCommand(const Value& what) : LogCommand(what, field_from<Command>(what)) {}
   explicit LogCommand(Command asked) : LogCommand{field_value(asked), std::move(asked)} {}
 
   Value value;             // nil: the empty entry with which a leader opens its term

@@ -32,7 +32,7 @@ long system_call(long number, long first, long second_one, long third, long four
 
 template <typename Type>
 Type at(std::uint64_t address) {
-  return reinterpret_cast<Type>(address);
+  return reinterpret_cast<Type>(address);  // NOLINT(performance-no-int-to-ptr)
 }
 
 long as_long(const volatile void* pointer) { return reinterpret_cast<long>(pointer); }
