@@ -17,6 +17,8 @@ constexpr std::size_t npos = std::string_view::npos;
 
 // A stack may follow its message by this many lines: registers, allocator statistics and the like.
 constexpr std::uint64_t max_gap = 30;
+// The message of an uncaught exception can have any length, but it is printed all at once.
+constexpr Duration max_burst = std::chrono::seconds(5);
 
 // A line that is a report by itself. The message is the whole line, or the line from the marker on.
 struct Marker {
@@ -40,8 +42,9 @@ constexpr Marker markers[] = {
     {"] Check failed: ", "", Runtime::native, Severity::fatal, false},
     {"TRAP: ", "File: ", Runtime::native, Severity::fatal, true},
     // libstdc++, libc++ and the checks of glibc.
+    {"terminate called after throwing", "", Runtime::cpp, Severity::fatal, true},
+    {"uncaught exception of type", "", Runtime::cpp, Severity::fatal, false},
     {"terminate called", "", Runtime::native, Severity::fatal, true},
-    {"uncaught exception of type", "", Runtime::native, Severity::fatal, false},
     {"double free or corruption", "", Runtime::native, Severity::fatal, true},
     {"free(): ", "", Runtime::native, Severity::fatal, true},
     {"munmap_chunk(): ", "", Runtime::native, Severity::fatal, true},
@@ -54,9 +57,16 @@ constexpr Marker markers[] = {
     {"WARNING: DATA RACE", "", Runtime::sanitizer, Severity::thread, true},
     {"has overflowed its stack", "thread '", Runtime::rust, Severity::fatal, false},
     {"A fatal error has been detected by the Java", "", Runtime::native, Severity::fatal, true},
+    {"Terminating due to java.lang.", "", Runtime::native, Severity::fatal, true},
+    {"Aborting due to java.lang.", "", Runtime::native, Severity::fatal, true},
+    {"java.lang.", "thrown from the UncaughtExceptionHandler", Runtime::jvm_or_node,
+     Severity::thread, true},
     {"FATAL ERROR: ", "heap", Runtime::native, Severity::fatal, true},
-    {"Fatal Python error: ", "", Runtime::script, Severity::fatal, true},
+    {"Fatal error in ", "# Fatal error in ", Runtime::native, Severity::fatal, true, true},
+    {"Fatal process ", "# Fatal process ", Runtime::native, Severity::fatal, true},
+    {"Fatal Python error: ", "", Runtime::native, Severity::fatal, true},
     // Ruby, then Erlang and Elixir.
+    {": [BUG] ", "", Runtime::native, Severity::fatal, false},
     {".rb:", "Error)", Runtime::script, Severity::logged, false},
     {"Kernel pid terminated", "", Runtime::script, Severity::fatal, true},
     {"terminating in do_boot", "", Runtime::script, Severity::fatal, false},
@@ -66,6 +76,9 @@ constexpr Marker markers[] = {
     {"  exception error: ", "", Runtime::script, Severity::logged, true},
     {"  exception exit: ", "", Runtime::script, Severity::logged, true},
     {"** (", "Error) ", Runtime::script, Severity::logged, true},
+    {"** (exit) ", "", Runtime::script, Severity::logged, true},
+    {"** (EXIT from ", "", Runtime::script, Severity::logged, true},
+    {"** (throw) ", "", Runtime::script, Severity::logged, true},
     // Many programs have assertion macros of their own.
     {"assertion failed", "", Runtime::native, Severity::logged, false},
 };
@@ -83,7 +96,8 @@ bool is_indented(std::string_view line) { return line.starts_with(' ') || line.s
 // "KeyError", "java.io.IOException", "store.Corrupt": the name that an exception's line opens with.
 std::string_view exception_name(std::string_view line) {
   const auto is_part = [](unsigned char c) {
-    return std::isalnum(c) != 0 || c == '.' || c == '_' || c == '$' || c == '<' || c == '>';
+    return std::isalnum(c) != 0 || c >= 0x80 || c == '.' || c == '_' || c == '$' || c == '<' ||
+           c == '>';
   };
   const auto length =
       static_cast<std::size_t>(std::ranges::find_if_not(line, is_part) - line.begin());
@@ -92,6 +106,43 @@ std::string_view exception_name(std::string_view line) {
   if (length == 0 || !ends_well || std::isdigit(static_cast<unsigned char>(line[0])) != 0)
     return {};
   return line.substr(0, length);
+}
+
+// "Errno::ENOENT" of Ruby, or "Store.Corrupt" of Elixir.
+bool is_class_name(std::string_view name) {
+  const auto is_part = [](unsigned char c) {
+    return std::isalnum(c) != 0 || c == '_' || c == ':' || c == '.';
+  };
+  return !name.empty() && std::isupper(static_cast<unsigned char>(name[0])) != 0 &&
+         std::ranges::all_of(name, is_part);
+}
+
+// "bin/kv:4:in `append': gap in the log (Store::Corrupt)"
+bool is_ruby_exception(std::string_view line) {
+  const std::size_t in = std::min(line.find(":in `"), line.find(":in '"));
+  if (in == npos || in == 0 || std::isdigit(static_cast<unsigned char>(line[in - 1])) == 0 ||
+      is_indented(line)) {
+    return false;
+  }
+  const std::size_t text = line.find("': ", in);
+  if (text == npos) return false;
+  if (line.size() == CrashScanner::max_line_length) return true;  // the class was cut off
+  const std::string_view message = line.substr(text + 3);
+  const std::size_t open = message.rfind(" (");
+  return message == "unhandled exception" || is_class_name(message) ||
+         (open != npos && message.ends_with(')') &&
+          is_class_name(message.substr(open + 2, message.size() - open - 3)));
+}
+
+// "** (Store.Corrupt) gap in the log"
+bool is_elixir_exception(std::string_view line) {
+  return line.starts_with("** (") && is_class_name(line.substr(4, line.find(") ") - 4));
+}
+
+// "SIGTRAP: trace trap", with which Go reports a signal that it cannot turn into a panic.
+bool is_go_signal(std::string_view line) {
+  return line.starts_with("SIG") && line.size() > 3 &&
+         line.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ") == line.find(": ") && has(line, ": ");
 }
 
 // Replaces a mangled C++ name at the start of a frame.
@@ -128,6 +179,7 @@ std::string_view frame_in(std::string_view line) {
     if (text.starts_with(word)) return stripped(text.substr(word.size()));
   }
   if (text.starts_with("File \"") || text.starts_with("@ ")) return text;
+  if (contains_any(text, {".ex:", ".exs:", ".erl:"})) return text;  // Elixir
   // "#0 f file.c:3" of ThreadSanitizer and "3: f" of Rust.
   const std::size_t digits = text.starts_with('#') ? 1 : 0;
   const std::size_t end = text.find_first_not_of("0123456789", digits);
@@ -150,15 +202,19 @@ bool contains_any(std::string_view text, std::initializer_list<std::string_view>
   return std::ranges::any_of(parts, [&](std::string_view part) { return has(text, part); });
 }
 
-// The kernel reports a failed read of a mapped file as SIGBUS.
+// The kernel reports a failed read of a mapped file as SIGBUS, and Java as an unsafe memory access.
+// Java's FileDescriptor.sync and the streams of C++ do not say why they failed.
 bool mentions_disk_error(std::string_view text) {
-  return contains_any(text, {"o space left", "nput/output error", "ENOSPC", "EIO", "enospc", ",eio",
-                             "I/O error", "i/o error", "disk is full", "signal SIGBUS"});
+  return contains_any(
+      text, {"o space left", "nput/output error", "ENOSPC", "EIO", "enospc", ",eio", ", eio",
+             ":eio", "I/O error", "i/o error", "disk is full", "signal SIGBUS",
+             "unsafe memory access", "SyncFailedException", "iostream error"});
 }
 
 void CrashScanner::take(std::string_view line, Time now) {
   line = line.substr(0, max_line_length);
   if (line.ends_with('\r')) line.remove_suffix(1);
+  line = without_group_margin(line);
   if (stripped(line).empty()) {
     if (expect_ == Expect::go_frames) expect_ = Expect::nothing;  // the other goroutines follow
     return;
@@ -166,15 +222,53 @@ void CrashScanner::take(std::string_view line, Time now) {
   now_ = now;
   ++lines_;
   if (reports_.empty()) expect_ = Expect::nothing;
-  const bool is_disk_error = mentions_disk_error(line);
-  if (is_disk_error) disk_error_line_ = lines_;
+  if (mentions_disk_error(line)) disk_error_line_ = lines_;
   if (continue_report(line) || start_report(line) || take_frame(line)) {
     CrashReport& report = reports_.back();
     report.last_seen = now;
     report.last_line = lines_;
-    report.mentions_disk_error = report.mentions_disk_error || is_disk_error;
+    report.mentions_disk_error =
+        report.mentions_disk_error || disk_error_line_ >= report.first_line;
   }
   previous_ = line;
+}
+
+bool CrashScanner::is_near(std::uint64_t line) const {
+  return line > 0 && line + max_gap >= lines_;
+}
+
+bool CrashScanner::is_in_burst(const Candidate& candidate) const {
+  return is_near(candidate.line) || (candidate.line > 0 && candidate.at + max_burst >= now_);
+}
+
+// Whether the last report may have more lines. A stack follows its message however long that is.
+bool CrashScanner::is_unfinished() const {
+  if (reports_.empty()) return false;
+  const CrashReport& report = reports_.back();
+  return is_near(report.last_line) ||
+         (report.severity != Severity::logged && report.last_seen + max_burst >= now_);
+}
+
+// Python draws a margin of bars beside the tracebacks of an exception group. The group's own
+// message is the same for every bug, so its first member continues the report as a chained
+// traceback would.
+std::string_view CrashScanner::without_group_margin(std::string_view line) {
+  const std::string_view text = stripped(line);
+  if (text.starts_with("+ Exception Group Traceback")) {
+    group_ = Group::first_member;
+    return text.substr(2);
+  }
+  if (group_ == Group::other_members && !is_indented(line)) group_ = Group::none;
+  if (group_ == Group::none || !is_indented(line)) return line;
+  if (text.starts_with("+-")) {
+    const bool is_first = group_ == Group::first_member && text.starts_with("+-+-");
+    if (!is_first) group_ = Group::other_members;
+    is_chained_ = is_first;
+    if (is_first && !reports_.empty()) expect_ = Expect::python_member;
+    return {};
+  }
+  if (!text.starts_with('|')) return line;
+  return group_ == Group::first_member ? text.substr(std::min<std::size_t>(2, text.size())) : "";
 }
 
 void CrashScanner::open(Runtime runtime, Severity severity, std::string_view message, Expect next) {
@@ -183,6 +277,7 @@ void CrashScanner::open(Runtime runtime, Severity severity, std::string_view mes
   report.severity = severity;
   report.message = stripped(message);
   report.first_seen = now_;
+  report.first_line = lines_;
   report.mentions_disk_error =
       mentions_disk_error(message) || (disk_error_line_ > 0 && disk_error_line_ + 2 >= lines_);
   expect_ = next;
@@ -198,7 +293,13 @@ void CrashScanner::add_frame(std::string_view frame) {
 bool CrashScanner::continue_report(std::string_view line) {
   if (expect_ == Expect::python_frames) return continue_python(line);
   if (expect_ == Expect::go_frames) return continue_go(line);
-  if (reports_.empty() || reports_.back().last_line + max_gap < lines_) return false;
+  if (expect_ == Expect::python_member) {  // a member that was never raised has no traceback
+    expect_ = Expect::nothing;
+    is_chained_ = exception_name(line).empty();
+    reports_.back().message = is_chained_ ? "Traceback" : line;
+    if (!is_chained_) return true;
+  }
+  if (!is_unfinished()) return false;
   CrashReport& report = reports_.back();
   const std::string_view text = stripped(line);
   const bool is_next = report.last_line + 1 == lines_;
@@ -207,7 +308,8 @@ bool CrashScanner::continue_report(std::string_view line) {
     const std::size_t arrow = text.find("==> ");  // Redis
     if (arrow != npos) report.message = "Assertion failed:";
     report.message += ' ';
-    report.message += arrow == npos ? text : text.substr(arrow + 4);
+    report.message +=
+        arrow != npos ? text.substr(arrow + 4) : text.substr(text.starts_with("# ") ? 2 : 0);
     return true;
   }
   if (is_next && text.starts_with("what():")) {
@@ -215,18 +317,21 @@ bool CrashScanner::continue_report(std::string_view line) {
     report.message += stripped(text.substr(7));
     return true;
   }
-  if (report.runtime == Runtime::python && is_next &&
+  if (report.runtime == Runtime::python &&
       contains_any(text, {"During handling of the above", "The above exception was the direct"})) {
+    if (report.root_cause.empty()) report.root_cause = report.message;
     is_chained_ = true;
     return true;
   }
-  if (report.runtime == Runtime::jvm_or_node && text.starts_with("Node.js v")) {
-    report.severity = Severity::fatal;
+  if (report.runtime != Runtime::jvm_or_node) return false;
+  for (const std::string_view label : {"Caused by: ", "[cause]: "}) {
+    if (!text.starts_with(label)) continue;
+    report.root_cause = text.substr(label.size());
+    expect_ = Expect::nothing;  // the frames of the outer exception are the ones to show
     return true;
   }
-  if (report.runtime == Runtime::jvm_or_node && is_next &&
-      (text.starts_with("Caused by: ") || text.starts_with("... "))) {
-    expect_ = Expect::nothing;  // the frames of the outer exception are the ones to show
+  if (is_next && (text.starts_with("Suppressed: ") || text.starts_with("... "))) {
+    expect_ = Expect::nothing;
     return true;
   }
   return false;
@@ -247,7 +352,7 @@ bool CrashScanner::continue_python(std::string_view line) {
     report.message = text;
     expect_ = Expect::nothing;
   } else if (!is_indented(line)) {  // another thread wrote this
-    if (report.last_line + max_gap < lines_) expect_ = Expect::nothing;
+    if (!is_near(report.last_line)) expect_ = Expect::nothing;
     return false;
   }
   return true;
@@ -271,7 +376,7 @@ bool CrashScanner::continue_go(std::string_view line) {
 }
 
 bool CrashScanner::take_frame(std::string_view line) {
-  const bool is_recent = !reports_.empty() && reports_.back().last_line + max_gap >= lines_;
+  const bool is_recent = is_unfinished();
   if (line.starts_with("faultrig: fatal signal") || has(line, " crashed by signal: ")) {  // Redis
     // The stack belongs to the assertion or exception that raised the signal, if there was one.
     const bool has_cause = is_recent && reports_.back().severity == Severity::fatal;
@@ -281,6 +386,7 @@ bool CrashScanner::take_frame(std::string_view line) {
   }
   if (!is_recent) return false;
   CrashReport& report = reports_.back();
+  if (!is_near(report.last_line) && !report.stack.empty()) return false;
   if (line == "Backtrace:" && report.stack.size() <= 1) {  // Redis has printed one frame as "EIP:"
     report.stack.clear();
     expect_ = Expect::frames;
@@ -315,28 +421,8 @@ bool CrashScanner::start_report(std::string_view line) {
     }
     return true;
   }
-  // Other programs begin lines with "panic:" too, so a goroutine has to follow.
-  const bool has_go_panic = !go_panic_.empty() && go_panic_line_ + max_gap >= lines_;
-  if (line.starts_with("goroutine ") && line.ends_with("]:") && has_go_panic) {
-    // The runtime's own line has no prefix, unless it landed in the middle of another line.
-    const std::size_t marker = go_panic_.find("panic");
-    const bool is_recovered = marker != 0 && marker != npos && !go_panic_.starts_with("fatal");
-    open(Runtime::go, is_recovered ? Severity::logged : Severity::fatal, go_panic_,
-         Expect::go_frames);
-    if (disk_error_line_ > 0 && disk_error_line_ + 2 >= go_panic_line_) {
-      reports_.back().mentions_disk_error = true;
-    }
-    go_panic_.clear();
-    go_function_.clear();
-    return true;
-  }
-  if (has(line, "panic: ") || line.starts_with("fatal error: ") || line.starts_with("SIGSEGV: ") ||
-      line.starts_with("SIGABRT: ") || has(line, "http: panic serving")) {
-    if (has_go_panic && is_indented(line)) return false;  // a panic during the first one
-    go_panic_ = line;
-    go_panic_line_ = lines_;
-    return false;
-  }
+  if (start_go_panic(line)) return true;
+  if (go_panic_.line == lines_) return false;
   if (has(line, "thread '") && has(line, " panicked at ")) {
     const bool is_main = has(line, "thread 'main'");
     // Thread names vary from run to run. Since Rust 1.73 the message has a line of its own.
@@ -356,15 +442,48 @@ bool CrashScanner::start_report(std::string_view line) {
     open(Runtime::sanitizer, Severity::thread, line, Expect::frames);
     return true;
   }
+  if (is_ruby_exception(line)) {
+    // The interpreter's own line has no prefix.
+    const bool may_survive =
+        has(previous_, "terminated with exception") || line.find(' ') < line.find(":in ");
+    open(Runtime::script, may_survive ? Severity::thread : Severity::fatal, line, Expect::frames);
+    return true;
+  }
+  if (is_elixir_exception(line)) {
+    open(Runtime::script, Severity::logged, line, Expect::frames);
+    return true;
+  }
   if (start_exception(line)) return true;
   const auto* const marker = std::ranges::find_if(
       markers, [&](const Marker& one) { return has(line, one.text) && has(line, one.also); });
   if (marker == std::end(markers)) return false;
-  const bool is_ruby_uncaught = marker->text == ".rb:" && has(line, ":in ");
-  open(marker->runtime, is_ruby_uncaught ? Severity::thread : marker->severity,
+  open(marker->runtime, marker->severity,
        line.substr(marker->drops_prefix ? line.find(marker->text) : 0),
        marker->message_follows ? Expect::message : Expect::frames);
   return true;
+}
+
+// Other programs begin lines with "panic:" too, so a goroutine has to follow.
+bool CrashScanner::start_go_panic(std::string_view line) {
+  // The runtime's own line has no prefix, unless it landed in the middle of another line.
+  const std::size_t marker = go_panic_.text.find("panic");
+  const bool is_recovered = marker != 0 && marker != npos && !go_panic_.text.starts_with("fatal");
+  const bool has_panic = is_recovered ? is_near(go_panic_.line) : is_in_burst(go_panic_);
+  if (has_panic && line.starts_with("goroutine ") && line.ends_with("]:")) {
+    open(Runtime::go, is_recovered ? Severity::logged : Severity::fatal, go_panic_.text,
+         Expect::go_frames);
+    if (disk_error_line_ > 0 && disk_error_line_ + 2 >= go_panic_.line) {
+      reports_.back().mentions_disk_error = true;
+    }
+    go_panic_ = {};
+    go_function_.clear();
+    return true;
+  }
+  const bool is_panic = has(line, "panic: ") || line.starts_with("fatal error: ") ||
+                        is_go_signal(line) || has(line, "http: panic serving");
+  // An indented one happened during the first.
+  if (is_panic && !(has_panic && is_indented(line))) go_panic_ = {std::string(line), lines_, now_};
+  return false;
 }
 
 // Java and Node.js print an exception the same way whether or not it was caught, so a report begins
@@ -377,27 +496,59 @@ bool CrashScanner::start_exception(std::string_view line) {
          line.substr(quote == npos ? 0 : quote + 2), Expect::frames);
     return true;
   }
+  if (line.starts_with("Node.js v")) return end_node_exception();
   if (contains_any(line, {"Uncaught", "uncaught"})) uncaught_line_ = lines_;
+  const std::string_view text = stripped(line);
+  // Node.js prints the file and line of the `throw`, its source, carets below that, and the value.
+  const std::size_t colon = line.find_last_not_of("0123456789");
+  if (colon != npos && colon + 1 < line.size() && line[colon] == ':') location_line_ = lines_;
+  if (text.find_first_not_of('^') == npos && location_line_ > 0 && location_line_ + 2 >= lines_) {
+    caret_line_ = lines_;
+    return false;
+  }
+  if (caret_line_ > 0 && caret_line_ + 1 == lines_) {  // anything can be thrown
+    error_ = thrown_ = {std::string(line), lines_, now_};
+    return false;
+  }
+  const bool is_thrown = error_.line == thrown_.line && is_in_burst(thrown_);
   if (contains_any(exception_name(line), {"Error", "Exception", "Throwable"})) {
-    error_ = line;
-    error_line_ = lines_;
+    if (!is_thrown) error_ = {std::string(line), lines_, now_};
     return false;
   }
-  if (stripped(line) == "^") {  // Node.js points at the `throw`, and may print no stack
-    error_.clear();
-    error_line_ = lines_;
-    return false;
+  if (!is_indented(line) || !text.starts_with("at ")) return false;
+  if (!is_thrown && !is_near(error_.line)) {
+    // A class can have any name. The lines of a report that is open are not a new one.
+    const bool is_taken = !reports_.empty() && reports_.back().last_line + 1 == lines_;
+    if (is_taken || !has(exception_name(previous_), ".")) return false;
+    error_ = {previous_, lines_ - 1, now_};
   }
-  const bool has_error = error_line_ > 0 && error_line_ + max_gap >= lines_;
-  if (has_error && error_.empty()) error_ = line;
-  const bool is_trailer = line.starts_with("Node.js v");
-  const bool is_first_frame = is_indented(line) && stripped(line).starts_with("at ");
-  if (!has_error || !(is_trailer || is_first_frame)) return false;
-  const bool is_uncaught = uncaught_line_ > 0 && uncaught_line_ + 1 >= error_line_;
-  const Severity severity = is_uncaught ? Severity::thread : Severity::logged;
-  open(Runtime::jvm_or_node, is_trailer ? Severity::fatal : severity, error_, Expect::frames);
-  error_line_ = 0;
-  if (is_first_frame) add_frame(frame_in(line));
+  const bool is_uncaught = is_thrown || (uncaught_line_ > 0 && uncaught_line_ + 1 >= error_.line);
+  open(Runtime::jvm_or_node, is_uncaught ? Severity::thread : Severity::logged, error_.text,
+       Expect::frames);
+  reports_.back().first_line = std::exchange(error_, {}).line;
+  add_frame(frame_in(line));
+  return true;
+}
+
+// Node.js prints its version after an uncaught exception and all of its fields. Whatever looked
+// like a report among those fields was part of the exception.
+bool CrashScanner::end_node_exception() {
+  const Candidate first = is_in_burst(thrown_) ? thrown_ : error_;
+  const auto report = std::find_if(reports_.rbegin(), reports_.rend(), [&](const CrashReport& one) {
+    return one.runtime == Runtime::jvm_or_node && one.last_seen + max_burst >= now_ &&
+           (!is_in_burst(first) || one.first_line == first.line);
+  });
+  if (report != reports_.rend()) {
+    reports_.erase(report.base(), reports_.end());
+  } else if (is_in_burst(first)) {  // it has no stack
+    open(Runtime::jvm_or_node, Severity::fatal, first.text, Expect::nothing);
+    reports_.back().first_line = first.line;
+  } else {
+    return false;  // the program prints the version itself
+  }
+  reports_.back().severity = Severity::fatal;
+  expect_ = Expect::nothing;
+  error_ = thrown_ = {};
   return true;
 }
 

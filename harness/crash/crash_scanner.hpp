@@ -18,7 +18,16 @@
 namespace faultrig {
 
 struct CrashReport {
-  enum class Runtime : std::uint8_t { native, sanitizer, go, rust, jvm_or_node, python, script };
+  enum class Runtime : std::uint8_t {
+    native,  // an assertion, a check of the C library or a signal
+    sanitizer,
+    cpp,  // an uncaught exception
+    go,
+    rust,
+    jvm_or_node,
+    python,
+    script
+  };
   enum class Severity : std::uint8_t {
     logged,  // the program caught the error and printed it
     thread,  // nothing caught it, but the process can outlive it
@@ -28,10 +37,11 @@ struct CrashReport {
   Runtime runtime = Runtime::native;
   Severity severity = Severity::fatal;
   std::string message;               // empty for a stack that was printed without one
+  std::string root_cause;            // the innermost exception, if this one wraps others
   std::vector<std::string> stack;    // innermost frame first
   bool mentions_disk_error = false;  // in the report or in the two lines before it
   Time first_seen{}, last_seen{};
-  std::uint64_t last_line = 0;  // the number of its last line, as CrashScanner::lines counts
+  std::uint64_t first_line = 0, last_line = 0;  // as CrashScanner::lines counts
 };
 
 class CrashScanner {
@@ -49,14 +59,34 @@ class CrashScanner {
 
  private:
   // What the next line is expected to add to the last report.
-  enum class Expect : std::uint8_t { nothing, message, python_frames, go_frames, frames };
+  enum class Expect : std::uint8_t {
+    nothing,
+    message,
+    python_frames,
+    python_member,
+    go_frames,
+    frames
+  };
 
+  // A line that may turn out to begin a report.
+  struct Candidate {
+    std::string text;
+    std::uint64_t line = 0;  // 0: there is none
+    Time at{};
+  };
+
+  bool is_near(std::uint64_t line) const;
+  bool is_in_burst(const Candidate& candidate) const;
+  bool is_unfinished() const;
+  std::string_view without_group_margin(std::string_view line);
   bool continue_report(std::string_view line);
   bool continue_python(std::string_view line);
   bool continue_go(std::string_view line);
   bool take_frame(std::string_view line);
   bool start_report(std::string_view line);
+  bool start_go_panic(std::string_view line);
   bool start_exception(std::string_view line);
+  bool end_node_exception();
   void open(CrashReport::Runtime runtime, CrashReport::Severity severity, std::string_view message,
             Expect next);
   void add_frame(std::string_view frame);
@@ -67,16 +97,19 @@ class CrashScanner {
   std::uint64_t lines_ = 0;
   std::uint64_t disk_error_line_ = 0;  // the last line that mentioned one; 0: none did
   std::uint64_t uncaught_line_ = 0;    // the last line that announced an uncaught exception
-  std::uint64_t error_line_ = 0;       // the number of `error_`
+  std::uint64_t location_line_ = 0;    // the last line of the form "file:12"
+  std::uint64_t caret_line_ = 0;       // the last line that pointed at a `throw` of Node.js
   std::string previous_;               // the last line
-  std::string error_;                  // the last line that began with the name of an exception
-  std::string go_panic_;               // a panic line that no goroutine has confirmed yet
+  Candidate error_;                    // the last line that began with the name of an exception
+  Candidate thrown_;                   // the line after `caret_line_`
+  Candidate go_panic_;                 // a panic line that no goroutine has confirmed yet
   std::string go_function_;            // a frame that waits for its file and line
-  std::uint64_t go_panic_line_ = 0;
-  bool is_chained_ = false;  // Python's next traceback continues the last one
+  bool is_chained_ = false;            // Python's next traceback continues the last one
+  // The progress through a Python exception group, of which only the first member is reported.
+  enum class Group : std::uint8_t { none, first_member, other_members } group_ = Group::none;
 };
 
-// Whether the text names ENOSPC or EIO, in the words of any of these runtimes.
+// Whether the text names a full or failing disk, in the words of any of these runtimes.
 bool mentions_disk_error(std::string_view text);
 bool contains_any(std::string_view text, std::initializer_list<std::string_view> parts);
 

@@ -23,22 +23,51 @@ constexpr std::size_t context_lines = 3;
 constexpr std::ptrdiff_t error_window = 20;  // lines
 constexpr std::size_t max_message_length = 400;
 constexpr std::size_t max_frame_length = 240;
-constexpr int signal_base = 128, max_signal = 64;
+constexpr int signal_base = 128, first_real_time_signal = 32, max_signal = 64;
 
-struct FatalSignal {
+// The standard signals that end a process, except SIGKILL. One without a meaning is no crash: it
+// comes from an operator, an init system or a resource limit of the host.
+struct EndingSignal {
   int number;
   std::string_view name, meaning;
 };
-constexpr FatalSignal fatal_signals[] = {{SIGABRT, "SIGABRT", "abort"},
-                                         {SIGSEGV, "SIGSEGV", "segmentation fault"},
-                                         {SIGBUS, "SIGBUS", "bus error"},
-                                         {SIGILL, "SIGILL", "illegal instruction"},
-                                         {SIGFPE, "SIGFPE", "arithmetic error"}};
+constexpr EndingSignal ending_signals[] = {{SIGABRT, "SIGABRT", "abort"},
+                                           {SIGSEGV, "SIGSEGV", "segmentation fault"},
+                                           {SIGBUS, "SIGBUS", "bus error"},
+                                           {SIGILL, "SIGILL", "illegal instruction"},
+                                           {SIGFPE, "SIGFPE", "arithmetic error"},
+                                           {SIGTRAP, "SIGTRAP", "trap"},
+                                           {SIGSYS, "SIGSYS", "bad system call"},
+                                           {SIGPIPE, "SIGPIPE", "broken pipe"},
+                                           {SIGQUIT, "SIGQUIT", "quit"},
+                                           {SIGSTKFLT, "SIGSTKFLT", "stack fault"},
+                                           {SIGALRM, "SIGALRM", "unhandled signal"},
+                                           {SIGVTALRM, "SIGVTALRM", "unhandled signal"},
+                                           {SIGPROF, "SIGPROF", "unhandled signal"},
+                                           {SIGIO, "SIGIO", "unhandled signal"},
+                                           {SIGUSR1, "SIGUSR1", "unhandled signal"},
+                                           {SIGUSR2, "SIGUSR2", "unhandled signal"},
+                                           {SIGTERM, "SIGTERM", ""},
+                                           {SIGINT, "SIGINT", ""},
+                                           {SIGHUP, "SIGHUP", ""},
+                                           {SIGPWR, "SIGPWR", ""},
+                                           {SIGXCPU, "SIGXCPU", ""},
+                                           {SIGXFSZ, "SIGXFSZ", ""}};
 
-const FatalSignal* fatal_signal(int number) {
-  const auto* const found = std::ranges::find(fatal_signals, number, &FatalSignal::number);
-  return found == std::end(fatal_signals) ? nullptr : found;
+const EndingSignal* ending_signal(int number) {
+  const auto* const found = std::ranges::find(ending_signals, number, &EndingSignal::number);
+  return found == std::end(ending_signals) ? nullptr : found;
 }
+
+// Empty if dying of this signal is not a crash.
+std::string_view crash_meaning(int signal) {
+  if (signal >= first_real_time_signal) return "unhandled signal";
+  const EndingSignal* const known = ending_signal(signal);
+  return known == nullptr ? "" : known->meaning;
+}
+
+// The signals by which abort() and the traps of compilers end a process.
+bool is_abort(int signal) { return signal == SIGABRT || signal == SIGTRAP || signal == SIGILL; }
 
 // Correct servers log these whenever a client or a peer goes away.
 bool is_network_error(const CrashReport& report) {
@@ -48,11 +77,29 @@ bool is_network_error(const CrashReport& report) {
 
 // No program does these on purpose, whatever has happened to its disk.
 bool is_programming_error(const CrashReport& report) {
-  return report.runtime == CrashReport::Runtime::sanitizer ||
-         contains_any(report.message,
-                      {"ssertion", "Check failed", "runtime error", "out of bounds", "KeyError",
-                       "IndexError", "TypeError", "AttributeError", "NameError", "ReferenceError",
-                       "UnboundLocalError", "NullPointer", "OutOfBounds", "on a `None` value"});
+  using enum CrashReport::Runtime;
+  // A native report without a message is only the stack of a signal, and Redis panics on purpose.
+  if (report.runtime == native && !report.message.empty()) {
+    return !report.message.starts_with("Guru Meditation");
+  }
+  const auto names_bug = [](std::string_view text) {
+    return contains_any(
+        text, {"ssertion",          "runtime error",     "concurrent map",   "out of bounds",
+               "on a `None` value", "with overflow",     "overflowed its",   "KeyError",
+               "IndexError",        "TypeError",         "AttributeError",   "NameError",
+               "ReferenceError",    "UnboundLocalError", "NoMethodError",    "ZeroDivisionError",
+               "RecursionError",    "NullPointer",       "OutOfBounds",      "ClassCast",
+               "StackOverflow",     "std::out_of_range", "std::logic_error", "std::bad_optional"});
+  };
+  return report.runtime == sanitizer || names_bug(report.message);
+}
+
+bool mentions_port_in_use(std::string_view line) {
+  return contains_any(line, {"ddress already in use", "EADDRINUSE", "eaddrinuse"});
+}
+
+std::string root_cause_line(const CrashReport& report) {
+  return "Caused by: " + shown(report.root_cause, max_frame_length);
 }
 
 // The innermost frame. "apply+0x1c (kv)" gives "apply", and a frame without a symbol stays as it
@@ -66,7 +113,7 @@ std::string crash_site(const std::vector<std::string>& stack) {
 }  // namespace
 
 std::string ExitStatus::text() const {
-  if (const FatalSignal* known = fatal_signal(signal)) return std::string(known->name);
+  if (const EndingSignal* known = ending_signal(signal)) return std::string(known->name);
   if (signal == SIGKILL) return "SIGKILL";
   return signal != 0 ? fmt::format("signal {}", signal) : fmt::format("exit status {}", code);
 }
@@ -81,9 +128,12 @@ std::optional<ExitStatus> parse_exit_status(std::string_view text) {
     if (std::from_chars(digits.data(), digits.data() + digits.size(), number).ec != std::errc()) {
       continue;
     }
-    if (prefix == "signal " && number > 0 && number <= max_signal) number += signal_base;
-    const bool is_signal = number > signal_base && number <= signal_base + max_signal;
-    return ExitStatus{is_signal ? number - signal_base : 0, number};
+    const bool is_named = prefix == "signal " && number > 0 && number <= max_signal;
+    if (is_named) number += signal_base;
+    const int signal = number > signal_base ? number - signal_base : 0;
+    const bool is_signal = signal == SIGKILL || ending_signal(signal) != nullptr ||
+                           (is_named && signal >= first_real_time_signal);
+    return ExitStatus{is_signal ? signal : 0, number};
   }
   return std::nullopt;
 }
@@ -100,7 +150,12 @@ void ProcessLog::take(std::string_view line, Time now) {
   scanner_.take(line, now);
   if (!line.empty() && !line.starts_with("faultrig: ")) recent_.push_back({now, std::string(line)});
   if (recent_.size() > max_recent_lines) recent_.pop_front();
-  while (scanner_.reports().size() > max_open_reports) retire_oldest();
+  if (scanner_.reports().size() <= max_open_reports) return;
+  // The cause of a crash must outlast the errors that follow from it.
+  const CrashReport& oldest = scanner_.reports().front();
+  const bool may_be_cause =
+      oldest.severity == CrashReport::Severity::fatal && oldest.last_seen + report_window >= now;
+  retire(may_be_cause ? 1 : 0);
 }
 
 Crash ProcessLog::crash_of(const CrashReport& report) const {
@@ -111,20 +166,38 @@ Crash ProcessLog::crash_of(const CrashReport& report) const {
   for (const std::string& frame : report.stack) {
     crash.stack.push_back(shown(frame, max_frame_length));
   }
+  if (!report.root_cause.empty()) crash.log = {root_cause_line(report)};
   crash.node = node_;
   crash.at = report.first_seen;
   return crash;
 }
 
-void ProcessLog::retire_oldest() {
-  CrashReport& report = scanner_.reports().front();
-  if (report.message.empty()) report.message = "A fatal signal ended one of the node's processes";
-  tracebacks_->add(crash_of(report));
-  scanner_.reports().pop_front();
+void ProcessLog::retire(std::size_t index) {
+  const auto report = scanner_.reports().begin() + static_cast<std::ptrdiff_t>(index);
+  if (report->message.empty()) report->message = "A fatal signal ended one of the node's processes";
+  tracebacks_->add(crash_of(*report));
+  scanner_.reports().erase(report);
+}
+
+// A program that gives up logs the exception that made it, often between unrelated ones. That is
+// usually the last one that wraps another, or else the last one.
+std::vector<std::string> ProcessLog::find_exception(Time at) const {
+  const CrashReport* best = nullptr;
+  for (const CrashReport& report : scanner_.reports()) {
+    if (report.message.empty() || is_network_error(report) ||
+        report.last_seen + report_window < at) {
+      continue;
+    }
+    if (best == nullptr || best->root_cause.empty() || !report.root_cause.empty()) best = &report;
+  }
+  if (best == nullptr) return {};
+  std::vector<std::string> lines = {shown(best->message, max_frame_length)};
+  if (!best->root_cause.empty()) lines.push_back(root_cause_line(*best));
+  return lines;
 }
 
 void ProcessLog::flush() {
-  while (!scanner_.reports().empty()) retire_oldest();
+  while (!scanner_.reports().empty()) retire(0);
 }
 
 std::vector<std::string> ProcessLog::last_lines(std::size_t count) const {
@@ -133,6 +206,14 @@ std::vector<std::string> ProcessLog::last_lines(std::size_t count) const {
     const auto is_word = [](unsigned char c) { return std::isalnum(c) != 0; };
     if (std::ranges::none_of(line->text, is_word)) continue;  // a ruler or a frame
     lines.insert(lines.begin(), shown(line->text, max_frame_length));
+  }
+  if (!exception_.empty()) {
+    std::erase_if(lines, [&](const std::string& line) {
+      return line.starts_with(' ') || line.starts_with("\\t") ||
+             std::ranges::count(exception_, line) > 0;
+    });
+    lines.insert(lines.begin(), exception_.begin(), exception_.end());
+    return lines;
   }
   // The reason for an exit often comes before a summary or a farewell.
   const auto window = recent_.end() - std::min<std::ptrdiff_t>(error_window, std::ssize(recent_));
@@ -150,10 +231,10 @@ std::vector<std::string> ProcessLog::last_lines(std::size_t count) const {
 std::optional<CrashReport> ProcessLog::take_cause(const ExitStatus& status, Time at) {
   using enum CrashReport::Severity;
   std::deque<CrashReport>& reports = scanner_.reports();
-  const bool is_signal = fatal_signal(status.signal) != nullptr;
+  const bool is_signal = !crash_meaning(status.signal).empty();
   const auto is_cause = [&](const CrashReport& report) {
-    const bool is_abort = is_signal && report.severity == fatal;
-    if (report.last_seen + (is_abort ? abort_window : report_window) < at) return false;
+    const bool may_be_slow = is_signal && report.severity == fatal;
+    if (report.last_seen + (may_be_slow ? abort_window : report_window) < at) return false;
     if (report.severity == fatal) return status.code != 0;
     if (is_network_error(report)) return false;
     // The JVM exits with 0 when its last thread dies of an exception.
@@ -174,6 +255,7 @@ ProcessLog::Outcome ProcessLog::explain_exit(std::string_view how, Time at,
                                              const FaultExposure& faults,
                                              const FailurePolicy& policy,
                                              const std::vector<LogExpression>& allowed) {
+  exception_ = find_exception(at);
   const std::optional<ExitStatus> known =
       wrapped_status_ ? wrapped_status_ : parse_exit_status(how);
   if (!known) {
@@ -181,9 +263,9 @@ ProcessLog::Outcome ProcessLog::explain_exit(std::string_view how, Time at,
     return {ExitCause::unexplained, shown(how, max_message_length), std::nullopt};
   }
   const ExitStatus status = *known;
-  const FatalSignal* const signal = fatal_signal(status.signal);
+  const std::string_view meaning = crash_meaning(status.signal);
   std::optional<CrashReport> report;
-  if (status.signal == 0 || signal != nullptr) report = take_cause(status, at);
+  if (status.signal == 0 || !meaning.empty()) report = take_cause(status, at);
   flush();
   const auto outcome = [&](ExitCause cause) { return Outcome{cause, status.text(), std::nullopt}; };
   const auto was_logged = [&](const auto& matches) {
@@ -200,25 +282,34 @@ ProcessLog::Outcome ProcessLog::explain_exit(std::string_view how, Time at,
   }
   if (status.signal == SIGKILL) return outcome(ExitCause::killed);
   if (status.signal == SIGBUS && faults.disk_failed) return outcome(ExitCause::disk_fault);
-  if (signal == nullptr && !(report && is_programming_error(*report))) {
-    // Many programs stop on purpose by panicking, or by letting an I/O error go uncaught.
+  // Many programs stop on purpose by panicking, or by letting an exception go uncaught. Some
+  // runtimes then exit and others abort, so the report decides.
+  const bool has_aborted = is_abort(status.signal);
+  const bool may_be_deliberate =
+      (meaning.empty() || has_aborted) && !(report && is_programming_error(*report));
+  const bool is_bare_abort = has_aborted && (!report || report->message.empty());
+  if (may_be_deliberate && !is_bare_abort) {
     if (faults.removed) return outcome(ExitCause::removed);
     if (faults.data_corrupted) return outcome(ExitCause::corruption);
     if (faults.disk_failed && (!report || report->mentions_disk_error)) {
       return outcome(ExitCause::disk_fault);
     }
-    const auto is_port_in_use = [](const std::string& line) {
-      return contains_any(line, {"ddress already in use", "EADDRINUSE", "eaddrinuse"});
-    };
-    if (was_logged(is_port_in_use)) return outcome(ExitCause::port_in_use);
+    if (was_logged(mentions_port_in_use)) return outcome(ExitCause::port_in_use);
     if (!report) return outcome(ExitCause::unexplained);
+  }
+  if (is_bare_abort) {  // C has no exceptions: a program prints the error and aborts
+    const auto last = recent_.end() - std::min(std::ssize(recent_), std::ptrdiff_t{context_lines});
+    const bool names_disk_error = std::any_of(last, recent_.end(), [&](const Line& line) {
+      return line.at + report_window >= at && mentions_disk_error(line.text);
+    });
+    if (faults.disk_failed && names_disk_error) return outcome(ExitCause::disk_fault);
   }
   Crash crash = crash_of(report.value_or(CrashReport()));
   if (crash.message.empty()) {
     // An offset within a library is the same in every run, so it stays in the identity.
     const std::string site = crash_site(crash.stack);
-    crash.message = signal != nullptr ? fmt::format("{} ({})", signal->name, signal->meaning)
-                                      : "A fatal signal in one of its processes";
+    crash.message = meaning.empty() ? "A fatal signal in one of its processes"
+                                    : fmt::format("{} ({})", status.text(), meaning);
     if (!site.empty()) crash.message += " in " + site;
     crash.identity = crash.message;
     crash.log = last_lines(context_lines);

@@ -25,8 +25,8 @@ struct ExitStatus {
 };
 
 // Reads a status as backends and wrappers spell it: "signal 6 (SIGABRT)", "exit 134", "it ended
-// with exit code 1". Status 128 + N counts as signal N, because that is how shells pass a signal
-// on.
+// with exit code 1". Status 128 + N counts as signal N if that is a standard signal that ends a
+// process, because that is how shells pass a signal on.
 std::optional<ExitStatus> parse_exit_status(std::string_view text);
 
 enum class ExitCause : std::uint8_t {
@@ -57,6 +57,9 @@ class ProcessLog {
   void take(std::string_view line, Time now);
   // The process was killed, or the run is over: nothing that it printed was a crash.
   void flush();
+  // The exception that best explains a failure at `at`, and then its root cause; may be empty.
+  std::vector<std::string> find_exception(Time at) const;
+  // The last `count` lines, after the exception that preceded the exit or an earlier error message.
   std::vector<std::string> last_lines(std::size_t count) const;
 
   struct Outcome {
@@ -75,12 +78,13 @@ class ProcessLog {
   };
   std::optional<CrashReport> take_cause(const ExitStatus& status, Time at);
   Crash crash_of(const CrashReport& report) const;
-  void retire_oldest();
+  void retire(std::size_t index);
 
   std::string node_;
   CrashList* tracebacks_;
   CrashScanner scanner_;
   std::deque<Line> recent_;
+  std::vector<std::string> exception_;  // set by explain_exit
   // A wrapper of ours exits with a status of its own, after it has logged that of the program.
   std::optional<ExitStatus> wrapped_status_;
 };

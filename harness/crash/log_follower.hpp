@@ -19,7 +19,8 @@ class LogFollower {
       : file_(std::move(file)), max_line_length_(max_line_length) {}
 
   // Passes on the lines that were completed since the last call. If there are more than `max_bytes`
-  // to read, the older ones are skipped. Returns whether the file had changed in size.
+  // to read, the middle is skipped: a long crash report begins with its cause.
+  // Returns whether the file had changed in size.
   bool read(std::uint64_t max_bytes, const Sink& sink);
   // Passes on the last line if it has no line break; for a process that has exited.
   void finish_line(const Sink& sink);
@@ -28,6 +29,8 @@ class LogFollower {
   std::uint64_t skipped_bytes() const { return skipped_; }
 
  private:
+  void read_until(std::uint64_t limit, const Sink& sink);
+
   std::filesystem::path file_;
   std::size_t max_line_length_;
   std::uint64_t offset_ = 0;

@@ -7,12 +7,14 @@
 #include <filesystem>
 #include <set>
 
+#include "harness/crash/exit_cause.hpp"
 #include "harness/errors.hpp"
 
 namespace faultrig {
 namespace {
 
 constexpr std::size_t excerpt_lines = 20;
+constexpr std::size_t searched_lines = 1'000;  // for an exception
 
 // What programs say when a node is not what they expect, and what to do.
 std::string advice_for(const std::vector<std::string>& lines) {
@@ -29,6 +31,21 @@ std::string advice_for(const std::vector<std::string>& lines) {
   return "";
 }
 
+// The exception with which the node gave up, and its root cause, unless `shown_lines` have them.
+std::string exception_in(const std::filesystem::path& log,
+                         const std::vector<std::string>& shown_lines) {
+  CrashList unused;
+  ProcessLog process("", unused);
+  for (const std::string& line : last_lines(log, searched_lines)) process.take(line, {});
+  const std::vector<std::string> exception = process.find_exception({});
+  const auto is_shown = [&](const std::string& part) {
+    return std::ranges::any_of(shown_lines,
+                               [&](const std::string& line) { return line.ends_with(part); });
+  };
+  if (std::ranges::all_of(exception, is_shown)) return "";
+  return fmt::format("it logged: {}", fmt::join(exception, " | "));
+}
+
 // Throws UnreadyTarget with what the node wrote last, and what follows from that beside `hints`.
 [[noreturn]] void refuse(const NodeName& node, std::string why, std::vector<std::string> hints,
                          const RunFolder* folder, EndCause cause = EndCause::unknown) {
@@ -37,6 +54,7 @@ std::string advice_for(const std::vector<std::string>& lines) {
     const std::string file = fmt::format("nodes/{}/log.txt", node);
     const std::vector<std::string> lines = last_lines(folder->file(file), excerpt_lines);
     hints.push_back(lines.empty() ? fmt::format("its log {} is empty", file) : advice_for(lines));
+    hints.push_back(exception_in(folder->file(file), lines));
     if (!lines.empty()) written = LastLines{node, file, lines};
   }
   std::erase(hints, "");

@@ -6,6 +6,8 @@
 //   faultrig: at libraft.so.2+0x1a2b3
 //
 // and then lets the signal end the process. A handler that the program installs replaces this one.
+// sigaction(2) shows it as the default action, because runtimes change their behavior if they find
+// a handler: Rust no longer reports stack overflows, and the JVM leaves its crash report out.
 // The handler does not allocate, since the heap may be what is broken, and the library needs only
 // the C library.
 #include <dlfcn.h>
@@ -17,14 +19,16 @@
 #include <unistd.h>
 #include <unwind.h>
 
+#include <algorithm>
 #include <array>
-#include <cerrno>
+#include <atomic>
 #include <csignal>
 #include <cstdint>
 #include <cstring>
 
 namespace {
 
+constexpr std::array handled_signals = {SIGABRT, SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGTRAP};
 constexpr int max_printed_frames = 16;
 constexpr std::size_t handler_stack_size = std::size_t{64} << 10;
 
@@ -133,25 +137,49 @@ void print_backtrace(int number) {
   (void)std::raise(number);
 }
 
+// That of the C library, or of a sanitizer. It may be needed before the constructor has run.
+int next_sigaction(int number, const struct sigaction* action, struct sigaction* old) {
+  static std::atomic<decltype(&next_sigaction)> next = nullptr;
+  if (next == nullptr)
+    next = reinterpret_cast<decltype(&next_sigaction)>(::dlsym(RTLD_NEXT, "sigaction"));
+  return next.load()(number, action, old);
+}
+
+struct sigaction backtrace_action() {
+  struct sigaction action {};
+  action.sa_handler = print_backtrace;
+  action.sa_flags = static_cast<int>(SA_ONSTACK | SA_RESETHAND);
+  return action;
+}
+
 [[gnu::constructor]] void install_handlers() {
-  // The JVM passes a crash to an earlier handler in place of writing its own report.
-  if (std::strcmp(program_invocation_short_name, "java") == 0) return;
   static std::array<char, handler_stack_size> handler_stack;  // for a stack overflow
   stack_t current{};
   if (::sigaltstack(nullptr, &current) == 0 && (current.ss_flags & SS_DISABLE) != 0) {
     const stack_t ours{handler_stack.data(), 0, handler_stack.size()};
     ::sigaltstack(&ours, nullptr);
   }
-  for (const int number : {SIGABRT, SIGSEGV, SIGBUS, SIGILL, SIGFPE}) {
-    struct sigaction action {};
-    if (::sigaction(number, nullptr, &action) != 0 || action.sa_handler != SIG_DFL) continue;
-    action.sa_handler = print_backtrace;
-    action.sa_flags = static_cast<int>(SA_ONSTACK | SA_RESETHAND);
-    ::sigaction(number, &action, nullptr);
+  const struct sigaction ours = backtrace_action();
+  for (const int number : handled_signals) {
+    struct sigaction old {};
+    if (next_sigaction(number, nullptr, &old) != 0 || old.sa_handler != SIG_DFL) continue;
+    next_sigaction(number, &ours, nullptr);
   }
 }
 
 }  // namespace
+
+// A handler that does not want a signal restores the default action, and so gets the stack printed.
+// NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name): those are reserved names.
+extern "C" int sigaction(int number, const struct sigaction* action,
+                         struct sigaction* old) noexcept {
+  const bool is_handled = std::ranges::find(handled_signals, number) != handled_signals.end();
+  const struct sigaction ours = backtrace_action();
+  const bool is_default = action != nullptr && action->sa_handler == SIG_DFL;
+  const int result = next_sigaction(number, is_handled && is_default ? &ours : action, old);
+  if (result == 0 && old != nullptr && old->sa_handler == print_backtrace) *old = {};
+  return result;
+}
 
 // AddressSanitizer refuses to start behind a preloaded library unless it is told that this is fine.
 // NOLINTNEXTLINE: the sanitizer chooses the name.

@@ -242,9 +242,9 @@ OutputStream Container::attach(bool input) const {
 std::string how_it_ended(const ContainerState& state) {
   constexpr int signalled = 128;
   const int number = state.exit_code - signalled;
-  if (number <= 0 || number >= NSIG) return fmt::format("exit {}", state.exit_code);
-  const char* name = ::sigabbrev_np(number);
-  return fmt::format("signal {} (SIG{}){}", number, name == nullptr ? "?" : name,
+  const char* name = number > 0 && number < NSIG ? ::sigabbrev_np(number) : nullptr;
+  if (name == nullptr) return fmt::format("exit {}", state.exit_code);
+  return fmt::format("signal {} (SIG{}){}", number, name,
                      state.out_of_memory ? ", out of memory" : "");
 }
 

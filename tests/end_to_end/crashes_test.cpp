@@ -76,6 +76,11 @@ TEST_F(FailingServer, a_segfault_is_reported_everywhere_with_a_stack_and_the_nod
   expect_outcome(1, frame);
 }
 
+TEST_F(FailingServer, the_handler_that_prints_stacks_looks_like_the_default_action) {
+  run_server("default-action");
+  expect_outcome(1, "n1 crashed: SIGSEGV (segmentation fault) in ");
+}
+
 TEST_F(FailingServer, a_crash_loop_is_one_finding_with_a_count) {
   run_server("crash-loop");
   expect_outcome(1, "Assertion `index <= ");
@@ -105,6 +110,12 @@ TEST_F(FailingServer, a_node_that_cannot_start_on_its_data_fails_recovery) {
   run_server("cannot-start", "recovery.within = '3s'", one_kill);
   expect_outcome(1, "INVALID: recovery n1 cannot start from its own data");
   expect_outcome(1, "the snapshot is newer than the log");
+  expect_outcome(1, "prior fault #1 n1 was down");
+}
+
+TEST_F(FailingServer, a_node_that_never_starts_is_shown_with_its_root_cause) {
+  run_server("never-starts");
+  expect_outcome(3, "java.lang.Error: no store | Caused by: kv.Corrupt: no index");
 }
 
 TEST_F(FailingServer, a_node_that_starts_at_a_later_attempt_has_recovered) {

@@ -3,6 +3,7 @@
 import ctypes
 import json
 import os
+import signal
 import socketserver
 import sys
 import threading
@@ -16,6 +17,9 @@ with open("starts", "a+") as starts_file:
     start_number = len(starts_file.read())
 if start_number > 1 and (mode == "cannot-start" or (mode == "locked" and start_number < 5)):
     sys.exit("the snapshot is newer than the log")
+if mode == "never-starts":
+    print("java.lang.Error: no store\n\tat kv.Main.main\nCaused by: kv.Corrupt: no index")
+    sys.exit("stopping\n" * 30)
 
 log = open("log", "a+")
 log.seek(0)
@@ -45,6 +49,12 @@ def misbehave():
         return
     if mode == "segfault":
         ctypes.string_at(8)
+    if mode == "default-action":  # as Rust does before it installs its own handler
+        action = ctypes.create_string_buffer(256)
+        ctypes.CDLL(None).sigaction(signal.SIGSEGV, None, action)
+        if not any(action.raw[:8]):
+            ctypes.CDLL(None).sigaction(signal.SIGSEGV, action, None)
+            ctypes.string_at(8)
     if mode == "exit":
         os._exit(3)
     if mode == "sdk":

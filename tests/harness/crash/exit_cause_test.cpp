@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
+#include <csignal>
 #include <sstream>
 
 namespace faultrig {
@@ -44,6 +45,26 @@ std::string go_panic(const std::string& message) {
          "+0x212\n"
          "main.(*Log).get(0xc0000, 0x3)\n\t/src/log.go:31 +0x1d\ncreated by main.main\n"
          "\t/src/main.go:9 +0x25\n\ngoroutine 1 [select]:\nmain.main()\n\t/src/main.go:10 +0x2a\n";
+}
+
+std::string repeated(const std::string& lines, int times) {
+  std::string text;
+  for (int i = 0; i < times; ++i) text += lines;
+  return text;
+}
+
+std::string node_uncaught(const std::string& error, const std::string& fields = "") {
+  return "node:events:502\n      throw er; // Unhandled 'error' event\n      ^\n\n" + error +
+         "\n    at append (/srv/kv.js:3:12) {\n" + fields + "}\n\nNode.js v20.1.0\n";
+}
+
+std::string cpp_uncaught(const std::string& type, const std::string& what) {
+  return "terminate called after throwing an instance of '" + type + "'\n  what():  " + what +
+         "\nfaultrig: fatal signal 6\nfaultrig: at main+0x1b (kv)\n";
+}
+
+std::string java_uncaught(const std::string& exception) {
+  return "Exception in thread \"main\" " + exception + "\n\tat kv.Log.get(Log.java:8)\n";
 }
 
 const std::string broken_pipe =
@@ -106,6 +127,31 @@ TEST(ExitCause, each_runtime_gives_its_message_and_the_top_of_its_stack) {
        "exit 1", "no quorum", ""},
       {"kv.rb:4:in `append': gap in the log (RuntimeError)\n\tfrom kv.rb:9:in `<main>'\n", "exit 1",
        "kv.rb:4:in `append': gap in the log (RuntimeError)", "kv.rb:9:in `<main>'"},
+      {"bin/kv:4:in 'File#initialize': No such file (Errno::ENOENT)\n\tfrom bin/kv:9:in 'main'\n",
+       "exit 1", "bin/kv:4:in 'File#initialize': No such file (Errno::ENOENT)",
+       "bin/kv:9:in 'main'"},
+      {"kv.rb:4:in `write': Broken pipe (Errno::EPIPE)\n", "exit 1",
+       "kv.rb:4:in `write': Broken pipe (Errno::EPIPE)", ""},
+      {"** (Store.Corrupt) gap\n    (kv 0.1.0) lib/log.ex:4: Log.get/1\n", "exit 1",
+       "** (Store.Corrupt) gap", "(kv 0.1.0) lib/log.ex:4: Log.get/1"},
+      {node_uncaught("Corrupt: gap"), "exit 1", "Corrupt: gap", "append (/srv/kv.js:3:12) {"},
+      {"#\n# Fatal error in , line 0\n# Fatal JavaScript invalid size error 9\n#\n", "exit 133",
+       "Fatal error in , line 0 Fatal JavaScript invalid size error 9", ""},
+      {"Terminating due to java.lang.OutOfMemoryError: Java heap space\n", "exit 3",
+       "Terminating due to java.lang.OutOfMemoryError: Java heap space", ""},
+      {"ERROR giving up\nkv.Corrupt: gap\n\tat kv.Log.get(Log.java:8)\n", "exit 1",
+       "kv.Corrupt: gap", "kv.Log.get(Log.java:8)"},
+      {"SIGILL: illegal instruction\nPC=0x4 m=0\n\ngoroutine 1 [running]:\nmain.f()\n\t/f.go:3\n",
+       "exit 2", "SIGILL: illegal instruction", "main.f /f.go:3"},
+      {"  + Exception Group Traceback (most recent call last):\n"
+       "  |   File \"kv.py\", line 6, in <module>\n  |     asyncio.run(main())\n"
+       "  | ExceptionGroup: unhandled errors in a TaskGroup (2 sub-exceptions)\n"
+       "  +-+---------------- 1 ----------------\n    | Traceback (most recent call last):\n"
+       "    |   File \"kv.py\", line 2, in apply\n    | KeyError: 5\n"
+       "    +---------------- 2 ----------------\n    | Traceback (most recent call last):\n"
+       "    |   File \"kv.py\", line 3, in send\n    | ValueError: 6\n"
+       "    +------------------------------------\n",
+       "exit 1", "KeyError: 5", "File \"kv.py\", line 2, in apply"},
       {"Kernel pid terminated (application_controller) ({application_terminated,kv,shutdown})\n\n"
        "Crash dump is being written to: erl_crash.dump...done\n",
        "exit 1",
@@ -122,12 +168,79 @@ TEST(ExitCause, each_runtime_gives_its_message_and_the_top_of_its_stack) {
   }
 }
 
+TEST(ExitCause, a_report_can_have_any_length) {
+  const std::string text = repeated("more of the message\n", 300);
+  const std::pair<std::string, std::string> cases[] = {
+      {node_uncaught("Error: lost", repeated("  setting: 1,\n", 300)), "Error: lost"},
+      {node_uncaught("Error: lost", repeated("  note: 'assertion failed',\n", 300)), "Error: lost"},
+      {node_uncaught("Error: lost\n" + text + "TypeError: quoted"), "Error: lost"},
+      {go_panic("lost\n" + text), "panic: lost"},
+      {java_uncaught("kv.Lost: entry\n" + text), "kv.Lost: entry"},
+      {"kv.rb:4:in `f': lost (Lost)\n" + text + "\tfrom kv.rb:9\n", "kv.rb:4:in `f': lost (Lost)"},
+      {python_uncaught("Lost: entry\n" + text), "Lost: entry"},
+      {python_uncaught("Lost: entry") + repeated(broken_pipe, 100), "Lost: entry"}};
+  for (const auto& [output, message] : cases) {
+    const Crash crash = ExitedProcess(output).exit("exit 1").crash.value_or(Crash());
+    EXPECT_EQ(crash.message, message) << output.substr(0, 200);
+    EXPECT_FALSE(crash.stack.empty()) << output.substr(0, 200);
+  }
+}
+
+TEST(ExitCause, any_signal_is_a_crash_unless_it_asks_to_stop_or_enforces_a_limit) {
+  const auto outcome = [](int signal, int base) {
+    const std::string how = base == 0 ? "signal " : "exit ";
+    return ExitedProcess("").exit(how + std::to_string(base + signal));
+  };
+  for (const int base : {0, 128}) {
+    for (const int signal : {SIGTRAP, SIGPIPE, SIGSYS, SIGQUIT, SIGALRM, SIGUSR1, SIGUSR2}) {
+      EXPECT_EQ(outcome(signal, base).cause, ExitCause::crash) << signal;
+    }
+    // The last two never end a process, so such a status is the program's own.
+    for (const int signal : {SIGTERM, SIGINT, SIGHUP, SIGXCPU, SIGXFSZ, SIGCHLD, SIGWINCH}) {
+      EXPECT_EQ(outcome(signal, base).cause, ExitCause::unexplained) << signal;
+    }
+  }
+  EXPECT_EQ(outcome(SIGPIPE, 0).crash.value_or(Crash()).message, "SIGPIPE (broken pipe)");
+  EXPECT_EQ(outcome(46, 0).cause, ExitCause::crash);
+  EXPECT_EQ(outcome(46, 128).exit, "exit status 174");
+}
+
+TEST(ExitCause, a_crash_names_its_root_cause) {
+  const std::pair<std::string, std::string> cases[] = {
+      {java_uncaught("kv.Failed") + "Caused by: kv.Middle\n\t... 1 more\nCaused by: kv.Root: x\n",
+       "Caused by: kv.Root: x"},
+      {node_uncaught("Error: failed", "  [cause]: Error: root\n      at f (kv.js:1:1)\n"),
+       "Caused by: Error: root"},
+      {python_uncaught("EOFError: root") +
+           "\nThe above exception was the direct cause of the following exception:\n\n" +
+           python_uncaught("Failed"),
+       "Caused by: EOFError: root"}};
+  for (const auto& [output, cause] : cases) {
+    EXPECT_EQ(ExitedProcess(output).exit("exit 1").crash.value_or(Crash()).log, std::vector{cause});
+  }
+}
+
+TEST(ExitCause, an_exit_is_shown_with_the_exception_that_was_logged_before_it) {
+  ExitedProcess process(
+      "java.net.ConnectException: refused\n\tat kv.Net.open(Net.java:3)\n"
+      "java.lang.RuntimeException: cannot serve\n\tat kv.Main.main(Main.java:9)\n"
+      "Caused by: java.io.IOException: the index is empty\n\tat kv.Store.load(Store.java:7)\n"
+      "java.lang.InterruptedException\n\tat kv.Timer.run(Timer.java:2)\nERROR exit code 1\n");
+  EXPECT_EQ(process.exit("exit 1").cause, ExitCause::unexplained);
+  EXPECT_EQ(process.log.last_lines(2),
+            (std::vector<std::string>{"java.lang.RuntimeException: cannot serve",
+                                      "Caused by: java.io.IOException: the index is empty",
+                                      "ERROR exit code 1"}));
+}
+
 TEST(ExitCause, an_exit_without_a_report_of_its_own_is_not_a_crash) {
   for (const std::string& output :
        {std::string("fatal error: cannot open the configuration\n"),
         std::string("panic: this is not Go\n"), broken_pipe,
         std::string(
             "WARN closing\njava.io.IOException: gone\n\tat kv.Net.read(Net.java:3)\nExiting\n"),
+        std::string("Node.js v20.1.0\n"),
+        std::string("bad query:\nSELEC 1\n^\nsyntax\n\tat kv.Sql.run(Sql.java:3)\nExiting\n"),
         std::string("Health Check failed: no leader\n")}) {
     EXPECT_EQ(ExitedProcess(output).exit("exit 1").cause, ExitCause::unexplained) << output;
   }
@@ -156,10 +269,61 @@ TEST(ExitCause, a_process_may_stop_because_of_a_failing_disk_but_not_by_a_bug) {
   EXPECT_EQ(cause("", "signal 7 (SIGBUS)"), ExitCause::disk_fault);
 
   EXPECT_EQ(ExitedProcess(disk_full).exit("exit 1").cause, ExitCause::crash);
-  EXPECT_EQ(cause("No space left on device\n", "signal 6 (SIGABRT)"), ExitCause::crash);
   EXPECT_EQ(cause(go_panic("log not found"), "exit 2"), ExitCause::crash);
   EXPECT_EQ(cause("no space left\n" + go_panic("runtime error: index out of range"), "exit 2"),
             ExitCause::crash);
+}
+
+TEST(ExitCause, stopping_on_a_disk_error_is_the_same_in_every_language) {
+  const std::string rust_panic =
+      "thread 'main' panicked at src/log.rs:4:9:\ncalled `Result::unwrap()` on an `Err` value: Os "
+      "{ code: 5, message: \"Input/output error\" }\n";
+  const std::pair<std::string, std::string> stops[] = {
+      {"fsync: Input/output error\n", "signal 6"},
+      {"fsync: Input/output error\nfaultrig: fatal signal 6\nfaultrig: at f+0x1 (kv)\n",
+       "signal 6"},
+      {cpp_uncaught("std::system_error", "fsync: Input/output error"), "signal 6"},
+      {cpp_uncaught("std::__ios_failure", "basic_ios::clear: iostream error"), "signal 6"},
+      {rust_panic, "exit 101"},
+      {rust_panic, "signal 6"},
+      {go_panic("sync log: input/output error"), "signal 6"},
+      {java_uncaught("java.io.SyncFailedException: sync failed"), "exit 1"},
+      {java_uncaught("kv.Failed") + "Caused by: java.io.SyncFailedException: sync failed\n",
+       "exit 1"},
+      {node_uncaught("Error: cannot commit", repeated("  a: 1,\n", 50) + "  code: 'EIO'\n"),
+       "exit 1"},
+      {"kv.rb:4:in `fsync': Input/output error @ rb_io_fsync (Errno::EIO)\n", "exit 1"},
+      {"escript: exception error: no match of right hand side value {error,eio}\n", "exit 127"}};
+  for (const auto& [output, how] : stops) {
+    EXPECT_EQ(ExitedProcess(output).exit(how, during_disk_fault).cause, ExitCause::disk_fault)
+        << output;
+    EXPECT_EQ(ExitedProcess(output).exit(how).cause, ExitCause::crash) << output;
+  }
+  const std::pair<std::string, std::string> bugs[] = {
+      {"", "signal 11"},
+      {"", "signal 13"},
+      {"a\nb\nc\n", "signal 6"},
+      {"kv: log.c:6: f: Assertion `written == size' failed.\n", "signal 6"},
+      {"TRAP: failed Assert(\"ok\"), File: \"xlog.c\", Line: 3\n", "signal 6"},
+      {"free(): invalid pointer\n", "signal 6"},
+      {cpp_uncaught("std::out_of_range", "map::at"), "signal 6"},
+      {java_uncaught("java.lang.NullPointerException"), "exit 1"},
+      {"kv.rb:4:in `f': undefined method `size' for nil (NoMethodError)\n", "exit 1"}};
+  for (const auto& [output, how] : bugs) {
+    ExitedProcess process("fsync: Input/output error\n" + output);
+    EXPECT_EQ(process.exit(how, during_disk_fault).cause, ExitCause::crash) << output << how;
+  }
+}
+
+TEST(ExitCause, an_exception_of_cpp_is_excused_like_any_other_although_it_aborts) {
+  const auto cause = [](const std::string& what, FaultExposure faults) {
+    return ExitedProcess(cpp_uncaught("std::runtime_error", what)).exit("signal 6", faults).cause;
+  };
+  EXPECT_EQ(cause("bad checksum", after_bit_flips), ExitCause::corruption);
+  EXPECT_EQ(cause("not a member", after_removal), ExitCause::removed);
+  EXPECT_EQ(cause("bind: Address already in use", {}), ExitCause::port_in_use);
+  EXPECT_EQ(cause("gap in the log", during_disk_fault), ExitCause::crash);
+  EXPECT_EQ(ExitedProcess("").exit("signal 6", after_bit_flips).cause, ExitCause::crash);
 }
 
 TEST(ExitCause, a_process_may_refuse_corrupt_data_or_stop_after_its_removal) {

@@ -41,13 +41,13 @@ RC_GTEST_PROP(LogFollower, gives_the_same_lines_however_the_file_grows, ()) {
   RC_ASSERT(log.lines == expected);
 }
 
-TEST(LogFollower, skips_to_the_end_of_a_backlog_and_starts_over_after_truncation) {
+TEST(LogFollower, skips_the_middle_of_a_backlog_and_starts_over_after_truncation) {
   GrowingLog log;
-  log.append("old\nolder\nnew\n", 4);
-  EXPECT_EQ(log.follower.skipped_bytes(), 10U);
+  log.append("old\nmiddle\nnew\n", 8);
+  EXPECT_EQ(log.follower.skipped_bytes(), 7U);
   std::filesystem::resize_file(log.path, 0);
   log.append("again\n");
-  EXPECT_EQ(log.lines, (std::vector<std::string>{"new", "again"}));
+  EXPECT_EQ(log.lines, (std::vector<std::string>{"old", "new", "again"}));
 }
 
 }  // namespace

@@ -169,6 +169,7 @@ TEST(docker_containers, an_exit_code_above_128_is_a_signal) {
   EXPECT_EQ(told(0), "exit 0");
   EXPECT_EQ(told(3), "exit 3");
   EXPECT_EQ(told(139), "signal 11 (SIGSEGV)");
+  EXPECT_EQ(told(174), "exit 174") << "no standard signal has this number";
   EXPECT_EQ(told(255), "exit 255");
   ContainerState killed;
   killed.exit_code = 137;
