@@ -1,16 +1,11 @@
 #include "live/disk/call_gate.hpp"
 
-#include <fcntl.h>
 #include <fmt/format.h>
 
-#include <array>
-#include <csignal>
-#include <sstream>
 #include <string>
 #include <utility>
 
 #include "live/disk/crash_site.hpp"
-#include "live/switch/descriptor.hpp"
 
 namespace faultrig::live {
 namespace {
@@ -22,26 +17,6 @@ constexpr std::chrono::seconds max_wait_for_kill{2};
 constexpr std::size_t max_crash_sites = 500;
 
 }  // namespace
-
-// See proc_pid_stat(5): field 9 has the flags, and field 31 the pending signals.
-bool is_being_killed(int proc, pid_t thread) {
-  constexpr std::uint64_t exiting_flag = 4;  // PF_EXITING
-  const std::string path = fmt::format("{0}/task/{0}/stat", thread);
-  const Descriptor file(::openat(proc, path.c_str(), O_RDONLY | O_CLOEXEC));
-  std::array<char, 2048> buffer{};
-  if (::read(file.get(), buffer.data(), buffer.size() - 1) <= 0) return false;
-  const std::string text = buffer.data();
-  std::istringstream fields(text.substr(text.rfind(')') + 1));
-  const auto field_after = [&](int skipped) {
-    for (std::string unused; skipped > 0; --skipped) fields >> unused;
-    std::uint64_t value = 0;
-    fields >> value;
-    return value;
-  };
-  const std::uint64_t flags = field_after(6);
-  const std::uint64_t pending = field_after(21);
-  return (flags & exiting_flag) != 0 || (pending & (1U << (SIGKILL - 1))) != 0;
-}
 
 bool CallGate::hold(Lock& lock, const std::function<bool()>& is_held, const IsKilled& is_killed) {
   while (is_held()) {

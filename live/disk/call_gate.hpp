@@ -7,8 +7,6 @@
 // Cost: a held call reads a file in /proc every millisecond.
 #pragma once
 
-#include <sys/types.h>
-
 #include <chrono>
 #include <condition_variable>
 #include <functional>
@@ -18,9 +16,6 @@
 #include "harness/cluster.hpp"
 
 namespace faultrig::live {
-
-// Whether the thread is being killed. `proc` is a descriptor of /proc.
-bool is_being_killed(int proc, pid_t thread);
 
 // Thread-safe. The pass functions return false if the caller was killed while it was held; the call
 // must then have no further effect.

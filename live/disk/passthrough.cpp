@@ -13,10 +13,12 @@
 #include <chrono>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "harness/errors.hpp"
 #include "live/disk/folder_entries.hpp"
+#include "live/disk/held_thread.hpp"
 
 namespace faultrig::live {
 namespace {
@@ -54,6 +56,7 @@ int abandon() {
 }
 
 // Runs `call` between its two crash points. Returns its result, which is negative if it failed.
+// `call` may answer the request.
 int at_site(fuse_req_t request, const std::string& operation, const std::string& path,
             const std::function<int()>& call) {
   DiskState& state = disk(request);
@@ -218,12 +221,14 @@ void set_attributes(fuse_req_t request, fuse_ino_t id, struct stat* wanted, int 
     result = ::utimensat(AT_FDCWD, path.c_str(), times, 0);
   }
   if (result != 0) return tell(request, -1);
+  state.log.note_attributes(file);
   tell_attributes(request, id);
 }
 
 void set_extended(fuse_req_t request, fuse_ino_t id, const char* name, const char* value,
                   std::size_t size, int flags) {
   if (refuses(request, true)) return;
+  disk(request).log.note_attributes(at(request, id));
   tell(request, ::setxattr(path_of(at(request, id)).c_str(), name, value, size, flags));
 }
 
@@ -300,20 +305,35 @@ void read_file(fuse_req_t request, fuse_ino_t id, std::size_t size, off_t offset
   ::fuse_reply_data(request, &content, FUSE_BUF_SPLICE_MOVE);
 }
 
-int sync_descriptor(fuse_req_t request, int file) {
+// `before_delay` runs when a slow sync has begun, and may answer the request.
+int sync_descriptor(fuse_req_t request, int file, SyncScope scope,
+                    const std::function<void()>& before_delay) {
   DiskState& state = disk(request);
+  const CallGate::IsKilled is_killed = is_caller_killed(request);
   return at_site(request, "sync", state.backing.path_of(file), [&] {
+    const UndoLog::Sync sync = state.log.begin_sync(file, scope);
     const std::chrono::nanoseconds delay(state.sync_delay_ns);
-    if (delay.count() > 0) ++state.delayed;
-    if (!state.gate.pass_sync(delay, is_caller_killed(request))) return abandon();
+    if (delay.count() > 0) {
+      before_delay();
+      ++state.delayed;
+    }
+    if (!state.gate.pass_sync(delay, is_killed)) return abandon();
     ++state.synced;
-    state.log.sync(file);
+    state.log.end_sync(sync);
     return 0;
   });
 }
 
-void sync_inode(fuse_req_t request, fuse_ino_t id, int, fuse_file_info*) {
-  if (!refuses(request, false)) tell(request, sync_descriptor(request, at(request, id)));
+// Where it can, a slow sync holds the caller instead of the request; see held_thread.hpp.
+void sync_inode(fuse_req_t request, fuse_ino_t id, int is_data_only, fuse_file_info*) {
+  if (refuses(request, false)) return;
+  std::optional<HeldThread> caller;
+  const int result = sync_descriptor(
+      request, at(request, id), is_data_only != 0 ? SyncScope::data : SyncScope::all, [&] {
+        caller.emplace(disk(request).proc, ::fuse_req_ctx(request)->pid);
+        if (caller->is_held()) tell(request, 0);
+      });
+  if (!caller || !caller->is_held()) tell(request, result);
 }
 
 // Writes back a mapped page. The kernel may do so for syncfs(2) after the sync has been detected,
@@ -321,7 +341,7 @@ void sync_inode(fuse_req_t request, fuse_ino_t id, int, fuse_file_info*) {
 ssize_t write_mapped(DiskState& state, int file, const char* bytes, std::size_t size,
                      off_t offset) {
   const ssize_t written = state.log.write(file, bytes, size, offset);
-  if (written >= 0 && !state.gate.is_power_failing()) state.log.sync(file);
+  if (written >= 0 && !state.gate.is_power_failing()) state.log.sync(file, SyncScope::data);
   return written;
 }
 
@@ -334,7 +354,8 @@ ssize_t write_for_caller(fuse_req_t request, const char* bytes, std::size_t size
   state.detector.keep_armed();
   // The kernel follows an O_DSYNC write with an fsync, except after asynchronous direct I/O.
   const bool needs_sync = (info->flags & O_DSYNC) != 0 && (info->flags & O_DIRECT) != 0;
-  return needs_sync && sync_descriptor(request, file_of(info)) != 0 ? -1 : written;
+  const SyncScope scope = (info->flags & O_SYNC) == O_SYNC ? SyncScope::all : SyncScope::data;
+  return needs_sync && sync_descriptor(request, file_of(info), scope, [] {}) != 0 ? -1 : written;
 }
 
 void write_file(fuse_req_t request, fuse_ino_t id, const char* bytes, std::size_t size,
@@ -477,6 +498,7 @@ fuse_lowlevel_ops operations() {
     tell_extended(request, id, nullptr, size);
   };
   all.removexattr = [](fuse_req_t request, fuse_ino_t id, const char* name) {
+    disk(request).log.note_attributes(at(request, id));
     tell(request, ::removexattr(path_of(at(request, id)).c_str(), name));
   };
   return all;

@@ -1,10 +1,10 @@
 // Decides which unsynced changes survive a power failure. It does no I/O; undo_log.hpp applies the
 // result. docs/disk-model.md states the model and its sources.
 //
-// Idea: directory changes and truncations go through one ordered journal, which every sync commits.
-// So the model picks a moment since the last sync and drops everything after it. The writes before
-// that moment were only in the page cache: each page keeps any one of its versions or is torn
-// between two, and each file keeps any one of its sizes.
+// Idea: directory changes and truncations go through one ordered journal, which some syncs commit.
+// So the model picks a moment since the last commit and drops everything after it. The writes
+// before that moment were only in the page cache: each page keeps any one of its versions or is
+// torn between two, and each file keeps any one of its sizes.
 //
 // Cost: O(p log p) for p written pages.
 #pragma once
@@ -58,7 +58,7 @@ struct PowerOutcome {
 };
 
 // `changes` are in the order in which they were made, without those of files that were synced
-// afterwards. The first `committed` of them came before the last sync of any file or directory.
+// afterwards. The first `committed` of them came before the last commit of the journal.
 PowerOutcome draw_power_outcome(std::span<const DiskChange> changes, std::size_t committed,
                                 Random& random);
 

@@ -21,6 +21,11 @@ ino_t inode_number(int file) {
   return ::fstat(file, &about) == 0 ? about.st_ino : 0;
 }
 
+ino_t inode_number(int folder, const char* name) {
+  struct stat about {};
+  return ::fstatat(folder, name, &about, AT_SYMLINK_NOFOLLOW) == 0 ? about.st_ino : 0;
+}
+
 std::shared_ptr<Descriptor> hold_entry(int folder, const char* name) {
   Descriptor file(::openat(folder, name, O_PATH | O_NOFOLLOW | O_CLOEXEC));
   return file.is_open() ? std::make_shared<Descriptor>(std::move(file)) : nullptr;
@@ -55,6 +60,9 @@ bool UndoLog::remember(DiskChange::Kind kind, int file, off_t offset, off_t end)
     if (size < 0) return false;
     change.before.resize(static_cast<std::size_t>(size));
   }
+  // Space from fallocate is a hole here. ext4 also journals the first write to it.
+  change.allocates = kind == DiskChange::Kind::write && ::lseek(file, offset, SEEK_HOLE) < end;
+  note_inode(about.st_ino, kind == DiskChange::Kind::write ? SyncScope::all : SyncScope::data);
   add(std::move(change));
   return true;
 }
@@ -100,7 +108,9 @@ UndoLog::Place UndoLog::place_of(int folder, const char* name) const {
 int UndoLog::create(int folder, const char* name, const std::function<int()>& make) {
   const std::lock_guard lock(mutex_);
   const int result = make();
-  if (result >= 0) add({.what = {}, .to = place_of(folder, name)});
+  if (result < 0) return result;
+  note_inode(inode_number(folder, name), SyncScope::data);
+  add({.what = {}, .to = place_of(folder, name)});
   return result;
 }
 
@@ -108,6 +118,7 @@ int UndoLog::remove(int folder, const char* name, int flags) {
   const std::lock_guard lock(mutex_);
   std::shared_ptr<Descriptor> removed = hold_entry(folder, name);
   if (removed == nullptr || ::unlinkat(folder, name, flags) != 0) return -1;
+  note_inode(inode_number(removed->get()), SyncScope::all);
   add({.what = {}, .file = std::move(removed), .from = place_of(folder, name)});
   return 0;
 }
@@ -120,6 +131,8 @@ int UndoLog::rename(int from, const char* name, int to, const char* new_name, un
   const bool is_exchange = (flags & RENAME_EXCHANGE) != 0;
   // Renaming a file to another of its own names does nothing.
   if (!is_exchange && hold_entry(from, name) != nullptr) return 0;
+  note_inode(inode_number(to, new_name), SyncScope::all);
+  if (replaced != nullptr) note_inode(inode_number(replaced->get()), SyncScope::all);
   add({.what = {},
        .file = is_exchange ? nullptr : std::move(replaced),
        .from = place_of(from, name),
@@ -128,34 +141,70 @@ int UndoLog::rename(int from, const char* name, int to, const char* new_name, un
   return 0;
 }
 
-void UndoLog::sync(int file) {
+void UndoLog::note_attributes(int file) {
   const std::lock_guard lock(mutex_);
-  const ino_t synced = inode_number(file);
+  note_inode(inode_number(file), SyncScope::all);
+  ++next_number_;
+}
+
+// ext4 commits its journal only if the file's inode is in it: fsync for any change of the inode,
+// even of its times, and fdatasync for one that is needed to read the data. The blocks of a write
+// are allocated during the sync, so no earlier commit has them.
+UndoLog::Sync UndoLog::begin_sync(int file, SyncScope scope) {
+  const std::lock_guard lock(mutex_);
+  struct stat about {};
+  const bool is_regular = ::fstat(file, &about) == 0 && S_ISREG(about.st_mode);
+  const auto inode = inodes_.find(about.st_ino);
+  const bool has_changed =
+      inode != inodes_.end() &&
+      (scope == SyncScope::all ? inode->second.all : inode->second.data) >= committed_until_;
+  const auto allocates = [&](const Change& change) {
+    return change.allocates && change.what.file == about.st_ino;
+  };
+  return {about.st_ino, next_number_,
+          !is_regular || has_changed || std::ranges::any_of(changes_, allocates)};
+}
+
+void UndoLog::end_sync(const Sync& sync) {
+  const std::lock_guard lock(mutex_);
   std::erase_if(changes_, [&](const Change& change) {
-    return change.what.kind == DiskChange::Kind::entry || change.what.file == synced;
+    const bool is_entry = change.what.kind == DiskChange::Kind::entry;
+    return change.number < sync.until && (is_entry ? sync.commits : change.what.file == sync.file);
   });
   std::erase_if(files_, [](const auto& entry) { return entry.second.expired(); });
-  committed_ = changes_.size();
+  if (!sync.commits) return;
+  committed_until_ = std::max(committed_until_, sync.until);
+  std::erase_if(inodes_, [&](const auto& entry) { return entry.second.all < committed_until_; });
 }
 
 void UndoLog::sync_all() {
   const std::lock_guard lock(mutex_);
-  changes_.clear();
-  files_.clear();
-  committed_ = 0;
+  forget_all();
 }
 
 void UndoLog::add(Change change) {
   forget_old();
+  change.number = next_number_++;
   changes_.push_back(std::move(change));
+}
+
+// The change is the one that gets the next number.
+void UndoLog::note_inode(ino_t file, SyncScope needed_by) {
+  InodeChanges& changes = inodes_[file];
+  changes.all = next_number_;
+  if (needed_by == SyncScope::data) changes.data = next_number_;
 }
 
 void UndoLog::forget_old() {
   const auto oldest = Clock::now() - writeback_age;
-  while (!changes_.empty() && changes_.front().at < oldest) {
-    changes_.pop_front();
-    if (committed_ > 0) --committed_;
-  }
+  while (!changes_.empty() && changes_.front().at < oldest) changes_.pop_front();
+}
+
+void UndoLog::forget_all() {
+  changes_.clear();
+  files_.clear();
+  inodes_.clear();
+  committed_until_ = next_number_;
 }
 
 UndoLog::Result UndoLog::fail_power(Random& random) {
@@ -164,7 +213,9 @@ UndoLog::Result UndoLog::fail_power(Random& random) {
   std::vector<DiskChange> unsynced;
   unsynced.reserve(changes_.size());
   for (const Change& change : changes_) unsynced.push_back(change.what);
-  const PowerOutcome outcome = draw_power_outcome(unsynced, committed_, random);
+  const auto committed = std::ranges::lower_bound(changes_, committed_until_, {}, &Change::number);
+  const PowerOutcome outcome =
+      draw_power_outcome(unsynced, static_cast<std::size_t>(committed - changes_.begin()), random);
 
   // Contents come first, because a removed file is restored as a copy.
   undo_contents(outcome);
@@ -177,9 +228,7 @@ UndoLog::Result UndoLog::fail_power(Random& random) {
     if (!change.from.path.empty()) result.changed.push_back(change.from.entry);
     if (!change.to.path.empty()) result.changed.push_back(change.to.entry);
   }
-  changes_.clear();
-  files_.clear();
-  committed_ = 0;
+  forget_all();
   return result;
 }
 

@@ -22,6 +22,11 @@
 
 namespace faultrig::live {
 
+enum class SyncScope : std::uint8_t {
+  data,  // fdatasync
+  all    // fsync
+};
+
 // Thread-safe. Files must be open for reading and writing. Like system calls, the functions that
 // change something return -1 and set errno if they fail.
 class UndoLog {
@@ -35,6 +40,12 @@ class UndoLog {
     std::vector<Entry> changed;  // the directory entries that the failure has changed
   };
 
+  struct Sync {
+    ino_t file = 0;
+    std::uint64_t until = 0;  // the number of the first change that it does not cover
+    bool commits = false;     // the journal, which has the directory entries and sizes of all files
+  };
+
   explicit UndoLog(BackingFolder backing) : backing_(backing) {}
 
   ssize_t write(int file, const char* bytes, std::size_t size, off_t offset);
@@ -46,8 +57,13 @@ class UndoLog {
   int remove(int folder, const char* name, int flags);
   int rename(int from, const char* name, int to, const char* new_name, unsigned flags);
 
-  // Makes this file or directory durable, and with it all directory entries.
-  void sync(int file);
+  // Notes a change of the file's owner, mode, times or extended attributes, which is never undone.
+  void note_attributes(int file);
+
+  // A sync covers only the changes that were made before it began.
+  Sync begin_sync(int file, SyncScope scope);
+  void end_sync(const Sync& sync);
+  void sync(int file, SyncScope scope) { end_sync(begin_sync(file, scope)); }
   void sync_all();
   // Throws EnvironmentError if the backing file system refuses.
   Result fail_power(Random& random);
@@ -66,20 +82,30 @@ class UndoLog {
     Place from = {};                        // the entry that was removed or renamed
     Place to = {};                          // the entry that was created, or the new name
     bool is_exchange = false;
+    bool allocates = false;  // a write that extends the file or fills a hole
+    std::uint64_t number = 0;
+  };
+  // The numbers of the last changes to an inode for which a sync of each scope commits the journal.
+  struct InodeChanges {
+    std::uint64_t data = 0, all = 0;
   };
 
   bool remember(DiskChange::Kind kind, int file, off_t offset, off_t end);
   Place place_of(int folder, const char* name) const;
   void add(Change change);
+  void note_inode(ino_t file, SyncScope needed_by);
   void forget_old();
+  void forget_all();
   static void restore_bytes(const Change& change, std::uint64_t offset, std::uint64_t length);
   void undo_contents(const PowerOutcome& outcome);
   void undo_entry(const Change& change, BackingFolder::Copies& copies) const;
 
   BackingFolder backing_;
   std::mutex mutex_;
-  std::deque<Change> changes_;                        // oldest first
-  std::size_t committed_ = 0;                         // how many of them came before the last sync
+  std::deque<Change> changes_;  // oldest first
+  std::uint64_t next_number_ = 1;
+  std::uint64_t committed_until_ = 1;     // the journal has the changes with lower numbers
+  std::map<ino_t, InodeChanges> inodes_;  // that have changed since then
   std::map<ino_t, std::weak_ptr<Descriptor>> files_;  // lets the changes share a descriptor
 };
 

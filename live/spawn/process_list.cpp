@@ -39,8 +39,11 @@ char state_of(int proc, const std::string& path) {
 }
 
 bool is_dead(char state) { return state == 'Z' || state == 'X' || state == 'x'; }
-bool is_stopped(char state) { return state == 'T' || state == 't'; }
-bool is_held(char state) { return is_stopped(state) || state == 'D' || is_dead(state); }
+// SIGCONT does not end the stop of a traced thread ('t'), such as one in a slow sync.
+bool is_stopped(char state) { return state == 'T'; }
+bool is_held(char state) {
+  return is_stopped(state) || state == 't' || state == 'D' || is_dead(state);
+}
 
 }  // namespace
 

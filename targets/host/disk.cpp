@@ -111,7 +111,9 @@ class Disk::Worker {
         hold_back(file, write);
         continue;
       }
+      const bool is_renamed = file.unsynced_replacement.has_value();
       flush(write.file, file);
+      if (is_renamed) sync_folder();  // fdatasync does not cover the rename
       if (write.kind == DiskWrite::Kind::replace) {
         replace(write.file, file, write.bytes, true);
         dirty.erase(write.file);  // what was appended before is gone with the old content

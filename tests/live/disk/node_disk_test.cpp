@@ -256,6 +256,30 @@ TEST_F(NodeDiskTest, loses_what_an_interrupted_sync_was_writing) {
   });
 }
 
+TEST_F(NodeDiskTest, lets_a_file_be_written_during_its_slow_sync) {
+  with_disk([&](NodeDisk& disk) {
+    disk.set({std::chrono::hours(1)});
+    const DoomedProcess syncer([&] {
+      append(file("log"), "first", true);
+      append(file("returned"), "", false);
+    });
+    EXPECT_TRUE(await([&] { return disk.counters().delayed == 1; }));
+    const DoomedProcess writer([&] { append(file("log"), " second", false); });
+    EXPECT_TRUE(await([&] { return std::filesystem::file_size(file("log")) == 12; }));
+    EXPECT_FALSE(std::filesystem::exists(file("returned")));
+    EXPECT_EQ(disk.counters().synced, 0U);
+    disk.begin_power_failure();
+  });
+}
+
+// Programs know this error from other file systems, and fall back to a named file.
+TEST_F(NodeDiskTest, refuses_o_tmpfile_as_unsupported) {
+  with_disk([&](NodeDisk&) {
+    EXPECT_EQ(::open(folder_.path().c_str(), O_TMPFILE | O_RDWR | O_CLOEXEC, 0600), -1);
+    EXPECT_EQ(errno, EOPNOTSUPP);
+  });
+}
+
 TEST_F(NodeDiskTest, stalls_exactly_at_a_crash_point) {
   with_disk([&](NodeDisk& disk) {
     const auto files_after_kill = [&](const std::string& site) {

@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <span>
 #include <vector>
 
 #include "harness/store.hpp"
@@ -27,17 +28,33 @@ struct ReferenceDisk {
     std::map<std::string, std::size_t> names;  // indexes into `files`
     std::vector<Versions> files;
   };
-  std::vector<Moment> moments = {{}};  // since the last sync
+  std::vector<Moment> moments = {{}};
+  std::size_t first_possible = 0;  // earlier moments cannot come back
+  // By file, the moment that its fdatasync and its fsync make durable at least.
+  std::map<std::size_t, std::size_t> last_resized, last_changed;
 
   Moment& change() { return moments.emplace_back(Moment(moments.back())); }
   static Versions& versions(Moment& moment, const std::string& path) {
     return moment.files[moment.names.at(path)];
   }
-  void sync(const std::string& path) {
-    moments = {moments.back()};
-    if (!moments[0].names.contains(path)) return;
-    Versions& synced = versions(moments[0], path);
-    synced = {synced.back()};
+  void note_change(const std::string& path, bool is_resized) {
+    const std::size_t file = moments.back().names.at(path);
+    last_changed[file] = moments.size() - 1;
+    if (is_resized) last_resized[file] = moments.size() - 1;
+  }
+  // A path that does not exist stands for the directory.
+  void sync(const std::string& path, SyncScope scope) {
+    if (!moments.back().names.contains(path)) {
+      first_possible = moments.size() - 1;
+      return;
+    }
+    const std::size_t file = moments.back().names.at(path);
+    first_possible =
+        std::max(first_possible, (scope == SyncScope::all ? last_changed : last_resized).at(file));
+    const std::string content = moments.back().files[file].back();
+    for (Moment& moment : moments) {
+      if (file < moment.files.size()) moment.files[file] = {content};
+    }
   }
 
   static bool allows(const Versions& versions, const std::string& left) {
@@ -56,13 +73,14 @@ struct ReferenceDisk {
     return true;
   }
   bool allows(const FileTree& left) const {
-    return std::ranges::any_of(moments, [&](const Moment& moment) {
-      return moment.names.size() == left.size() &&
-             std::ranges::all_of(moment.names, [&](const auto& name) {
-               return left.contains(name.first) &&
-                      allows(moment.files[name.second], left.at(name.first));
-             });
-    });
+    return std::ranges::any_of(
+        std::span(moments).subspan(first_possible), [&](const Moment& moment) {
+          return moment.names.size() == left.size() &&
+                 std::ranges::all_of(moment.names, [&](const auto& name) {
+                   return left.contains(name.first) &&
+                          allows(moment.files[name.second], left.at(name.first));
+                 });
+        });
   }
 };
 
@@ -76,6 +94,7 @@ class LoggedFolder {
     ReferenceDisk::Moment& next = reference.change();
     next.names[path] = next.files.size();
     next.files.push_back({""});
+    reference.note_change(path, true);
   }
   void link(const std::string& from, const std::string& to) {
     const auto make = [&] {
@@ -95,12 +114,14 @@ class LoggedFolder {
     if (names.contains(to) && names.at(to) == names.at(from)) return;
     std::swap(names[from], names[to]);
     if (flags == 0) names.erase(from);
+    reference.note_change(to, false);
   }
   void write(const std::string& path, const std::string& bytes, std::size_t offset) {
     ASSERT_EQ(log_.write(open(path).get(), bytes.data(), bytes.size(), static_cast<off_t>(offset)),
               static_cast<ssize_t>(bytes.size()));
     ReferenceDisk::Versions& versions = ReferenceDisk::versions(reference.change(), path);
     std::string next = versions.back();
+    reference.note_change(path, offset + bytes.size() > next.size());
     next.resize(std::max(next.size(), offset + bytes.size()));
     versions.push_back(next.replace(offset, bytes.size(), bytes));
   }
@@ -108,12 +129,19 @@ class LoggedFolder {
     ASSERT_EQ(log_.truncate(open(path).get(), static_cast<off_t>(size)), 0);
     ReferenceDisk::Versions& versions = ReferenceDisk::versions(reference.change(), path);
     if (size == versions.back().size()) return;
+    reference.note_change(path, true);
     versions = {versions.back()};
     versions[0].resize(size);
   }
-  void sync(const std::string& path) {
-    log_.sync(has(path) ? open(path).get() : root_.get());
-    reference.sync(path);
+  void sync(const std::string& path, SyncScope scope = SyncScope::all) {
+    log_.sync(has(path) ? open(path).get() : root_.get(), scope);
+    reference.sync(path, scope);
+  }
+  // The reference does not follow this.
+  void sync_during(const std::string& path, const std::function<void()>& changes) {
+    const UndoLog::Sync sync = log_.begin_sync(open(path).get(), SyncScope::all);
+    changes();
+    log_.end_sync(sync);
   }
   FileTree fail_power(Random& random) {
     loss = log_.fail_power(random).loss;
@@ -146,7 +174,7 @@ void make_random_change(LoggedFolder& folder, char letter, Random& random) {
   const std::string& path = random.pick(paths);
   const std::string& other = random.pick(paths);
   const std::uint64_t kind = random.below(16);
-  if (kind < 2) return folder.sync(path);
+  if (kind < 2) return folder.sync(path, kind == 0 ? SyncScope::data : SyncScope::all);
   if (!folder.has(path)) return folder.create(path);
   if (kind == 2) return folder.remove(path);
   if (kind == 3) return folder.rename(path, other);
@@ -238,6 +266,18 @@ TEST(UndoLog, can_undo_a_rename_until_the_directory_is_synced) {
     folder.sync(".");
   };
   EXPECT_EQ(outcomes_of("old", replace_and_sync), (std::set<FileTree>{{{"a", "new"}}}));
+}
+
+TEST(UndoLog, a_sync_does_not_cover_what_is_changed_while_it_runs) {
+  const auto outcomes = outcomes_of("", [](LoggedFolder& folder) {
+    folder.write("a", "1", 0);
+    folder.sync_during("a", [&] {
+      folder.write("a", "2", 1);
+      folder.create("b");
+    });
+  });
+  EXPECT_TRUE(outcomes.contains({{"a", "1"}}));
+  for (const FileTree& left : outcomes) EXPECT_TRUE(left.at("a").starts_with('1'));
 }
 
 TEST(FlippedBits, are_as_many_as_ordered) {
