@@ -27,6 +27,18 @@ std::string title_of(const BrokenBank::BadRead& read) {
   return "?";
 }
 
+// Every read that succeeded before the first wrong one was right.
+SuspectPeriod since_last_good_read(const Operation& wrong, std::span<const Operation> operations) {
+  SuspectPeriod period{Time{}, ended_at(wrong)};
+  for (const Operation& operation : operations) {
+    if (operation.outcome == Outcome::ok && operation.f == wrong.f && operation.key == wrong.key &&
+        operation.completed_at < wrong.invoked_at) {
+      period.from = std::max(period.from, operation.invoke_time);
+    }
+  }
+  return period;
+}
+
 }  // namespace
 
 std::string bad_read_words(const BrokenBank::BadRead& read) {
@@ -69,7 +81,8 @@ void tell_of(const BrokenBank& evidence, const Verdict& /*verdict*/, const Repor
        wrong_marks});
   chapter.impossible = first.invoked_at;
   if (report.record != nullptr) {
-    chapter.in_force = faults_in_force(*report.record, std::span(&first, 1));
+    chapter.in_force = faults_in_force(*report.record, std::span(&first, 1),
+                                       since_last_good_read(first, report.operations));
   }
   chapter.chart_caption =
       "The total balance in each read. Numbers refer to the steps of the explanation";

@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "reports/faults_in_force.hpp"
 #include "reports/report.hpp"
 
 namespace faultrig {
@@ -31,13 +32,14 @@ struct Tie {
   friend bool operator==(const Tie&, const Tie&) = default;
 };
 
-// Operations as bars, one row each, below the faults in force. Events stand in their order and at
-// equal distances, so that what overlapped is seen however long the pauses were; times are written
-// below. `impossible` (an event index) stands out. Each bar is a link to "#op=EVENT". Empty without
-// operations; says how many are left out where there are many. `labels`: of operations that are not
-// to be called by what they did, by event. Where there are `ties`, rows are numbered from 1.
+// Operations as bars, one row each, below the first few `faults`, if any. Events stand in their
+// order and at equal distances, so that what overlapped is seen however long the pauses were; times
+// are written below. `impossible` (an event index) stands out. Each bar is a link to "#op=EVENT".
+// Empty without operations; says how many are left out where there are many. `labels`: of
+// operations that are not to be called by what they did, by event. Where there are `ties`, rows are
+// numbered from 1.
 std::string close_up_chart(std::span<const Operation> operations, std::int64_t impossible,
-                           const RunRecord* record,
+                           const FaultsInForce* faults,
                            const std::map<std::int64_t, std::string>& labels = {},
                            std::span<const Tie> ties = {});
 

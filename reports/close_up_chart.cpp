@@ -116,17 +116,30 @@ class EventScale {
   std::vector<Event> events_;
 };
 
-// One lane a fault, so that no name stands on another. Returns where the lanes end.
-double put_lanes(std::string& out, const EventScale& scale, const RunRecord& record,
-                 double bottom) {
-  std::vector<const FaultRecord*> faults;
-  for (const FaultRecord& fault : record.faults) {
-    if (fault.took_effect && in_force(fault, scale.first(), scale.last())) faults.push_back(&fault);
+struct FaultLanes {
+  std::vector<const FaultRecord*> drawn;  // in the order in which they started
+  std::size_t hidden = 0;
+};
+
+FaultLanes choose_lanes(const EventScale& scale, const FaultsInForce& faults) {
+  FaultLanes lanes;
+  for (const FaultInForce& fault : faults) {
+    if (!in_force(*fault.record, scale.first(), scale.last())) continue;
+    if (lanes.drawn.size() < most_lanes) {
+      lanes.drawn.push_back(fault.record);
+    } else {
+      ++lanes.hidden;
+    }
   }
-  const std::size_t hidden = faults.size() > most_lanes ? faults.size() - most_lanes : 0;
+  std::ranges::stable_sort(lanes.drawn, {}, &FaultRecord::started);
+  return lanes;
+}
+
+// One lane a fault, so that no name stands on another.
+void put_lanes(std::string& out, const EventScale& scale, const FaultLanes& lanes, double bottom) {
   double y = 4;
-  for (std::size_t i = hidden; i < faults.size(); ++i) {
-    const FaultRecord& fault = *faults[i];
+  for (const FaultRecord* drawn : lanes.drawn) {
+    const FaultRecord& fault = *drawn;
     const double from = scale.x(fault.started);
     const double to = fault.ended ? scale.x(*fault.ended) : scale.right();
     const std::string css = family_class(fault.family);
@@ -139,20 +152,9 @@ double put_lanes(std::string& out, const EventScale& scale, const RunRecord& rec
              fmt::format("#{} {}", fault.id, brief(fault.kind, 40)));
     y += close_lane_height;
   }
-  if (hidden > 0) {
-    put_text(out, scale.sheet().plot_left - 8, 16, "note end", counted(hidden, "more fault"));
+  if (lanes.hidden > 0) {
+    put_text(out, scale.sheet().plot_left - 8, 16, "note end", counted(lanes.hidden, "more fault"));
   }
-  return y;
-}
-
-// The lanes say where they end only once they are drawn.
-double height_of_lanes(const EventScale& scale, const RunRecord* record) {
-  if (record == nullptr) return 4;
-  const auto count =
-      std::count_if(record->faults.begin(), record->faults.end(), [&](const FaultRecord& fault) {
-        return fault.took_effect && in_force(fault, scale.first(), scale.last());
-      });
-  return 4 + close_lane_height * static_cast<double>(std::min<std::ptrdiff_t>(count, most_lanes));
 }
 
 // Behind the bar where it fits there, else before it, else within. Where it fits nowhere, the
@@ -227,7 +229,7 @@ double room_for(std::span<const Operation> drawn, const std::vector<std::string>
 }
 
 std::string drawn_close_up(const Sheet& sheet, std::span<const Operation> operations,
-                           std::int64_t impossible, const RunRecord* record,
+                           std::int64_t impossible, const FaultsInForce* faults,
                            const std::map<std::int64_t, std::string>& labels,
                            std::span<const Tie> ties) {
   if (operations.empty()) return "";
@@ -240,10 +242,12 @@ std::string drawn_close_up(const Sheet& sheet, std::span<const Operation> operat
   const double room = ties.empty() ? right_margin : room_for(drawn, words);
   const EventScale scale(drawn, sheet, std::max(sheet.width - room, sheet.width / 2));
   const bool is_timed = has_times(drawn.front());
-  const double top = is_timed ? height_of_lanes(scale, record) : 4;
+  const FaultLanes lanes =
+      is_timed && faults != nullptr ? choose_lanes(scale, *faults) : FaultLanes();
+  const double top = 4 + close_lane_height * static_cast<double>(lanes.drawn.size());
   const double bottom = top + row_height * static_cast<double>(drawn.size());
   std::string out;
-  if (record != nullptr && is_timed) put_lanes(out, scale, *record, bottom);
+  put_lanes(out, scale, lanes, bottom);
   if (is_timed) scale.put_pauses(out, top, bottom);
   double y = top;
   for (std::size_t i = 0; i < drawn.size(); ++i) {
@@ -267,17 +271,17 @@ std::string drawn_close_up(const Sheet& sheet, std::span<const Operation> operat
 }  // namespace
 
 std::string close_up_chart(std::span<const Operation> operations, std::int64_t impossible,
-                           const RunRecord* record,
+                           const FaultsInForce* faults,
                            const std::map<std::int64_t, std::string>& labels,
                            std::span<const Tie> ties) {
-  return drawn_close_up(wide_sheet, operations, impossible, record, labels, ties);
+  return drawn_close_up(wide_sheet, operations, impossible, faults, labels, ties);
 }
 
 std::string narrow_close_up_chart(std::span<const Operation> operations, std::int64_t impossible,
-                                  const RunRecord* record,
+                                  const FaultsInForce* faults,
                                   const std::map<std::int64_t, std::string>& labels,
                                   std::span<const Tie> ties) {
-  return drawn_close_up(narrow_sheet, operations, impossible, record, labels, ties);
+  return drawn_close_up(narrow_sheet, operations, impossible, faults, labels, ties);
 }
 
 }  // namespace faultrig

@@ -1,7 +1,13 @@
-// Which faults were in force while something happened, and what they had to do with it. Only those
-// that took effect. Cost: linear in the faults.
+// Which faults were active while a violation happened, the likeliest cause first. Only faults that
+// took effect count.
+//
+// Idea: a long run has many faults between the first and the last cited operation, and a summary
+// shows three. So those that overlap a cited operation, or lie between the last good read and the
+// first bad one, come before the others.
+// Cost: O((f + n) log (f + n)) for f faults and n cited operations.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -12,6 +18,7 @@
 namespace faultrig {
 
 struct FaultInForce {
+  const FaultRecord* record = nullptr;  // borrowed from the run's record
   // "#2 n5 was down (killed) from 2.800 s to 4.900 s (n5: 1 process ended)"
   std::string words;
   // What it had to do with the node that gave the impossible answer, in a sentence; may be empty.
@@ -19,9 +26,21 @@ struct FaultInForce {
 };
 using FaultsInForce = std::vector<FaultInForce>;
 
-// Between the first question of `operations` and their last answer, in the order in which they
-// struck. `culprit`: whose answer is impossible, where one is known.
-FaultsInForce faults_in_force(const RunRecord& record, std::span<const Operation> operations,
+// From the last moment at which the data was known to be right to the first at which it was wrong.
+struct SuspectPeriod {
+  Time from{}, to{};
+};
+
+// The faults from the start of the cited operations and the period to their end. `culprit` is the
+// operation whose response is impossible, if one is known.
+FaultsInForce faults_in_force(const RunRecord& record, std::span<const Operation> cited,
+                              std::optional<SuspectPeriod> period = std::nullopt,
                               const Operation* culprit = nullptr);
+
+// The faults that began by `time`: those that could change the data of `node`, its other faults,
+// and the rest, each the latest first. If the node was last seen working at `last_good`, the next
+// fault that could change its data leads. `node` may be empty.
+FaultsInForce faults_before(const RunRecord& record, Time time, const NodeName& node,
+                            std::optional<Time> last_good = std::nullopt);
 
 }  // namespace faultrig

@@ -79,12 +79,12 @@ void tell_chapter(const Chapter& chapter, std::string_view lead, ScreenText& tex
   if (chapter.in_force) {
     const FaultsInForce& faults = *chapter.in_force;
     if (faults.empty()) text.entry("active fault", "none at that time");
-    // As in the story: those that tell most.
-    const std::size_t count = std::min(faults.size(), most_in_force);
-    const std::size_t first = chapter.first_faults_tell ? 0 : faults.size() - count;
-    for (std::size_t i = 0; i < count; ++i) {
-      text.entry(i == 0 ? "active fault" : "", faults[first + i].words);
+    const std::string_view label = chapter.are_faults_earlier ? "prior fault" : "active fault";
+    for (std::size_t i = 0; i < faults.size() && i < most_in_force; ++i) {
+      text.entry(i == 0 ? label : "", faults[i].words);
     }
+    const std::string hidden_faults = hidden_words(faults, most_in_force);
+    if (!hidden_faults.empty()) text.entry("", hidden_faults);
   }
   for (std::size_t i = 0; i < chapter.helps.size(); ++i) {
     text.entry(i == 0 ? "what to try" : "", chapter.helps[i].text);
@@ -102,6 +102,7 @@ void tell_others(const Report& report, const Story& told, ScreenText& text) {
     text.entry(count == 1 ? "also" : "",
                fmt::format("{}: {}{}", verdict_word(verdict.validity), verdict.checker, why));
   }
+  if (count > most_others) text.entry("", fmt::format("... and {} more", count - most_others));
 }
 
 std::string names_of_checks(const Report& report) {

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 #include <span>
 #include <utility>
 
@@ -43,6 +44,18 @@ std::vector<Operation> told_beside(const std::vector<Operation>& core,
   return beside;
 }
 
+// Starts with the last operation that completed before the impossible one was invoked.
+std::optional<SuspectPeriod> period_before(const Operation* culprit,
+                                           std::span<const Operation> core) {
+  if (culprit == nullptr) return std::nullopt;
+  std::optional<Time> from;
+  for (const Operation& operation : core) {
+    if (operation.completed_at >= culprit->invoked_at) continue;
+    from = std::max(from, std::optional(operation.invoke_time));
+  }
+  return SuspectPeriod{from.value_or(culprit->invoke_time), ended_at(*culprit)};
+}
+
 Exhibit where_it_stuck(const NotLinearizable& evidence) {
   Exhibit stuck{"Where the search gets stuck"};
   stuck.sentence = fmt::format(
@@ -76,7 +89,8 @@ void tell_of(const NotLinearizable& evidence, const Verdict& /*verdict*/, const 
   chapter.operations_too = told_beside(evidence.core, chapter.steps, report.operations);
   if (culprit != nullptr) chapter.impossible = culprit->invoked_at;
   if (report.record != nullptr) {
-    chapter.in_force = faults_in_force(*report.record, evidence.core, culprit);
+    chapter.in_force = faults_in_force(*report.record, evidence.core,
+                                       period_before(culprit, evidence.core), culprit);
   }
   chapter.doubts = doubts_about(report, evidence.key);
   chapter.exhibits.push_back(

@@ -40,8 +40,9 @@ std::string close_up(const Report& report, const Chapter& chapter) {
     if (!is_drawn) drawn.push_back(operation);
   }
   std::ranges::stable_sort(drawn, {}, &Operation::invoked_at);
+  const FaultsInForce* faults = chapter.in_force ? &*chapter.in_force : nullptr;
   const std::string picture =
-      close_up_chart(drawn, chapter.impossible, report.record, chapter.labels, chapter.ties);
+      close_up_chart(drawn, chapter.impossible, faults, chapter.labels, chapter.ties);
   std::string caption = "The operations that prove it, in order";
   if (!chapter.ties.empty()) {
     caption = "The same steps. Blue arrows: what was read; red, dashed: what was missed";
@@ -49,7 +50,7 @@ std::string close_up(const Report& report, const Chapter& chapter) {
     caption += ": process and node; shaded: active faults";
   }
   if (picture.find("class='gap'") != std::string::npos) caption += "; dotted: skipped time";
-  return figure(caption, picture + narrow_close_up_chart(drawn, chapter.impossible, report.record,
+  return figure(caption, picture + narrow_close_up_chart(drawn, chapter.impossible, faults,
                                                          chapter.labels, chapter.ties));
 }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <iterator>
 #include <map>
+#include <optional>
 
 #include "checkers/history/shown_text.hpp"
 #include "reports/chapters.hpp"
@@ -59,6 +60,31 @@ void tell_loss(const Finding& finding, Chapter& chapter) {
   chapter.steps.push_back({shown("Of those lost, " + finding.in_common, longest_finding) + ".",
                            {finding.operations.front().invoked_at},
                            lost_marks});
+}
+
+// From when the element was last seen or acknowledged to the first read without it. The finding
+// cites the last such read, which can be much later.
+std::optional<SuspectPeriod> period_of_loss(const BrokenProperties& evidence,
+                                            std::span<const Operation> operations) {
+  const Finding& finding = evidence.findings.front();
+  if (finding.property != "lost" || finding.operations.size() < 2) return std::nullopt;
+  const auto lacks_it = [&](const Operation& operation) {
+    if (!evidence.reads_are_projected) return &operation == &finding.operations.back();
+    return operation.f == "read" && operation.output.is_list() &&
+           operation.output.as_list().empty();
+  };
+  const Operation* good = nullptr;
+  const Operation* bad = nullptr;
+  for (const Operation& operation : finding.operations)
+    (lacks_it(operation) ? bad : good) = &operation;
+  if (good == nullptr || bad == nullptr || good->invoked_at > bad->invoked_at) return std::nullopt;
+  const auto first_bad = std::ranges::find_if(operations, [&](const Operation& operation) {
+    return evidence.reads_are_projected && operation.outcome == Outcome::ok &&
+           operation.f == bad->f && operation.key == bad->key && operation.node == bad->node &&
+           operation.invoked_at > good->completed_at;
+  });
+  return SuspectPeriod{good->invoke_time,
+                       ended_at(first_bad == operations.end() ? *bad : *first_bad)};
 }
 
 // What took an element away from some nodes: a deletion names none, so it is no part of the proof.
@@ -223,10 +249,9 @@ void tell_of(const BrokenProperties& evidence, const Verdict& verdict, const Rep
   }
   chapter.certain = {why_certain(evidence)};
   if (report.record != nullptr) {
-    chapter.in_force = faults_in_force(*report.record, first.operations);
+    chapter.in_force = faults_in_force(*report.record, first.operations,
+                                       period_of_loss(evidence, report.operations));
   }
-  // It was lost soon after it was acknowledged, and seen to be missing in the end.
-  chapter.first_faults_tell = first.property == "lost";
   chapter.doubts = doubts_about(report, first.key);
   draw(evidence, report, chapter);
   // What was seen inside the nodes of a simulation stands before what clients saw of it.

@@ -4,11 +4,12 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <array>
+#include <ranges>
 #include <utility>
 
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/shown_text.hpp"
+#include "harness/run/refusal.hpp"
 #include "harness/run/service.hpp"
 #include "reports/chapters.hpp"
 #include "reports/crash_story.hpp"
@@ -75,15 +76,16 @@ void explain_violation(const BrokenInvariant& broken, const RunRecord& record, C
 void tell_broken_rule(const Report& report, Chapter& chapter) {
   const RunRecord& record = *report.record;
   explain_violation(record.broken_invariants.front(), record, chapter);
-  const Operation moment = moment_at(record.broken_invariants.front().at);
+  Operation moment = moment_at(record.broken_invariants.front().at);
+  moment.node = record.broken_invariants.front().node;
   chapter.in_force = faults_in_force(record, std::span(&moment, 1));
   // A rule that is checked when the run ends is about what came before, so that moment says little.
   if (chapter.in_force->empty() && record.main_ended && moment.invoke_time >= *record.main_ended) {
     chapter.in_force.reset();
-    const std::array whole_run = {moment_at(Time{}), moment};
     Exhibit faults{"Faults injected before that"};
-    for (const FaultInForce& fault : faults_in_force(record, whole_run))
+    for (const FaultInForce& fault : faults_before(record, moment.invoke_time, moment.node)) {
       faults.items.emplace_back(fault.words);
+    }
     keep_first(most_reasons, faults.items);
     if (!faults.items.empty()) chapter.exhibits.push_back(std::move(faults));
   }
@@ -112,12 +114,31 @@ void tell_disagreement(const Report& report, Chapter& chapter) {
   chapter.in_force = faults_in_force(*report.record, std::span(&healing, 1));
 }
 
+// When the last request was sent that the node answered, even if only with a refusal.
+std::optional<Time> last_answered(std::span<const Operation> operations, const NodeName& node) {
+  for (const Operation& operation : std::views::reverse(operations)) {
+    const bool is_unreached = operation.error && transport_failure_of(*operation.error);
+    if (operation.node == node && is_answered(operation) && !is_unreached) {
+      return operation.invoke_time;
+    }
+  }
+  return std::nullopt;
+}
+
 // The chapter of `recovery` or `catch-up`, whose steps are the reasons of its verdict.
-void explain_failed_recovery(const RunRecord& record, Chapter& chapter) {
+void explain_failed_recovery(const Report& report, Chapter& chapter) {
+  const RunRecord& record = *report.record;
   constexpr std::size_t log_lines = 5;
-  const Operation last_moment = moment_at(record.main_ended.value_or(Time{}));
-  const FaultsInForce last_faults = faults_in_force(record, std::span(&last_moment, 1));
-  if (!last_faults.empty()) chapter.in_force = last_faults;
+  const auto subject = std::ranges::find_if(record.nodes, [&](const NodeRecord& node) {
+    return !chapter.steps.empty() && chapter.steps.front().text.starts_with(node.name + " ");
+  });
+  const bool has_subject = subject != record.nodes.end();
+  FaultsInForce faults = has_subject
+                             ? faults_before(record, Time::max(), subject->name,
+                                             last_answered(report.operations, subject->name))
+                             : faults_before(record, Time::max(), "");
+  chapter.are_faults_earlier = true;
+  if (!faults.empty()) chapter.in_force = std::move(faults);
   chapter.doubts = {
       {"Time", "if this system may take longer, raise `recovery.within` in its manifest."}};
   if (chapter.checker == checks::recovery) {
@@ -125,16 +146,11 @@ void explain_failed_recovery(const RunRecord& record, Chapter& chapter) {
                               "if the system needs manual recovery after losing its quorum, set "
                               "`recovery.needs_operator = true`."});
   }
-  for (const NodeRecord& node : record.nodes) {
-    const bool is_subject =
-        !chapter.steps.empty() && chapter.steps.front().text.starts_with(node.name + " ");
-    if (!is_subject || node.log_tail.empty()) continue;
-    chapter.excerpt = {node.log_file + " ends with:"};
-    for (const std::string& line :
-         std::span(node.log_tail).last(std::min(log_lines, node.log_tail.size()))) {
-      if (!line.starts_with("faultrig: "))
-        chapter.excerpt.push_back(shown(line, longest_reason / 4));
-    }
+  if (!has_subject || subject->log_tail.empty()) return;
+  chapter.excerpt = {subject->log_file + " ends with:"};
+  const std::span tail(subject->log_tail);
+  for (const std::string& line : tail.last(std::min(log_lines, tail.size()))) {
+    if (!line.starts_with("faultrig: ")) chapter.excerpt.push_back(shown(line, longest_reason / 4));
   }
 }
 
@@ -166,7 +182,7 @@ void tell_of(const std::monostate&, const Verdict& verdict, const Report& report
   }
   give_reasons(verdict.reasons, chapter);
   if (is_broken && (verdict.checker == checks::recovery || verdict.checker == checks::catch_up)) {
-    explain_failed_recovery(*record, chapter);
+    explain_failed_recovery(report, chapter);
   }
   if (is_broken && verdict.checker == checks::invariants && !record->broken_invariants.empty()) {
     tell_broken_rule(report, chapter);
@@ -177,7 +193,7 @@ void tell_of(const Linearization&, const Verdict& verdict, const Report&, Chapte
   give_reasons(verdict.reasons, chapter);
 }
 
-// When the one that cannot be was asked for; else the last that is drawn.
+// When the impossible operation was invoked, or else the span of those that are drawn.
 std::string moment_of(const Chapter& chapter) {
   if (chapter.validity != Validity::invalid || chapter.operations.empty()) return "";
   const auto found =
@@ -186,6 +202,12 @@ std::string moment_of(const Chapter& chapter) {
   if (!has_times(it)) return "";
   // They come after the time that the run was asked for.
   const bool is_final = it.f == "final_read" || it.input == Value("final");
+  const Operation& first = chapter.operations.front();
+  // Without a culprit, the last operation may only have revealed what an earlier one did.
+  if (found == chapter.operations.end() && ended_at(first) < it.invoke_time) {
+    return fmt::format("between {} and {}{}", seconds(first.invoke_time),
+                       is_final ? "the final reads at " : "", seconds(it.invoke_time));
+  }
   return (is_final ? "in the final reads at " : "at ") + seconds(it.invoke_time);
 }
 

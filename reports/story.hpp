@@ -52,7 +52,7 @@ struct Chapter {
   std::vector<std::string> excerpt = {};  // lines to show as they are, such as a stack
   std::vector<Sentence> certain = {};     // why it cannot be right
   std::optional<FaultsInForce> in_force;  // nothing where the run had no faults
-  bool first_faults_tell = false;         // more than the last ones
+  bool are_faults_earlier = false;        // `in_force` has the faults before it, active or not
   std::vector<Sentence> helps = {};       // of an unknown verdict: what would decide it
   std::vector<FalseAlarm> doubts = {};
   std::string pitfall = {};  // what it often comes from

@@ -30,7 +30,7 @@ struct Folding {
 };
 constexpr Folding steps_folding = {10, 3, 3};
 constexpr Folding reasons_folding = {5, 3, 1};
-constexpr Folding faults_folding = {3, 2, 0};
+constexpr Folding faults_folding = {3, 3, 0};
 
 // A line that speaks of operations is a link to the first of them, and knows them all.
 std::string line_item(const Sentence& line) {
@@ -120,7 +120,6 @@ std::vector<Sentence> faults_of(const Chapter& chapter) {
   for (const FaultInForce& fault : *chapter.in_force) {
     lines.emplace_back(fault.words + "." + (fault.remark.empty() ? "" : " " + fault.remark));
   }
-  if (!chapter.first_faults_tell) std::ranges::reverse(lines);
   return lines;
 }
 
@@ -139,7 +138,8 @@ std::string words_of(const Chapter& chapter) {
                      chapter.steps, steps_folding);
   text += lines_part("certain", "Why this is a violation", "ul", chapter.certain, reasons_folding);
   text += lines_part("certain", "What to try", "ul", chapter.helps, steps_folding);
-  text += lines_part("force", "Active faults", "ul", faults_of(chapter), faults_folding);
+  text += lines_part("force", chapter.are_faults_earlier ? "Faults before that" : "Active faults",
+                     "ul", faults_of(chapter), faults_folding);
   return is_broken ? text + doubts_part(chapter.doubts) : text;
 }
 

@@ -40,17 +40,14 @@ std::string in_force_of(const Chapter& chapter) {
   if (!chapter.in_force) return "";
   const FaultsInForce& faults = *chapter.in_force;
   if (faults.empty()) return "\nNo fault was active at that time.\n";
-  std::string text = "\nActive faults at that time\n";
-  const std::size_t hidden = faults.size() - std::min(faults.size(), most_faults);
-  if (hidden > 0) {
-    text += fmt::format("  ({} {} faults omitted)\n", hidden,
-                        chapter.first_faults_tell ? "later" : "earlier");
-  }
-  const std::size_t first = chapter.first_faults_tell ? 0 : hidden;
-  for (const FaultInForce& fault : std::span(faults).subspan(first, faults.size() - hidden)) {
+  std::string text =
+      chapter.are_faults_earlier ? "\nFaults before that\n" : "\nActive faults at that time\n";
+  const std::size_t count = std::min(faults.size(), most_faults);
+  for (const FaultInForce& fault : std::span(faults).first(count)) {
     text += "  " + wrapped(fault.words, "     ").substr(5);
     if (!fault.remark.empty()) text += wrapped(fault.remark, "     ");
   }
+  if (count < faults.size()) text += fmt::format("  ... and {} more\n", faults.size() - count);
   return text;
 }
 

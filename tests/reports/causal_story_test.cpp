@@ -75,7 +75,6 @@ TEST(CausalStoryFaults, those_in_force_are_listed_before_the_operations) {
   const std::string text = story(report);
   const auto faults = text.find(
       "\nActive faults at that time\n"
-      "  #1 n5 was down (killed) from 2.800 s to 4.900 s (n5: 1 process ended)\n"
       "  #2 partition-leader from 3.210 s to 6.000 s");
   ASSERT_NE(faults, std::string::npos) << text;
   EXPECT_LT(faults, text.find("The operations that prove it"));

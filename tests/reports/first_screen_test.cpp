@@ -28,9 +28,9 @@ A stale read: key 17, answered by n2
   0.213 s later, process 7 read 38 from key 17 on n2 at 4.125 s (event 4).
   A read that starts after write 41 was acknowledged must return 41 or a later value.
 
-  active fault #1 n5 was down (killed) from 2.800 s to 4.900 s (n5: 1 process ended)
-               #2 partition-leader from 3.210 s to 6.000 s: n2 | n1 n3 n4 n5; the leader alone
+  active fault #2 partition-leader from 3.210 s to 6.000 s: n2 | n1 n3 n4 n5; the leader alone
                from its peers, in reach of every client (1203 packets dropped on 8 of 8 links)
+               #1 n5 was down (killed) from 2.800 s to 4.900 s (n5: 1 process ended)
   likely cause Stale reads often come from a node that responds without consulting the others: a
                leader that does not know it was replaced, or a lagging replica.
   run          raft_kv, workload register, 5 nodes, 10 clients, 10.000 s on local, seed 4711,

@@ -75,9 +75,9 @@ TEST(PropertiesStoryOfARun, names_nodes_times_and_faults_in_force) {
   - lost: key 17, 7 was acknowledged and never dequeued, and then the queue was found empty
 
 Active faults at that time
-  #1 n5 was down (killed) from 2.800 s to 4.900 s (n5: 1 process ended)
   #2 partition-leader from 3.210 s to 6.000 s: n2 | n1 n3 n4 n5; the leader alone from its
      peers, in reach of every client (1203 packets dropped on 8 of 8 links)
+  #1 n5 was down (killed) from 2.800 s to 4.900 s (n5: 1 process ended)
 
 The operations that prove it
   events  invoked  completed  process  node  operation

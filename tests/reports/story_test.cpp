@@ -23,11 +23,11 @@ A stale read: key 17, answered by n2
   A read that starts after write 41 was acknowledged must return 41 or a later value.
 
 Active faults at that time
-  #1 n5 was down (killed) from 2.800 s to 4.900 s (n5: 1 process ended)
   #2 partition-leader from 3.210 s to 6.000 s: n2 | n1 n3 n4 n5; the leader alone from its
      peers, in reach of every client (1203 packets dropped on 8 of 8 links)
      n2, which returned the impossible response, had been cut off for 0.915 s when the request was
      sent.
+  #1 n5 was down (killed) from 2.800 s to 4.900 s (n5: 1 process ended)
 
 The operations that prove it
   events  invoked  completed  process  node  operation
