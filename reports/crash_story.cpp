@@ -102,8 +102,9 @@ std::vector<std::string> crash_warnings(const RunRecord& record) {
   std::vector<std::string> warnings;
   for (const Crash& traceback : record.tracebacks.distinct) {
     warnings.push_back(
-        fmt::format("{} logged {} and kept running, first at {}: {}", listed(traceback.nodes),
+        fmt::format("{} logged {} and {}, first at {}: {}", listed(traceback.nodes),
                     counted(static_cast<std::uint64_t>(traceback.count), "traceback"),
+                    traceback.exit.empty() ? "kept running" : "exited soon after",
                     seconds(traceback.at), shortened(traceback.message, max_warning_length)));
   }
   if (record.assertions && !record.assertions->not_covered.empty()) {

@@ -44,16 +44,30 @@ std::vector<Operation> told_beside(const std::vector<Operation>& core,
   return beside;
 }
 
-// Starts with the last operation that completed before the impossible one was invoked.
+// Starts with the last operation of the core that completed before the impossible one, or with a
+// later read that still returned its value: a minimal core leaves such reads out.
 std::optional<SuspectPeriod> period_before(const Operation* culprit,
-                                           std::span<const Operation> core) {
+                                           std::span<const Operation> core,
+                                           std::span<const Operation> all) {
   if (culprit == nullptr) return std::nullopt;
-  std::optional<Time> from;
+  const Operation* good = nullptr;
   for (const Operation& operation : core) {
     if (operation.completed_at >= culprit->invoked_at) continue;
-    from = std::max(from, std::optional(operation.invoke_time));
+    if (good == nullptr || operation.invoked_at > good->invoked_at) good = &operation;
   }
-  return SuspectPeriod{from.value_or(culprit->invoke_time), ended_at(*culprit)};
+  SuspectPeriod period{(good == nullptr ? culprit : good)->invoke_time, ended_at(*culprit)};
+  if (good == nullptr || culprit->f != "read") return period;
+  const Value& value = good->f == "read" ? good->output : good->input;
+  for (const Operation& read : all) {
+    if (read.f != "read" || read.outcome != Outcome::ok || read.key != culprit->key ||
+        read.completed_at >= culprit->invoked_at || read.invoke_time <= period.from) {
+      continue;
+    }
+    const bool has_element =
+        read.output.is_list() && std::ranges::count(read.output.as_list(), value) > 0;
+    if (has_element || read.output == value) period.from = read.invoke_time;
+  }
+  return period;
 }
 
 Exhibit where_it_stuck(const NotLinearizable& evidence) {
@@ -89,8 +103,9 @@ void tell_of(const NotLinearizable& evidence, const Verdict& /*verdict*/, const 
   chapter.operations_too = told_beside(evidence.core, chapter.steps, report.operations);
   if (culprit != nullptr) chapter.impossible = culprit->invoked_at;
   if (report.record != nullptr) {
-    chapter.in_force = faults_in_force(*report.record, evidence.core,
-                                       period_before(culprit, evidence.core), culprit);
+    chapter.in_force =
+        faults_in_force(*report.record, evidence.core,
+                        period_before(culprit, evidence.core, report.operations), culprit);
   }
   chapter.doubts = doubts_about(report, evidence.key);
   chapter.exhibits.push_back(

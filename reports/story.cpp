@@ -118,7 +118,7 @@ void tell_disagreement(const Report& report, Chapter& chapter) {
 std::optional<Time> last_answered(std::span<const Operation> operations, const NodeName& node) {
   for (const Operation& operation : std::views::reverse(operations)) {
     const bool is_unreached = operation.error && transport_failure_of(*operation.error);
-    if (operation.node == node && is_answered(operation) && !is_unreached) {
+    if (operation.node == node && operation.outcome != Outcome::info && !is_unreached) {
       return operation.invoke_time;
     }
   }

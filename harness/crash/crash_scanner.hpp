@@ -1,5 +1,6 @@
 // Finds the reports that runtimes print when a program fails: failed assertions, panics, uncaught
-// exceptions and sanitizer reports of C, C++, Go, Rust, Java, Python, Ruby, Node.js and Erlang.
+// exceptions and sanitizer reports of C, C++, Go, Rust, Java, Python, Ruby, Node.js, Erlang and
+// Elixir.
 //
 // The scanner only reads text. Whether a report was a crash depends on what happened to the process
 // afterwards, which exit_cause.hpp decides.

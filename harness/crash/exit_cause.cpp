@@ -154,7 +154,7 @@ void ProcessLog::take(std::string_view line, Time now) {
   // The cause of a crash must outlast the errors that follow from it.
   const CrashReport& oldest = scanner_.reports().front();
   const bool may_be_cause =
-      oldest.severity == CrashReport::Severity::fatal && oldest.last_seen + report_window >= now;
+      oldest.severity != CrashReport::Severity::logged && oldest.last_seen + report_window >= now;
   retire(may_be_cause ? 1 : 0);
 }
 
@@ -172,10 +172,12 @@ Crash ProcessLog::crash_of(const CrashReport& report) const {
   return crash;
 }
 
-void ProcessLog::retire(std::size_t index) {
+void ProcessLog::retire(std::size_t index, const std::string& exit) {
   const auto report = scanner_.reports().begin() + static_cast<std::ptrdiff_t>(index);
   if (report->message.empty()) report->message = "A fatal signal ended one of the node's processes";
-  tracebacks_->add(crash_of(*report));
+  Crash traceback = crash_of(*report);
+  traceback.exit = exit;
+  tracebacks_->add(std::move(traceback));
   scanner_.reports().erase(report);
 }
 
@@ -266,7 +268,9 @@ ProcessLog::Outcome ProcessLog::explain_exit(std::string_view how, Time at,
   const std::string_view meaning = crash_meaning(status.signal);
   std::optional<CrashReport> report;
   if (status.signal == 0 || !meaning.empty()) report = take_cause(status, at);
-  flush();
+  while (!scanner_.reports().empty()) {
+    retire(0, scanner_.reports().front().last_seen + report_window >= at ? status.text() : "");
+  }
   const auto outcome = [&](ExitCause cause) { return Outcome{cause, status.text(), std::nullopt}; };
   const auto was_logged = [&](const auto& matches) {
     return std::ranges::any_of(recent_, [&](const Line& line) {

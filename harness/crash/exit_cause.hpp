@@ -78,7 +78,7 @@ class ProcessLog {
   };
   std::optional<CrashReport> take_cause(const ExitStatus& status, Time at);
   Crash crash_of(const CrashReport& report) const;
-  void retire(std::size_t index);
+  void retire(std::size_t index, const std::string& exit = "");
 
   std::string node_;
   CrashList* tracebacks_;

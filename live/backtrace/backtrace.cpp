@@ -145,10 +145,12 @@ int next_sigaction(int number, const struct sigaction* action, struct sigaction*
   return next.load()(number, action, old);
 }
 
-struct sigaction backtrace_action() {
+// Only a stack overflow needs the alternate stack, and that of a Rust thread is too small to unwind
+// on.
+struct sigaction backtrace_action(int number) {
   struct sigaction action {};
   action.sa_handler = print_backtrace;
-  action.sa_flags = static_cast<int>(SA_ONSTACK | SA_RESETHAND);
+  action.sa_flags = static_cast<int>(SA_RESETHAND) | (number == SIGSEGV ? SA_ONSTACK : 0);
   return action;
 }
 
@@ -159,8 +161,8 @@ struct sigaction backtrace_action() {
     const stack_t ours{handler_stack.data(), 0, handler_stack.size()};
     ::sigaltstack(&ours, nullptr);
   }
-  const struct sigaction ours = backtrace_action();
   for (const int number : handled_signals) {
+    const struct sigaction ours = backtrace_action(number);
     struct sigaction old {};
     if (next_sigaction(number, nullptr, &old) != 0 || old.sa_handler != SIG_DFL) continue;
     next_sigaction(number, &ours, nullptr);
@@ -174,7 +176,7 @@ struct sigaction backtrace_action() {
 extern "C" int sigaction(int number, const struct sigaction* action,
                          struct sigaction* old) noexcept {
   const bool is_handled = std::ranges::find(handled_signals, number) != handled_signals.end();
-  const struct sigaction ours = backtrace_action();
+  const struct sigaction ours = backtrace_action(number);
   const bool is_default = action != nullptr && action->sa_handler == SIG_DFL;
   const int result = next_sigaction(number, is_handled && is_default ? &ours : action, old);
   if (result == 0 && old != nullptr && old->sa_handler == print_backtrace) *old = {};

@@ -20,7 +20,7 @@ TEST(Chapters, EachStepPointsAtItsOperations) {
   EXPECT_TRUE(chapter.steps[3].operations.empty()) << chapter.steps[3].text;
   EXPECT_EQ(chapter.impossible, run.operations[2].invoked_at);
   ASSERT_EQ(chapter.in_force->size(), 2u) << "what had no effect is not told";
-  EXPECT_NE(chapter.in_force->back().remark.find("had been cut off for"), std::string::npos);
+  EXPECT_NE(chapter.in_force->front().remark.find("had been cut off for"), std::string::npos);
 }
 
 TEST(Chapters, DoubtsKnowWhichObjectIsMeant) {

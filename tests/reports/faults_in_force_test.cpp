@@ -94,6 +94,19 @@ TEST(FaultsInForce,
   EXPECT_EQ(run.ranking(), (std::vector{6, 5, 8, 7, 1, 4, 3, 2}));
 }
 
+TEST(FaultsInForce, a_good_read_counts_although_the_counterexample_leaves_it_out) {
+  FaultyRun run;
+  run.inject("kill-one", 2, 2.5);
+  run.inject("kill-one", 4, 4.5);
+  run.operations = {make_operation(0, "write", 5, 5, Outcome::ok, 1, 1.1, "n1"),
+                    make_operation(1, "read", {}, 5, Outcome::ok, 3, 3.1, "n1"),
+                    make_operation(1, "read", {}, {}, Outcome::ok, 5, 5.1, "n1")};
+  number_events(run.operations);
+  std::get<NotLinearizable>(run.verdicts.at(0).evidence).core = {run.operations[0],
+                                                                 run.operations[2]};
+  EXPECT_EQ(run.ranking(), (std::vector{2, 1}));
+}
+
 TEST(FaultsInForce, a_wrong_total_is_blamed_on_what_came_after_the_last_right_one) {
   FaultyRun run;
   run.inject("kill-one", 1, 1.5);

@@ -227,6 +227,7 @@ TEST(ExitCause, an_exit_is_shown_with_the_exception_that_was_logged_before_it) {
       "Caused by: java.io.IOException: the index is empty\n\tat kv.Store.load(Store.java:7)\n"
       "java.lang.InterruptedException\n\tat kv.Timer.run(Timer.java:2)\nERROR exit code 1\n");
   EXPECT_EQ(process.exit("exit 1").cause, ExitCause::unexplained);
+  EXPECT_EQ(process.tracebacks.distinct.at(1).exit, "exit status 1") << "it did not keep running";
   EXPECT_EQ(process.log.last_lines(2),
             (std::vector<std::string>{"java.lang.RuntimeException: cannot serve",
                                       "Caused by: java.io.IOException: the index is empty",
