@@ -73,7 +73,7 @@ std::string remark_on(const FaultRecord& fault, const Operation& culprit,
                      seconds_between(*fault.ended, asked));
 }
 
-// Of the faults that were over when the request was sent, only the last is worth a sentence.
+// Only the last fault that was over when the request was sent is worth a sentence.
 void add_remarks(const Operation& culprit, const RunRecord& record, FaultsInForce& faults) {
   const auto is_over = [&](const FaultRecord& fault) {
     return fault.ended && *fault.ended <= culprit.invoke_time;

@@ -31,19 +31,15 @@ std::string advice_for(const std::vector<std::string>& lines) {
   return "";
 }
 
-// The exception with which the node gave up, and its root cause, unless `shown_lines` have them.
-std::string exception_in(const std::filesystem::path& log,
-                         const std::vector<std::string>& shown_lines) {
+// The exception with which the node gave up, and its root cause, if the excerpt may miss them.
+std::string exception_in(const std::filesystem::path& log) {
+  const std::vector<std::string> lines = last_lines(log, searched_lines);
+  if (lines.size() <= excerpt_lines) return "";
   CrashList unused;
   ProcessLog process("", unused);
-  for (const std::string& line : last_lines(log, searched_lines)) process.take(line, {});
+  for (const std::string& line : lines) process.take(line, {});
   const std::vector<std::string> exception = process.find_exception({});
-  const auto is_shown = [&](const std::string& part) {
-    return std::ranges::any_of(shown_lines,
-                               [&](const std::string& line) { return line.ends_with(part); });
-  };
-  if (std::ranges::all_of(exception, is_shown)) return "";
-  return fmt::format("it logged: {}", fmt::join(exception, " | "));
+  return exception.empty() ? "" : fmt::format("it logged: {}", fmt::join(exception, " | "));
 }
 
 // Throws UnreadyTarget with what the node wrote last, and what follows from that beside `hints`.
@@ -54,7 +50,7 @@ std::string exception_in(const std::filesystem::path& log,
     const std::string file = fmt::format("nodes/{}/log.txt", node);
     const std::vector<std::string> lines = last_lines(folder->file(file), excerpt_lines);
     hints.push_back(lines.empty() ? fmt::format("its log {} is empty", file) : advice_for(lines));
-    hints.push_back(exception_in(folder->file(file), lines));
+    hints.push_back(exception_in(folder->file(file)));
     if (!lines.empty()) written = LastLines{node, file, lines};
   }
   std::erase(hints, "");
