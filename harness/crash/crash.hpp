@@ -17,7 +17,7 @@ struct Crash {
   std::string identity;            // equal for occurrences of the same bug; see crash_identity
   std::string message;             // of the first occurrence, as are the next five fields
   std::vector<std::string> stack;  // innermost frame first; empty if the process printed none
-  std::vector<std::string> log;    // the last lines of the log, kept if there is no other message
+  std::vector<std::string> log;    // the root cause, or the last lines if there is no message
   std::string exit;                // "SIGABRT", "exit status 2"; empty if the process kept running
   std::string node;
   Time at{};
