@@ -4,7 +4,7 @@
 namespace faultrig::blocks {
 
 host::Program program() {
-  return host::program_of("One node that stamps events with logical blocks.", config_options(),
+  return host::program_of("One miner of a blockchain with finality by voting.", config_options(),
                           all_bugs());
 }
 

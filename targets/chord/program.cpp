@@ -4,7 +4,7 @@
 namespace faultrig::chord {
 
 host::Program program() {
-  return host::program_of("One node that stamps events with logical chord.", config_options(),
+  return host::program_of("One node of a Chord distributed hash table.", config_options(),
                           all_bugs());
 }
 

@@ -4,8 +4,8 @@
 namespace faultrig::elections {
 
 host::Program program() {
-  return host::program_of("One node that stamps events with logical elections.", config_options(),
-                          all_bugs());
+  return host::program_of("One node that elects a leader by the bully or ring algorithm.",
+                          config_options(), all_bugs());
 }
 
 }  // namespace faultrig::elections

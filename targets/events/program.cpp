@@ -4,7 +4,7 @@
 namespace faultrig::events {
 
 host::Program program() {
-  return host::program_of("One node that stamps events with logical events.", config_options(),
+  return host::program_of("One node of an event store with materialized views.", config_options(),
                           all_bugs());
 }
 

@@ -4,7 +4,7 @@
 namespace faultrig::file_cache {
 
 host::Program program() {
-  return host::program_of("One node that stamps events with logical file_cache.", config_options(),
+  return host::program_of("One node of a file server with lease-based caches.", config_options(),
                           all_bugs());
 }
 

@@ -4,7 +4,7 @@
 namespace faultrig::registry {
 
 host::Program program() {
-  return host::program_of("One node that stamps events with logical registry.", config_options(),
+  return host::program_of("One node of a service registry with TTLs.", config_options(),
                           all_bugs());
 }
 

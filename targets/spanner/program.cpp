@@ -4,8 +4,8 @@
 namespace faultrig::spanner {
 
 host::Program program() {
-  return host::program_of("One node that stamps events with logical spanner.", config_options(),
-                          all_bugs());
+  return host::program_of("One node of a store whose transactions use commit wait.",
+                          config_options(), all_bugs());
 }
 
 }  // namespace faultrig::spanner

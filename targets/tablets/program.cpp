@@ -4,8 +4,8 @@
 namespace faultrig::tablets {
 
 host::Program program() {
-  return host::program_of("One node that stamps events with logical tablets.", config_options(),
-                          all_bugs());
+  return host::program_of("One node of a key-value store with tablets that split and move.",
+                          config_options(), all_bugs());
 }
 
 }  // namespace faultrig::tablets
