@@ -77,12 +77,10 @@ std::map<fs::path, fs::path> target_files(const StoredRun& stored, const fs::pat
 
 // A bundle has the target's files, and a VM's image cannot be changed without changing the run.
 void refuse_secrets(const StoredRun& stored) {
-  for (const Options& client : {stored.manifest.client, stored.plan.client_options}) {
-    const std::string option = live::option_with_stored_secret(client);
-    if (option.empty()) continue;
-    throw UsageError(fmt::format("the bundle would contain the secret of `client.{}`", option),
-                     "reproduce the run without a login, and bundle that run");
-  }
+  const std::string option = live::option_with_stored_secret(stored.plan, stored.manifest);
+  if (option.empty()) return;
+  throw UsageError(fmt::format("the bundle would contain the secret of `{}`", option),
+                   "reproduce the run without a login, and bundle that run");
 }
 
 ExitCode pack(const BundleFlags& flags) {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <chrono>
 #include <filesystem>
 #include <map>
@@ -23,17 +24,29 @@ namespace fs = std::filesystem;
 constexpr std::size_t shown_refusals = 8;
 constexpr std::size_t kept_simulations = 2000;  // some 100 kB each
 
-std::string from_folder_of(const std::string& suite_file, const std::string& word) {
-  const bool is_path =
-      names_manifest(word) || live::names_compose_file(word) || is_script_name(word);
-  if (!is_path) return word;
+std::string beside_suite(const std::string& suite_file, const std::string& word) {
   const std::string path = (fs::path(suite_file).parent_path() / word).lexically_normal().string();
   return path.find('/') == std::string::npos ? "./" + path : path;
 }
 
+std::string from_folder_of(const std::string& suite_file, const std::string& word) {
+  const bool is_path =
+      names_manifest(word) || live::names_compose_file(word) || is_script_name(word);
+  return is_path ? beside_suite(suite_file, word) : word;
+}
+
+// A program has no particular ending, so it is known by being there.
+std::string target_from_folder_of(const std::string& suite_file, const std::string& word) {
+  std::string path = beside_suite(suite_file, word);
+  std::error_code missing;
+  if (fs::is_regular_file(path, missing) && std::ranges::count(bundled_targets(), word) == 0)
+    return path;
+  return from_folder_of(suite_file, word);
+}
+
 RunFlags flags_of(const Cell& cell, const std::string& suite_file) {
   RunFlags flags;
-  flags.target = from_folder_of(suite_file, cell.target);
+  flags.target = target_from_folder_of(suite_file, cell.target);
   flags.plan = from_folder_of(suite_file, cell.plan);
   flags.fields = cell.fields;
   if (!cell.workload.empty()) {
@@ -47,7 +60,7 @@ RunFlags flags_of(const Cell& cell, const std::string& suite_file) {
   if (!cell.backend.empty()) flags.fields["--backend"] = cell.backend;
   if (!cell.faults.empty()) flags.faults = cell.faults;
   flags.bugs = cell.bugs;
-  flags.settings = cell.settings;
+  for (const Secret& setting : cell.settings) flags.settings.push_back(setting.reveal());
   flags.quiet = true;
   return flags;
 }

@@ -4,6 +4,7 @@
 
 #include "harness/backend_traits.hpp"
 #include "harness/errors.hpp"
+#include "harness/plan/secret_references.hpp"
 #include "harness/plan/stdio_command.hpp"
 
 namespace faultrig {
@@ -46,14 +47,9 @@ std::vector<std::string> simulated_targets() {
 }
 
 std::map<std::string, Value> target_options(const RunPlan& plan, const TargetManifest& manifest) {
-  std::vector<std::string> known;
+  const Options given = revealed_target_options(plan, manifest);
   std::map<std::string, Value> options;
-  for (const auto& [name, entry] : manifest.options.entries()) {
-    known.push_back(name);
-    options[name] = entry.value;
-  }
-  plan.target_options.expect_only(known);
-  for (const auto& [name, entry] : plan.target_options.entries()) options[name] = entry.value;
+  for (const auto& [name, entry] : given.entries()) options[name] = entry.value;
   return options;
 }
 

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include "harness/log_uniform.hpp"
+#include "harness/plan/secret_references.hpp"
 #include "harness/plan/toml_reader.hpp"
 
 namespace faultrig {
@@ -14,7 +15,7 @@ void draw_options(const TargetManifest& manifest, RunPlan& plan) {
     Random rng = Random(plan.seed.value_or(0)).fork("options").fork(option.name);
     plan.target_options.set(option.name, option.choices.empty()
                                              ? Value(log_uniform(option.min, option.max, rng))
-                                             : rng.pick(option.choices));
+                                             : stored_choice(option, rng.pick(option.choices)));
   }
 }
 

@@ -13,6 +13,7 @@
 
 #include "harness/crash/sdk_assertions.hpp"
 #include "harness/errors.hpp"
+#include "harness/plan/secret_references.hpp"
 #include "harness/random.hpp"
 #include "live/runner/member_order.hpp"
 #include "live/runner/node_life.hpp"
@@ -367,11 +368,7 @@ NodeProgram removal_program(const RunPlan& plan, const TargetManifest& manifest,
 
 std::map<std::string, std::string> option_values(const RunPlan& plan,
                                                  const TargetManifest& manifest) {
-  Options options = manifest.options;
-  std::vector<std::string> known;
-  for (const auto& [name, unused] : options.entries()) known.push_back(name);
-  plan.target_options.expect_only(known);
-  options.take(plan.target_options);
+  const Options options = revealed_target_options(plan, manifest);
   Placeholders values;
   for (const auto& [name, entry] : options.entries()) {
     // It may say where a program is, and by default that is among the packages.

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "harness/errors.hpp"
+#include "harness/plan/secret_references.hpp"
 #include "live/compose/compose_name.hpp"
 #include "runner/compose_target.hpp"
 #include "runner/program_target.hpp"
@@ -50,6 +51,11 @@ TargetManifest find_target(const std::string& name_or_path) {
                                   "system, give the path of its target.toml"));
   }
   return read_manifest_file(targets_folder() / name_or_path / "target.toml");
+}
+
+TargetManifest find_target_to_run(const std::string& name_or_path) {
+  if (!names_program(name_or_path)) return find_target(name_or_path);
+  return manifest_of_program(with_secrets_revealed(name_or_path));
 }
 
 std::vector<std::string> bundled_plans() {

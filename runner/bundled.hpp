@@ -27,6 +27,8 @@ std::vector<std::string> bundled_targets();
 // By bundled name, by the path of a target.toml, or a program (runner/program_target.hpp).
 // UsageError with the nearest name.
 TargetManifest find_target(const std::string& name_or_path);
+// The same, with the secrets among a program's arguments, which only a run needs.
+TargetManifest find_target_to_run(const std::string& name_or_path);
 
 // "raft_kv/demo" ... in order.
 std::vector<std::string> bundled_plans();

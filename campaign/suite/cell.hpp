@@ -2,7 +2,7 @@
 //
 // The id says what was chosen for the cell and nothing of its place in the file, so that adding
 // cells renames none: "raft_kv/register/partition,kill/sim/nodes=3/seed=7". Results of two suites,
-// shards and test reports are joined by it.
+// shards and test reports are joined by it. It shows a secret as ***.
 #pragma once
 
 #include <cstdint>
@@ -11,6 +11,8 @@
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "harness/plan/secret.hpp"
 
 namespace faultrig {
 
@@ -42,7 +44,7 @@ struct Cell {
   std::string options;                        // as the id shows them: "nodes=3,rate=50"
   std::map<std::string, std::string> fields;  // flags of `faultrig run` and their values
   std::vector<std::string> bugs;
-  std::vector<std::string> settings;  // of --set
+  std::vector<Secret> settings;       // of --set; any of them may contain a password
   std::optional<std::uint64_t> seed;  // empty: a fresh one each time the suite runs
   std::uint64_t round = 0;  // its place among the seeds of its combination; low ones are run first
   bool is_regression = false;  // its seed failed once, and is run before all others

@@ -4,10 +4,13 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <functional>
+#include <tuple>
 
 #include "campaign/seed_range.hpp"
 #include "checkers/history/json.hpp"
 #include "harness/plan/plan_fields.hpp"
+#include "harness/plan/setting.hpp"
 #include "harness/plan/spellings.hpp"
 
 namespace faultrig {
@@ -36,15 +39,17 @@ Texts one_or_more(const Options& options, const std::string& key, Texts fallback
 }
 
 // "partition, kill" and "./target.toml" are names of "partition,kill" and "target.toml".
-std::string plain_value(std::string value) {
-  std::erase(value, ' ');
+std::string plain_value(std::string value, std::string_view key) {
+  if (key == "faults") std::erase(value, ' ');
+  value.erase(0, value.find_first_not_of(' '));
+  value.erase(value.find_last_not_of(' ') + 1);
   return value.starts_with("./") ? value.substr(2) : value;
 }
 
 // An axis that is not given has one value, which says nothing.
 Texts axis(const Options& matrix, const std::string& key) {
   Texts values = one_or_more(matrix, key, {""});
-  for (std::string& value : values) value = plain_value(std::move(value));
+  for (std::string& value : values) value = plain_value(std::move(value), key);
   return values;
 }
 
@@ -102,10 +107,11 @@ Expectation read_expectation(const Options& options, Expectation expectation) {
 
 // What one combination of options means for `faultrig run`.
 struct RunOptions {
-  std::string text;  // as ids show it
+  std::string text;        // as ids show it
+  Secret text_as_written;  // the same with its secrets, which the pattern of an exception may have
   std::map<std::string, std::string> fields;
   Texts bugs;
-  Texts settings;
+  std::vector<Secret> settings;
 };
 
 bool can_be_option(const PlanField& field) {
@@ -121,9 +127,46 @@ std::string shown_value(const Value& value) {
   return fmt::format("{}", fmt::join(items, "+"));
 }
 
+// One part of a cell's id. An empty key means that the values are arguments of `--set`.
+struct OptionWord {
+  std::string key;
+  Value value;
+};
+// Returns the replacer for the secrets of a key.
+using ReplacerOfKey = std::function<SecretReplacer(const std::string& key)>;
+
+std::string text_of_options(const std::vector<OptionWord>& words, const ReplacerOfKey& replacer) {
+  const auto shown_setting = [&](const std::string& setting) {
+    return replace_secrets_in_setting(setting, replacer(setting.substr(0, setting.find('='))));
+  };
+  Texts parts;
+  for (const auto& [key, value] : words) {
+    parts.push_back(key.empty()
+                        ? shown_value(with_strings_changed(value, shown_setting))
+                        : key + "=" + shown_value(replace_secrets(key, value, replacer(key))));
+  }
+  return fmt::format("{}", fmt::join(parts, ","));
+}
+
+// The first secret of a key is shown as ***, and the next different one as ***2.
+ReplacerOfKey numbered_stars(Suite& suite) {
+  return [&suite](const std::string& key) -> SecretReplacer {
+    return [&suite, key](const Secret& secret) {
+      std::vector<Secret>& known = suite.secrets[key];
+      const auto index = std::ranges::find(known, secret) - known.begin();
+      if (index == std::ssize(known)) known.push_back(secret);
+      return secret_stars(secret) + (index == 0 ? "" : std::to_string(index + 1));
+    };
+  };
+}
+
+SecretReplacer secrets_as_written(const std::string& /*key*/) {
+  return [](const Secret& secret) { return secret.reveal(); };
+}
+
 // The keys of a plan's table as arguments of `--set`, and as a cell's id shows them.
 void add_settings(const TomlTable& table, const std::string& path, RunOptions& result,
-                  Texts& words) {
+                  std::vector<OptionWord>& words) {
   if (!table.lists.empty()) {
     throw table.lists.begin()->second.front().options.error(
         "", "a suite cannot contain a script", "put it in a plan, and list that in matrix.plans");
@@ -137,9 +180,9 @@ void add_settings(const TomlTable& table, const std::string& path, RunOptions& r
     if (path == "target" && key == "bugs") {
       for (const std::string& bug : one_or_more(table.options, key, {})) result.bugs.push_back(bug);
     } else {
-      result.settings.push_back(fmt::format("{}.{}={}", path, key, to_json(entry.value)));
+      result.settings.emplace_back(fmt::format("{}.{}={}", path, key, to_json(entry.value)));
     }
-    words.push_back(fmt::format("{}.{}={}", path, key, shown_value(entry.value)));
+    words.push_back({fmt::format("{}.{}", path, key), entry.value});
   }
   if (path != "nemesis") {
     table.plain();  // refuses tables below
@@ -150,7 +193,8 @@ void add_settings(const TomlTable& table, const std::string& path, RunOptions& r
   }
 }
 
-RunOptions read_options(const TomlTable& table, const std::string& file) {
+RunOptions read_options(const TomlTable& table, const std::string& file,
+                        const ReplacerOfKey& replacer) {
   const Options& options = table.options;
   RunOptions result;
   Texts tables = with_plan_tables({});
@@ -175,22 +219,24 @@ RunOptions read_options(const TomlTable& table, const std::string& file) {
     result.fields.emplace(field.flag, is_switch ? "" : text_of(field, plan));
   }
   result.bugs = one_or_more(options, "bugs", {});
-  result.settings = one_or_more(options, "set", {});
-  Texts words;
+  for (const std::string& setting : one_or_more(options, "set", {})) {
+    result.settings.emplace_back(setting);
+  }
+  std::vector<OptionWord> words;
   for (const auto& [key, entry] : options.entries()) {
     if (std::ranges::count(tables, key) > 0) continue;
-    const std::string value = shown_value(entry.value);
-    if (!value.empty()) words.push_back(key == "set" ? value : fmt::format("{}={}", key, value));
+    if (!shown_value(entry.value).empty()) words.push_back({key == "set" ? "" : key, entry.value});
   }
   for (const std::string& name : tables) add_settings(table.table(name), name, result, words);
-  result.text = fmt::format("{}", fmt::join(words, ","));
+  result.text = text_of_options(words, replacer);
+  result.text_as_written = Secret(text_of_options(words, secrets_as_written));
   return result;
 }
 
-std::vector<RunOptions> options_axis(const TomlTable& matrix, const std::string& file) {
+std::vector<RunOptions> options_axis(const TomlTable& matrix, Suite& suite) {
   std::vector<RunOptions> all;
   for (const TomlTable& one : matrix.list("options")) {
-    all.push_back(read_options(one, file));
+    all.push_back(read_options(one, suite.file, numbered_stars(suite)));
   }
   if (all.empty()) all.emplace_back();
   return all;
@@ -236,22 +282,24 @@ class Exception {
     read_expectation(options_, {true, "", "any", "", {}});  // refuses what it cannot read
   }
 
-  bool is_about(const Cell& cell, const std::string& seed) const {
+  bool is_about(const Cell& cell, const std::string& seed, const Secret& id_as_written) const {
+    const std::string pattern = options_.text("cell", "");
     const auto fits = [&](const char* key, const std::string& value) {
-      return !options_.has(key) || plain_value(options_.text(key, "")) == value;
+      return !options_.has(key) || plain_value(options_.text(key, ""), key) == value;
     };
     return fits("target", cell.target) && fits("plan", cell.plan) &&
            fits("workload", cell.workload) && fits("faults", cell.faults) &&
            (fits("backend", stored_backend(cell.backend)) ||
             fits("backend", shown_backend(cell.backend))) &&
-           (seed_.empty() || seed_ == seed) && matches(cell.id, options_.text("cell", ""));
+           (seed_.empty() || seed_ == seed) &&
+           (matches(cell.id, pattern) || matches(id_as_written.reveal(), pattern));
   }
   // For one that was about no cell: what it may have meant; empty where it may be for the cells of
   // another profile.
   std::string doubt(const std::map<std::string, Texts>& axes, bool has_profiles) const {
     for (const auto& [key, values] : axes) {
       if (!options_.has(key)) continue;
-      const std::string value = plain_value(options_.text(key, ""));
+      const std::string value = plain_value(options_.text(key, ""), key);
       const std::string nearest = nearest_word(value, values);
       if (nearest.empty() || nearest == value) continue;
       return options_
@@ -284,8 +332,8 @@ struct Axes {
     }
     return count;
   }
-  // The cell of this number, the last axis turning fastest.
-  std::pair<Cell, std::string> cell(std::size_t number) const {
+  // The cell of this number, the last axis turning fastest; its seed; and its id with secrets.
+  std::tuple<Cell, std::string, Secret> cell(std::size_t number) const {
     const auto turn = [&number](const auto& values) -> const auto& {
       const std::size_t at = number % values.size();
       number /= values.size();
@@ -299,6 +347,8 @@ struct Axes {
     cell.workload = turn(workloads);
     cell.plan = turn(plans);
     cell.target = turn(targets);
+    cell.options = chosen.text_as_written.reveal();
+    Secret id_as_written(id_of(cell, seed.name));
     cell.options = chosen.text;
     cell.fields = chosen.fields;
     cell.bugs = chosen.bugs;
@@ -306,7 +356,7 @@ struct Axes {
     cell.seed = seed.seed;
     cell.round = seed.round;
     cell.id = id_of(cell, seed.name);
-    return {std::move(cell), seed.name};
+    return {std::move(cell), seed.name, std::move(id_as_written)};
   }
 };
 
@@ -338,23 +388,30 @@ void add_cells(const TomlTable& matrix, const TomlTable& run, const Floors& floo
                             expectation_keys,
                             floor_keys}));
   Axes axes{axis(plain, "targets"), axis(plain, "plans"),    axis(plain, "workloads"),
-            axis(plain, "faults"),  axis(plain, "backends"), options_axis(matrix, suite.file),
+            axis(plain, "faults"),  axis(plain, "backends"), options_axis(matrix, suite),
             seeds_axis(plain)};
   if (!plain.has("targets") && !plain.has("plans")) {
     throw UsageError("the matrix has no targets", "add targets = [\"./target.toml\"]", suite.file,
                      std::max(1, matrix.line), std::max(1, matrix.column));
   }
+  for (const std::string& target : axes.targets) {
+    if (secrets_in("", target).empty()) continue;
+    throw plain.error("targets",
+                      "a target contains a password, which the ids of its cells would show",
+                      "write a manifest, and give the password as one of its [options]");
+  }
   if (axes.combinations() > most_cells - std::min(most_cells, suite.cells.size())) {
     throw plain.error("", fmt::format("the suite has more than {} cells", most_cells),
                       "shorten an axis, such as seeds");
   }
-  const RunOptions common = read_options(run, suite.file);
+  const RunOptions common =
+      read_options(run, suite.file, [](const std::string&) { return secret_stars; });
   std::vector<Exception> exceptions;
   for (const TomlTable& one : matrix.list("except")) exceptions.emplace_back(one);
   const Expectation usual = read_expectation(plain, {false, "", "", "", floors});
   std::vector<bool> is_used(exceptions.size(), false);
   for (std::size_t number = 0; number < axes.combinations(); ++number) {
-    auto [cell, seed] = axes.cell(number);
+    auto [cell, seed, id_as_written] = axes.cell(number);
     cell.fields.insert(common.fields.begin(), common.fields.end());  // keeps what the cell says
     cell.bugs.insert(cell.bugs.end(), common.bugs.begin(), common.bugs.end());
     cell.settings.insert(cell.settings.begin(), common.settings.begin(), common.settings.end());
@@ -362,7 +419,7 @@ void add_cells(const TomlTable& matrix, const TomlTable& run, const Floors& floo
     std::string skip;
     for (std::size_t i = 0; i < exceptions.size(); ++i) {
       const Exception& exception = exceptions[i];
-      if (!exception.is_about(cell, seed)) continue;
+      if (!exception.is_about(cell, seed, id_as_written)) continue;
       is_used[i] = true;
       cell.expectation = exception.apply(cell.expectation);
       if (!exception.skip().empty()) skip = exception.skip();

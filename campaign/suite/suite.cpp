@@ -10,6 +10,7 @@
 #include "harness/node/hashing.hpp"
 #include "harness/plan/plan.hpp"
 #include "harness/plan/plan_fields.hpp"
+#include "harness/plan/setting.hpp"
 #include "harness/random.hpp"
 
 namespace faultrig {
@@ -166,9 +167,15 @@ std::string digest_of(const Suite& suite) {
     // Stored digests were computed with this flag's old name.
     std::map<std::string, std::string> fields = cell.fields;
     if (auto renamed = fields.extract("--consistency")) fields["--promise"] = renamed.mapped();
+    // The digest is published, and could be used to guess a password.
+    std::vector<std::string> settings;
+    settings.reserve(cell.settings.size());
+    for (const Secret& setting : cell.settings) {
+      settings.push_back(replace_secrets_in_setting(setting.reveal(), secret_stars));
+    }
     hash = mix64(hash + stable_hash(std::string_view(fmt::format(
                             "{}\n{}\n{}\n{}\n{} {} {}\n{}\n{}\n{} {} {}", cell.id, fields,
-                            fmt::join(cell.bugs, " "), fmt::join(cell.settings, " "),
+                            fmt::join(cell.bugs, " "), fmt::join(settings, " "),
                             expected.is_anomaly, expected.attempts, expected.anomaly,
                             expected.quarantine, expected.until, expected.floors.operations,
                             expected.floors.faults, expected.floors.updates_under_faults))));

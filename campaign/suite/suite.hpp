@@ -11,6 +11,7 @@
 #pragma once
 
 #include <chrono>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -30,6 +31,8 @@ struct Suite {
   std::vector<std::pair<std::string, std::string>> skipped;  // id and reason
   Gate gate;
   std::vector<std::string> doubts;  // of what the file says and may not mean, with their places
+  // The distinct secrets among the cells' options, by key. Ids tell them apart by their position.
+  std::map<std::string, std::vector<Secret>> secrets;
 };
 
 // Throws UsageError with file, line, column and the nearest key. An empty `profile` means the one

@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "checkers/history/json.hpp"
 #include "checkers/history/whole.hpp"
 #include "cli/challenges.hpp"
 #include "cli/check_limit.hpp"
@@ -16,6 +15,7 @@
 #include "harness/backend_traits.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/plan_fields.hpp"
+#include "harness/plan/setting.hpp"
 #include "harness/plan/spellings.hpp"
 #include "live/clients/secrets.hpp"
 #include "runner/bundled.hpp"
@@ -45,15 +45,6 @@ std::uint64_t parse_seed(const std::string& text) {
   throw UsageError(fmt::format("--seed `{}` is not an integer between 0 and {}", text, UINT64_MAX));
 }
 
-// JSON where it is JSON, else plain text: 5, true, ["a"], word.
-Value setting_value(std::string_view text) {
-  try {
-    return parse_json(text);
-  } catch (const JsonError&) {
-    return Value(text);
-  }
-}
-
 Options& options_of_table(RunPlan& plan, const std::string& table) {
   if (table == "target") return plan.target_options;
   if (table == "workload") return plan.workload_options;
@@ -80,7 +71,8 @@ void apply_setting(RunPlan& plan, const std::string& setting) {
   const auto equals = setting.find('=');
   const auto dot = setting.rfind('.', equals);
   if (equals == std::string::npos || dot == std::string::npos || dot == 0) {
-    throw UsageError(fmt::format("--set {}: expected TABLE.KEY=VALUE", setting),
+    throw UsageError(fmt::format("--set {}: expected TABLE.KEY=VALUE",
+                                 replace_secrets_in_setting(setting, secret_stars)),
                      "for example --set nemesis.partition.duration_ms=5000");
   }
   const std::string table = setting.substr(0, dot);
@@ -166,7 +158,8 @@ void apply_flags(RunPlan& plan, const RunFlags& flags) {
 
 std::string command_without_seed(const RunFlags& flags, const RunPlan& plan) {
   std::string command = shell_word(flags.program) + " run";
-  if (!flags.target.empty()) command += " " + shell_word(flags.target);
+  const bool has_secret = !secrets_in("", flags.target).empty();
+  if (!flags.target.empty()) command += " " + shell_word(has_secret ? plan.target : flags.target);
   if (!flags.plan.empty()) command += " --plan " + shell_word(flags.plan);
   const auto add = [&](std::string_view flag, const std::optional<std::string>& value) {
     if (value) command += fmt::format(" {} {}", flag, shell_word(*value));
@@ -185,7 +178,7 @@ std::string command_without_seed(const RunFlags& flags, const RunPlan& plan) {
   }
   add("--hosts", flags.hosts);
   for (const std::string& setting : flags.settings) {
-    add("--set", live::concealed_setting(setting, plan.client_options));
+    add("--set", live::concealed_setting(setting, plan));
   }
   add("--check-limit", flags.check_limit);
   return command;
@@ -213,8 +206,7 @@ RunPlan merged_plan(const RunFlags& flags) {
   if (plan.target.empty()) throw UsageError("the plan has no target", "add target = \"...\"");
   understand_workload(plan);
   check_goals(plan);
-  live::conceal_secrets(plan.client_options,
-                        traits_of(plan.backend).runs_in_vm ? cache_folder() / "secrets" : "");
+  live::conceal_secrets(plan, traits_of(plan.backend).runs_in_vm ? cache_folder() / "secrets" : "");
   return plan;
 }
 

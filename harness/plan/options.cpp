@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "harness/plan/secret.hpp"
 #include "harness/plan/spellings.hpp"
 
 namespace faultrig {
@@ -53,7 +54,8 @@ UsageError Options::error(std::string_view name, std::string message, std::strin
 UsageError Options::wrong_kind(std::string_view name, std::string_view expected,
                                const Value& value) const {
   return error(name, fmt::format("`{}` must be {}, not {} ({})", path_of(name), expected,
-                                 value.to_string(), to_string(value.kind())));
+                                 replace_secrets(name, value, secret_stars).to_string(),
+                                 to_string(value.kind())));
 }
 
 std::int64_t Options::integer(std::string_view name, std::int64_t fallback, std::int64_t low,

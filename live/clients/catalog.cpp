@@ -9,6 +9,7 @@
 
 #include "harness/backend_traits.hpp"
 #include "harness/errors.hpp"
+#include "harness/plan/secret_references.hpp"
 #include "harness/store.hpp"
 #include "live/clients/command.hpp"
 #include "live/clients/etcd.hpp"
@@ -225,6 +226,8 @@ ClientSetup read_clients(const TargetManifest& manifest, const RunPlan& plan,
   ClientSettings settings = settings_of(manifest, plan);
   if (run != nullptr) settings.run = std::move(run);
   const Options& options = settings.options;
+  settings.run->secrets.add_all_in(options);
+  settings.run->secrets.add_all_in(revealed_target_options(plan, manifest));
   const std::string name = options.has("command") ? "" : options.text("protocol", "json");
   expect_own_keys(settings, name);
   if (options.has("command")) return read_program(manifest, plan, settings);

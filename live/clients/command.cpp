@@ -304,9 +304,11 @@ class ProgramConversation final : public Conversation {
 ClientMaker command_client(const ClientSettings& settings, const ClientProgram& program) {
   const auto shared = std::make_shared<const ClientProgram>(program);
   const auto first_steps = std::make_shared<FirstSteps>();
-  return talking_client([settings, shared, first_steps](const ClientPlace& place) {
-    return std::make_shared<ProgramConversation>(place, settings, shared, first_steps);
-  });
+  return talking_client(
+      [settings, shared, first_steps](const ClientPlace& place) {
+        return std::make_shared<ProgramConversation>(place, settings, shared, first_steps);
+      },
+      settings.run);
 }
 
 }  // namespace faultrig::live

@@ -93,6 +93,6 @@ using ConversationMaker = std::function<std::shared_ptr<Conversation>(const Clie
 
 // A client of such conversations. After any failure the next request begins a new one. The
 // secrets of `run` are masked in error texts.
-ClientMaker talking_client(ConversationMaker maker, std::shared_ptr<const ClientRun> run = nullptr);
+ClientMaker talking_client(ConversationMaker maker, std::shared_ptr<ClientRun> run = nullptr);
 
 }  // namespace faultrig::live

@@ -86,9 +86,11 @@ class JsonConversation final : public Conversation {
 ClientMaker json_lines_client(const ClientSettings& given) {
   const ClientSettings settings = with_login(given);
   const auto last_id = std::make_shared<std::int64_t>(0);
-  return talking_client([settings, last_id](const ClientPlace& place) {
-    return std::make_shared<JsonConversation>(place, settings, last_id);
-  });
+  return talking_client(
+      [settings, last_id](const ClientPlace& place) {
+        return std::make_shared<JsonConversation>(place, settings, last_id);
+      },
+      settings.run);
 }
 
 }  // namespace faultrig::live

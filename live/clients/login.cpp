@@ -17,9 +17,10 @@ std::vector<std::string> secret_options(const std::vector<std::string>& keys) {
 }
 
 std::optional<std::string> client_secret(const ClientSettings& settings, const std::string& key) {
-  std::optional<std::string> secret = read_secret(settings.options, key, settings.folder);
-  if (secret) settings.run->secrets.add(*secret);
-  return secret;
+  const std::optional<Secret> secret = read_secret(settings.options, key, settings.folder);
+  if (!secret) return std::nullopt;
+  settings.run->secrets.add(secret->reveal());
+  return secret->reveal();
 }
 
 ClientSettings with_login(ClientSettings settings) {

@@ -11,6 +11,8 @@
 #include <random>
 #include <vector>
 
+#include "harness/plan/secret_references.hpp"
+#include "harness/plan/setting.hpp"
 #include "harness/store.hpp"
 #include "live/switch/descriptor.hpp"
 #include "live/url_text.hpp"
@@ -55,26 +57,28 @@ Options without_options(const Options& options, Predicate is_dropped) {
   return rest;
 }
 
-std::string exported(const std::string& name, const std::string& secret) {
-  std::string variable = std::string(own_variables) + variable_name(name);
-  ::setenv(variable.c_str(), secret.c_str(), 1);  // NOLINT(concurrency-mt-unsafe): no thread yet
+// `key` includes its table.
+std::string exported(const std::string& key, const Secret& secret) {
+  std::string variable = "FAULTRIG_" + variable_name(key);
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): there is no other thread yet
+  ::setenv(variable.c_str(), secret.reveal().c_str(), 1);
   return variable;
 }
 
 // The same secret gets the same file, so that the VM's image stays the same. Its name is random,
 // since a digest could be used to guess the secret.
-fs::path deposited(const fs::path& vault, const std::string& secret) {
+fs::path deposited(const fs::path& vault, const Secret& secret) {
   std::error_code error;
   fs::create_directories(vault, error);
   if (!error) fs::permissions(vault, fs::perms::owner_all, error);
   if (error) throw EnvironmentError("cannot create", vault.string(), error.value());
   for (const fs::path& folder : fs::directory_iterator(vault)) {
     fs::path file = folder / "secret";
-    if (fs::exists(file) && read_file(file) == secret) return file;
+    if (fs::exists(file) && read_file(file) == secret.reveal()) return file;
   }
   const fs::path folder = vault / fmt::format("{:08x}", std::random_device()());
   fs::create_directory(folder, error);
-  write_file(folder / "secret", secret);
+  write_file(folder / "secret", secret.reveal());
   return folder / "secret";
 }
 
@@ -112,18 +116,10 @@ void mask_packets(char* const bytes, std::size_t size, const std::vector<std::st
   }
 }
 
-}  // namespace
-
-void Secrets::add(const std::string& secret) {
-  if (secret.empty()) return;
-  const std::string json = Value(secret).to_string();
-  texts_.insert({secret, url_encoded(secret), json.substr(1, json.size() - 2)});
-}
-
-std::string Secrets::masked(std::string text) const {
-  if (texts_.empty()) return text;
+std::string with_stars(const std::set<std::string>& secrets, std::string text) {
+  if (secrets.empty()) return text;
   std::vector<bool> is_secret(text.size());  // one secret may contain another
-  for (const std::string& secret : texts_) {
+  for (const std::string& secret : secrets) {
     for (std::size_t at = 0; (at = text.find(secret, at)) != text.npos; ++at) {
       std::fill_n(is_secret.begin() + static_cast<std::ptrdiff_t>(at), secret.size(), true);
     }
@@ -137,6 +133,103 @@ std::string Secrets::masked(std::string text) const {
     }
   }
   return shown;
+}
+
+// The keys of logins have `_env` and `_file` forms, and headers have {env:NAME}.
+void conceal_logins(Options& client, const fs::path& vault) {
+  const Options given = client;
+  // A flag, which has no line, replaces what the plan file says in another way.
+  const auto is_replaced = [&](const std::string& name, const Options::Entry& entry) {
+    return entry.line > 0 && std::ranges::any_of(given.entries(), [&](const auto& other) {
+             return other.second.line == 0 && secret_of(other.first) == secret_of(name);
+           });
+  };
+  client = without_options(given, [&](const std::string& name, const Options::Entry& entry) {
+    return !secret_of(name).empty() && (secret_of(name) == name || is_replaced(name, entry));
+  });
+  for (const auto& [name, entry] : given.entries()) {
+    if (is_header_table(name, entry.value)) {
+      Value::Map headers = entry.value.as_map();
+      for (Value::Field& header : headers) {
+        if (!is_literal_secret(header)) continue;
+        const std::string key = fmt::format("client.{}.{}", name, header.first);
+        header.second = "{env:" + exported(key, Secret(header.second.as_string())) + "}";
+      }
+      client.set(name, Value(std::move(headers)), entry.line, entry.column);
+    }
+    if (name.empty() || secret_of(name) != name || is_replaced(name, entry)) continue;
+    if (client.has(name + "_env") || client.has(name + "_file")) {
+      throw given.error(name,
+                        fmt::format("give only one of `{0}`, `{0}_env` and `{0}_file`", name));
+    }
+    // --set reads digits as a number.
+    const Secret secret(entry.value.is_string() ? entry.value.as_string()
+                                                : entry.value.to_string());
+    client.set(
+        name + (vault.empty() ? "_env" : "_file"),
+        vault.empty() ? exported("client." + name, secret) : deposited(vault, secret).string(),
+        entry.line, entry.column);
+  }
+}
+
+// A second secret of the same key gets a variable that ends in _2.
+SecretReplacer concealer(const std::string& key, const fs::path& vault) {
+  return [key, vault, count = 0](const Secret& secret) mutable {
+    if (!vault.empty()) return secret_reference(deposited(vault, secret).string());
+    ++count;
+    return secret_reference(exported(count == 1 ? key : fmt::format("{}.{}", key, count), secret));
+  };
+}
+
+void conceal_options(const std::string& table, Options& options, const fs::path& vault) {
+  const Options given = options;
+  for (const auto& [name, entry] : given.entries()) {
+    const std::string key = fmt::format("{}.{}", table, name);
+    Value concealed = replace_secrets(key, entry.value, concealer(key, vault));
+    if (concealed != entry.value) options.set(name, std::move(concealed), entry.line, entry.column);
+  }
+}
+
+}  // namespace
+
+void Secrets::add(const std::string& secret) {
+  if (secret.empty()) return;
+  const std::string json = Value(secret).to_string();
+  constexpr std::size_t min_length_in_values = 6;
+  for (const std::string& form : {secret, url_encoded(secret), json.substr(1, json.size() - 2)}) {
+    const bool is_new = texts_.insert(form).second;
+    if (is_new && secret.size() >= min_length_in_values) masked_in_values_.insert(form);
+  }
+}
+
+void Secrets::add_all_in(const Options& options) {
+  for (const auto& [name, entry] : options.entries()) {
+    for (const Secret& secret : secrets_in(name, entry.value)) add(secret.reveal());
+  }
+}
+
+std::string Secrets::masked(std::string text) const { return with_stars(texts_, std::move(text)); }
+
+void Secrets::note_request(const Value& body) {
+  if (masked_in_values_.empty()) return;
+  const std::string text = body.to_string();
+  std::erase_if(masked_in_values_, [&](const std::string& secret) {
+    const std::string json = Value(secret).to_string();
+    return text.find(json.substr(1, json.size() - 2)) != std::string::npos;
+  });
+}
+
+Value Secrets::masked_response(const Value& body) const {
+  if (texts_.empty() || !body.is_map()) return body;
+  const bool is_error = body.string_or("type", "") == "error";
+  Value::Map fields = body.as_map();
+  for (auto& [name, value] : fields) {
+    if (name == "type") continue;
+    const std::set<std::string>& secrets = is_error && name == "text" ? texts_ : masked_in_values_;
+    value = with_strings_changed(
+        value, [&](const std::string& text) { return with_stars(secrets, text); });
+  }
+  return Value(std::move(fields));
 }
 
 void Secrets::mask_capture(const fs::path& file) const {
@@ -160,14 +253,6 @@ void Secrets::mask_capture(const fs::path& file) const {
   }
   mask_packets(static_cast<char*>(bytes), size, pieces);
   ::munmap(bytes, size);
-}
-
-bool is_secret_header(std::string_view name) {
-  const std::string upper = variable_name(name);
-  constexpr std::string_view words[] = {"AUTH",  "COOKIE",  "TOKEN",  "SECRET",
-                                        "PASSW", "API_KEY", "APIKEY", "ACCESS_KEY"};
-  return std::ranges::any_of(words,
-                             [&](std::string_view word) { return upper.find(word) != upper.npos; });
 }
 
 std::string secret_variable(const Options& client, std::string_view key, const std::string& name) {
@@ -195,8 +280,8 @@ fs::path client_file(const Options& client, std::string_view key, const fs::path
                      "a relative path starts at the folder of the manifest");
 }
 
-std::optional<std::string> read_secret(const Options& client, const std::string& key,
-                                       const fs::path& folder) {
+std::optional<Secret> read_secret(const Options& client, const std::string& key,
+                                  const fs::path& folder) {
   const std::string variable = key + "_env", file = key + "_file";
   // A literal without a line was inferred from a compose file, and gives way.
   const bool is_written = client.has(key) && client.entries().at(key).line > 0;
@@ -204,15 +289,16 @@ std::optional<std::string> read_secret(const Options& client, const std::string&
     throw client.error(client.has(file) ? file : variable,
                        fmt::format("give only one of `{}`, `{}` and `{}`", key, variable, file));
   }
-  if (client.has(variable)) return secret_variable(client, variable, client.text(variable, ""));
+  if (client.has(variable))
+    return Secret(secret_variable(client, variable, client.text(variable, "")));
   if (client.has(file)) {
     std::string text = read_file(client_file(client, file, folder));
     text.erase(text.find_last_not_of("\r\n") + 1);
-    return text;
+    return Secret(std::move(text));
   }
   if (!client.has(key)) return std::nullopt;
   const Value& literal = client.entries().at(key).value;
-  if (literal.is_string()) return literal.as_string();
+  if (literal.is_string()) return Secret(literal.as_string());
   throw client.error(key, fmt::format("`client.{}` must be a string", key), "put it in quotes");
 }
 
@@ -222,67 +308,51 @@ Options merged_client_options(const Options& manifest, const Options& plan) {
       return secret_of(other.first) == secret_of(name);
     });
   });
-  options.take(plan);
+  options.take(with_secrets_revealed(plan));
   return options;
 }
 
-void conceal_secrets(Options& client, const fs::path& vault) {
-  const Options given = client;
-  // A flag, which has no line, replaces what the plan file says in another way.
-  const auto is_replaced = [&](const std::string& name, const Options::Entry& entry) {
-    return entry.line > 0 && std::ranges::any_of(given.entries(), [&](const auto& other) {
-             return other.second.line == 0 && secret_of(other.first) == secret_of(name);
-           });
-  };
-  client = without_options(given, [&](const std::string& name, const Options::Entry& entry) {
-    return !secret_of(name).empty() && (secret_of(name) == name || is_replaced(name, entry));
-  });
-  for (const auto& [name, entry] : given.entries()) {
-    if (is_header_table(name, entry.value)) {
-      Value::Map headers = entry.value.as_map();
-      for (Value::Field& header : headers) {
-        if (!is_literal_secret(header)) continue;
-        header.second =
-            "{env:" + exported(name + "_" + header.first, header.second.as_string()) + "}";
-      }
-      client.set(name, Value(std::move(headers)), entry.line, entry.column);
-    }
-    if (name.empty() || secret_of(name) != name || is_replaced(name, entry)) continue;
-    if (client.has(name + "_env") || client.has(name + "_file")) {
-      throw given.error(name,
-                        fmt::format("give only one of `{0}`, `{0}_env` and `{0}_file`", name));
-    }
-    // --set reads digits as a number.
-    const std::string secret =
-        entry.value.is_string() ? entry.value.as_string() : entry.value.to_string();
-    client.set(name + (vault.empty() ? "_env" : "_file"),
-               vault.empty() ? exported(name, secret) : deposited(vault, secret).string(),
-               entry.line, entry.column);
-  }
+void conceal_secrets(RunPlan& plan, const fs::path& vault) {
+  conceal_logins(plan.client_options, vault);
+  conceal_options("client", plan.client_options, vault);
+  conceal_options("target", plan.target_options, vault);
+  plan.target = replace_secrets(plan.target, concealer("run.target", vault));
 }
 
-std::string concealed_setting(const std::string& setting, const Options& client) {
-  constexpr std::string_view table = "client.";
-  if (!setting.starts_with(table)) return setting;
-  const std::string key = setting.substr(table.size(), setting.find('=') - table.size());
-  for (const auto& [name, entry] : client.entries()) {
-    const bool is_reference = !key.empty() && secret_of(name) == key && entry.value.is_string();
-    if (is_reference) return fmt::format("client.{}={}", name, entry.value.as_string());
-    if (name == key && is_header_table(name, entry.value)) {
-      return fmt::format("client.{}={}", name, entry.value.to_string());
-    }
+std::string concealed_setting(const std::string& setting, const RunPlan& plan) {
+  const std::string path = setting.substr(0, setting.find('='));
+  const bool is_client = path.starts_with("client.");
+  if (!is_client && !path.starts_with("target.")) return setting;
+  const std::string key = path.substr(path.find('.') + 1);
+  const bool is_login = is_client && !key.empty() && secret_of(key) == key;
+  std::string starred = replace_secrets_in_setting(setting, secret_stars);
+  if (starred == setting && !is_login) return setting;
+  const Options& options = is_client ? plan.client_options : plan.target_options;
+  for (const auto& [name, entry] : options.entries()) {
+    if ((is_login ? secret_of(name) : std::string_view(name)) != key) continue;
+    return fmt::format("{}.{}={}", is_client ? "client" : "target", name,
+                       entry.value.is_string() ? entry.value.as_string() : entry.value.to_string());
   }
-  return setting;
+  return starred;
 }
 
-std::string option_with_stored_secret(const Options& client) {
-  for (const auto& [name, entry] : client.entries()) {
-    const bool has_secret = is_header_table(name, entry.value)
-                                ? std::ranges::any_of(entry.value.as_map(), is_literal_secret)
-                                : !secret_of(name).empty() && !name.ends_with("_env");
-    if (has_secret || name == "key_file" || name == "cert_file") return name;
+std::string option_with_stored_secret(const RunPlan& plan, const TargetManifest& manifest) {
+  for (const Options* client : {&manifest.client, &plan.client_options}) {
+    for (const auto& [name, entry] : client->entries()) {
+      const bool is_file = name == "key_file" || name == "cert_file" ||
+                           (!secret_of(name).empty() && name.ends_with("_file"));
+      if (is_file || !secrets_in("client." + name, entry.value).empty()) return "client." + name;
+    }
   }
-  return "";
+  for (const Options* target : {&manifest.options, &plan.target_options}) {
+    for (const auto& [name, entry] : target->entries()) {
+      if (!secrets_in(name, entry.value).empty()) return "target." + name;
+    }
+  }
+  for (const VariedOption& option : manifest.varied) {
+    if (!secrets_in(option.name, Value(option.choices)).empty()) return "vary." + option.name;
+  }
+  return secret_files(plan).empty() ? "" : "target";
 }
 
 std::string option_from_environment(const Options& client) {

@@ -11,7 +11,9 @@
 #include <string>
 #include <string_view>
 
-#include "harness/plan/options.hpp"
+#include "harness/plan/manifest.hpp"
+#include "harness/plan/plan.hpp"
+#include "harness/plan/secret.hpp"
 
 namespace faultrig::live {
 
@@ -19,17 +21,21 @@ class Secrets {
  public:
   // Also adds the forms that it takes in a URL and in JSON.
   void add(const std::string& secret);
+  void add_all_in(const Options& options);
   std::string masked(std::string text) const;
+  // Checkers compare the values of responses, so masking one by mistake could cause a false alarm.
+  // A secret is therefore masked there only if it is too long to appear by chance, and no request
+  // has contained it.
+  void note_request(const Value& body);
+  Value masked_response(const Value& body) const;
   // Overwrites them in the packets of a pcapng file, if it exists. A long secret is also found
   // where two packets share it, except for up to 15 bytes on either side. Throws EnvironmentError.
   void mask_capture(const std::filesystem::path& file) const;
 
  private:
   std::set<std::string> texts_;
+  std::set<std::string> masked_in_values_;  // a subset
 };
-
-// Whether the name of an HTTP header suggests that its value is a credential.
-bool is_secret_header(std::string_view name);
 
 // The value of the variable that the option `key` names. Throws UsageError if it is not set.
 std::string secret_variable(const Options& client, std::string_view key, const std::string& name);
@@ -37,20 +43,22 @@ std::string secret_variable(const Options& client, std::string_view key, const s
 std::filesystem::path client_file(const Options& client, std::string_view key,
                                   const std::filesystem::path& folder);
 // The option `key`, or what `key`_env or `key`_file refers to. Throws UsageError.
-std::optional<std::string> read_secret(const Options& client, const std::string& key,
-                                       const std::filesystem::path& folder);
+std::optional<Secret> read_secret(const Options& client, const std::string& key,
+                                  const std::filesystem::path& folder);
 // The manifest's options with those of the plan over them. A secret that the plan gives in one way
 // replaces the one that the manifest gives in another.
 Options merged_client_options(const Options& manifest, const Options& plan);
 
-// Replaces the literal secrets among a plan's client options by references. A VM does not inherit
-// the environment, so with a `vault` they go into private files below that folder instead.
-void conceal_secrets(Options& client, const std::filesystem::path& vault = {});
-// The argument of a --set flag as it may be shown, given the options that were concealed.
-std::string concealed_setting(const std::string& setting, const Options& client);
+// Replaces the literal secrets in a plan's target, target options and client options by references.
+// A VM does not inherit the environment, so with a `vault`, a folder called `secrets`, they go into
+// private files below that folder instead.
+void conceal_secrets(RunPlan& plan, const std::filesystem::path& vault = {});
+// The argument of a --set flag as it may be shown, given the plan that was concealed.
+std::string concealed_setting(const std::string& setting, const RunPlan& plan);
 
-// The first option that puts a secret into a copy of the target's files; empty if there is none.
-std::string option_with_stored_secret(const Options& client);
+// The first option that puts a secret into a copy of the run's files, as `client.token`; empty if
+// there is none.
+std::string option_with_stored_secret(const RunPlan& plan, const TargetManifest& manifest);
 // The first option that reads the environment; empty if there is none.
 std::string option_from_environment(const Options& client);
 

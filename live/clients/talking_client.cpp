@@ -22,19 +22,14 @@ void mask(const Secrets& secrets, RpcResult& result) {
     failure->detail = secrets.masked(failure->detail);
   } else if (auto* malformed = std::get_if<RpcMalformed>(&result)) {
     malformed->what = secrets.masked(malformed->what);
-  } else if (auto& body = std::get<Value>(result); field(body, "type") == Value("error")) {
-    Value::Map fields = body.as_map();
-    for (auto& [name, value] : fields) {
-      if (name == "text" && value.is_string()) value = secrets.masked(value.as_string());
-    }
-    body = Value(std::move(fields));
+  } else {
+    result = secrets.masked_response(std::get<Value>(result));
   }
 }
 
 class TalkingClient final : public NodeClient {
  public:
-  TalkingClient(const ClientPlace& place, ConversationMaker maker,
-                std::shared_ptr<const ClientRun> run)
+  TalkingClient(const ClientPlace& place, ConversationMaker maker, std::shared_ptr<ClientRun> run)
       : state_(std::make_shared<State>(place, std::move(maker))) {
     state_->run = std::move(run);
   }
@@ -65,6 +60,7 @@ class TalkingClient final : public NodeClient {
       if (conversation != nullptr && !conversation->can_ask(node)) drop();
       if (conversation == nullptr) conversation = maker(place);
       conversation->begin(process);
+      if (run != nullptr) run->secrets.note_request(body);
       done = std::move(when_done);
       const std::uint64_t id = ++request;
       timer.expires_after(place.timeout + conversation->extra_time());
@@ -115,7 +111,7 @@ class TalkingClient final : public NodeClient {
 
     ClientPlace place;
     ConversationMaker maker;
-    std::shared_ptr<const ClientRun> run;  // may be null
+    std::shared_ptr<ClientRun> run;  // may be null
     asio::steady_timer timer;
     std::shared_ptr<Conversation> conversation;
     std::string server;         // of the request that ended last
@@ -176,7 +172,7 @@ Value not_served(const Value& body) {
                  fmt::format("this client does not support `{}`", body.string_or("type", "")));
 }
 
-ClientMaker talking_client(ConversationMaker maker, std::shared_ptr<const ClientRun> run) {
+ClientMaker talking_client(ConversationMaker maker, std::shared_ptr<ClientRun> run) {
   return [maker = std::move(maker), run = std::move(run)](const ClientPlace& place) {
     return std::make_unique<TalkingClient>(place, maker, run);
   };

@@ -13,6 +13,7 @@
 #include "checkers/history/shown_text.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/manifest_words.hpp"
+#include "harness/plan/secret_references.hpp"
 #include "harness/plan/stdio_command.hpp"
 #include "live/machine/guest_wire.hpp"
 #include "live/node_commands.hpp"
@@ -60,6 +61,7 @@ std::vector<std::vector<std::string>> all_commands(const Experiment& experiment)
   for (const ManifestAction& action : manifest.actions) commands.push_back(action.order.command);
   for (const auto& option : manifest.upgrade) commands.push_back({option.second});
   commands.push_back(behind_stdio(manifest.command));
+  for (const std::string& file : secret_files(experiment.plan)) commands.push_back({file});
   for (const Options& client : {manifest.client, experiment.plan.client_options}) {
     for (const auto& [name, entry] : client.entries()) {
       if (name.ends_with("_file")) commands.push_back({live::word_of(entry.value)});

@@ -3,6 +3,7 @@
 
 #include <span>
 
+#include "harness/plan/secret_references.hpp"
 #include "harness/store.hpp"
 #include "live/clients/catalog.hpp"
 #include "live/clients/etcd.hpp"
@@ -23,29 +24,71 @@ TEST(ClientSecrets, leave_the_plan_and_replace_those_of_the_manifest) {
   RunPlan plan;
   plan.client_options.set("password", 424242);
   plan.client_options.set("headers", Value::map({{"X-Api-Key", "424242"}, {"Accept", "text"}}));
-  conceal_secrets(plan.client_options);
+  conceal_secrets(plan);
   EXPECT_EQ(to_toml(plan).find("424242"), std::string::npos) << to_toml(plan);
-  EXPECT_EQ(concealed_setting("client.password=424242", plan.client_options),
+  EXPECT_EQ(concealed_setting("client.password=424242", plan),
             "client.password_env=FAULTRIG_CLIENT_PASSWORD");
   EXPECT_EQ(
-      concealed_setting("client.headers=424242", plan.client_options),
+      concealed_setting(R"(client.headers={"X-Api-Key":"424242"})", plan),
       R"(client.headers={"Accept":"text","X-Api-Key":"{env:FAULTRIG_CLIENT_HEADERS_X_API_KEY}"})");
   const Options merged = merged_client_options(manifest_with_client("password_file = 'x'").client,
                                                plan.client_options);
-  EXPECT_EQ(read_secret(merged, "password", {}), "424242");
+  EXPECT_EQ(read_secret(merged, "password", {}).value().reveal(), "424242");
+}
+
+TEST(ClientSecrets, leave_options_urls_and_commands_and_come_back_unchanged) {
+  const TargetManifest manifest = read_manifest(
+      "name = 'x'\nworkloads = ['set']\nnode.command = ['x']\noptions = {db = '', password = ''}",
+      "t.toml");
+  RunPlan plan;
+  plan.target = "/bin/node --db pg://a:tulip1@h --password 'tulip 2'";
+  plan.target_options.set("db", "pg://a:tulip3@h,pg://b:tulip4@h");
+  plan.target_options.set("password", "tulip5");
+  plan.client_options.set("command", Value::list({"client", "--token", "tulip6"}));
+  const RunPlan given = plan;
+  conceal_secrets(plan);
+  EXPECT_EQ(to_toml(plan).find("tulip"), std::string::npos) << to_toml(plan);
+  EXPECT_EQ(concealed_setting("target.password=tulip5", plan),
+            "target.password={secret:FAULTRIG_TARGET_PASSWORD}");
+  EXPECT_EQ(concealed_setting("target.db=other", plan), "target.db=other");
+
+  RunPlan stored = read_plan(to_toml(plan), "plan.toml");
+  conceal_secrets(stored);  // as a child process does
+  EXPECT_EQ(with_secrets_revealed(stored.target), given.target);
+  const Options options = revealed_target_options(stored, manifest);
+  EXPECT_EQ(options.text("db", ""), given.target_options.text("db", ""));
+  EXPECT_EQ(options.text("password", ""), "tulip5");
+  EXPECT_EQ(merged_client_options({}, stored.client_options).texts("command", {}).back(), "tulip6");
 }
 
 TEST(ClientSecrets, reach_a_vm_through_one_private_file) {
-  const ScratchFolder vault;
-  Options first, second;
-  for (Options* options : {&first, &second}) {
-    options->set("token", "word");
-    conceal_secrets(*options, vault.path());
+  const ScratchFolder cache;
+  RunPlan first, second;
+  for (RunPlan* plan : {&first, &second}) {
+    plan->client_options.set("token", "word");
+    plan->target_options.set("password", "other");
+    conceal_secrets(*plan, cache.path() / "secrets");
   }
-  EXPECT_EQ(read_secret(first, "token", {}), "word");
-  EXPECT_FALSE(first.has("token"));
-  EXPECT_EQ(first.text("token_file", "a"), second.text("token_file", "b"));
-  EXPECT_EQ(option_with_stored_secret(first), "token_file");
+  EXPECT_EQ(read_secret(first.client_options, "token", {}).value().reveal(), "word");
+  EXPECT_FALSE(first.client_options.has("token"));
+  EXPECT_EQ(to_toml(first), to_toml(second));
+  EXPECT_EQ(read_file(secret_files(first).at(0)), "other");
+  EXPECT_EQ(with_secrets_revealed(first.target_options).text("password", ""), "other");
+  EXPECT_EQ(option_with_stored_secret(first, {}), "client.token_file");
+  first.client_options = {};
+  EXPECT_NE(option_with_stored_secret(first, {}), "");
+}
+
+TEST(ClientSecrets, are_masked_in_values_unless_that_could_change_a_verdict) {
+  Secrets secrets;
+  for (const char* secret : {"Tulip4711", "written", "ab"}) secrets.add(secret);
+  secrets.note_request(Value::map({{"type", "write"}, {"value", "was written"}}));
+  const auto response = [](const char* first) {
+    return Value::map({{"type", "read_ok"}, {"value", Value::list({first, "was written", "abc"})}});
+  };
+  EXPECT_EQ(secrets.masked_response(response("is Tulip4711")), response("is ********"));
+  EXPECT_EQ(secrets.masked_response(Value::map({{"type", "error"}, {"text", "not ab"}})),
+            Value::map({{"type", "error"}, {"text", "not ********"}}));
 }
 
 TEST(ClientSecrets, are_masked_in_a_capture_across_packets) {

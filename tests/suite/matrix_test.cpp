@@ -36,6 +36,53 @@ std::string refusal_of(const std::string& toml, const std::string& profile = "")
   return "";
 }
 
+TEST(Matrix, no_id_or_digest_depends_on_a_secret) {
+  const auto suite_with = [](const std::string& word) {
+    std::string toml = R"(
+run.client.token = "WORD0"
+[matrix]
+targets = "x"
+seeds = "1"
+options = [{ client.password = "WORD1" }, { client.password = "WORD2" },
+           { set = ["target.api_key=WORD3", "target.mode=a"] },
+           { client.headers = { Cookie = "WORD4" } }, { target.db = "pg://me:WORD5@db/x" }]
+[[matrix.except]]
+cell = "password=WORD2"
+quarantine = "known"
+)";
+    for (std::size_t at = 0; (at = toml.find("WORD")) != toml.npos;) toml.replace(at, 4, word);
+    return read_suite(toml, "s.toml");
+  };
+  const Suite suite = suite_with("tulip");
+  EXPECT_EQ(ids_of(suite), (Ids{"x/client.password=***/seed=1", "x/client.password=***2/seed=1",
+                                "x/target.api_key=***+target.mode=a/seed=1",
+                                R"(x/client.headers={"Cookie":"***"}/seed=1)",
+                                "x/target.db=pg://me:***@db/x/seed=1"}));
+  EXPECT_EQ(digest_of(suite), digest_of(suite_with("poppy")));
+  EXPECT_EQ(suite.cells[1].settings.back().reveal(), R"(client.password="tulip2")");
+  EXPECT_EQ(suite.cells[0].expectation.quarantine, "");
+  EXPECT_EQ(suite.cells[1].expectation.quarantine, "known");
+}
+
+TEST(Matrix, paths_keep_their_spaces_and_lists_of_faults_do_not) {
+  const Suite suite = read_suite(R"(
+[matrix]
+targets = "./my node/target.toml"
+plans = "my plans/a.toml"
+workloads = "my load.lua"
+faults = "partition, kill"
+seeds = "1"
+[[matrix.except]]
+target = "./my node/target.toml"
+faults = "partition,  kill"
+quarantine = "known"
+)",
+                                 "s.toml");
+  EXPECT_EQ(ids_of(suite),
+            Ids{"my node/target.toml/my plans/a.toml/my load.lua/partition,kill/seed=1"});
+  EXPECT_EQ(suite.cells.at(0).expectation.quarantine, "known");
+}
+
 TEST(Matrix, settings_are_spelled_as_in_a_plan_and_a_profile_overrides_single_keys) {
   const Suite suite = read_suite(R"(
 run.workload.keys = 1
@@ -52,8 +99,10 @@ seeds = "1"
                                  "s.toml", "p");
   ASSERT_EQ(ids_of(suite), Ids{"raft_kv/target.mode=5/seed=1"});
   const Cell& cell = suite.cells.front();
-  EXPECT_EQ(cell.settings, (Ids{"workload.keys=4", "workload.read_weight=2",
-                                "nemesis.partition.duration_ms=500", "target.mode=\"5\""}));
+  Ids settings;
+  for (const Secret& setting : cell.settings) settings.push_back(setting.reveal());
+  EXPECT_EQ(settings, (Ids{"workload.keys=4", "workload.read_weight=2",
+                           "nemesis.partition.duration_ms=500", "target.mode=\"5\""}));
   EXPECT_EQ(cell.fields.at("--consistency"), "causal");
   EXPECT_EQ(cell.expectation.floors.faults, 3U);
   EXPECT_NE(refusal_of("matrix.targets = 'x'\nnemesis.faults = ['kill']").find("axis"),

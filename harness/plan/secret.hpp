@@ -1,0 +1,51 @@
+// Passwords and tokens: a type that cannot be printed, and the one definition of what is secret.
+//
+// A value is secret if its key says so, as in `client.password` or `target.api_key`. A part of any
+// other text is secret if it is the password of a URL, or follows `password=`, `--password` or the
+// like. Plans hold only references to secrets; see secret_references.hpp.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "checkers/history/value.hpp"
+
+namespace faultrig {
+
+// It has no conversion to text or to a Value and no formatter, so printing one does not compile.
+class Secret {
+ public:
+  Secret() = default;
+  explicit Secret(std::string text) : text_(std::move(text)) {}
+
+  // The result may only go to the system under test, or to a process that runs it.
+  const std::string& reveal() const { return text_; }
+
+  friend bool operator==(const Secret&, const Secret&) = default;
+
+ private:
+  std::string text_;
+};
+
+// Returns the text that takes the place of a secret.
+using SecretReplacer = std::function<std::string(const Secret&)>;
+
+// `key` is the value's name, with or without its table. A secret number is replaced by a string.
+Value replace_secrets(std::string_view key, const Value& value, const SecretReplacer& replace);
+std::string replace_secrets(std::string_view text, const SecretReplacer& replace);
+
+// The value with `change` applied to each string in it, at any depth.
+Value with_strings_changed(const Value& value,
+                           const std::function<std::string(const std::string&)>& change);
+
+std::vector<Secret> secrets_in(std::string_view key, const Value& value);
+// A replacer for messages.
+std::string secret_stars(const Secret& secret);
+
+// Whether the name of an HTTP header suggests that its value is a credential.
+bool is_secret_header(std::string_view name);
+
+}  // namespace faultrig
