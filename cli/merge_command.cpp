@@ -5,6 +5,7 @@
 #include <filesystem>
 
 #include "campaign/suite/merge.hpp"
+#include "checkers/history/shown_text.hpp"
 #include "checkers/parallel.hpp"
 #include "cli/suite_command.hpp"
 #include "cli/suite_reports.hpp"
@@ -60,6 +61,12 @@ ExitCode merge_command(const MergeFlags& flags) {
   }
   const ExitCode written = write_suite_reports(whole, folder, flags.outputs, baseline);
   say_suite(whole, folder, flags.quiet);
+  // The programs of one release for two architectures differ too, so this is not an error.
+  if (whole.builds.size() > 1) {
+    fmt::print(stderr, "warning: these results come from different builds of faultrig {}: {}\n",
+               visible_line(whole.version),
+               visible_line(fmt::format("{}", fmt::join(whole.builds, ", "))));
+  }
   if (!missing.empty()) {
     fmt::print(stderr, "missing: the results of {}\n", words_of_missing(missing));
   }

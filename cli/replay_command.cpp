@@ -154,8 +154,7 @@ ExitCode replay_command(const ReplayFlags& flags) {
              visible_line(stored.folder.string()), digest, repeated.run.record.simulation->steps,
              repeated.run.history.operations().size(), history_words);
   if (is_of_another_release(stored)) {
-    fmt::print("it was stored by faultrig {}, and this is {}\n", visible_line(stored.version),
-               version_text);
+    fmt::print("{}\n", both_releases(stored));
   }
   const ExitCode code = exit_code_of(repeated.run.judgement.validity);
   Report report{&repeated.run.record, repeated.run.history.operations(),

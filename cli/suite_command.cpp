@@ -28,7 +28,9 @@
 #include "live/folder_lock.hpp"
 #include "reports/words.hpp"
 #include "runner/child_processes.hpp"
+#include "runner/error_exit.hpp"
 #include "runner/interruption.hpp"
+#include "runner/version.hpp"
 
 namespace faultrig {
 namespace {
@@ -141,9 +143,13 @@ std::string why_nothing(const SuiteFlags& flags, const Suite& suite) {
 SuiteFolder folder_for(const SuiteFlags& flags, const Suite& suite) {
   const std::string shard = flags.shard.empty() ? "" : to_string(parse_shard(flags.shard));
   std::random_device entropy;
-  const JournalHead head{
-      digest_of(suite),       version_text,       shard,
-      selection_words(flags), utc_time("%FT%TZ"), flags.seed.value_or(entropy() % 1'000'000)};
+  const JournalHead head{digest_of(suite),
+                         version_text,
+                         shard,
+                         selection_words(flags),
+                         utc_time("%FT%TZ"),
+                         flags.seed.value_or(entropy() % 1'000'000),
+                         build_id()};
   const std::string name = folder_name(suite);
   if (flags.resume) {
     if (auto folder = SuiteFolder::resume(flags.results_folder, name, head, live::lock_folder)) {
@@ -214,8 +220,10 @@ ExitCode suite_command(const SuiteFlags& flags) {
        changed_image_warnings(kept_seeds(flags), seeds_file(flags).string(), results)) {
     fmt::print(stderr, "{}\n", warning);
   }
-  if (flags.keeps_seeds && interruption.empty()) keep_seeds(flags, results);
-  const ExitCode written = write_suite_reports(results, folder.path(), flags.outputs, baseline);
+  ExitCode written = write_suite_reports(results, folder.path(), flags.outputs, baseline);
+  if (flags.keeps_seeds && interruption.empty()) {
+    written = worse(written, report_errors([&] { keep_seeds(flags, results); }));
+  }
   const bool is_whole = interruption.empty() && written == ExitCode::valid;
   if (is_whole) folder.close();
   say_suite(results, folder.path(), flags.quiet);

@@ -125,10 +125,7 @@ std::optional<SuiteResults> read_baseline(const SuiteOutputs& outputs) {
 ExitCode write_suite_reports(const SuiteResults& results, const std::filesystem::path& folder,
                              const SuiteOutputs& outputs,
                              const std::optional<SuiteResults>& baseline) {
-  return static_cast<ExitCode>(with_exit_codes([&] {
-    write_files(results, folder, outputs, baseline);
-    return ExitCode::valid;
-  }));
+  return report_errors([&] { write_files(results, folder, outputs, baseline); });
 }
 
 void say_suite(const SuiteResults& results, const std::filesystem::path& folder, bool is_quiet) {

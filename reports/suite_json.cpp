@@ -9,7 +9,6 @@
 #include "checkers/history/json.hpp"
 #include "harness/errors.hpp"
 #include "harness/formats.hpp"
-#include "reports/suite_cell_line.hpp"
 
 namespace faultrig {
 namespace {
@@ -78,6 +77,7 @@ Value head_of(const SuiteResults& results) {
                      {"profile", results.profile},
                      {"digest", results.digest},
                      {"version", results.version},
+                     {"builds", texts_value(results.builds)},
                      {"started_at", results.started_at},
                      {"seed", fmt::format("{}", results.seed)},
                      {"milliseconds", std::llround(results.seconds * 1000)},
@@ -104,6 +104,7 @@ SuiteResults results_from_head(const Value& value, const std::string& file) {
   results.profile = value.string_or("profile", "");
   results.digest = value.string_or("digest", "");
   results.version = value.string_or("version", "");
+  results.builds = texts_from(value, "builds");
   results.started_at = value.string_or("started_at", "");
   results.seed = number_from(value.string_or("seed", "0"));
   results.seconds = static_cast<double>(value.integer_or("milliseconds", 0)) / 1000;
@@ -141,8 +142,7 @@ std::optional<SuiteResults> read_by_line(std::string_view text, const std::strin
       const bool has_next = line.ends_with(',');
       if (has_next == lines.empty()) return std::nullopt;
       if (has_next) line.remove_suffix(1);
-      std::optional<CellResult> cell = read_cell_line(line);
-      results.cells.push_back(cell ? std::move(*cell) : cell_result_from(parse_json(line), file));
+      results.cells.push_back(cell_result_from(parse_json(line), file));
     }
     return results;
   } catch (const JsonError&) {
@@ -230,7 +230,7 @@ std::string suite_json(const SuiteResults& results) {
   constexpr std::size_t usual_line = 512;
   text.reserve(text.size() + results.cells.size() * usual_line);
   for (std::size_t i = 0; i < results.cells.size(); ++i) {
-    append_cell_line(text, results.cells[i]);
+    text += to_json(to_value(results.cells[i]));
     text += i + 1 == results.cells.size() ? "\n" : ",\n";
   }
   text += after_cells;

@@ -73,6 +73,7 @@ struct SuiteResults {
   std::string suite, profile;
   std::string digest;                // of all that decides results; equal for shards of one suite
   std::string version;               // of faultrig
+  std::vector<std::string> builds;   // of faultrig that ran the cells; sorted; empty before 0.4
   std::string started_at;            // RFC 3339
   std::uint64_t seed = 0;            // from which fresh seeds were drawn
   double seconds = 0;                // of the wall clock; of several shards, the longest

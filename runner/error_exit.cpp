@@ -13,21 +13,15 @@
 
 namespace faultrig {
 
-int with_exit_codes(const std::function<ExitCode()>& body) {
+ExitCode report_errors(const std::function<void()>& step) {
   const auto fail = [](const char* what, ExitCode code) {
     std::fflush(stdout);
     fmt::print(stderr, "faultrig: {}\n", visible(what));  // it may quote a file or a node
-    return static_cast<int>(code);
+    return code;
   };
   try {
-    const ExitCode code = body();
-    const int error = lost_output();
-    if (error == 0) return static_cast<int>(code);
-    // A verdict that nobody could read is no verdict; but an anomaly still wins.
-    fmt::print(stderr,
-               "faultrig: cannot write to standard output, so the output is incomplete: {}\n",
-               std::strerror(error));
-    return static_cast<int>(worse(code, ExitCode::environment));
+    step();
+    return ExitCode::valid;
   } catch (const UsageError& error) {
     return fail(error.what(), ExitCode::usage);
   } catch (const HistoryError& error) {
@@ -43,6 +37,18 @@ int with_exit_codes(const std::function<ExitCode()>& body) {
             .c_str(),
         ExitCode::internal);
   }
+}
+
+int with_exit_codes(const std::function<ExitCode()>& body) {
+  ExitCode code = ExitCode::valid;
+  const ExitCode failure = report_errors([&] { code = body(); });
+  if (failure != ExitCode::valid) return static_cast<int>(failure);
+  const int error = lost_output();
+  if (error == 0) return static_cast<int>(code);
+  // A verdict that nobody could read is no verdict; but an anomaly still wins.
+  fmt::print(stderr, "faultrig: cannot write to standard output, so the output is incomplete: {}\n",
+             std::strerror(error));
+  return static_cast<int>(worse(code, ExitCode::environment));
 }
 
 }  // namespace faultrig

@@ -59,7 +59,9 @@ void write_reports(Report report, JudgedRun& run, const RunFolder& folder,
   for (const FaultRecord& fault : run.corrected_faults) {
     LineFile(folder.file("faults.jsonl")).append(to_stored_line(fault));
   }
-  write_file(folder.file("run.json"), stored_form_of(run).to_string() + "\n");
+  Value::Map stored = stored_form_of(run).as_map();
+  stored.emplace_back("build", build_id());
+  write_file(folder.file("run.json"), Value(std::move(stored)).to_string() + "\n");
   // Last: its place is the user's choice, and may be a wrong one.
   write_named_files(report, options);
 }

@@ -23,7 +23,7 @@ void load_target(StoredRun& run, const std::string& given) {
   std::error_code none;
   if (fs::is_regular_file(given, none)) target = fs::absolute(given).lexically_normal();
   try {
-    run.manifest = find_target(target);
+    run.manifest = find_target_to_run(target);
   } catch (const UsageError& error) {
     if (!given.empty() || !error.file.empty() || target.find('/') == std::string::npos) throw;
     throw UsageError(
@@ -34,6 +34,12 @@ void load_target(StoredRun& run, const std::string& given) {
   if (target == run.stored_target || fs::exists(run.folder / "machine.json")) return;
   if (given.empty()) fmt::print(stderr, "using the target at {}\n", visible_line(target));
   run.plan.target = target;
+}
+
+std::string release_name(const StoredRun& run, const std::string& version,
+                         const std::string& build) {
+  return visible_line(run.version == version_text ? fmt::format("{} (build {})", version, build)
+                                                  : version);
 }
 
 }  // namespace
@@ -56,6 +62,7 @@ StoredRun read_stored_run(const std::string& folder, const std::string& target) 
     run.manifest.failures.restarts = run.manifest.failures.checks_recovery = false;
   }
   run.version = stored.result.version;
+  run.build = stored.record.string_or("build", "");
   run.digest = stored.result.digest;
   run.interrupted = stored.result.interrupted;
   run.repeat_with = stored.result.repeat_with;
@@ -73,17 +80,24 @@ void expect_simulated(const StoredRun& run) {
 }
 
 bool is_of_another_release(const StoredRun& run) {
-  return !run.version.empty() && run.version != version_text;
+  if (run.version != version_text) return !run.version.empty();
+  return !run.build.empty() && !build_id().empty() && run.build != build_id();
+}
+
+std::string both_releases(const StoredRun& run) {
+  return fmt::format("it was stored by faultrig {}, and this is {}",
+                     release_name(run, run.version, run.build),
+                     release_name(run, version_text, build_id()));
 }
 
 std::string only_its_release_can(const std::string& what, const StoredRun& run) {
   const std::string folder = run.folder.string();
   return fmt::format(
-      "{0}: only faultrig {1} can {2} this run: it was stored by faultrig {1}, and this is {3}, "
+      "{0}: only faultrig {1} can {2} this run: {3}, "
       "where the same seed gives a different run\n"
       "  check what was recorded:    faultrig check {0}\n"
       "  run its plan as a new run:  faultrig run --plan {0}/plan.toml\n",
-      folder, run.version, what, version_text);
+      folder, release_name(run, run.version, run.build), what, both_releases(run));
 }
 
 }  // namespace faultrig

@@ -17,6 +17,7 @@ struct StoredRun {
   // run in a VM, whose image keeps the old paths.
   std::string stored_target;
   std::string version;      // of the faultrig that stored it
+  std::string build;        // its build_id(); empty before release 0.4
   std::string digest;       // empty for a live run, and for one that never came to its end
   std::string interrupted;  // why it was cut short; empty when it was not
   std::string validity;     // "valid", "invalid" ...; empty when it was not judged
@@ -30,7 +31,10 @@ StoredRun read_stored_run(const std::string& folder, const std::string& target =
 // done instead.
 void expect_simulated(const StoredRun& run);
 
+// Another build of this release counts too, since it may simulate differently.
 bool is_of_another_release(const StoredRun& run);
+// "it was stored by faultrig 0.3.0, and this is 0.4.0", with the builds if only they differ.
+std::string both_releases(const StoredRun& run);
 
 // For a run of another release that takes another course here: which one can repeat it, and what
 // can be done with the folder here. Ended by a newline.

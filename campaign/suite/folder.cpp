@@ -31,6 +31,7 @@ Value head_value(const JournalHead& head) {
   return Value::map({{"format", suite_format},
                      {"digest", head.digest},
                      {"version", head.version},
+                     {"build", head.build},
                      {"shard", head.shard},
                      {"selection", head.selection},
                      {"started_at", head.started_at},
@@ -42,6 +43,7 @@ JournalHead head_from(const Value& value) {
                    value.string_or("shard", ""),      value.string_or("selection", ""),
                    value.string_or("started_at", ""), 0};
   head.seed = std::strtoull(value.string_or("seed", "0").c_str(), nullptr, 10);
+  head.build = value.string_or("build", "");
   return head;
 }
 

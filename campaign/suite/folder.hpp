@@ -29,6 +29,7 @@ struct JournalHead {
   std::string digest, version, shard, selection;
   std::string started_at;
   std::uint64_t seed = 0;
+  std::string build = {};  // of the faultrig that began the suite
 };
 
 // Makes a folder ours as long as the result is open; nothing where somebody else has it for longer

@@ -69,6 +69,7 @@ void refuse_unlike(const std::vector<SuiteResults>& parts, const std::vector<std
 SuiteResults merged(std::vector<SuiteResults> parts) {
   SuiteResults whole = std::move(parts.front());
   std::set<std::string> shards(whole.shards.begin(), whole.shards.end());
+  std::set<std::string> builds(whole.builds.begin(), whole.builds.end());
   bool has_all = whole.shards.empty();
   std::size_t count = whole.cells.size();
   for (const SuiteResults& part : parts) count += part.cells.size();
@@ -81,9 +82,11 @@ SuiteResults merged(std::vector<SuiteResults> parts) {
     whole.interrupted = std::max(whole.interrupted, part.interrupted);
     has_all = has_all || part.shards.empty();
     shards.insert(part.shards.begin(), part.shards.end());
+    builds.insert(part.builds.begin(), part.builds.end());
     std::move(part.cells.begin(), part.cells.end(), std::back_inserter(whole.cells));
   }
   keep_one_a_cell(whole.cells);
+  whole.builds.assign(builds.begin(), builds.end());
   whole.shards.assign(shards.begin(), shards.end());
   if (has_all) whole.shards.clear();
   if (missing_shards(whole).empty()) whole.shards.clear();

@@ -1,9 +1,11 @@
 #include "campaign/suite/results.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "campaign/suite/cell_result.hpp"
 #include "campaign/suite/gate.hpp"
+#include "runner/version.hpp"
 
 namespace faultrig {
 namespace {
@@ -24,6 +26,10 @@ SuiteResults results_of(const Suite& suite, const SuiteFolder& folder,
   results.profile = suite.profile;
   results.digest = head.digest;
   results.version = head.version;
+  // Another build may have resumed the suite.
+  std::set<std::string> builds = {head.build, build_id()};
+  builds.erase("");
+  results.builds.assign(builds.begin(), builds.end());
   results.started_at = head.started_at;
   results.seed = head.seed;
   results.cells_in_suite = suite.cells.size();

@@ -170,6 +170,15 @@ TEST(Merge, a_second_attempt_at_a_killed_shard_fills_its_gaps) {
   EXPECT_EQ(merge_all({second, killed}).exit_code, 0);
 }
 
+TEST(Merge, accepts_other_builds_of_the_release_and_lists_them) {
+  Random random(1);
+  SuiteResults amd64 = random_results(random, 3);
+  SuiteResults arm64 = amd64;
+  amd64.builds = {"b"};
+  arm64.builds = {"a"};
+  EXPECT_EQ(merge_all({amd64, arm64, amd64}).builds, (std::vector<std::string>{"a", "b"}));
+}
+
 TEST(Merge, refuses_what_is_of_another_suite) {
   Random random(1);
   const SuiteResults one = random_results(random, 3);
