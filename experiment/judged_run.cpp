@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "checkers/built_in_checks.hpp"
+#include "checkers/invariants/findings.hpp"
 #include "experiment/availability.hpp"
 #include "experiment/challenges.hpp"
 #include "experiment/evidence.hpp"
@@ -71,6 +72,7 @@ JudgedRun judge_run(RunRecord record, History history, const Workload& workload)
       review_leader_faults(run.record, run.history.operations(), *workload.codec);
   run.judgement = judge(run.history, workload.checkers, budget_of(run.record.plan), &run.record);
   run.service = judge_evidence(run.history, *workload.codec, run.record, run.judgement);
+  doubt_losses_before_final_reads(run.record, run.judgement);
   note_declined_final_reads(run);
   doubt_fickle_nodes(run.record, run.judgement);
   judge_goals(run);
@@ -79,6 +81,29 @@ JudgedRun judge_run(RunRecord record, History history, const Workload& workload)
     run.limits = scripted->limits();
   }
   return run;
+}
+
+void doubt_losses_before_final_reads(const RunRecord& record, Judgement& judgement) {
+  if (record.interrupted.empty() && record.environment_error.empty()) return;
+  const auto may_be_late = [](const BrokenProperties::Finding& finding) {
+    return (finding.property == "lost" || finding.property == "vanished") &&
+           std::ranges::none_of(finding.operations, is_final_read);
+  };
+  judgement.validity = judgement.verdicts.empty() ? Validity::unknown : Validity::valid;
+  for (Verdict& verdict : judgement.verdicts) {
+    const auto* const broken = std::get_if<BrokenProperties>(&verdict.evidence);
+    // A linearizable set has an option after this name, and may never be late.
+    if (broken != nullptr && broken->stands_alone_for == "set-full" &&
+        std::ranges::all_of(broken->findings, may_be_late)) {
+      verdict.validity = Validity::unknown;
+      verdict.reasons = {
+          "the run ended before its final reads, so the elements that its last reads lack may only "
+          "be late"};
+      verdict.why = {UnknownCause::cut_short};
+      verdict.evidence = {};
+    }
+    judgement.validity = worst(judgement.validity, verdict.validity);
+  }
 }
 
 void doubt_anomalies(const std::string& why, Judgement& judgement) {

@@ -28,6 +28,10 @@ struct JudgedRun {
 // there is evidence enough (evidence.hpp).
 JudgedRun judge_run(RunRecord record, History history, const Workload& workload);
 
+// The checker of sets takes the last reads of a history for final ones. If the run was cut short
+// before those, an element that they lack may only be late, which makes that verdict unknown.
+void doubt_losses_before_final_reads(const RunRecord& record, Judgement& judgement);
+
 // No anomaly of this run stands, and `why` is the cause: its verdict is unknown.
 void doubt_anomalies(const std::string& why, Judgement& judgement);
 
