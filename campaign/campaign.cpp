@@ -5,6 +5,7 @@
 #include <mutex>
 #include <new>
 
+#include "checkers/built_in_checks.hpp"
 #include "checkers/parallel.hpp"
 
 namespace faultrig {
@@ -70,22 +71,39 @@ class CampaignLoop {
       : runner_(runner), strategy_(strategy), options_(options), tally_{strategy.rules()} {}
 
   Tally run() {
-    while (!is_over_ && !is_cancelled_ && !(batch_ = strategy_.next_batch(tally_)).empty()) {
-      finished_.clear();
-      next_ = 0;
-      end_ = batch_.size();
-      const std::size_t threads = std::min<std::size_t>(options_.threads, batch_.size());
-      parallel_for(batch_.size(), static_cast<unsigned>(threads),
-                   [this](std::size_t index) { run_one(index); });
-      // After a cancellation, finished runs may still wait behind one that was cut short.
-      while (!finished_.empty() && !is_over_) count_next();
-    }
+    while (!is_over_ && !is_cancelled_ && !error_) guarded([this] { run_batch(); });
+    if (error_ && tally_.invalid == 0) std::rethrow_exception(error_);
+    tally_.error = error_;
     tally_.was_cancelled = is_cancelled_;
     tally_.doubt = strategy_.doubt();
     return std::move(tally_);
   }
 
  private:
+  // After an error in run `index`, no later run starts, and those under way are cut short.
+  void guarded(const std::function<void()>& step, std::size_t index = 0) {
+    try {
+      step();
+    } catch (...) {
+      const std::lock_guard lock(mutex_);
+      if (!error_) error_ = std::current_exception();
+      end_ = std::min<std::size_t>(end_, index);
+    }
+  }
+
+  void run_batch() {
+    batch_ = strategy_.next_batch(tally_);
+    is_over_ = batch_.empty();
+    finished_.clear();
+    next_ = 0;
+    end_ = batch_.size();
+    const std::size_t threads = std::min<std::size_t>(options_.threads, batch_.size());
+    parallel_for(batch_.size(), static_cast<unsigned>(threads),
+                 [this](std::size_t index) { guarded([&] { run_one(index); }, index); });
+    // Finished runs may still wait behind one that was cut short or has thrown.
+    while (!finished_.empty() && !is_over_) guarded([this] { count_next(); });
+  }
+
   void run_one(std::size_t index) {
     RunRequest& request = batch_[index];
     const Cancellation cancellation([this, index] {
@@ -97,12 +115,14 @@ class CampaignLoop {
       strategy_.prepare(request);
       trial = try_run(request, cancellation);
     }
-    if (!trial || (trial->was_cancelled && !request.is_stored)) {
-      if (index < end_) is_cancelled_ = true;
-      return;
-    }
+    const bool is_cut_short = !trial || (trial->was_cancelled && !request.is_stored);
+    if (is_cut_short && index < end_) is_cancelled_ = true;
+    if (!trial) return;
     // The limits of figures hold for all runs together.
     if (!request.is_stored) trial->result.ignore(limits_verdict);
+    if (is_cut_short) ignore_goals(trial->result);
+    if (options_.observe) options_.observe(*trial);
+    if (is_cut_short && trial->result.validity != Validity::invalid) return;
     const RunRole role = strategy_.inspect(index, *trial);
     FinishedRun run{role, trial->result, request.is_stored ? trial->folder.string() : "", {}};
     const std::lock_guard lock(mutex_);
@@ -133,7 +153,7 @@ class CampaignLoop {
     }
     is_over_ = !strategy_.learn(index, run.result) ||
                (tally_.rules.stops_at_failure && tally_.invalid > 0);
-    if (is_over_) end_ = next_;
+    if (is_over_) end_ = std::min<std::size_t>(end_, next_);
     if (options_.progress) options_.progress(tally_);
   }
 
@@ -148,9 +168,21 @@ class CampaignLoop {
   std::map<std::size_t, FinishedRun> finished_;  // by index
   std::size_t next_ = 0;                         // the index that is counted next
   bool is_over_ = false;
+  std::exception_ptr error_;  // the first one
 };
 
 }  // namespace
+
+void ignore_goals(RunResult& result) {
+  const auto is_goal = [](const std::string& check) {
+    return check == checks::service_limits || check == checks::availability ||
+           check.starts_with("challenge-");
+  };
+  for (const Verdict& verdict : std::vector(result.verdicts)) {
+    if (is_goal(verdict.checker)) result.ignore(verdict.checker);
+  }
+  std::erase_if(result.findings, [&](const Finding& finding) { return is_goal(finding.check); });
+}
 
 Validity validity_of(const Tally& tally) {
   if (tally.invalid > 0) return Validity::invalid;

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <exception>
 #include <functional>
 #include <map>
 #include <optional>
@@ -51,13 +52,18 @@ struct Tally {
   std::vector<std::string> unknown_folders = {};
 
   bool was_cancelled = false;
-  std::string doubt = {};  // see Strategy::doubt
+  std::exception_ptr error = {};  // that ended the campaign after a run had been invalid
+  std::string doubt = {};         // see Strategy::doubt
 
   std::uint64_t runs() const { return valid + invalid + unknown; }
 };
 
 // The verdict of all runs, without the limits of figures. It is unknown if no run was valid.
 Validity validity_of(const Tally& tally);
+
+// For a run that was cut short. Rates and shares are promised for a whole run, so any part of it
+// may miss them; all other anomalies stand.
+void ignore_goals(RunResult& result);
 
 class Strategy {
  public:
@@ -79,10 +85,13 @@ class Strategy {
 
 struct CampaignOptions {
   unsigned threads = 1;
-  Cancellation cancellation = {};                   // runs that it cuts short do not count
+  Cancellation cancellation = {};  // runs that it cuts short count only if they are invalid
   std::function<void(const Tally&)> progress = {};  // after every run, one call at a time
+  // Is called with every run, even one that does not count, on the thread that made it.
+  std::function<void(const Trial&)> observe = {};
 };
 
+// An exception ends the campaign. It is rethrown unless some run was invalid; see Tally::error.
 Tally run_campaign(Runner& runner, Strategy& strategy, const CampaignOptions& options);
 
 }  // namespace faultrig

@@ -14,6 +14,7 @@
 #include "reports/junit.hpp"
 #include "reports/page_frame.hpp"
 #include "reports/words.hpp"
+#include "runner/error_exit.hpp"
 #include "workloads/lua/scripted_judge.hpp"
 
 namespace faultrig {
@@ -50,19 +51,37 @@ std::string describe_weak_seeds(const Tally& tally) {
                      is_tolerated ? "do not affect the verdict" : "make the verdict unknown");
 }
 
-// Prints what a Lua workload has measured in all runs. Nothing if it sets no limits.
+// Nothing unless a Lua workload sets limits for what it has measured in all runs.
 std::optional<Verdict> check_figures(const Runner& runner, const Tally& tally) {
+  // The report of a single stored run has its figures already.
+  if (tally.stored_codes.size() == 1) return std::nullopt;
+  const Workload workload = runner.experiment().workload();
+  const ScriptedJudge* const judge = scripted_judge_of(workload.checkers);
+  if (judge == nullptr || judge->limits().empty()) return std::nullopt;
+  return judge_limits(tally.figures, judge->limits(), !tally.rules.is_random_sample);
+}
+
+void print_figures(const Tally& tally, const std::optional<Verdict>& limits) {
+  if (tally.stored_codes.size() == 1) return;
   const char* title = "figures";
   for (const auto& [name, text] : words_of_figures(tally.figures)) {
     print_row(std::exchange(title, ""), fmt::format("{}: {}", shown(name), text));
   }
-  const Workload workload = runner.experiment().workload();
-  const ScriptedJudge* const judge = scripted_judge_of(workload.checkers);
-  if (judge == nullptr || judge->limits().empty()) return std::nullopt;
-  Verdict limits = judge_limits(tally.figures, judge->limits(), !tally.rules.is_random_sample);
-  print_row("limits", std::string(to_string(limits.validity)));
-  for (const std::string& reason : limits.reasons) print_row("", shown(reason));
-  return limits;
+  if (!limits) return;
+  print_row("limits", std::string(to_string(limits->validity)));
+  for (const std::string& reason : limits->reasons) print_row("", shown(reason));
+}
+
+// Empty unless the plan expects a verdict that no run had.
+std::string missed_expectation(const RunPlan& plan, const Tally& tally) {
+  const bool was_cut_short =
+      tally.was_cancelled || std::ranges::any_of(tally.stored_codes, [](ExitCode code) {
+        return code != ExitCode::valid && code != ExitCode::unknown;
+      });
+  if (tally.met_expectation || plan.expected_verdict.empty() || was_cut_short) return "";
+  return fmt::format("the plan expected {}{}{}, but {}", plan.expected_verdict,
+                     plan.expected_checker.empty() ? "" : " from checker ", plan.expected_checker,
+                     tally.stored_codes.empty() ? "no seed showed it" : "the run did not show it");
 }
 
 // The verdict on the campaign as a whole, beside those of the checks of its runs.
@@ -78,19 +97,24 @@ Verdict check_runs(const RunPlan& plan, const Tally& tally) {
     add_doubt(verdict, {}, verdict.procedure);
   }
   if (!tally.weak_seeds.empty()) verdict.procedure += "; " + describe_weak_seeds(tally);
-
-  const bool was_cut_short =
-      tally.was_cancelled || std::ranges::any_of(tally.stored_codes, [](ExitCode code) {
-        return code != ExitCode::valid && code != ExitCode::unknown;
-      });
-  if (tally.met_expectation || plan.expected_verdict.empty() || was_cut_short) return verdict;
-  const std::string missed =
-      fmt::format("the plan expected {}{}{}, but {}", plan.expected_verdict,
-                  plan.expected_checker.empty() ? "" : " from checker ", plan.expected_checker,
-                  tally.stored_codes.empty() ? "no seed showed it" : "the run did not show it");
-  fmt::print("{}\n", missed);
-  add_doubt(verdict, {}, missed);
+  const std::string missed = missed_expectation(plan, tally);
+  if (!missed.empty()) add_doubt(verdict, {}, missed);
   return verdict;
+}
+
+std::vector<Verdict> campaign_verdicts(const RunPlan& plan, const Tally& tally,
+                                       const std::optional<Verdict>& limits) {
+  std::vector<Verdict> verdicts = tally.checks;
+  if (limits) {
+    std::erase_if(verdicts, [](const Verdict& one) { return one.checker == limits_verdict; });
+    verdicts.push_back(*limits);
+  }
+  verdicts.push_back(check_runs(plan, tally));
+  return verdicts;
+}
+
+Validity worst_of(const std::vector<Verdict>& verdicts) {
+  return std::ranges::max(verdicts, {}, &Verdict::validity).validity;
 }
 
 // The last of the verdicts is that of check_runs.
@@ -121,31 +145,40 @@ void print_tally(const Tally& tally) {
                         tally.unknown_variants));
 }
 
+Validity final_validity(const Runner& runner, const Tally& tally) {
+  if (tally.invalid > 0) return Validity::invalid;
+  return worst_of(campaign_verdicts(runner.experiment().plan, tally, check_figures(runner, tally)));
+}
+
 ExitCode end_campaign(Runner& runner, const Tally& tally, const std::string& failure_title) {
   const std::vector<ExitCode>& stored = tally.stored_codes;
   ExitCode code = tally.was_cancelled ? ExitCode::interrupted : ExitCode::valid;
   for (const ExitCode one : stored) code = worse(code, one);
-  // The report of a single stored run has its figures already.
-  const std::optional<Verdict> limits =
-      stored.size() == 1 ? std::nullopt : check_figures(runner, tally);
+  const std::optional<Verdict> limits = check_figures(runner, tally);
+  print_figures(tally, limits);
+  if (tally.error) report_errors([&] { std::rethrow_exception(tally.error); });
 
   if (tally.first_failure) {
     if (!stored.empty()) return code;
     fmt::print("\n{}:\n\n", failure_title);
     std::fflush(stdout);
     // A program that is not deterministic may pass when the run is made again for its folder.
-    return worse(runner.keep(*tally.first_failure).result.exit_code, ExitCode::unknown);
+    // Nothing else takes the anomaly back, not even a folder that cannot be written.
+    code = ExitCode::anomaly;
+    report_errors([&] {
+      const RunResult kept = runner.keep(*tally.first_failure).result;
+      if (kept.environment_error.empty()) code = worse(kept.exit_code, ExitCode::unknown);
+    });
+    return code;
   }
 
   const RunPlan& plan = runner.experiment().plan;
-  std::vector<Verdict> verdicts = tally.checks;
-  if (limits) {
-    std::erase_if(verdicts, [](const Verdict& one) { return one.checker == limits_verdict; });
-    verdicts.push_back(*limits);
+  const std::vector<Verdict> verdicts = campaign_verdicts(plan, tally, limits);
+  if (const std::string missed = missed_expectation(plan, tally); !missed.empty()) {
+    fmt::print("{}\n", missed);
   }
-  verdicts.push_back(check_runs(plan, tally));
   std::fflush(stdout);
-  const Validity validity = std::ranges::max(verdicts, {}, &Verdict::validity).validity;
+  const Validity validity = worst_of(verdicts);
   code = worse(code, exit_code_of(validity));
   // The last stored run has written the files itself. They stay if they tell the whole truth.
   const bool is_told = !stored.empty() && tally.last_stored_code == code;
@@ -154,9 +187,11 @@ ExitCode end_campaign(Runner& runner, const Tally& tally, const std::string& fai
   if (!output.junit && !output.html) return code;
   const std::string title = fmt::format("{} {}", portable_target_name(plan), plan.workload);
   const Report report{nullptr, {}, verdicts, validity, static_cast<int>(code), title};
-  if (output.junit) write_file(*output.junit, junit_xml(report));
-  if (output.html && !is_told) write_file(*output.html, summary_page(report));
-  return code;
+  const ExitCode written = report_errors([&] {
+    if (output.junit) write_file(*output.junit, junit_xml(report));
+    if (output.html && !is_told) write_file(*output.html, summary_page(report));
+  });
+  return worse(code, written);
 }
 
 }  // namespace faultrig

@@ -28,6 +28,12 @@ auto size_of_run(const Trial& trial) {
   return std::tuple(record.faults.size(), record.plan.nodes, record.plan.duration);
 }
 
+// A run that was cut short has few faults only for that reason.
+bool is_better_example(const Trial& trial, const Trial& example) {
+  return std::pair(trial.was_cancelled, size_of_run(trial)) <
+         std::pair(example.was_cancelled, size_of_run(example));
+}
+
 std::string describe_settings(const RunPlan& plan, const TargetManifest& manifest) {
   std::string text =
       fmt::format("workload {}, {} nodes, {} s at {} requests a second", plan.workload, plan.nodes,
@@ -76,6 +82,16 @@ Hunt::Hunt(Runner& runner, PlanVariation& variation, SeedRange seeds, bool stops
       seeds_(seeds),
       stops_at_failure_(stops_at_failure),
       progress_(std::move(progress)) {}
+
+Tally Hunt::explore(CampaignOptions options) {
+  options.observe = [this](const Trial& trial) { note_tracebacks(trial); };
+  return run_campaign(runner_, *this, options);
+}
+
+void Hunt::note_tracebacks(const Trial& trial) {
+  const std::lock_guard lock(mutex_);
+  tracebacks_.add(trial);
+}
 
 std::vector<RunRequest> Hunt::next_batch(Tally& tally) {
   is_opening_ = tally.runs() == 0;
@@ -143,13 +159,15 @@ RunRole Hunt::inspect(std::size_t index, Trial& trial) {
     ++warnings_.try_emplace(kind, Group{{}, 0, trial, warning}).first->second.runs;
   }
   std::vector<std::string> fresh;
+  std::vector<Trial> replaced;  // their folders stay until the stored report no longer names them
   for (const Finding& finding : result.findings) {
     if (!counted.insert(finding.name()).second) continue;
     const auto [entry, is_new] = findings_.try_emplace(finding.name(), Group{finding, 0, trial});
     Group& group = entry->second;
     ++group.runs;
     if (is_new) fresh.push_back(finding.name());
-    if (size_of_run(trial) < size_of_run(group.example)) group.example = trial;
+    if (is_better_example(trial, group.example))
+      replaced.push_back(std::exchange(group.example, trial));
   }
   progress_(report(), fresh);
   return RunRole::variant;
@@ -177,18 +195,43 @@ void Hunt::shrink_findings(const CampaignOptions& options) {
   const auto at_once = static_cast<unsigned>(std::min<std::size_t>(groups.size(), options.threads));
   parallel_for(groups.size(), at_once, [&](std::size_t index) {
     Group& group = *groups[index];
-    Shrunk shrunk = shrink(runner_, group.example, group.finding,
-                           {options.threads / at_once, options.cancellation});
-    if (shrunk.best && size_of_run(*shrunk.best) < size_of_run(group.example)) {
-      group.example = *std::move(shrunk.best);
-    }
+    const Trial original = group.example;
+    const CampaignOptions own{
+        options.threads / at_once, options.cancellation, {}, [this](const Trial& trial) {
+          note_shrinking_run(trial);
+        }};
+    const Shrunk shrunk = shrink(runner_, original, group.finding, own, [&](const Shrunk& so_far) {
+      replace_example(group, *so_far.best);
+    });
+    if (shrunk.error) std::rethrow_exception(shrunk.error);
   });
+}
+
+void Hunt::note_shrinking_run(const Trial& trial) {
+  note_tracebacks(trial);
+  if (trial.result.validity != Validity::invalid) return;
+  const std::lock_guard lock(mutex_);
+  std::vector<std::string> fresh;
+  for (const Finding& finding : trial.result.findings) {
+    if (findings_.try_emplace(finding.name(), Group{finding, 1, trial}).second) {
+      fresh.push_back(finding.name());
+    }
+  }
+  if (!fresh.empty()) progress_(report(), fresh);
+}
+
+void Hunt::replace_example(Group& group, Trial smaller) {
+  const std::lock_guard lock(mutex_);
+  if (size_of_run(smaller) >= size_of_run(group.example)) return;
+  std::swap(group.example, smaller);
+  progress_(report(), {});
 }
 
 HuntReport Hunt::finish() {
   for (const auto& [name, group] : findings_) runner_.keep(group.example);
   for (const auto& [why, group] : unknowns_) runner_.keep(group.example);
   for (const auto& [kind, group] : warnings_) runner_.keep(group.example);
+  tracebacks_.keep_examples(runner_);
   HuntReport finished = report();
   add_not_exercised(finished);
   return finished;
@@ -206,6 +249,7 @@ HuntReport Hunt::report() const {
   };
   HuntReport report{.target = manifest.name,
                     .folder = output.runs_folder,
+                    .validity = findings_.empty() ? Validity::unknown : Validity::invalid,
                     .valid = count(Validity::valid),
                     .invalid = count(Validity::invalid),
                     .unknown = count(Validity::unknown),
@@ -234,6 +278,7 @@ HuntReport Hunt::report() const {
   };
   report.unknowns = notes_of(unknowns_);
   report.warnings = notes_of(warnings_);
+  report.tracebacks = tracebacks_.ranked(output.runs_folder);
   return report;
 }
 

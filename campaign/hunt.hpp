@@ -3,7 +3,7 @@
 //
 // Live runs are few and do not repeat, so nothing is learnt from one run for the next. The hunt
 // goes on after a find, keeps the smallest run of each distinct finding, and shrinks these at the
-// end.
+// end. The folder of a finding is on disk before the finding is announced.
 #pragma once
 
 #include <functional>
@@ -15,6 +15,7 @@
 
 #include "campaign/campaign.hpp"
 #include "campaign/seed_range.hpp"
+#include "campaign/tracebacks.hpp"
 #include "campaign/variation.hpp"
 #include "reports/hunt_report.hpp"
 
@@ -22,7 +23,8 @@ namespace faultrig {
 
 class Hunt final : public Strategy {
  public:
-  // Is called after every run, one call at a time, with the names of the findings that are new.
+  // Is called whenever the report has changed, one call at a time, with the names of the findings
+  // that are new.
   using Progress = std::function<void(const HuntReport&, const std::vector<std::string>&)>;
 
   // The runner and the variation are borrowed. The runner must allow several runs at once.
@@ -36,13 +38,16 @@ class Hunt final : public Strategy {
   bool learn(std::size_t index, const RunResult& result) override;
   std::string doubt() const override;
 
+  Tally explore(CampaignOptions options);
+
   // The first run has no faults. If it gets no request to the system, it is the only one.
   const std::optional<Trial>& failed_smoke_test() const { return failed_smoke_test_; }
   bool has_findings() const;  // may be called from any thread
 
-  // Looks for smaller runs of all findings side by side, until it is done or cancelled.
+  // Looks for smaller runs of all findings side by side, until it is done or cancelled. These runs
+  // may add findings of their own.
   void shrink_findings(const CampaignOptions& options);
-  // Keeps the runs that the report names.
+  // Keeps the runs that the report names. It must be called even after an error.
   HuntReport finish();
 
  private:
@@ -54,6 +59,9 @@ class Hunt final : public Strategy {
   };
 
   void learn_from_sync_test(const RunResult& result);
+  void note_tracebacks(const Trial& trial);
+  void note_shrinking_run(const Trial& trial);
+  void replace_example(Group& group, Trial smaller);
   HuntReport report() const;
   void add_not_exercised(HuntReport& report) const;
 
@@ -70,6 +78,7 @@ class Hunt final : public Strategy {
   std::map<std::string, Group> findings_;  // by name; the example is the smallest run
   std::map<WhyUnknown, Group> unknowns_;   // the example is the first run
   std::map<std::string, Group> warnings_;  // by their first words; the same
+  TracebackTally tracebacks_;
   std::map<Validity, std::uint64_t> runs_;
   std::uint64_t valid_varied_runs_ = 0;
   std::map<std::string, FaultCount> faults_;  // by kind

@@ -67,7 +67,7 @@ class Shrinker {
       : runner_(runner),
         original_(original),
         failure_(failure),
-        options_{options.threads, options.cancellation},
+        options_{options.threads, options.cancellation, {}, options.observe},
         on_smaller_(on_smaller),
         is_simulated_(runner.traits().is_simulated),
         seeds_(is_simulated_ ? few_seeds : costly_seeds),
@@ -86,6 +86,18 @@ class Shrinker {
   }
 
   Shrunk run() {
+    try {
+      try_everything();
+    } catch (...) {
+      if (!result_.best) throw;
+      result_.error = std::current_exception();
+    }
+    result_.was_cancelled = options_.cancellation.is_requested();
+    return std::move(result_);
+  }
+
+ private:
+  void try_everything() {
     const std::optional<sim::OrderSettings> order =
         is_simulated_ ? sim::read_order(plan_) : std::nullopt;
     if (order) {
@@ -104,11 +116,8 @@ class Shrinker {
       if (!result_.best) fails_with(faults_, last_branch_point(original_.run.record, plan_));
     }
     if (!result_.best) fails(plan_);  // nothing can be left out
-    result_.was_cancelled = options_.cancellation.is_requested();
-    return std::move(result_);
   }
 
- private:
   struct Step {
     const FaultRecord* fault;  // of the original run
     Options step;              // of a script, which may have been changed since

@@ -11,6 +11,7 @@
 #pragma once
 
 #include <cstdint>
+#include <exception>
 #include <optional>
 #include <vector>
 
@@ -24,6 +25,7 @@ struct Shrunk {
   std::vector<FaultRecord> replaced;  // faults whose work a partition does in that run
   std::uint64_t runs = 0;
   bool was_cancelled = false;  // before everything was tried, so there may be smaller runs
+  std::exception_ptr error;    // that ended the shrinking after `best` had been found
 };
 
 // `original` is a run that shows `failure`. `options.progress` is not used;

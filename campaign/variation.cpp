@@ -7,6 +7,7 @@
 #include "experiment/promises.hpp"
 #include "harness/faults/fault_catalog.hpp"
 #include "harness/log_uniform.hpp"
+#include "harness/plan/secret.hpp"
 #include "nemesis/parameters.hpp"
 
 namespace faultrig {
@@ -36,11 +37,12 @@ void set_unless_given(Options& options, const std::string& name, Value value) {
 
 }  // namespace
 
-PlanVariation::PlanVariation(RunPlan asked, PlanSource source, milliseconds max_duration)
+PlanVariation::PlanVariation(RunPlan asked, PlanSource source, Experiment resolved,
+                             milliseconds max_duration)
     : asked_(std::move(asked)),
       source_(source),
       max_duration_(max_duration),
-      default_(resolve_plan(asked_, source_, 1)),
+      default_(std::move(resolved)),
       varies_faults_(is_open("nemesis.faults") && asked_.faults.empty() && !is_scripted(asked_)) {
   if (varies_faults_) find_groups();
   if (is_open("run.workload") && asked_.workload.empty()) find_workloads();
@@ -52,7 +54,7 @@ void PlanVariation::find_workloads() {
     RunPlan plan = seeded(1);
     set_workload(plan, name);
     try {
-      const Experiment tried = resolve_plan(std::move(plan), source_, 1);
+      const Experiment tried = resolve_variant(std::move(plan), source_, default_);
       const bool is_promised =
           promise_warnings(tried.plan, tried.workload(), tried.manifest).empty();
       if (is_promised || name == default_.plan.workload) workloads_.push_back(name);
@@ -116,7 +118,7 @@ void PlanVariation::leave_out(Capability need, const std::string& reason) {
 }
 
 RunPlan PlanVariation::resolved(RunPlan plan) const {
-  return resolve_plan(std::move(plan), source_, 1).plan;
+  return resolve_variant(std::move(plan), source_, default_).plan;
 }
 
 RunPlan PlanVariation::seeded(std::uint64_t seed) const {
@@ -147,8 +149,11 @@ RunPlan PlanVariation::smoke_test(std::uint64_t seed) const {
   plan.fault_script.clear();
   mark_given(plan, "nemesis.faults");
   plan.duration = std::min(plan.duration, length);
-  for (const auto& [name, option] : default_.manifest.options.entries()) {
-    set_unless_given(plan.target_options, name, option.value);
+  const TargetManifest& manifest = default_.manifest;
+  for (const VariedOption& option : manifest.varied) {
+    const Value& value = manifest.options.entries().at(option.name).value;
+    if (secrets_in(option.name, value).empty())
+      set_unless_given(plan.target_options, option.name, value);
   }
   return resolved(std::move(plan));
 }

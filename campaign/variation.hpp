@@ -3,8 +3,8 @@
 //
 // Faults hide one another, so a run has only one to three groups of them (Groce et al., "Swarm
 // Testing", ISSTA 2012). The groups take turns as the first, so each gets its share of a short
-// budget. What a backend or a target supports is not listed here: a change that resolve_plan
-// refuses is left out. Cost: about ten calls of resolve_plan for each plan.
+// budget. What a backend or a target supports is not listed here: a change that resolve_variant
+// refuses is left out. Cost: about ten calls of resolve_variant for each plan.
 #pragma once
 
 #include <chrono>
@@ -29,9 +29,10 @@ struct FaultGroup {
 
 class PlanVariation {
  public:
-  // `asked` is the plan as the user gave it, before any default. Throws UsageError if it cannot be
-  // run. No run is longer than `max_duration`, unless `asked` says so.
-  PlanVariation(RunPlan asked, PlanSource source, std::chrono::milliseconds max_duration);
+  // `asked` is the plan as the user gave it, before any default, and `resolved` is what
+  // resolve_plan has made of it. No run is longer than `max_duration`, unless `asked` says so.
+  PlanVariation(RunPlan asked, PlanSource source, Experiment resolved,
+                std::chrono::milliseconds max_duration);
 
   // False if the user has named the faults.
   bool varies_faults() const { return varies_faults_; }

@@ -16,12 +16,14 @@ namespace {
 // Live attempts vary the faults that the user has left to their default. A program without a
 // manifest has none by default, and then gets none. Containers and remote hosts may refuse a
 // fault only once they run, which would fail a command that names no such fault.
-std::optional<PlanVariation> variation_of_attempts(const RunPlan& plan, const RunFlags& flags) {
+std::optional<PlanVariation> variation_of_attempts(const Experiment& experiment,
+                                                   const RunFlags& flags) {
+  const RunPlan& plan = experiment.plan;
   if (plan.expected_attempts == 1 || !flags.plan.empty() || plan.faults.empty() ||
       !traits_of(plan.backend).runs_in_namespaces) {
     return std::nullopt;
   }
-  PlanVariation variation(merged_plan(flags), PlanSource::flags, plan.duration);
+  PlanVariation variation(merged_plan(flags), PlanSource::flags, experiment, plan.duration);
   if (!variation.varies_faults()) return std::nullopt;
   // Only a search finds out whether the system syncs its files at all.
   variation.leave_out(Capability::power, "");
@@ -45,7 +47,7 @@ ExitCode run_command(const RunFlags& flags) {
   if (const std::optional<ExitCode> code = run_inside_vm(experiment, output)) return *code;
   if (!flags.search && !flags.seeds && !flags.until_anomaly) {
     const std::uint64_t seed = *experiment.plan.seed;
-    std::optional<PlanVariation> variation = variation_of_attempts(experiment.plan, flags);
+    std::optional<PlanVariation> variation = variation_of_attempts(experiment, flags);
     return run_attempts(*make_runner(std::move(experiment), output), seed,
                         variation ? &*variation : nullptr);
   }

@@ -14,6 +14,7 @@
 #include "harness/plan/plan_fields.hpp"
 #include "harness/store.hpp"
 #include "reports/story.hpp"
+#include "runner/error_exit.hpp"
 #include "runner/interruption.hpp"
 #include "runner/output.hpp"
 
@@ -89,7 +90,11 @@ ExitCode shrink_command(const ShrinkFlags& flags) {
   const std::optional<Finding> failure = failure_of(original.result.findings);
   if (!failure) return refuse_to_shrink(stored);
   const Shrunk shrunk = shrink_with_progress(*runner, original, *failure, flags, cancellation);
-  const std::string why = shrunk.was_cancelled ? cancellation.reason().why : "the seeds ran out";
+  std::string why = shrunk.was_cancelled ? cancellation.reason().why : "the seeds ran out";
+  if (shrunk.error) {
+    report_errors([&] { std::rethrow_exception(shrunk.error); });
+    why = "stopped by an error";
+  }
   if (!shrunk.best) {
     fmt::print("{}: {} before anything could be removed from {} ({} runs)\n", name, why,
                failure->name(), shrunk.runs);
@@ -104,7 +109,9 @@ ExitCode shrink_command(const ShrinkFlags& flags) {
              std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count(),
              shrunk.runs, original.run.record.faults.size(), kept.run.record.faults.size(),
              is_simulated ? operations : "",
-             shrunk.was_cancelled ? fmt::format(" ({}: smaller ones may exist)", why) : "");
+             shrunk.was_cancelled || shrunk.error
+                 ? fmt::format(" ({}: smaller ones may exist)", why)
+                 : "");
   for (const FaultRecord& fault : shrunk.replaced) {
     fmt::print("  a partition that isolates {} has the same effect as {}\n",
                visible_line(fmt::format("{}", fmt::join(fault.targets, " "))), fault.kind);

@@ -53,8 +53,9 @@ std::string finding_sections(const HuntReport& report, const std::string& link_p
   return html;
 }
 
-std::string note_rows(const char* title, const std::vector<HuntNote>& notes) {
-  constexpr std::size_t max_rows = 4, max_length = 200;
+std::string note_rows(const char* title, const std::vector<HuntNote>& notes,
+                      std::size_t max_rows = 4) {
+  constexpr std::size_t max_length = 200;
   std::string text;
   for (const HuntNote& note : std::span(notes).first(std::min(notes.size(), max_rows))) {
     text += hunt_row(std::exchange(title, ""), fmt::format("{}: {}", counted(note.runs, "run"),
@@ -71,6 +72,33 @@ std::string note_section(const char* title, const std::vector<HuntNote>& notes,
     html += fmt::format("<p><b>{}</b> like this: {} {}</p>\n", counted(note.runs, "run"),
                         markup_with_code(shown(note.text)),
                         note.folder.empty() ? "" : run_link(link_prefix, note.folder));
+  }
+  return html;
+}
+
+std::string traceback_rows(const std::vector<HuntTraceback>& tracebacks) {
+  constexpr std::size_t max_rows = 10;
+  std::vector<HuntNote> notes;
+  notes.reserve(tracebacks.size());
+  for (const HuntTraceback& traceback : tracebacks) {
+    const std::string place = traceback.stack.empty() ? "" : ", at " + traceback.stack.front();
+    notes.push_back({traceback.runs, traceback.message + place, traceback.folder});
+  }
+  return note_rows("tracebacks", notes, max_rows);
+}
+
+std::string traceback_sections(const HuntReport& report, const std::string& link_prefix) {
+  if (report.tracebacks.empty()) return "";
+  std::string html =
+      "<h2>Tracebacks</h2>\n<p>Nodes logged these and kept running. Likely programming errors come "
+      "first, and then the rarest.</p>\n";
+  for (const HuntTraceback& traceback : report.tracebacks) {
+    std::string lines = shown(traceback.message);
+    for (const std::string& frame : traceback.stack) lines += "\n    at " + shown(frame);
+    html += fmt::format("<p><b>{}</b>, first on {}. {}</p>\n<pre>{}</pre>\n",
+                        counted(traceback.runs, "run"), escape_markup(shown(traceback.node)),
+                        traceback.folder.empty() ? "" : run_link(link_prefix, traceback.folder),
+                        escape_markup(lines));
   }
   return html;
 }
@@ -99,6 +127,7 @@ std::string hunt_text(const HuntReport& report) {
     text += fmt::format("  {:<11}{}\n", "reproduce", visible_line(finding.command));
   }
   text += "\n";
+  text += traceback_rows(report.tracebacks);
   text += note_rows("warnings", report.warnings) + note_rows("unknown", report.unknowns);
   const char* title = "not tried";
   for (const auto& [reason, names] : report.not_exercised) {
@@ -108,7 +137,8 @@ std::string hunt_text(const HuntReport& report) {
 }
 
 std::string hunt_page(const HuntReport& report, const std::string& link_prefix) {
-  std::string body = finding_sections(report, link_prefix);
+  std::string body =
+      finding_sections(report, link_prefix) + traceback_sections(report, link_prefix);
   if (!report.not_exercised.empty()) body += "<h2>Never exercised</h2>\n";
   for (const auto& [reason, names] : report.not_exercised) {
     body += fmt::format("<p><b>{}</b>: {}</p>\n", escape_markup(listed(names)),
@@ -139,6 +169,15 @@ std::string hunt_json(const HuntReport& report) {
                                    {"reasons", text_values(finding.reasons)},
                                    {"folder", finding.folder}}));
   }
+  Value::List tracebacks;
+  for (const HuntTraceback& traceback : report.tracebacks) {
+    tracebacks.push_back(Value::map({{"message", traceback.message},
+                                     {"stack", text_values(traceback.stack)},
+                                     {"node", traceback.node},
+                                     {"runs", traceback.runs},
+                                     {"programming_error", traceback.is_programming_error},
+                                     {"folder", traceback.folder}}));
+  }
   Value::Map not_exercised;
   for (const auto& [reason, names] : report.not_exercised) {
     for (const std::string& name : names) not_exercised.emplace_back(name, reason);
@@ -149,6 +188,7 @@ std::string hunt_json(const HuntReport& report) {
                              {"invalid", report.invalid},
                              {"unknown", report.unknown},
                              {"findings", Value(std::move(findings))},
+                             {"tracebacks", Value(std::move(tracebacks))},
                              {"not_exercised", Value(std::move(not_exercised))}})) +
          "\n";
 }

@@ -29,6 +29,16 @@ struct HuntNote {
   std::string folder;  // of the first, relative to HuntReport::folder; may be empty
 };
 
+// One distinct traceback of a node that kept running. The texts are those of its first occurrence.
+struct HuntTraceback {
+  std::uint64_t runs = 0;
+  std::string message;
+  std::vector<std::string> stack;  // innermost frame first
+  std::string node;
+  bool is_programming_error = false;  // judging by its message
+  std::string folder;                 // relative to HuntReport::folder; may be empty
+};
+
 struct FaultCount {
   std::uint64_t injected = 0, effective = 0;
 };
@@ -40,6 +50,7 @@ struct HuntReport {
   std::uint64_t valid = 0, invalid = 0, unknown = 0;  // runs, without those made for shrinking
   std::vector<HuntFinding> findings = {};
   std::vector<HuntNote> unknowns = {}, warnings = {};  // the most frequent first
+  std::vector<HuntTraceback> tracebacks = {};          // programming errors first, then the rarest
   std::map<std::string, FaultCount> faults = {};       // by kind
   // What no run has exercised: kinds of faults, workloads or actions, by the reason.
   std::map<std::string, std::vector<std::string>> not_exercised = {};

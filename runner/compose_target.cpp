@@ -161,8 +161,7 @@ live::ClientWish client_wish(const Services& services, const RunPlan& plan) {
   return wish;
 }
 
-ComposeTarget read_compose_target(const std::string& path, const RunPlan& plan) {
-  Services services = live::read_compose_file(path);
+ComposeTarget compose_target(Services services, const RunPlan& plan) {
   services.wish.ask = named_services(services, plan);
   const live::ClientWish wish = client_wish(services, plan);
   TargetManifest manifest = manifest_of_services(services);

@@ -20,7 +20,7 @@ struct ComposeTarget {
 };
 
 // `plan` may say more than the file: target.ask and what stands under [client]. Throws UsageError.
-ComposeTarget read_compose_target(const std::string& path, const RunPlan& plan);
+ComposeTarget compose_target(live::Services services, const RunPlan& plan);
 // The manifest by the file alone, with or without clients: for a stored run or a list.
 TargetManifest manifest_of_compose(const std::string& path);
 

@@ -10,6 +10,8 @@
 #include "harness/errors.hpp"
 #include "harness/node/runner_wire.hpp"
 #include "harness/plan/stdio_command.hpp"
+#include "live/clients/catalog.hpp"
+#include "live/compose/compose_file.hpp"
 #include "live/compose/compose_name.hpp"
 #include "live/kubernetes/kubernetes_options.hpp"
 #include "runner/acknowledged_leader.hpp"
@@ -17,17 +19,25 @@
 #include "runner/bundled.hpp"
 #include "runner/compose_target.hpp"
 #include "runner/program_target.hpp"
+#include "runner/programs.hpp"
 #include "runner/resolve/defaults.hpp"
 #include "runner/resolve/refusals.hpp"
 #include "targets/host/plain_program.hpp"
 
 namespace faultrig {
+
+// The target as its files describe it. It has either a manifest or the services of a compose file.
+struct ProbedTarget {
+  TargetManifest manifest;
+  std::optional<live::Services> services;
+};
+
 namespace {
 
 // What is wrong in the manifest has a place there.
 TargetManifest manifest_of(const RunPlan& plan) {
   try {
-    return find_target(plan.target);
+    return find_target_to_run(plan.target);
   } catch (const UsageError& error) {
     if (!error.file.empty()) throw;
     throw place_of(plan, "run.target").error(error.message, error.hint);
@@ -127,18 +137,20 @@ void name_nodes(RunPlan& plan) {
   }
 }
 
-}  // namespace
+ProbedTarget probe_target(const RunPlan& plan) {
+  if (live::names_compose_file(plan.target)) return {{}, live::read_compose_file(plan.target)};
+  return {manifest_of(plan), std::nullopt};
+}
 
-Experiment resolve_plan(RunPlan plan, PlanSource source, std::uint64_t fresh_seed) {
-  Experiment experiment;
-  experiment.plan = std::move(plan);
+// Requires `plan` and `probed`.
+void complete_experiment(Experiment& experiment, PlanSource source, std::uint64_t fresh_seed) {
   std::optional<ComposeTarget> compose;
-  if (live::names_compose_file(experiment.plan.target)) {
-    compose = read_compose_target(experiment.plan.target, experiment.plan);
+  if (experiment.probed->services) {
+    compose = compose_target(*experiment.probed->services, experiment.plan);
     take_services(*compose, experiment.plan);
     experiment.manifest = compose->manifest;
   } else {
-    experiment.manifest = manifest_of(experiment.plan);
+    experiment.manifest = experiment.probed->manifest;
   }
   live::apply_kubernetes_manifest(experiment.manifest, experiment.plan);
   fill_in(experiment, source, fresh_seed);
@@ -157,6 +169,39 @@ Experiment resolve_plan(RunPlan plan, PlanSource source, std::uint64_t fresh_see
   wait_before_final_reads(experiment.plan);
   understand(experiment);
   plan_client_partitions(experiment.plan, experiment.faults);
+}
+
+}  // namespace
+
+Experiment resolve_plan(RunPlan plan, PlanSource source, std::uint64_t fresh_seed) {
+  Experiment experiment;
+  experiment.probed = std::make_shared<const ProbedTarget>(probe_target(plan));
+  experiment.plan = std::move(plan);
+  complete_experiment(experiment, source, fresh_seed);
+  warn_of_unknown_checker(experiment.plan, experiment.workload);
+  if (traits_of(experiment.plan.backend).is_simulated) return experiment;
+  provide_programs(experiment.plan, experiment.manifest);
+  // Programs of clients may be among the packages.
+  if (!experiment.manifest.packages_folder.empty()) {
+    live::read_clients(experiment.manifest, experiment.plan);
+  }
+  return experiment;
+}
+
+Experiment resolve_variant(RunPlan plan, PlanSource source, const Experiment& base) {
+  Experiment experiment;
+  experiment.probed = base.probed;
+  experiment.plan = std::move(plan);
+  if (base.machines.machines) {
+    // The hosts have been counted, and need no other survey until a cluster is made.
+    const auto make = [](const live::ClusterParts& parts) {
+      return live::find_backend(parts.plan.backend)->read(parts.plan).make(parts);
+    };
+    experiment.machines = {make, base.machines.machines};
+  }
+  complete_experiment(experiment, source, experiment.plan.seed.value_or(1));
+  experiment.manifest.packages_folder = base.manifest.packages_folder;
+  experiment.manifest.programs = base.manifest.programs;
   return experiment;
 }
 

@@ -118,7 +118,7 @@ class LiveRunner final : public InProcessRunner {
                     const Cancellation& cancellation) override {
     if (stored == nullptr) throw std::logic_error("a live run in this process is always stored");
     std::optional<Experiment> varied;
-    if (request.plan) varied = resolve_plan(plan_for(request), PlanSource::file, request.seed);
+    if (request.plan) varied = resolve_variant(plan_for(request), PlanSource::file, experiment_);
     const Experiment& experiment = varied ? *varied : experiment_;
     const RunFolder& folder = *stored;
     const RunPlan plan = plan_for(request);

@@ -48,7 +48,7 @@ struct Trial {
   RunRequest request;
   RunResult result = {};
   JudgedRun run = {};  // a run in a VM has only its record and its history here
-  // A cancelled run has a result as well, but only a stored one is worth counting.
+  // What a cancelled run has recorded is checked too, unless the run was in a VM.
   bool was_cancelled = false;
   std::filesystem::path folder = {};          // empty if the run has left no files
   std::vector<std::string> request_log = {};  // all that its VM was asked; see SharedPast

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <system_error>
 
+#include "campaign/campaign.hpp"
 #include "campaign/suite/assess.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "experiment/exit_code.hpp"
@@ -168,6 +169,7 @@ CellResult read_cell_run(const PlannedCell& cell, const fs::path& runs, const En
   const fs::path folder = run_in(runs);
   std::optional<RunResult> run = result_in(folder);
   if (run) run->exit_code = static_cast<ExitCode>(ended.exit_code);
+  if (run && run->stopped_by == StopCause::signal) ignore_goals(*run);
   CellResult result =
       run ? cell_result_with(cell, *run, story_in(folder, *run)) : without_verdict(cell, runs);
   result.exit_code = ended.exit_code;

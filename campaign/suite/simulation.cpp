@@ -17,31 +17,44 @@
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
 #include "reports/suite_json.hpp"
+#include "runner/interruption.hpp"
 
 namespace faultrig {
 namespace {
 
 namespace fs = std::filesystem;
 
+// A signal cuts the run short, and what it has recorded is checked.
+Trial simulate_until_signal(Runner& runner, const RunRequest& request) {
+  const Interruption interruption;
+  Trial trial = runner.run(request, interruption.cancellation());
+  if (trial.was_cancelled) ignore_goals(trial.result);
+  return trial;
+}
+
 // Gives the result, after the folder of `faultrig run` where it is wanted. For that the run is made
 // again, the same: it holds the traces of the nodes, and keeping them makes every run a third
-// longer. One that was not brought to its end has no result, and `code` says why.
+// longer. One that was cut short before an anomaly has no result, and `code` says why.
 std::optional<CellResult> carry_out_one(const SimulatingCopy::One& one,
                                         const std::function<bool(const CellResult&)>& is_enough,
                                         std::vector<std::uint32_t>* behaviour, ExitCode& code) {
   Runner& runner = *one.cell.runner;
   NoteTaker notes;
-  const Trial trial =
-      runner.run({.seed = one.cell.seed, .listener = behaviour != nullptr ? &notes : nullptr}, {});
+  const Trial trial = simulate_until_signal(
+      runner, {.seed = one.cell.seed, .listener = behaviour != nullptr ? &notes : nullptr});
+  const bool is_invalid = trial.result.validity == Validity::invalid;
+  if (trial.was_cancelled) code = ExitCode::interrupted;
+  if (trial.was_cancelled && !is_invalid) return std::nullopt;
   if (behaviour != nullptr) *behaviour = behaviour_of(notes.take(), trial.run.record.faults);
-  std::optional<CellResult> result = cell_result_of(one.cell, trial);
-  if (!is_enough(*result)) {
-    runner.set_runs_folder(one.runs.string());
-    code = run_attempts(runner, one.cell.seed);
-    result = finished_before(one.cell, one.runs);
-    // The folder is that of the last attempt, and an earlier one may have ended worse.
-    if (result && result->exit_code == 0) result->exit_code = static_cast<int>(code);
-  }
+  CellResult first = cell_result_of(one.cell, trial);
+  if (trial.was_cancelled || is_enough(first)) return first;
+  runner.set_runs_folder(one.runs.string());
+  code = run_attempts(runner, one.cell.seed);
+  std::optional<CellResult> result = finished_before(one.cell, one.runs);
+  // The second run may have been stopped before it got as far as the anomaly.
+  if (is_invalid && code == ExitCode::interrupted) return first;
+  // The folder is that of the last attempt, and an earlier one may have ended worse.
+  if (result && result->exit_code == 0) result->exit_code = static_cast<int>(code);
   return result;
 }
 
@@ -134,7 +147,8 @@ ExitCode SimulatingCopy::carry_out(const SimulatedCells& cells, const CellOf& ce
     auto result = carry_out_one(cell_of(*number), is_enough_of_it,
                                 worth != nullptr ? &behaviour : nullptr, code);
     if (worth != nullptr) worth->note(*number, behaviour);
-    if (!result) return code;
+    // If the suite was killed, --resume makes the whole run, which may show more.
+    if (!result || (code == ExitCode::interrupted && ::getppid() != suite)) return code;
     result->seconds = std::chrono::duration<double>(clock_() - begun).count();
     results.append(to_json(to_value(*result)));
   }

@@ -9,6 +9,7 @@
 #include <mutex>
 #include <utility>
 
+#include "campaign/campaign.hpp"
 #include "campaign/changed_plan.hpp"
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/shown_text.hpp"
@@ -87,8 +88,8 @@ class Branching {
       Future future = first;
       future.seed = i + 1;
       Trial trial = run(future);
-      if (trial.was_cancelled) return;
       const RunResult& result = trial.result;
+      if (trial.was_cancelled && result.validity != Validity::invalid) return;
       const std::lock_guard lock(mutex);
       show(++tried);
       const bool has_failed = result.validity == Validity::invalid;
@@ -106,7 +107,7 @@ class Branching {
     for (const auto& [anomaly, count] : anomalies) fmt::print("  {} x {}\n", count, shown(anomaly));
     if (unknown > 0) fmt::print("  {} x unknown\n", unknown);
     if (!why_stopped().empty()) fmt::print("  {}: some branches were not run\n", why_stopped());
-    if (options_.cancellation.is_by_signal()) return ExitCode::interrupted;
+    if (options_.cancellation.is_by_signal() && failed == 0) return ExitCode::interrupted;
     if (other) {
       fmt::print("a branch that {}:\n", failure_ ? "does not fail" : "fails");
       std::fflush(stdout);
@@ -121,6 +122,7 @@ class Branching {
 
   Trial run(const Future& future) {
     Trial trial = runner_->run(branch_request(*runner_, original_, future), options_.cancellation);
+    if (trial.was_cancelled) ignore_goals(trial.result);
     // A branch whose faults were left out has none that took effect, and is no less clear for that.
     const auto& verdicts = trial.result.verdicts;
     const auto faults = std::ranges::find(verdicts, checks::faults, &Verdict::checker);

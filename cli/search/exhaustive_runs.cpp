@@ -144,7 +144,7 @@ ExitCode run_exhaustive(const RunFlags& asked) {
   const Interruption interruption;
   const Tally tally = run_campaign(*runner, strategy, {1, interruption.cancellation(), show});
 
-  const Validity validity = validity_of(tally);
+  const Validity validity = final_validity(*runner, tally);
   fmt::print("{} in {:.1f} s: {}\n", counted(strategy.runs(), "run"),
              std::chrono::duration<double>(Steady::now() - start).count(), to_string(validity));
   for (const OrdersCovered& covered : strategy.covered()) say_covered(covered, strategy, tally);

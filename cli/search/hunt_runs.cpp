@@ -14,6 +14,7 @@
 #include "harness/plan/plan_fields.hpp"
 #include "harness/store.hpp"
 #include "reports/words.hpp"
+#include "runner/error_exit.hpp"
 #include "runner/interruption.hpp"
 #include "runner/output.hpp"
 #include "runner/subprocess_runner.hpp"
@@ -44,15 +45,16 @@ Hunt::Progress hunt_progress(milliseconds budget) {
   };
 }
 
+void write_named_page(const HuntReport& report, const std::string& file) {
+  const fs::path from = fs::absolute(file).lexically_normal().parent_path();
+  const fs::path way = fs::absolute(report.folder).lexically_normal().lexically_relative(from);
+  write_file(file, hunt_page(report, "./" + way.string() + "/"));
+}
+
 void write_hunt_files(const HuntReport& report, const RunFlags& flags) {
   const fs::path folder = report.folder;
-  write_file(folder / "index.html", hunt_page(report, ""));
   write_file(folder / "findings.json", hunt_json(report));
-  if (flags.html) {
-    const fs::path from = fs::absolute(*flags.html).lexically_normal().parent_path();
-    const fs::path way = fs::absolute(folder).lexically_normal().lexically_relative(from);
-    write_file(*flags.html, hunt_page(report, "./" + way.string() + "/"));
-  }
+  write_file(folder / "index.html", hunt_page(report, ""));
   if (report.findings.empty()) return;
   const fs::path runs = flags.runs_folder, first = folder / report.findings.front().folder;
   std::error_code ignored;  // the report names the run in any case
@@ -80,7 +82,7 @@ ExitCode run_hunt(Experiment experiment, const RunFlags& flags) {
   constexpr std::uint64_t max_runs = 1'000'000;
   const milliseconds budget = parse_duration(flags.budget.value_or("10m"), "--budget");
   const SeedRange seeds = seeds_of(flags, *experiment.plan.seed, max_runs);
-  PlanVariation variation(merged_plan(flags), source_of(flags),
+  PlanVariation variation(merged_plan(flags), source_of(flags), experiment,
                           std::max(min_duration, budget / min_runs_in_a_row));
   const RunFolder folder =
       RunFolder::create(fs::path(flags.runs_folder) / "searches", experiment.plan.name);
@@ -91,9 +93,12 @@ ExitCode run_hunt(Experiment experiment, const RunFlags& flags) {
   const unsigned threads = flags.threads && !runner->traits().uses_remote_hosts
                                ? static_cast<unsigned>(*flags.threads)
                                : runner->default_threads();
-  const Hunt::Progress silent = [](const HuntReport&, const std::vector<std::string>&) {};
+  const Hunt::Progress show = hunt_progress(budget);
   Hunt hunt(*runner, variation, seeds, flags.until_anomaly,
-            flags.quiet ? silent : hunt_progress(budget));
+            [&](const HuntReport& report, const std::vector<std::string>& fresh) {
+              write_hunt_files(report, flags);  // first, in case we are killed
+              if (!flags.quiet) show(report, fresh);
+            });
 
   // If there are findings, the last fifth of the budget is for shrinking them.
   const Interruption interruption;
@@ -102,31 +107,37 @@ ExitCode run_hunt(Experiment experiment, const RunFlags& flags) {
   const Cancellation exploring([&] {
     return early.is_requested() && hunt.has_findings() ? early.reason() : whole.reason();
   });
-  Tally tally = run_campaign(*runner, hunt, {threads, exploring});
+  Tally tally;
+  ExitCode code = report_errors([&] { tally = hunt.explore({threads, exploring}); });
   if (!flags.quiet && on_terminal(stderr)) fmt::print(stderr, "\r\033[K");
   if (const std::optional<Trial>& failed = hunt.failed_smoke_test()) {
     fmt::print("The search stopped because its first run, without faults, did not start:\n\n{}",
                output_of(runner->keep(*failed)));
     tally.doubt = failed->result.reason();
     tally.first_failure.reset();
-    return worse(failed->result.exit_code, end_campaign(*runner, tally, ""));
+    code = worse(code, failed->result.exit_code);
+    if (!hunt.has_findings()) return worse(code, end_campaign(*runner, tally, ""));
   }
-  if (!flags.quiet && hunt.has_findings() && !whole.is_requested()) {
-    fmt::print(stderr, "shrinking the findings; press Ctrl-C to print them now\n");
+  if (code != ExitCode::valid && tally.doubt.empty()) tally.doubt = "an error ended the search";
+  if (code == ExitCode::valid && !tally.error && hunt.has_findings() && !whole.is_requested()) {
+    if (!flags.quiet)
+      fmt::print(stderr, "shrinking the findings; press Ctrl-C to print them now\n");
+    code = report_errors([&] { hunt.shrink_findings({threads, whole.with_budget(budget / 5)}); });
   }
-  hunt.shrink_findings({threads, whole.with_budget(budget / 5)});
 
   HuntReport report = hunt.finish();
   tally.was_cancelled = whole.is_by_signal();
-  report.validity = report.findings.empty() ? validity_of(tally) : Validity::invalid;
-  if (tally.was_cancelled) report.validity = worst(report.validity, Validity::unknown);
+  list_findings_as_checks(report, tally);
+  report.validity = final_validity(*runner, tally);
+  code = worse(code, report_errors([&] {
+                 write_hunt_files(report, flags);
+                 if (flags.html) write_named_page(report, *flags.html);
+               }));
   fmt::print("{}  {}", verdict_word(report.validity), hunt_counts(report));
   if (report.findings.empty() && !tally.doubt.empty()) fmt::print("; {}", tally.doubt);
   fmt::print("{}", flags.quiet ? fmt::format("  ({})\n", visible_line(report.folder))
                                : "\n" + hunt_text(report));
-  write_hunt_files(report, flags);
-  list_findings_as_checks(report, tally);
-  return end_campaign(*runner, tally, "");
+  return worse(code, end_campaign(*runner, tally, ""));
 }
 
 }  // namespace faultrig

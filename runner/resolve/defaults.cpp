@@ -139,9 +139,8 @@ void fill_in(Experiment& experiment, PlanSource source, std::uint64_t fresh_seed
   const bool has_usual_faults =
       source == PlanSource::flags && !plan.places.contains("nemesis.faults");
   if (has_usual_faults) plan.faults = default_faults(plan);
-  if (const live::Backend* live = live::find_backend(plan.backend)) {
-    experiment.machines = live->read(plan);
-  }
+  const live::Backend* const live = live::find_backend(plan.backend);
+  if (live != nullptr && !experiment.machines.make) experiment.machines = live->read(plan);
   const bool counts_nodes = plan.places.contains("run.nodes");
   if (!counts_nodes) {
     plan.nodes = std::clamp(plan.nodes, manifest.fewest_nodes, manifest.most_nodes);

@@ -9,8 +9,8 @@
 namespace faultrig {
 
 // Requires plan and manifest; also reads which machines the backend was given, since they say how
-// many nodes there are. `fresh_seed` is used if the plan has none. Throws
-// UsageError for an unknown backend and for what is wrong in the backends' tables.
+// many nodes there are, unless the experiment has them. `fresh_seed` is used if the plan has none.
+// Throws UsageError for an unknown backend and for what is wrong in the backends' tables.
 void fill_in(Experiment& experiment, PlanSource source, std::uint64_t fresh_seed);
 
 }  // namespace faultrig

@@ -19,7 +19,6 @@
 #include "live/clients/catalog.hpp"
 #include "live/ssh/hosts.hpp"
 #include "runner/backend.hpp"
-#include "runner/programs.hpp"
 #include "workloads/large_values.hpp"
 #include "workloads/workload.hpp"
 
@@ -75,16 +74,16 @@ void refuse_unserved_workload(const RunPlan& plan, const TargetManifest& manifes
           fmt::format("its manifest lists {}", fmt::join(served, ", ")));
 }
 
-// The run can be made and judged all the same, so such plans go on working.
-void warn_of_unknown_checker(const RunPlan& plan, const Workload& workload) {
-  const std::vector<std::string> known = possible_verdicts(workload);
-  if (plan.expected_checker.empty() || is_among(plan.expected_checker, known)) return;
+}  // namespace
+
+void warn_of_unknown_checker(const RunPlan& plan, const WorkloadMaker& workload) {
+  if (plan.expected_checker.empty()) return;
+  const std::vector<std::string> known = possible_verdicts(workload());
+  if (is_among(plan.expected_checker, known)) return;
   const SourcePlace place = place_of(plan, "expect.checker");
   fmt::print(stderr, "warning: {}:{}: this run has no checker `{}`; {}\n", place.file, place.line,
              plan.expected_checker, did_you_mean(plan.expected_checker, known));
 }
-
-}  // namespace
 
 void understand(Experiment& experiment) {
   const RunPlan& plan = experiment.plan;
@@ -96,7 +95,6 @@ void understand(Experiment& experiment) {
   refuse_unknown_bugs(plan, manifest);
   refuse_node_count(plan, manifest);
   live::expect_allowed_units(plan, manifest.units);
-  warn_of_unknown_checker(plan, experiment.workload());
   target_options(plan, manifest);
   read_rules(manifest, plan);
   live::read_clients(manifest, plan);
@@ -115,9 +113,6 @@ void understand(Experiment& experiment) {
     check_simulable(*experiment.simulation);
   } else {
     live::require_own_programs(plan, manifest, programs_folder());
-    provide_programs(plan, experiment.manifest);
-    // Programs of clients may be among the packages.
-    if (!manifest.packages_folder.empty()) live::read_clients(manifest, plan);
   }
 }
 

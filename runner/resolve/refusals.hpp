@@ -7,7 +7,10 @@
 namespace faultrig {
 
 // Fills in what the experiment holds beside plan, manifest and machines. Throws UsageError for
-// whatever cannot be. The packages of a target are fetched if they have to be.
+// whatever cannot be.
 void understand(Experiment& experiment);
+
+// The run can be made and checked all the same, so such plans keep working.
+void warn_of_unknown_checker(const RunPlan& plan, const WorkloadMaker& workload);
 
 }  // namespace faultrig

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <functional>
 #include <mutex>
 #include <set>
 #include <string>
@@ -19,9 +20,10 @@ namespace {
 
 using std::chrono::seconds;
 
-PlanVariation variation_of(const std::string& more_of_plan = "") {
-  return {read_plan("[run]\ntarget = 'raft_kv'\n" + more_of_plan, "plan.toml"), PlanSource::file,
-          seconds(20)};
+PlanVariation variation_of(const std::string& more_of_plan = "",
+                           const std::string& target = "raft_kv") {
+  const RunPlan plan = read_plan("[run]\ntarget = '" + target + "'\n" + more_of_plan, "plan.toml");
+  return {plan, PlanSource::file, resolve_plan(plan, PlanSource::file, 1), seconds(20)};
 }
 
 // The kinds that a plan's words stand for.
@@ -81,10 +83,38 @@ TEST(PlanVariation, leaves_out_workloads_that_check_more_than_the_system_promise
   write_file(manifest,
              "name = 'x'\nworkloads = ['set', 'bank', 'register']\npromises = ['convergent']\n"
              "node.command = ['sleep', '9']\n");
-  PlanVariation variation(read_plan("[run]\ntarget = '" + manifest + "'\n", "plan.toml"),
-                          PlanSource::file, seconds(20));
+  PlanVariation variation = variation_of("", manifest);
   for (std::uint64_t seed = 1; seed <= 8; ++seed) {
     EXPECT_EQ(variation.with_everything_varied(seed).workload, "set");
+  }
+}
+
+TEST(PlanVariation, neither_reads_the_manifest_again_nor_asks_for_the_version) {
+  const live::WorkFolder folder(std::filesystem::temp_directory_path());
+  const std::string manifest = folder.path() / "target.toml";
+  write_file(manifest,
+             "name = 'x'\nworkloads = ['register', 'set']\nnode.command = ['sleep', '9']\n"
+             "programs.version = ['sh', '-c', 'echo call >>{manifest}/calls; echo 1.0']\n"
+             "options = {password = 'tulip', size = 7}\nvary.size = [1, 2]\n");
+  PlanVariation variation = variation_of("", manifest);
+  std::filesystem::remove(manifest);
+  const RunPlan smoke_test = variation.smoke_test(1);
+  EXPECT_EQ(smoke_test.target_options.integer("size", 0, 0, 9), 7);
+  EXPECT_FALSE(smoke_test.target_options.has("password"));
+  for (std::uint64_t seed = 1; seed <= 4; ++seed) variation.with_everything_varied(seed);
+  EXPECT_EQ(read_file(folder.path() / "calls"), "call\n");
+}
+
+TEST(PlanVariation, keeps_the_services_that_a_compose_file_asks_for) {
+  const live::WorkFolder folder(std::filesystem::temp_directory_path());
+  const std::string file = folder.path() / "compose.yaml";
+  write_file(file,
+             "services: {web: {image: web}, store: {image: store}}\n"
+             "x-faultrig: {ask: [web], protocol: http, port: 80, workload: unique_ids,\n"
+             "             generate: GET /id}\n");
+  PlanVariation variation = variation_of("", file);
+  for (const RunPlan& plan : {variation.smoke_test(1), variation.with_everything_varied(2)}) {
+    EXPECT_NO_THROW(resolve_plan(read_plan(to_toml(plan), "plan.toml"), PlanSource::file, 1));
   }
 }
 
@@ -98,6 +128,7 @@ class ScriptedSystem final : public Runner {
                {.runs_folder = "search"}) {}
 
   bool starts = true, syncs = true, has_bugs = true;
+  std::function<void(Trial&)> amend = [](Trial&) {};  // is called with each run
   std::set<std::string> kept;
 
   Trial run(const RunRequest& request, const Cancellation&) override {
@@ -128,6 +159,7 @@ class ScriptedSystem final : public Runner {
     if (starts) result.operations["write"] = {1, 0, 0};
     if (!starts) result = unfinished_result(UnknownCause::never_ready, "n1 never listened");
     const std::lock_guard lock(mutex_);
+    amend(trial);
     trial.folder = "search/" + std::to_string(++runs_);
     return trial;
   }
@@ -142,7 +174,7 @@ class ScriptedSystem final : public Runner {
 };
 
 struct HuntOfSystem : testing::Test {
-  Tally explore() { return run_campaign(system, hunt, {3}); }
+  Tally explore() { return hunt.explore({3}); }
 
   ScriptedSystem system;
   PlanVariation variation = variation_of();
@@ -167,6 +199,72 @@ TEST_F(HuntOfSystem, goes_on_after_a_find_and_shrinks_each_distinct_finding) {
     EXPECT_TRUE(system.kept.contains(finding.folder));
   }
   EXPECT_EQ(system.kept.size(), 2u);
+}
+
+TEST_F(HuntOfSystem, counts_a_run_that_was_cut_short_only_for_an_anomaly) {
+  system.has_bugs = false;
+  system.amend = [](Trial& trial) {
+    if (trial.request.seed < 2) return;
+    trial.was_cancelled = true;
+    const char* const check = trial.request.seed == 3 ? "linearizable" : "service-limits";
+    trial.result.validity = Validity::invalid;
+    trial.result.verdicts.emplace_back().checker = check;
+    trial.result.verdicts.back().validity = Validity::invalid;
+    trial.result.findings.push_back({check});
+  };
+  const Tally tally = explore();
+  EXPECT_EQ(tally.runs(), 3u) << "the smoke test, and seeds 1 and 3";
+  EXPECT_EQ(validity_of(tally), Validity::invalid);
+  EXPECT_EQ(announced, std::vector<std::string>{"linearizable"});
+}
+
+TEST_F(HuntOfSystem, keeps_its_findings_after_an_error) {
+  system.amend = [](const Trial& trial) {
+    if (trial.request.seed == 25) throw UsageError("the workload has a typo");
+  };
+  const Tally tally = explore();
+  EXPECT_TRUE(tally.error);
+  EXPECT_EQ(validity_of(tally), Validity::invalid);
+  EXPECT_TRUE(system.kept.contains(hunt.finish().findings.at(0).folder));
+}
+
+TEST_F(HuntOfSystem, ends_with_an_error_that_comes_before_any_finding) {
+  system.amend = [](const Trial&) { throw UsageError("the workload has a typo"); };
+  EXPECT_THROW(explore(), UsageError);
+}
+
+TEST_F(HuntOfSystem, reports_what_only_a_shrinking_run_has_found) {
+  explore();
+  system.amend = [](Trial& trial) {
+    trial.result.validity = Validity::invalid;
+    trial.result.findings.push_back({"crashes", "another"});
+  };
+  hunt.shrink_findings({3});
+  EXPECT_EQ(hunt.finish().findings.size(), 3u);
+  EXPECT_EQ(announced.back(), "crashes: another");
+}
+
+TEST_F(HuntOfSystem, lists_programming_errors_and_then_rare_tracebacks_first) {
+  system.has_bugs = false;
+  system.amend = [](Trial& trial) {
+    const auto log = [&](const std::string& message) {
+      trial.run.record.tracebacks.add({message, message, {"send (a.java:4)"}, {}, "", "n1"});
+    };
+    log("Broken pipe");
+    if (trial.request.seed % 2 == 0) log("NullPointerException");
+    trial.was_cancelled = trial.request.seed == 30;
+    if (trial.was_cancelled) log("Snapshot not found");
+  };
+  EXPECT_EQ(validity_of(explore()), Validity::valid);
+  const HuntReport report = hunt.finish();
+  ASSERT_EQ(report.tracebacks.size(), 3u);
+  EXPECT_EQ(report.tracebacks[0].runs, 15u);
+  EXPECT_TRUE(system.kept.contains(report.tracebacks[1].folder));
+  for (const std::string& text : {hunt_text(report), hunt_page(report, ""), hunt_json(report)}) {
+    EXPECT_LT(text.find("NullPointerException"), text.find("Snapshot not found")) << text;
+    EXPECT_LT(text.find("Snapshot not found"), text.find("Broken pipe")) << text;
+    EXPECT_NE(text.find("Broken pipe"), std::string::npos) << text;
+  }
 }
 
 TEST_F(HuntOfSystem, is_valid_without_findings) {
@@ -198,6 +296,7 @@ TEST(HuntReport, shows_what_a_system_wrote_as_text) {
   HuntReport report{.target = hostile, .folder = "runs"};
   report.findings.push_back({"crashes", hostile, 1, {hostile}, hostile, hostile, hostile});
   report.unknowns.push_back({1, hostile, hostile});
+  report.tracebacks.push_back({1, hostile, {hostile}, hostile, false, hostile});
   report.not_exercised[hostile] = {hostile};
   const std::string page = hunt_page(report, "");
   EXPECT_EQ(page.find("<script>\x1b"), std::string::npos);

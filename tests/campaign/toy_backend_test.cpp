@@ -3,7 +3,9 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <csignal>
 #include <filesystem>
+#include <functional>
 
 #include "campaign/ending.hpp"
 #include "campaign/search/search.hpp"
@@ -29,9 +31,12 @@ class ToyBackend final : public InProcessRunner {
   using InProcessRunner::InProcessRunner;
   BackendTraits traits() const override { return {.name = "toy", .is_deterministic = true}; }
 
+  std::function<void(const RunRequest&, const Cancellation&)> before_run;  // may be empty
+
  private:
   JudgedRun execute(const RunRequest& request, const RunFolder* folder,
-                    const Cancellation&) override {
+                    const Cancellation& cancellation) override {
+    if (before_run) before_run(request, cancellation);
     JudgedRun run;
     RunRecord& record = run.record;
     const RunPlan& plan = record.plan = plan_for(request);
@@ -81,7 +86,7 @@ struct Toy : testing::Test {
   RunResult latest() const { return read_run_result(scratch.path() / "runs/latest").result; }
 
   live::WorkFolder scratch{std::filesystem::temp_directory_path()};
-  std::shared_ptr<Runner> runner;
+  std::shared_ptr<ToyBackend> runner;
 };
 
 TEST_F(Toy, gets_seeds_and_keeps_the_first_that_fails) {
@@ -92,6 +97,51 @@ TEST_F(Toy, gets_seeds_and_keeps_the_first_that_fails) {
   EXPECT_EQ(end_campaign(*runner, tally, "the first"), ExitCode::anomaly);
   EXPECT_EQ(latest().seed, 4u);
   EXPECT_EQ(latest().findings.at(0).name(), tally.first_failure->result.findings.at(0).name());
+}
+
+TEST_F(Toy, a_seed_that_was_cut_short_counts_if_it_is_invalid) {
+  bool is_late = false;
+  runner->before_run = [&](const RunRequest& request, const Cancellation& cancellation) {
+    is_late = is_late || request.seed == 4;
+    cancellation.is_requested();
+  };
+  SeedStrategy seeds({1, 12}, false);
+  const Cancellation budget([&] { return is_late ? "the budget ended" : ""; });
+  const Tally tally = run_campaign(*runner, seeds, {1, budget});
+  EXPECT_EQ(tally.runs(), 4u);
+  EXPECT_EQ(end_campaign(*runner, tally, "the first"), ExitCode::anomaly);
+}
+
+TEST_F(Toy, an_anomaly_wins_over_later_errors) {
+  runner->before_run = [](const RunRequest& request, const Cancellation&) {
+    if (request.seed == 6 || request.is_stored) throw EnvironmentError("cannot", "go on", 0);
+  };
+  SeedStrategy seeds({1, 12}, false);
+  const Tally tally = run_campaign(*runner, seeds, {2});
+  EXPECT_EQ(end_campaign(*runner, tally, "the first"), ExitCode::anomaly);
+}
+
+TEST_F(Toy, the_printed_verdict_includes_the_expectation) {
+  Experiment experiment = runner->experiment();
+  experiment.plan.expected_verdict = "invalid";
+  ToyBackend expecting(std::move(experiment), runner->output());
+  SeedStrategy seeds({1, 3}, false);
+  const Tally tally = run_campaign(expecting, seeds, {1});
+  EXPECT_EQ(validity_of(tally), Validity::valid);
+  EXPECT_EQ(final_validity(expecting, tally), Validity::unknown);
+  EXPECT_EQ(end_campaign(expecting, tally, ""), ExitCode::unknown);
+}
+
+TEST_F(Toy, shrinking_keeps_its_best_run_after_an_error) {
+  const Trial original = runner->run({4}, {});
+  const auto break_backend = [&](const Shrunk&) {
+    runner->before_run = [](const RunRequest&, const Cancellation&) {
+      throw EnvironmentError("cannot", "go on", 0);
+    };
+  };
+  const Shrunk shrunk =
+      shrink(*runner, original, failure_of(original.result.findings).value(), {1}, break_backend);
+  EXPECT_TRUE(shrunk.best && shrunk.error);
 }
 
 TEST_F(Toy, gets_attempts) {
@@ -117,20 +167,36 @@ TEST_F(Toy, gets_shrinking) {
   EXPECT_EQ(shrunk.best->run.record.faults[0].kind, "partition-one");
 }
 
-TEST_F(Toy, gets_suites) {
-  struct Silent final : SuiteObserver {
-    void ended(const CellResult&) override {}
-    void tick(std::size_t, const std::string&) override {}
-  } observer;
-  std::vector<PlannedCell> cells;
-  for (const std::uint64_t seed : {3u, 4u}) {
-    cells.push_back({.cell = {}, .seed = seed, .backend = runner->traits(), .runner = runner});
-    cells.back().cell.id = std::to_string(seed);
+struct ToySuite : Toy {
+  SuiteFolder run_cells(const std::vector<std::uint64_t>& seeds) {
+    struct Silent final : SuiteObserver {
+      void ended(const CellResult&) override {}
+      void tick(std::size_t, const std::string&) override {}
+    } observer;
+    std::vector<PlannedCell> cells;
+    for (const std::uint64_t seed : seeds) {
+      cells.push_back({.cell = {}, .seed = seed, .backend = runner->traits(), .runner = runner});
+      cells.back().cell.id = std::to_string(seed);
+    }
+    SuiteFolder folder =
+        SuiteFolder::create(scratch.path() / "suites", "toy", {}, live::lock_folder);
+    SuiteRunOptions options;
+    options.clock = [] { return std::chrono::steady_clock::now().time_since_epoch(); };
+    SuiteRun(folder, cells, options, observer).run();
+    return folder;
   }
-  SuiteFolder folder = SuiteFolder::create(scratch.path() / "suites", "toy", {}, live::lock_folder);
-  SuiteRunOptions options;
-  options.clock = [] { return std::chrono::steady_clock::now().time_since_epoch(); };
-  SuiteRun(folder, cells, options, observer).run();
+};
+
+TEST_F(ToySuite, checks_a_cell_that_a_signal_cuts_short) {
+  runner->before_run = [](const RunRequest&, const Cancellation& cancellation) {
+    std::raise(SIGTERM);  // in the copy of this process that runs the cell
+    cancellation.is_requested();
+  };
+  EXPECT_EQ(run_cells({4}).finished().at("4").standing, Standing::anomaly);
+}
+
+TEST_F(ToySuite, keeps_the_run_that_fails) {
+  const SuiteFolder folder = run_cells({3, 4});
   EXPECT_EQ(folder.finished().at("3").verdict, Validity::valid);
   const CellResult& failed = folder.finished().at("4");
   EXPECT_EQ(failed.standing, Standing::anomaly);
