@@ -9,6 +9,7 @@
 #include "checkers/invariants/catalog.hpp"
 #include "checkers/models/catalog.hpp"
 #include "cli/commands.hpp"
+#include "cli/listed_runs.hpp"
 #include "experiment/run_folder.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/spellings.hpp"
@@ -113,12 +114,7 @@ std::string outcome_of_run(const fs::path& folder) {
 }
 
 ExitCode list_runs(const std::string& runs_folder) {
-  std::vector<fs::path> folders;
-  std::error_code missing;
-  for (const auto& entry : fs::directory_iterator(runs_folder, missing)) {
-    if (entry.is_directory() && !entry.is_symlink()) folders.push_back(entry.path());
-  }
-  std::sort(folders.begin(), folders.end());
+  const std::vector<fs::path> folders = listed_runs(runs_folder);
   for (const fs::path& folder : folders) {
     fmt::print("{:<40} {}\n", folder.string(), outcome_of_run(folder));
   }

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 #include <chrono>
-#include <functional>
 
+#include "cli/listed_runs.hpp"
 #include "experiment/run_folder.hpp"
 #include "experiment/stored_record.hpp"
 #include "harness/errors.hpp"
@@ -88,10 +88,23 @@ bool is_running(const fs::path& run) {
          fs::file_time_type::clock::now() - last < silent_after;
 }
 
+// A name is one part of a URL, so a run of a search is called "searches:0001-kv:7".
+std::string RunSummaries::name_of(const fs::path& folder) const {
+  const fs::path number = folder.parent_path(), search = number.parent_path();
+  if (search.parent_path() != runs_ / "searches") return folder.filename();
+  return fmt::format("searches:{}:{}", search.filename().string(), number.filename().string());
+}
+
 fs::path RunSummaries::folder_of(const std::string& name) const {
   const bool is_one_name =
       !name.empty() && name.find('/') == std::string::npos && !name.starts_with(".");
   if (!is_one_name || name.find('\0') != std::string::npos) return {};
+  if (name.starts_with("searches:")) {
+    const std::vector<fs::path> folders = listed_runs(runs_);
+    const auto found =
+        std::ranges::find_if(folders, [&](const fs::path& one) { return name_of(one) == name; });
+    return found == folders.end() ? fs::path() : *found;
+  }
   std::error_code missing;
   const fs::file_status status = fs::symlink_status(runs_ / name, missing);
   return fs::is_directory(status) ? runs_ / name : fs::path();
@@ -100,7 +113,7 @@ fs::path RunSummaries::folder_of(const std::string& name) const {
 RunSummary RunSummaries::one(const fs::path& folder) {
   const fs::file_time_type last =
       std::max(written(folder / "verdict.json"), written(folder / "run.json"));
-  const std::string name = folder.filename().string();
+  const std::string name = name_of(folder);
   const auto known = known_.find(name);
   if (known != known_.end() && known->second.written == last &&
       known->second.summary.state != "running") {
@@ -125,12 +138,8 @@ RunSummary RunSummaries::one(const fs::path& folder) {
 }
 
 std::vector<RunSummary> RunSummaries::all() {
-  std::vector<fs::path> folders;
-  std::error_code missing;
-  for (const auto& entry : fs::directory_iterator(runs_, missing)) {
-    if (entry.is_directory() && !entry.is_symlink()) folders.push_back(entry.path());
-  }
-  std::ranges::sort(folders, std::greater());
+  std::vector<fs::path> folders = listed_runs(runs_);
+  std::ranges::reverse(folders);
   std::vector<RunSummary> summaries;
   for (const fs::path& folder : folders) summaries.push_back(one(folder));
   return summaries;

@@ -24,6 +24,8 @@ class RunSummaries {
   RunSummary one(const std::filesystem::path& folder);
 
  private:
+  std::string name_of(const std::filesystem::path& folder) const;
+
   struct Known {
     std::filesystem::file_time_type written;
     RunSummary summary;

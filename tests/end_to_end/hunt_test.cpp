@@ -40,6 +40,8 @@ function judge(run) accuse("wrong", "always", run.operations[1]) end
   const std::string folder = stored.find("findings")->as_list().at(0).string_or("folder", "");
   EXPECT_NE(read_file(search / "index.html").find(folder + "/report.html"), std::string::npos);
   EXPECT_TRUE(std::filesystem::equivalent(scratch.path() / "runs/latest", search / folder));
+  const Result listed = faultrig({"list", "runs"}, scratch.path());
+  EXPECT_TRUE(prints(listed, folder)) << listed.output;
   const Result again =
       faultrig({"run", "--plan", (search / folder / "plan.toml").string()}, scratch.path());
   EXPECT_EQ(again.exit_code, 1) << again.output;
