@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <memory>
 #include <optional>
+#include <span>
 #include <utility>
 
 #include "checkers/history/any_history.hpp"
@@ -440,8 +441,11 @@ int run_command_line(int argc, char** argv) {
   if (std::string(argv[0]).find('/') != std::string::npos) {
     selected.run.program = selected.shrink.program = argv[0];
   }
+  // CLI11 would refuse the words after -- if the program has had an argument before.
+  const bool is_run = std::string_view(argv[1]) == "run";
+  char** const dashes = is_run ? std::find(argv, argv + argc, std::string_view("--")) : argv + argc;
   try {
-    app.parse(argc, argv);
+    app.parse(static_cast<int>(dashes - argv), argv);
   } catch (const CLI::ParseError& error) {
     if (error.get_exit_code() == 0) {  // --help, --version
       app.exit(error);
@@ -452,6 +456,10 @@ int run_command_line(int argc, char** argv) {
         refuse_unknown_words(app);
       throw UsageError(error.what(), called_command(app).second);
     });
+  }
+  for (const char* word : std::span(std::min(dashes + 1, argv + argc), argv + argc)) {
+    RunFlags& run = selected.run;
+    (run.target.empty() ? run.target : run.arguments.emplace_back()) = word;
   }
   return with_exit_codes(selected.command);
 }

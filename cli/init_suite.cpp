@@ -119,6 +119,9 @@ void write_workflow(CiSystem system, Writer& files, InitializedSuite& result) {
   } else {
     result.advice.emplace_back(
         "In CI, run `faultrig suite --junit faultrig.xml`; its exit code is the verdict.");
+    result.advice.emplace_back(
+        "No workflow was written, because no GitHub or GitLab remote was found. To get one, create "
+        "the folder .github or the file .gitlab-ci.yml, and run `faultrig init` again.");
   }
 }
 

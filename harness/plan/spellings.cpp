@@ -6,7 +6,7 @@ namespace faultrig {
 namespace {
 
 struct KeySpelling {
-  std::string_view table;  // the end of the table's path
+  std::string_view table;  // the end of the table's path; "a.*" is any table directly in [a]
   std::string_view shown, stored;
 };
 
@@ -27,6 +27,7 @@ constexpr KeySpelling key_spellings[] = {
     {"matrix.except", "min_updates_under_faults", "least_updates_under_faults"},
     {"lab", "vm_seeds", "machine_seeds"},
     {"schedule", "description", "tells"},
+    {"schedule.*", "description", "tells"},
     {"mistake", "feedback", "says"},
     {"", "boot_timeout_s", "boot_patience_s"},
     {"hosts", "boot_timeout_s", "boot_patience_s"},
@@ -34,6 +35,10 @@ constexpr KeySpelling key_spellings[] = {
 };
 
 bool path_ends_with(std::string_view path, std::string_view end) {
+  if (end.ends_with(".*")) {
+    const std::size_t dot = path.rfind('.');
+    return dot != path.npos && path.substr(0, dot) == end.substr(0, end.size() - 2);
+  }
   if (path.size() == end.size() || end.empty()) return path == end;
   return path.ends_with(end) && path[path.size() - end.size() - 1] == '.';
 }

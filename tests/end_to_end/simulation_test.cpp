@@ -181,14 +181,14 @@ TEST_F(Simulated, a_run_with_wrong_clocks_is_the_same_when_it_is_replayed) {
 
 // A stored run that says it was made by `version`, and whose digest is not what it is here.
 struct OldRun : Simulated {
-  void store(const std::string& version, bool has_another_digest) {
+  void store(const std::string& version, bool has_another_digest, const char* field = "version") {
     const std::string file = scratch.path() / "runs/latest/run.json";
     std::string record = read_file(file);
     const auto replace_value = [&](const std::string& key, const std::string& value) {
       const std::size_t at = record.find("\"" + key + "\":\"") + key.size() + 4;
       record.replace(at, record.find('"', at) - at, value);
     };
-    replace_value("version", version);
+    replace_value(field, version);
     if (has_another_digest) replace_value("digest", "0123456789abcdef");
     write_file(file, record);
   }
@@ -215,6 +215,42 @@ TEST_F(OldRun, that_takes_another_course_here_names_the_release_that_can_repeat_
   const Result shrunk = call({"shrink", "runs/latest"});
   EXPECT_EQ(shrunk.exit_code, 2) << shrunk.output;
   EXPECT_TRUE(said(shrunk, "only faultrig 0.0.9 can shrink this run")) << shrunk.output;
+}
+
+TEST_F(OldRun, of_another_build_of_this_release_names_that_build) {
+  EXPECT_EQ(call({"run", "raft_kv", "--backend", "sim", "--seed", "1", "--quiet"}).exit_code, 0);
+  store("0123456789ab", true, "build");
+  const Result replayed = call({"replay", "runs/latest"});
+  EXPECT_EQ(replayed.exit_code, 2) << replayed.output;
+  EXPECT_TRUE(said(replayed, "(build 0123456789ab) can repeat this run")) << replayed.output;
+}
+
+TEST_F(Simulated, a_program_takes_arguments_before_and_after_two_dashes) {
+  ASSERT_EQ(call({"init", "python"}).exit_code, 0);
+  const Result result =
+      call({"run", "python3", "register.py", "-w", "register", "--backend", "sim", "--nodes", "3",
+            "--duration", "2s", "--rate", "40", "--seed", "1", "--", "--password", "Tulip4711"});
+  EXPECT_EQ(result.exit_code, 0) << result.output;
+  const std::string plan = read_file(scratch.path() / "runs/latest/plan.toml");
+  EXPECT_NE(plan.find("--password {secret:FAULTRIG_RUN_TARGET}"), std::string::npos) << plan;
+}
+
+TEST_F(Simulated, lua_files_may_be_in_another_folder_whose_name_has_a_space) {
+  std::filesystem::create_directory(scratch.path() / "my lua");
+  scratch.write("my lua/rules.lua",
+                R"(rule("quiet", {"raft.become_leader"}, function(event) end))");
+  scratch.write("my lua/load.lua", R"(
+function request(client)
+  if client.number % 2 == 0 then return {type = "read", key = 1} end
+  return {type = "write", key = 1, value = math.random(1000)}
+end
+function check_history(run) end)");
+  const Result result =
+      call({"run", "raft_kv", "--backend", "sim", "--seed", "3", "--duration", "3s", "--faults",
+            "none", "--rules", "my lua/rules.lua", "-w", "my lua/load.lua"});
+  EXPECT_EQ(result.exit_code, 0) << result.output;
+  std::filesystem::remove_all(scratch.path() / "my lua");
+  EXPECT_EQ(call({"replay", "runs/latest"}).exit_code, 0);
 }
 
 // One run of this plan takes a minute at least, and shrinking it hours.

@@ -49,6 +49,7 @@ TEST(Suite, of_clean_cells_passes_and_leaves_little) {
   EXPECT_EQ(result.exit_code, 0) << result.output;
   EXPECT_NE(result.output.find("VALID: 4 valid"), std::string::npos) << result.output;
   const SuiteResults results = results_in(folder.path());
+  EXPECT_EQ(results.builds.size(), 1u);
   ASSERT_EQ(results.cells.size(), 4u);
   EXPECT_EQ(results.cells.at(1).id, "raft_kv/none/sim/seed=2");
   EXPECT_GT(results.cells.at(1).operations, 100u);
@@ -57,6 +58,24 @@ TEST(Suite, of_clean_cells_passes_and_leaves_little) {
   EXPECT_LT(fs::file_size(folder.path() / "suites/latest/suite.json"), 4 * 2000u);
   EXPECT_NE(read_file(folder.path() / "report.xml").find("tests=\"4\" failures=\"0\""),
             std::string::npos);
+}
+
+TEST(Suite, init_without_a_remote_says_how_to_get_a_workflow) {
+  const ScratchFolder folder;
+  const auto first = faultrig({"init"}, folder.path());
+  EXPECT_NE(first.output.find("create the folder .github"), std::string::npos) << first.output;
+  fs::create_directory(folder.path() / ".github");
+  EXPECT_EQ(faultrig({"init"}, folder.path()).exit_code, 0);
+  EXPECT_TRUE(fs::exists(folder.path() / ".github/workflows/faultrig.yml"));
+}
+
+TEST(Suite, finds_a_program_beside_its_file) {
+  const ScratchFolder folder;
+  fs::create_directory(folder.path() / "my ci");
+  fs::permissions(folder.write("my ci/node", "#!/bin/sh\n"), fs::perms::owner_all);
+  folder.write("my ci/suite.toml", "matrix = {targets = './node', workloads = 'no_such'}");
+  const auto result = faultrig({"suite", "my ci/suite.toml"}, folder.path());
+  EXPECT_NE(result.output.find("unknown workload"), std::string::npos) << result.output;
 }
 
 TEST(Suite, an_anomaly_fails_it_and_tells_its_story) {

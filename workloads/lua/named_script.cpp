@@ -1,5 +1,6 @@
 #include "workloads/lua/named_script.hpp"
 
+#include <algorithm>
 #include <filesystem>
 
 #include "checkers/models/catalog.hpp"
@@ -38,12 +39,16 @@ ScriptFile read_named_script(const std::string& name, const SourcePlace& place) 
 
 RunPlan keep_scripts(const RunPlan& plan, const fs::path& folder) {
   RunPlan kept = plan;
+  const SourcePlace in_folder{folder / "plan.toml"};
   if (is_script_name(plan.workload)) {
     kept.workload = keep_script(plan.workload, place_of(plan, "run.workload"), folder);
+    kept.places["run.workload"] = in_folder;
   }
-  if (plan.rules.find(".lua") == std::string::npos) return kept;
+  std::vector<std::string> rules = split_rules(plan.rules);
+  if (std::ranges::none_of(rules, is_script_name)) return kept;
   kept.rules.clear();
-  for (std::string& rule : split_rules(plan.rules)) {
+  kept.places["check.rules"] = in_folder;
+  for (std::string& rule : rules) {
     if (is_script_name(rule)) rule = keep_script(rule, place_of(plan, "check.rules"), folder);
     kept.rules += (kept.rules.empty() ? "" : "; ") + rule;
   }

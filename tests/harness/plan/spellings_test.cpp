@@ -38,6 +38,10 @@ TEST(Spellings, a_manifest_takes_the_usual_names_and_keeps_the_names_of_its_opti
   EXPECT_TRUE(manifest.options.has("consistency"));
 }
 
+TEST(Spellings, a_plan_may_say_none_for_no_faults) {
+  EXPECT_TRUE(read_plan("run.target = 'x'\nnemesis.faults = ['none']", "p").faults.empty());
+}
+
 TEST(Spellings, errors_use_the_usual_names) {
   const auto has = [](const std::string& error, const char* words) {
     return error.find(words) != std::string::npos;
