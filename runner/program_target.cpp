@@ -187,9 +187,6 @@ void refuse_path(const std::string& path) {
       {".js", "name the interpreter, too: faultrig run node {}"},
       {".rb", "name the interpreter, too: faultrig run ruby {}"},
       {".clj", "name the interpreter, too: faultrig run bb {}"},
-      {".TOML", "the name of a manifest ends in lower-case .toml: rename {}"},
-      {".YAML", "the name of a compose file ends in lower-case .yaml: rename {}"},
-      {".YML", "the name of a compose file ends in lower-case .yml: rename {}"},
   };
   std::string what_to_do = "chmod +x {}";
   for (const Source& source : sources) {

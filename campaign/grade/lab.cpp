@@ -9,6 +9,7 @@
 
 #include "campaign/grade/lab_plan.hpp"
 #include "campaign/seed_range.hpp"
+#include "checkers/history/file_ending.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/plan_fields.hpp"
 #include "harness/plan/toml_reader.hpp"
@@ -87,7 +88,7 @@ TestedTarget read_tests(const Options& options) {
   options.expect_only({"target", "file"});
   TestedTarget tests{required(options, "target", "\"raft_kv\""),
                      required(options, "file", "\"plan.toml\"")};
-  if (tests.file.ends_with(".toml") || tests.file.ends_with(".lua")) return tests;
+  if (has_file_ending(tests.file, ".toml") || has_file_ending(tests.file, ".lua")) return tests;
   throw options.error("file", fmt::format("`tests.file` is \"{}\"", tests.file),
                       "students' tests must be a plan (plan.toml) or a model (model.lua)");
 }

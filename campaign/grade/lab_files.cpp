@@ -7,6 +7,7 @@
 #include <filesystem>
 
 #include "campaign/grade/work_manifest.hpp"
+#include "checkers/history/file_ending.hpp"
 #include "checkers/models/catalog.hpp"
 #include "checkers/rules/rule.hpp"
 #include "experiment/rule_watch.hpp"
@@ -73,7 +74,7 @@ Lab find_lab(const std::string& name_or_folder, const GradingTools& tools) {
   Lab lab = read_lab(read_file(folder / "lab.toml"), folder.string(),
                      fs::exists(hidden) ? read_file(hidden) : "");
   // Where students write the plan, the lab has none.
-  const bool has_plans = !lab.tests || lab.tests->file.ends_with(".lua");
+  const bool has_plans = !lab.tests || has_file_ending(lab.tests->file, ".lua");
   for (const LabItem& item : lab.items) {
     for (std::size_t i = 0; has_plans && i < item.plan_count(); ++i)
       understand_plan(item.plan_at(i));

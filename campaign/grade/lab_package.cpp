@@ -10,6 +10,7 @@
 #include <sstream>
 
 #include "campaign/grade/lab_files.hpp"
+#include "checkers/history/file_ending.hpp"
 #include "harness/archives.hpp"
 #include "harness/lazy_library.hpp"
 #include "harness/plan/confined_command.hpp"
@@ -100,7 +101,7 @@ void add_examples(ArchiveBuilder& zip, const Lab& lab, const GradingTools& tools
 
 // Students' tests are tried on a target that is a part of the program.
 void add_tested_target(ArchiveBuilder& zip, const Lab& lab, const fs::path& targets) {
-  if (!lab.tests || lab.tests->target.ends_with(".toml")) return;
+  if (!lab.tests || has_file_ending(lab.tests->target, ".toml")) return;
   const fs::path manifest = fs::path(lab.tests->target) / "target.toml";
   zip.add_file("faultrig/share/faultrig/targets/" + manifest.string(),
                read_file(targets / manifest));

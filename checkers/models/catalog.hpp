@@ -7,6 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "checkers/history/file_ending.hpp"
+
 namespace faultrig {
 
 struct ModelDescription {
@@ -21,7 +23,7 @@ const std::vector<ModelDescription>& model_catalog();
 std::vector<std::string> models_with(const std::set<std::string>& operations);
 
 // Whether the name is that of a file with a model in it: my_model.lua.
-inline bool is_script_name(std::string_view name) { return name.ends_with(".lua"); }
+inline bool is_script_name(std::string_view name) { return has_file_ending(name, ".lua"); }
 
 // The catalogue's spelling of a name (cas_register -> cas-register).
 // Throws std::invalid_argument naming the known ones.

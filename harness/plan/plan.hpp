@@ -24,13 +24,14 @@
 #include <utility>
 #include <vector>
 
+#include "checkers/history/file_ending.hpp"
 #include "harness/plan/options.hpp"
 #include "harness/plan/plan_values.hpp"
 
 namespace faultrig {
 
 // Whether a target is named by the path of its manifest: one that somebody brings along.
-inline bool names_manifest(std::string_view target) { return target.ends_with(".toml"); }
+inline bool names_manifest(std::string_view target) { return has_file_ending(target, ".toml"); }
 
 struct RunPlan : PlanValues {
   std::string file;  // where it was read; empty when made from flags

@@ -4,6 +4,7 @@
 #include <initializer_list>
 #include <utility>
 
+#include "checkers/history/file_ending.hpp"
 #include "harness/node/message.hpp"
 #include "harness/run/refusal.hpp"
 
@@ -19,7 +20,7 @@ bool failed_with(const Event& event, std::initializer_list<ErrorCode> codes) {
 }  // namespace
 
 ProgressProbe::ProgressProbe(const RunPlan& plan, std::vector<NodeName> core, Time now)
-    : is_script_(plan.workload.ends_with(".lua")),
+    : is_script_(has_file_ending(plan.workload, ".lua")),
       record_{std::move(core), now, plan.progress, std::nullopt} {}
 
 void ProgressProbe::begin_attempt(Time now, Duration limit) {

@@ -3,10 +3,12 @@
 
 #include <string_view>
 
+#include "checkers/history/file_ending.hpp"
+
 namespace faultrig::live {
 
 inline bool names_compose_file(std::string_view target) {
-  return target.ends_with(".yaml") || target.ends_with(".yml");
+  return has_file_ending(target, ".yaml") || has_file_ending(target, ".yml");
 }
 
 }  // namespace faultrig::live

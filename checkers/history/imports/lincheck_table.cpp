@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "checkers/history/file_ending.hpp"
 #include "checkers/history/foreign_words.hpp"
 #include "checkers/history/gathered_fields.hpp"
 #include "checkers/history/json.hpp"
@@ -178,7 +179,7 @@ class LincheckTable {
       arguments.erase(arguments.begin());
     }
     if (!arguments.empty()) operation.input = arguments.size() == 1 ? arguments[0] : arguments;
-    if (model_.ends_with(".lua")) return operation;  // a script sees every result
+    if (has_file_ending(model_, ".lua")) return operation;  // a script sees every result
     const std::string name = loosely_spelled(call.method);
     const bool reads = asks_for_a_value(name) || changes_nothing(name) ||
                        (name == "remove" && call.arguments.empty());

@@ -42,6 +42,12 @@ TEST(Spellings, a_plan_may_say_none_for_no_faults) {
   EXPECT_TRUE(read_plan("run.target = 'x'\nnemesis.faults = ['none']", "p").faults.empty());
 }
 
+TEST(Spellings, the_ending_of_a_file_may_be_in_capitals) {
+  EXPECT_TRUE(names_manifest("TARGET.TOML"));
+  EXPECT_TRUE(names_manifest("plan.Toml"));
+  EXPECT_FALSE(names_manifest("TOML"));
+}
+
 TEST(Spellings, errors_use_the_usual_names) {
   const auto has = [](const std::string& error, const char* words) {
     return error.find(words) != std::string::npos;
