@@ -77,7 +77,8 @@ class GraphBuilder {
     }
   }
 
-  // One for each version, which leads to its writer and to the next.
+  // Two for each version: one leads to its writer and to the next version's, for those who missed
+  // it; the other is reached from its writer and from the previous version's, for those who saw it.
   void add_relays_of_chains() {
     for (std::uint32_t key = 0; key < history_.keys.size(); ++key) {
       const auto chain = orders_.chain_of(key);
@@ -87,7 +88,22 @@ class GraphBuilder {
         add(relay, writer_of(chain[i]), Dependency::relay);
         if (i + 1 < chain.size()) add(relay, relay + 1, Dependency::relay);
       }
+      seen_relays_.push_back(nodes_);
+      for (std::size_t i = 0; i < chain.size(); ++i) {
+        const std::uint32_t relay = new_node();
+        add(writer_of(chain[i]), relay, Dependency::write_read);
+        if (i > 0) add(relay - 1, relay, Dependency::relay);
+      }
     }
+  }
+
+  // Stops before the reader's own appends, through which it would depend on itself.
+  void add_all_seen(std::uint32_t reader, std::uint32_t key, std::uint32_t place) {
+    for (const TransactionHistory::Access& access : history_.accesses_of(reader)) {
+      if (!access.is_write || access.key != key) continue;
+      place = std::min(place, orders_.position_of(access.version));
+    }
+    if (place > 0) add(seen_relays_[key] + place - 1, reader, Dependency::relay);
   }
 
   // What the reader writes itself does not come after it.
@@ -134,8 +150,13 @@ class GraphBuilder {
       return;
     }
     const auto chain = orders_.chain_of(read.key);
-    if (place > 0) add(writer_of(chain[place - 1]), reader, seen);
+    // A list that ends with the reader's own appends shows what came before them.
+    const bool is_list = history_.kind == TransactionHistory::Kind::lists;
+    std::uint32_t others = place;
+    while (is_list && others > 0 && writer_of(chain[others - 1]) == reader) --others;
+    if (others > 0) add(writer_of(chain[others - 1]), reader, seen);
     if (has_all_missed_) {
+      add_all_seen(reader, read.key, place);
       add_all_missed(reader, read, missed, place);
     } else if (place < chain.size()) {
       add(reader, writer_of(chain[place]), missed);
@@ -295,7 +316,7 @@ class GraphBuilder {
   const TransactionHistory& history_;
   const VersionOrders orders_;
   const bool has_all_missed_;
-  std::vector<std::uint32_t> relays_;  // of a key: the first of its chain
+  std::vector<std::uint32_t> relays_, seen_relays_;  // of a key: the first of its chain
   std::uint32_t nodes_;
   std::vector<DependencyGraph::FullEdge> edges_;
   std::vector<Member> at_end_;  // by key, who read all of its chain

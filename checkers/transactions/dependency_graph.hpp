@@ -87,7 +87,8 @@ struct GraphOptions {
   std::span<const VersionPair> pairs = {};
   // Registers: without what a read missed, for levels that do not forbid that.
   bool has_missed = true;
-  // Lists: a read leads to all later versions, not only by way of the next one.
+  // Lists: a read has an edge from every version that it shows and to every later one, not only by
+  // way of the last and the next.
   bool has_all_missed = false;
 };
 

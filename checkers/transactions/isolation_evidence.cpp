@@ -199,6 +199,15 @@ class EvidenceWriter {
       return {
           0, 0, Reason::read_it, *history_.keys[access.key].name, told(access), value_of(version)};
     }
+    // An element before the end of a list.
+    for (const Access& read : history_.accesses_of(to)) {
+      if (read.is_write || !history_.has_order(read.key)) continue;
+      for (const std::uint32_t element : history_.order_of(read.key).first(read.length)) {
+        if (history_.versions[element].writer != from) continue;
+        const Value& key = *history_.keys[read.key].name;
+        return {0, 0, Reason::read_it, key, told(read), value_of(element)};
+      }
+    }
     return {0, 0, Reason::read_it};
   }
 

@@ -7,6 +7,7 @@
 #include <iterator>
 #include <map>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "checkers/transactions/contradictory_lists.hpp"
@@ -160,6 +161,7 @@ class IsolationJudge {
     CycleAnswer found = is_causal && tangle.graph.nodes() > 0
                             ? find_missed_cause(limits_of(level))
                             : find_cycle(tangle, limits_of(level), only_reads_, steps_);
+    if (is_causal && !found.is_decided) undecided_.insert(level);
     if (found.cycle) answer_.cycles.push_back({level, std::move(*found.cycle), {}, {}});
     return is_plain || found.cycle.has_value();
   }
@@ -211,8 +213,7 @@ class IsolationJudge {
       keep_where_no_cycle(tangle_with(order_of_ends(history_)));
       keep_what_is_contained();
     }
-    answer_.of_level[number_of(IsolationLevel::update_atomic)] =
-        worst(answer_[IsolationLevel::read_atomic], answer_[IsolationLevel::cursor_stability]);
+    if (answer_[IsolationLevel::update_atomic] == Validity::unknown) decide_update_atomic();
     const bool is_decided = std::find(answer_.of_level.begin(), answer_.of_level.end(),
                                       Validity::unknown) == answer_.of_level.end();
     if (is_decided) return;
@@ -227,6 +228,24 @@ class IsolationJudge {
         "; try fewer clients on one key, reading a key before writing it, appending to lists, a "
         "known order (--assume, --transaction-order)";
     if (open_ > 0 || steps_ == 0) answer_.why_unknown += ", or a larger budget";
+  }
+
+  // One order of the versions must satisfy both read atomic and cursor stability. For lists, what
+  // read atomic demands does not depend on the order.
+  void decide_update_atomic() {
+    constexpr IsolationLevel level = IsolationLevel::update_atomic;
+    Validity& validity = answer_.of_level[number_of(level)];
+    validity =
+        worst(answer_[IsolationLevel::read_atomic], answer_[IsolationLevel::cursor_stability]);
+    if (is_list_ || validity != Validity::valid) return;
+    const auto seen = pairs_seen_together(history_, view_of(level));
+    if (!seen || seen->empty()) return;
+    const OrderAnswer found =
+        find_order(history_, with_assumed(*seen), limits_of(level), max_bytes_, steps_);
+    if (found.kind == OrderAnswer::Kind::out_of_budget) validity = Validity::unknown;
+    if (found.kind != OrderAnswer::Kind::impossible) return;
+    break_level(level);
+    if (!break_by_pairs(level, found.pairs, "")) answer_.without_order.push_back(level);
   }
 
   Tangle tangle_with(const std::vector<std::uint32_t>& order) const {
@@ -289,7 +308,7 @@ class IsolationJudge {
   void keep_what_is_seen() {
     for (const IsolationLevel level : isolation_levels()) {
       const CycleRule rule = limits_of(level).rule;
-      if (answer_[level] != Validity::unknown) continue;
+      if (answer_[level] != Validity::unknown || undecided_.contains(level)) continue;
       if (is_view(level) && !is_list_) {
         break_by_view(level);
       } else if (rule == CycleRule::causal && !is_list_) {
@@ -340,7 +359,7 @@ class IsolationJudge {
 
   void keep_where_no_cycle(const Tangle& tangle) {
     for (const IsolationLevel level : isolation_levels()) {
-      if (answer_[level] != Validity::unknown) continue;
+      if (answer_[level] != Validity::unknown || undecided_.contains(level)) continue;
       // What was missed of causes has been looked for, what was seen in part, and dirty writes.
       const CycleRule rule = limits_of(level).rule;
       const bool needs_pairs =
@@ -358,7 +377,8 @@ class IsolationJudge {
   const AssumedOrder assumed_;
   std::vector<bool> only_reads_;
   std::map<IsolationLevel, Validity> of_writes_;  // by the search for dirty writes
-  std::size_t open_ = 0;  // pairs of versions that a search left without an order
+  std::set<IsolationLevel> undecided_;  // causal levels of lists whose search ran out of budget
+  std::size_t open_ = 0;                // pairs of versions that a search left without an order
   IsolationAnswer answer_;
 };
 

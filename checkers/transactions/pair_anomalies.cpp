@@ -1,6 +1,8 @@
 // Anomalies between two transactions: what one saw of the other, and what both did to one key.
 #include <algorithm>
 #include <unordered_map>
+#include <unordered_set>
+#include <utility>
 
 #include "checkers/transactions/plain_anomalies.hpp"
 
@@ -14,23 +16,23 @@ constexpr std::uint32_t before_first = TransactionHistory::initial;
 // What a transaction read before it wrote the key itself.
 struct OutsideRead {
   Access access;
-  std::uint32_t order;  // 0, 1, 2 ... in the transaction
-  bool is_updated;      // it wrote the key after that
+  bool is_updated;  // it wrote the key after that
 };
+
+bool has_known_result(const TransactionHistory& history, const Access& access) {
+  return !access.is_write && access.version != none && !access.is_unmatched &&
+         history.has_order(access.key);
+}
 
 std::vector<OutsideRead> outside_reads(const TransactionHistory& history,
                                        std::uint32_t transaction) {
   std::vector<OutsideRead> reads;
   std::unordered_map<std::uint32_t, bool> written;
-  std::uint32_t order = 0;
-  const auto accesses = history.accesses_of(transaction);
-  for (const Access& access : accesses) {
-    ++order;
+  for (const Access& access : history.accesses_of(transaction)) {
     if (access.is_write) {
       written[access.key] = true;
-    } else if (access.version != none && !access.is_unmatched && !written.contains(access.key) &&
-               history.has_order(access.key)) {
-      reads.push_back({access, order, false});
+    } else if (has_known_result(history, access) && !written.contains(access.key)) {
+      reads.push_back({access, false});
     }
   }
   for (OutsideRead& read : reads) read.is_updated = written.contains(read.access.key);
@@ -65,32 +67,45 @@ class KeyReads {
 class PairScan {
  public:
   PairScan(const TransactionHistory& history, PlainFindings& findings)
-      : history_(history), findings_(findings) {}
+      : history_(history), findings_(findings), seen_by_(history.size(), none) {}
 
   void scan(std::uint32_t transaction) {
-    const std::vector<OutsideRead> reads = outside_reads(history_, transaction);
-    const bool are_lists = history_.kind == TransactionHistory::Kind::lists;
-    std::unordered_map<std::uint32_t, KeyReads> reads_of;  // of a key
-    for (const OutsideRead& read : reads) {
-      // All that is known of a register's order is that the initial version comes first.
-      const bool shows_all = !are_lists && read.access.version != before_first;
-      const auto [of_key, is_first] = reads_of.try_emplace(read.access.key);
-      of_key->second.add(read.order, shows_all ? none : read.access.length);
+    std::unordered_set<std::uint32_t> keys;
+    for (const OutsideRead& read : outside_reads(history_, transaction)) {
+      const bool is_first = keys.insert(read.access.key).second;
       if (is_first && read.is_updated) look_for_lost_update(transaction, read.access);
     }
-    for (auto& [key, key_reads] : reads_of) key_reads.finish();
-    std::unordered_map<std::uint32_t, std::uint32_t> seen;  // a writer, and when it was seen first
-    for (const OutsideRead& read : reads) {
-      if (read.access.version == before_first) continue;
-      const std::uint32_t writer = history_.versions[read.access.version].writer;
-      const bool counts =
-          writer < history_.size() && history_.is_committed[writer] && writer != transaction;
-      if (counts) seen.try_emplace(writer, read.order);
-    }
-    for (const auto& [writer, when] : seen) look_for_gaps(transaction, writer, when, reads_of);
+    check_view(transaction);
   }
 
  private:
+  // Reads that follow the transaction's own writes count too: its append hides nothing of a list.
+  void check_view(std::uint32_t transaction) {
+    const bool are_lists = history_.kind == TransactionHistory::Kind::lists;
+    std::unordered_map<std::uint32_t, KeyReads> reads_of;  // of a key
+    seen_.clear();
+    std::uint32_t order = 0;
+    for (const Access& read : history_.accesses_of(transaction)) {
+      ++order;
+      if (!has_known_result(history_, read)) continue;
+      // All that is known of a register's order is that the initial version comes first.
+      const bool shows_all = !are_lists && read.version != before_first;
+      reads_of[read.key].add(order, shows_all ? none : read.length);
+      if (shows_all) see(transaction, read.version, order);
+      for (const std::uint32_t element : history_.order_of(read.key).first(read.length)) {
+        if (!history_.versions[element].is_ambiguous) see(transaction, element, order);
+      }
+    }
+    for (auto& [key, key_reads] : reads_of) key_reads.finish();
+    for (const auto& [writer, when] : seen_) look_for_gaps(transaction, writer, when, reads_of);
+  }
+
+  void see(std::uint32_t reader, std::uint32_t version, std::uint32_t order) {
+    const std::uint32_t writer = history_.versions[version].writer;
+    if (writer >= history_.size() || !history_.is_committed[writer] || writer == reader) return;
+    if (std::exchange(seen_by_[writer], reader) != reader) seen_.emplace_back(writer, order);
+  }
+
   void look_for_lost_update(std::uint32_t transaction, const Access& read) {
     const std::uint64_t version =
         history_.kind == TransactionHistory::Kind::lists ? read.length : read.version;
@@ -122,6 +137,9 @@ class PairScan {
   const TransactionHistory& history_;
   PlainFindings& findings_;
   std::unordered_map<std::uint64_t, std::uint32_t> updater_;  // of a version of a key
+  std::vector<std::uint32_t> seen_by_;  // of a writer: the last transaction that saw it
+  // The writers that the current transaction saw, each with the first read that shows it.
+  std::vector<std::pair<std::uint32_t, std::uint32_t>> seen_;
 };
 
 // What clients wrote to each key before, against what they read of it later.

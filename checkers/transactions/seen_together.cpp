@@ -48,7 +48,6 @@ class ViewScan {
  private:
   void collect_reads(std::uint32_t transaction) {
     reads_.clear();
-    const auto own = effects_.writes_of(transaction);
     std::uint32_t order = 0;
     for (const TransactionHistory::Access& access : history_.accesses_of(transaction)) {
       ++order;
@@ -59,18 +58,8 @@ class ViewScan {
           is_initial ? access.version : history_.versions[access.version].writer;
       const bool counts = is_initial || (writer < history_.size() &&
                                          history_.is_committed[writer] && writer != transaction);
-      if (counts && !is_after_own_write(transaction, order, access.key, own)) {
-        reads_.push_back({access.key, access.version, writer, order});
-      }
+      if (counts) reads_.push_back({access.key, access.version, writer, order});
     }
-  }
-
-  bool is_after_own_write(std::uint32_t transaction, std::uint32_t order, std::uint32_t key,
-                          std::span<const KeyVersion> own) const {
-    if (find_write(own, key) == nullptr) return false;
-    const auto accesses = history_.accesses_of(transaction).first(order);
-    return std::any_of(accesses.begin(), accesses.end(),
-                       [&](const auto& access) { return access.is_write && access.key == key; });
   }
 
   static const KeyVersion* find_write(std::span<const KeyVersion> writes, std::uint32_t key) {

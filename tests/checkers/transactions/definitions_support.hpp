@@ -1,9 +1,12 @@
-// The stupid twin of the judge of transactions: levels of isolation from their definitions, by
-// trying every order of the transactions and every relation "sees" between them.
+// The reference implementation of the isolation levels: it tries every outcome of the unknown
+// transactions, every commit order and every visibility relation. It shares no table, graph or
+// cycle rule with the checker.
 //
-// A transaction sees others that come before it; a read returns the newest version that its
-// transaction sees (Cerone, Bernardi, Gotsman, CONCUR 2015). A list shows all versions of its key
-// up to that one. Cost: exponential; four transactions at most.
+// The weak levels constrain each read by itself (Adya 1999; Bailis et al., VLDB 2013). From read
+// atomic on, a transaction sees one set of earlier transactions, and the levels are axioms about
+// these sets (Cerone, Bernardi, Gotsman, CONCUR 2015). A read of a register shows one writer; a
+// read of a list shows the writers of all its elements. Cost: exponential; for about five
+// transactions.
 #pragma once
 
 #include <span>
@@ -13,7 +16,7 @@
 
 namespace faultrig::testing {
 
-// Whether some execution at this level could have shown the history.
+// Whether some execution at this level could have shown the history. Requires distinct values.
 bool could_be(IsolationLevel level, std::span<const Operation> operations);
 
 }  // namespace faultrig::testing

@@ -12,24 +12,29 @@ std::vector<Operation> random_transactions(const TransactionShape& shape, std::u
   const auto below = [&](int bound) {
     return static_cast<int>(random() % static_cast<std::uint64_t>(bound));
   };
+  const auto happens = [&](int percent) { return percent > 0 && below(100) < percent; };
   struct Draft {
     std::vector<std::pair<int, int>> steps;  // key, and the value written; -1 for a read
   };
   std::vector<Draft> drafts(static_cast<std::size_t>(shape.transactions));
   std::map<int, std::vector<int>> order;
   int next_value = 1;
-  for (Draft& draft : drafts) {
+  std::map<int, std::size_t> writer_of;
+  for (std::size_t number = 0; number < drafts.size(); ++number) {
+    Draft& draft = drafts[number];
     const int count = 1 + below(shape.accesses);
     for (int i = 0; i < count; ++i) {
       const int key = below(shape.keys);
       const bool writes = below(2) == 0;
       draft.steps.emplace_back(key, writes ? next_value : -1);
-      if (writes) order[key].push_back(next_value++);
+      if (!writes) continue;
+      writer_of[next_value] = number;
+      order[key].push_back(next_value++);
     }
   }
   // Mostly the order of the transactions, so that not everything is broken.
   for (auto& [key, values] : order) {
-    if (values.size() > 1 && below(3) == 0) {
+    if (values.size() > 1 && below(3) == 0 && !happens(shape.snapshot_percent)) {
       std::swap(values[static_cast<std::size_t>(below(static_cast<int>(values.size())))],
                 values.back());
     }
@@ -37,7 +42,9 @@ std::vector<Operation> random_transactions(const TransactionShape& shape, std::u
   const auto shown = [&](int key, std::size_t count) {
     const std::vector<int>& values = order[key];
     if (!shape.are_lists) return count == 0 ? Value() : Value(values[count - 1]);
-    return Value(Value::List(values.begin(), values.begin() + static_cast<std::ptrdiff_t>(count)));
+    Value::List list(values.begin(), values.begin() + static_cast<std::ptrdiff_t>(count));
+    if (count > 1 && happens(shape.odd_read_percent / 4)) std::swap(list.front(), list.back());
+    return Value(std::move(list));
   };
   // When each begins and ends, one client after the other.
   std::vector<Operation> operations(drafts.size());
@@ -82,6 +89,8 @@ std::vector<Operation> random_transactions(const TransactionShape& shape, std::u
   for (std::size_t i = 0; i < drafts.size(); ++i) {
     Value::List asked, told;
     std::map<int, std::size_t> own;
+    const bool has_snapshot = happens(shape.snapshot_percent);
+    const int visible = has_snapshot ? below(1 << i) : 0;  // a bit for each earlier transaction
     for (const auto& [key, value] : drafts[i].steps) {
       const std::vector<int>& values = order[key];
       if (value >= 0) {
@@ -94,7 +103,14 @@ std::vector<Operation> random_transactions(const TransactionShape& shape, std::u
       }
       // Near the end of what was written by then, as a database would show it.
       const auto most = static_cast<int>(values.size());
-      const auto count = own.contains(key) ? own[key] : static_cast<std::size_t>(below(most + 1));
+      std::size_t count = values.size();
+      if (own.contains(key) && !happens(shape.odd_read_percent)) {
+        count = own[key];
+      } else if (has_snapshot) {
+        while (count > 0 && (visible >> writer_of[values[count - 1]] & 1) == 0) --count;
+      } else {
+        count = static_cast<std::size_t>(below(most + 1));
+      }
       asked.push_back(Value::list({"r", key, Value()}));
       told.push_back(Value::list({"r", key, shown(key, count)}));
     }

@@ -18,6 +18,11 @@ struct TransactionShape {
   bool are_lists = true;
   int unknown_percent = 10;
   int failed_percent = 0;
+  // Transactions that read the newest versions of a random set of earlier ones. These histories
+  // break few levels, and so tell the stronger ones apart.
+  int snapshot_percent = 0;
+  // Reads that ignore their transaction's own writes, or show a list in another order.
+  int odd_read_percent = 0;
 };
 std::vector<Operation> random_transactions(const TransactionShape& shape, std::uint64_t seed);
 
