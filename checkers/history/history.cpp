@@ -6,6 +6,7 @@
 #include <tuple>
 #include <utility>
 
+#include "checkers/history/micro_operation.hpp"
 #include "checkers/history/reading_time.hpp"
 #include "checkers/history/short_text.hpp"
 
@@ -134,6 +135,12 @@ void HistoryBuilder::add_completion(const Event& event, std::int64_t line, std::
                                                       : Outcome::info;
   if (event.type == EventType::ok) operation.output = event.value;
   if (event.type != EventType::info) operation.completed_at = event.index;
+  // An indeterminate Kafka transaction repeats its request with the offsets that it got so far.
+  if (event.type == EventType::info && is_kafka_transaction(operation.input) &&
+      is_kafka_transaction(event.value) &&
+      event.value.as_list().size() == operation.input.as_list().size()) {
+    operation.input = event.value;
+  }
   operation.complete_time = event.time;
   operation.completed_in_file = in_file;
   operation.error = event.error;

@@ -66,4 +66,19 @@ std::string why_no_answer(const Value& request, const Value& answer) {
   return "";
 }
 
+bool is_kafka_step(const Value& step, std::string_view name) {
+  if (!step.is_list() || step.as_list().empty() || !step.as_list()[0].is_string()) return false;
+  std::string_view word = step.as_list()[0].as_string();
+  if (word.starts_with(':')) word.remove_prefix(1);
+  const std::size_t size = step.as_list().size();
+  return word == name && (name == "send" ? size == 3 : size <= 2);
+}
+
+bool is_kafka_transaction(const Value& value) {
+  return value.is_list() && !value.as_list().empty() &&
+         std::ranges::all_of(value.as_list(), [](const Value& step) {
+           return is_kafka_step(step, "send") || is_kafka_step(step, "poll");
+         });
+}
+
 }  // namespace faultrig

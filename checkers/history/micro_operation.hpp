@@ -6,6 +6,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "checkers/history/operation.hpp"
 #include "checkers/history/value.hpp"
@@ -34,5 +35,10 @@ const Value& request_of(const Operation& transaction);
 // value or tells it, where the request or the answer leaves it open (nil). Requires that the
 // request is a list. A nil is an answer to writes only.
 std::string why_no_answer(const Value& request, const Value& answer);
+
+// A step of Jepsen's Kafka workload: ["send", key, message] or ["poll", ...], as `name` says.
+bool is_kafka_step(const Value& step, std::string_view name);
+// A list of such steps.
+bool is_kafka_transaction(const Value& value);
 
 }  // namespace faultrig

@@ -13,22 +13,40 @@
 namespace faultrig {
 namespace {
 
-bool is_kafka_step(const Value& step, std::string_view name) {
-  if (!step.is_list() || step.as_list().empty() || !step.as_list()[0].is_string()) return false;
-  std::string_view word = step.as_list()[0].as_string();
-  if (word.starts_with(':')) word.remove_prefix(1);
-  const std::size_t size = step.as_list().size();
-  return word == name && (name == "send" ? size == 3 : size <= 2);
+bool is_kafka_record(const Value& pair) {
+  return pair.is_list() && pair.as_list().size() == 2 && pair.as_list()[0].is_integer();
 }
 
-bool is_kafka_transaction(const Value& value) {
-  return value.is_list() && !value.as_list().empty() &&
-         std::ranges::all_of(value.as_list(), [](const Value& step) {
-           return is_kafka_step(step, "send") || is_kafka_step(step, "poll");
-         });
+// Only an indeterminate send has its offset in the request (checkers/history/history.cpp).
+const Value& message_of(const Operation& operation, const Value& send) {
+  const Value& sent = send.as_list()[2];
+  return operation.outcome == Outcome::info && is_kafka_record(sent) ? sent.as_list()[1] : sent;
+}
+
+// Calls `visit` with the key and the message of each record that the polls among `steps` returned.
+template <typename Visit>
+void for_each_polled(const Value& steps, const Visit& visit) {
+  if (!is_kafka_transaction(steps)) return;
+  for (const Value& step : steps.as_list()) {
+    if (step.as_list().size() != 2 || !step.as_list()[1].is_map()) continue;
+    for (const auto& [key, pairs] : step.as_list()[1].as_map()) {
+      if (!pairs.is_list()) continue;
+      for (const Value& pair : pairs.as_list()) {
+        if (is_kafka_record(pair)) visit(key, pair.as_list()[1]);
+      }
+    }
+  }
 }
 
 struct Partition {
+  // A message that is known to be in the log.
+  struct Committed {
+    const Operation* send;
+    const Operation* witness;  // the poll that shows that an indeterminate send committed
+    const Operation* later_poll = nullptr;  // returned a later message of the same transaction
+
+    std::int64_t known_at() const { return (witness != nullptr ? witness : send)->completed_at; }
+  };
   struct Record {
     Value message;
     const Operation* source;
@@ -42,7 +60,10 @@ struct Partition {
 
   std::map<std::int64_t, Record> records;  // by offset
   std::map<Value, std::pair<std::int64_t, const Operation*>> offsets;
-  std::map<Value, const Operation*> sends;   // one that did not fail, if there is any
+  std::map<Value, const Operation*> sends;  // one that did not fail, if there is any
+  std::set<Value> resent;                   // by several operations that did not fail
+  std::map<Value, Committed> committed;
+  std::set<Value> maybe_consumed;            // returned to an indeterminate transaction
   std::map<Value, const Operation*> polled;  // the poll that returned it first
   std::vector<Advance> advances;
   std::vector<std::pair<const Operation*, const Operation*>> full_scans;  // assign and last poll
@@ -64,12 +85,13 @@ struct KafkaClient {
 class KafkaConsumers {
  public:
   Verdict check(const History& history) {
+    for (const Operation& operation : history.operations()) index_messages(operation);
     for (const Operation& operation : history.operations()) add(operation);
     for (auto& [process, client] : clients_) end_assignment(client);
     std::size_t messages = 0, unseen = 0;
     for (auto& [key, partition] : partitions_) {
       check_polled(key, partition);
-      unseen += check_acknowledged(key, partition);
+      unseen += check_committed(key, partition);
       check_advances(key, partition);
       messages += partition.records.size();
     }
@@ -78,7 +100,7 @@ class KafkaConsumers {
     if (unseen * 10 > messages) {
       findings_.leave_open(
           fmt::format("{} never polled, and may be lost",
-                      count_of(unseen, "acknowledged message") + (unseen == 1 ? " was" : " were")));
+                      count_of(unseen, "committed message") + (unseen == 1 ? " was" : " were")));
     }
     if (mixed_ > 0) {
       findings_.leave_open(
@@ -98,7 +120,8 @@ class KafkaConsumers {
     findings_.add(property, Value(key), [&] {
       Told told{std::move(text), {}};
       for (const Operation* operation : operations) {
-        if (operation != nullptr) told.operations.push_back(*operation);
+        if (operation == nullptr || std::ranges::count(told.operations, *operation) > 0) continue;
+        told.operations.push_back(*operation);
       }
       return told;
     });
@@ -107,6 +130,70 @@ class KafkaConsumers {
   void refuse(const Operation& operation) {
     findings_.leave_open(fmt::format("the {} of {} is not an operation of Jepsen's Kafka workload",
                                      operation.f, invocation_place(operation)));
+  }
+
+  // Notes who sent and who polled each message.
+  void index_messages(const Operation& operation) {
+    if (!is_kafka_transaction(operation.input)) return;
+    for (const Value& step : operation.input.as_list()) {
+      if (!is_kafka_step(step, "send")) continue;
+      Partition& partition = partitions_[register_name(step.as_list()[1])];
+      const auto add_sender = [&](const Value& message) {
+        const Operation*& first = partition.sends[message];
+        if (first == nullptr || first->outcome == Outcome::fail) first = &operation;
+        if (first != &operation && operation.outcome != Outcome::fail) {
+          partition.resent.insert(message);
+        }
+      };
+      add_sender(message_of(operation, step));
+      add_sender(step.as_list()[2]);  // the message itself may look like [offset message]
+    }
+    for_each_polled(operation.output, [&](const std::string& key, const Value& message) {
+      const Operation*& first = partitions_[key].polled[message];
+      if (first == nullptr || operation.completed_at < first->completed_at) first = &operation;
+    });
+    if (operation.outcome != Outcome::info) return;
+    for_each_polled(operation.input, [&](const std::string& key, const Value& message) {
+      partitions_[key].maybe_consumed.insert(message);
+    });
+  }
+
+  // The first poll that returned the message of this send, unless another one sent it too.
+  const Operation* poll_of(const Operation& operation, const Value& send) {
+    const Partition& partition = partitions_[register_name(send.as_list()[1])];
+    const Value& message = message_of(operation, send);
+    const auto poll = partition.polled.find(message);
+    return poll == partition.polled.end() || partition.resent.contains(message) ? nullptr
+                                                                                : poll->second;
+  }
+
+  // An indeterminate transaction has committed if any of its messages was polled. Then all of its
+  // sends count as if they had been acknowledged.
+  void add_indeterminate(const Operation& operation, KafkaClient& client) {
+    const Operation* witness = nullptr;
+    for (const Value& step : operation.input.as_list()) {
+      const Operation* poll = is_kafka_step(step, "send") ? poll_of(operation, step) : nullptr;
+      if (poll == nullptr) continue;
+      if (witness == nullptr || poll->completed_at < witness->completed_at) witness = poll;
+    }
+    if (witness == nullptr) return;
+    add_committed(operation, witness);
+    for (const Value& step : operation.input.as_list()) {
+      if (is_kafka_step(step, "send")) add_send(operation, step.as_list(), client);
+    }
+  }
+
+  void add_committed(const Operation& operation, const Operation* witness) {
+    std::map<std::string, const Operation*> later_polls;  // by key
+    const Value::List& steps = operation.input.as_list();
+    for (auto step = steps.rbegin(); step != steps.rend(); ++step) {
+      if (!is_kafka_step(*step, "send")) continue;
+      const std::string key = register_name(step->as_list()[1]);
+      partitions_[key].committed.try_emplace(
+          message_of(operation, *step),
+          Partition::Committed{&operation, witness, later_polls[key]});
+      if (const Operation* poll = poll_of(operation, *step)) later_polls[key] = poll;
+    }
   }
 
   void add(const Operation& operation) {
@@ -119,19 +206,16 @@ class KafkaConsumers {
     if (!is_kafka_transaction(operation.input)) return refuse(operation);
     bool sends = false, polls = false;
     for (const Value& step : operation.input.as_list()) {
-      const bool is_send = is_kafka_step(step, "send");
-      (is_send ? sends : polls) = true;
-      if (!is_send) continue;
-      const Operation*& first =
-          partitions_[register_name(step.as_list()[1])].sends[step.as_list()[2]];
-      if (first == nullptr || first->outcome == Outcome::fail) first = &operation;
+      (is_kafka_step(step, "send") ? sends : polls) = true;
     }
+    if (operation.outcome == Outcome::info) add_indeterminate(operation, client);
     if (operation.outcome != Outcome::ok) {
       if (polls) lose_track(client);
       return;
     }
     if (!is_kafka_transaction(operation.output)) return refuse(operation);
     mixed_ += sends && polls;
+    add_committed(operation, nullptr);
     for (const Value& step : operation.output.as_list()) {
       if (is_kafka_step(step, "send")) {
         add_send(operation, step.as_list(), client);
@@ -176,9 +260,7 @@ class KafkaConsumers {
   // Returns the offset of [offset, message], if it has one.
   std::optional<std::int64_t> add_record(const std::string& key, const Value& pair,
                                          const Operation& operation) {
-    if (!pair.is_list() || pair.as_list().size() != 2 || !pair.as_list()[0].is_integer()) {
-      return std::nullopt;
-    }
+    if (!is_kafka_record(pair)) return std::nullopt;
     const std::int64_t offset = pair.as_list()[0].as_integer();
     const Value& message = pair.as_list()[1];
     Partition& partition = partitions_[key];
@@ -227,10 +309,7 @@ class KafkaConsumers {
         const auto offset = add_record(key, pair, operation);
         if (!offset) return refuse(operation);
         client.empty_poll = nullptr;
-        Partition& partition = partitions_[key];
-        partition.records.at(*offset).is_polled = true;
-        const Operation*& first = partition.polled[pair.as_list()[1]];
-        if (first == nullptr || operation.completed_at < first->completed_at) first = &operation;
+        partitions_[key].records.at(*offset).is_polled = true;
         advance(key, {*offset, &operation}, client);
       }
     }
@@ -266,31 +345,60 @@ class KafkaConsumers {
     }
   }
 
-  // Returns how many acknowledged messages were neither polled nor shown to be lost.
-  std::size_t check_acknowledged(const std::string& key, const Partition& partition) {
+  static std::string committed_words(const Value& message, const Partition::Committed& committed) {
+    return fmt::format("message {} was {}", message.to_string(),
+                       committed.witness == nullptr
+                           ? "acknowledged"
+                           : "committed (a poll returned another message of its transaction)");
+  }
+
+  // The latest send whose message was polled, and that poll.
+  static std::pair<const Operation*, const Operation*> newest_polled(const Partition& partition) {
+    std::pair<const Operation*, const Operation*> newest{nullptr, nullptr};
+    for (const auto& [message, poll] : partition.polled) {
+      const auto send = partition.sends.find(message);
+      if (send == partition.sends.end()) continue;
+      if (newest.first == nullptr || send->second->invoked_at > newest.first->invoked_at) {
+        newest = {send->second, poll};
+      }
+    }
+    return newest;
+  }
+
+  // Returns how many committed messages were neither polled nor shown to be lost.
+  std::size_t check_committed(const std::string& key, const Partition& partition) {
     const auto highest = std::find_if(partition.records.rbegin(), partition.records.rend(),
                                       [](const auto& record) { return record.second.is_polled; });
     const auto scan = std::ranges::max_element(
         partition.full_scans, {}, [](const auto& one) { return one.first->invoked_at; });
+    const auto [newest_send, newest_poll] = newest_polled(partition);
     std::size_t unseen = 0;
-    for (const auto& [message, send] : partition.sends) {
-      if (send->outcome != Outcome::ok || partition.polled.contains(message)) continue;
+    for (const auto& [message, committed] : partition.committed) {
+      if (partition.polled.contains(message)) continue;
+      const std::string subject = committed_words(message, committed);
       const auto offset = partition.offsets.find(message);
-      const bool is_passed = offset != partition.offsets.end() &&
-                             highest != partition.records.rend() &&
-                             offset->second.first < highest->first;
-      const std::string subject = fmt::format("message {} was acknowledged", message.to_string());
-      if (is_passed) {
+      const bool has_offset = offset != partition.offsets.end();
+      const bool was_skipped = !partition.maybe_consumed.contains(message);
+      const bool has_successor =
+          committed.later_poll != nullptr ||
+          (newest_send != nullptr && committed.known_at() < newest_send->invoked_at);
+      if (was_skipped && has_offset && highest != partition.records.rend() &&
+          offset->second.first < highest->first) {
+        const auto poll = partition.polled.find(highest->second.message);
         report("lost", key,
                fmt::format("{} at offset {} and never polled, though offset {} was", subject,
                            offset->second.first, highest->first),
-               {send, partition.polled.contains(highest->second.message)
-                          ? partition.polled.at(highest->second.message)
-                          : nullptr});
+               {committed.send, committed.witness,
+                poll != partition.polled.end() ? poll->second : nullptr});
+      } else if (was_skipped && !has_offset && has_successor) {
+        const bool is_own = committed.later_poll != nullptr;
+        report("lost", key, subject + " and never polled, though a later message was",
+               {committed.send, committed.witness, is_own ? nullptr : newest_send,
+                is_own ? committed.later_poll : newest_poll});
       } else if (scan != partition.full_scans.end() &&
-                 send->completed_at < scan->first->invoked_at) {
+                 committed.known_at() < scan->first->invoked_at) {
         report("lost", key, subject + ", and a consumer later read the whole log without it",
-               {send, scan->first, scan->second});
+               {committed.send, committed.witness, scan->first, scan->second});
       } else {
         ++unseen;
       }
@@ -301,7 +409,9 @@ class KafkaConsumers {
   void check_advances(const std::string& key, const Partition& partition) {
     for (const Partition::Advance& advance : partition.advances) {
       const auto next = partition.records.upper_bound(advance.from);
-      if (next->first >= advance.to || !next->second.is_polled) continue;  // else it is lost
+      const bool was_seen =
+          next->second.is_polled || partition.maybe_consumed.contains(next->second.message);
+      if (next->first >= advance.to || !was_seen) continue;  // else it is lost
       report("skipped", key,
              fmt::format("process {} polled offset {} and then offset {}, without message {} at "
                          "offset {}",

@@ -5,8 +5,11 @@
 //   duplicated   one message has two offsets
 //   unexpected   a poll returns a message that nobody sent, or whose send failed
 //   skipped      a consumer passes over a message
-//   lost         no poll returns an acknowledged message, though one returns a later offset, or a
+//   lost         no poll returns a committed message, though one returns a later message, or a
 //                consumer that started from the beginning finds the end of the log without it
+//
+// A transaction has committed if it was acknowledged, or if its outcome is unknown and one of its
+// messages was polled. What an indeterminate transaction polled is never evidence of an anomaly.
 //
 // A consumer may go back after `assign`, and jump either way after `subscribe`. The verdict is
 // unknown if more than a tenth of the messages were simply never polled, or if a transaction both

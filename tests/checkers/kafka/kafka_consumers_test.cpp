@@ -75,6 +75,46 @@ TEST(KafkaConsumers, a_message_is_lost_only_if_a_consumer_went_past_it) {
   EXPECT_EQ(kafka_outcome(longer + sent(10) + rewind + unrecorded), "valid");
 }
 
+// Sends 10 to key 4 and 20 to key 5.
+std::string two_keys(const char* type, const char* result = "[[:send 4 [0 10]] [:send 5 [0 20]]]") {
+  return kafka_call(7, "txn", "[[:send 4 10] [:send 5 20]]", result, type);
+}
+
+TEST(KafkaConsumers, an_indeterminate_transaction_that_was_seen_has_committed) {
+  const std::string next = kafka_call(2, "send", "[[:send 5 21]]", "[[:send 5 [1 21]]]");
+  const auto poll = [](const std::string& records) {
+    return kafka_call(3, "poll", "[[:poll]]", "[[:poll {5 [" + records + "]}]]");
+  };
+  const std::string seen = polled(1, {0});
+  EXPECT_EQ(kafka_outcome(two_keys("info") + next + seen + poll("[1 21]")), "lost");
+  EXPECT_EQ(kafka_outcome(two_keys("info") + next + seen + poll("[0 20] [1 21]")), "valid");
+  EXPECT_EQ(kafka_outcome(two_keys("info") + next + poll("[1 21]")), "valid") << "it aborted";
+  EXPECT_EQ(kafka_outcome(two_keys("info") + seen), "unknown") << "nobody polled key 5";
+  EXPECT_EQ(kafka_outcome(two_keys("info") + seen + poll("[3 20]")), "duplicated");
+  EXPECT_EQ(kafka_outcome(two_keys("fail") + next + seen + poll("[1 21]")), "unexpected");
+  EXPECT_EQ(kafka_outcome(two_keys("info") + sent(0) + next + seen + poll("[1 21]")), "valid")
+      << "the poll may have seen the second attempt";
+
+  const std::string no_offsets = two_keys("info", "[[:send 4 10] [:send 5 20]]");
+  EXPECT_EQ(kafka_outcome(no_offsets + seen + next + poll("[1 21]")), "lost");
+  EXPECT_EQ(kafka_outcome(no_offsets + next + seen + poll("[1 21]")), "unknown")
+      << "20 may follow 21";
+  const std::string rewind =
+      kafka_call(3, "assign", "[5]", "[5]", "ok", ":seek-to-beginning? true");
+  EXPECT_EQ(kafka_outcome(no_offsets + seen + rewind + poll("")), "lost");
+  EXPECT_EQ(kafka_outcome(no_offsets + rewind + poll("") + seen), "unknown")
+      << "it may have committed after the scan";
+  const char* one_key = "[[:send 4 10] [:send 4 11]]";
+  EXPECT_EQ(kafka_outcome(kafka_call(7, "txn", one_key, one_key, "info") + polled(1, {1})), "lost");
+}
+
+TEST(KafkaConsumers, an_indeterminate_transaction_may_have_consumed_what_it_polled) {
+  const std::string consumed = kafka_call(5, "txn", "[[:poll]]", "[[:poll {4 [[1 11]]}]]", "info");
+  const std::string log = sent(0) + sent(1) + sent(2) + consumed;
+  EXPECT_EQ(kafka_outcome(log + polled(1, {0}) + polled(2, {2})), "unknown");
+  EXPECT_EQ(kafka_outcome(log + polled(1, {0, 2})), "skipped");
+}
+
 TEST(KafkaConsumers, cycles_of_transactions_are_not_checked) {
   EXPECT_EQ(kafka_outcome(kafka_call(0, "txn", "[[:send 4 10] [:poll]]",
                                      "[[:send 4 [0 10]] [:poll {4 [[0 10]]}]]")),
