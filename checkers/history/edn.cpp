@@ -76,7 +76,11 @@ void EdnReader::skip_blank(int depth) {
     const char mark = peek();
     if (is_blank(mark)) {
       advance();
-    } else if (mark == ';' || (mark == '#' && text_.substr(at_, 2) == "#!")) {
+      continue;
+    }
+    const std::size_t begin = at_;
+    const std::int64_t line = line_;
+    if (mark == ';' || (mark == '#' && text_.substr(at_, 2) == "#!")) {
       while (!is_at_end() && peek() != '\n') ++at_;
     } else if (mark == '#' && text_.substr(at_, 2) == "#_") {
       at_ += 2;
@@ -84,6 +88,7 @@ void EdnReader::skip_blank(int depth) {
     } else {
       return;
     }
+    if (depth == 0) comments_.push_back({line, text_.substr(begin, at_ - begin)});
   }
 }
 

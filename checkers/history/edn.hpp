@@ -24,6 +24,7 @@
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "checkers/history/value.hpp"
 
@@ -49,6 +50,12 @@ class EdnReader {
   std::int64_t line() const { return form_line_; }
   // How much of the text has been read.
   std::size_t position() const { return at_; }
+  struct Comment {
+    std::int64_t line;
+    std::string_view text;
+  };
+  // The comments and discarded forms that were skipped between the outermost forms so far.
+  const std::vector<Comment>& comments() const { return comments_; }
 
  private:
   static constexpr int maximum_depth = 64;
@@ -81,6 +88,7 @@ class EdnReader {
   std::int64_t form_line_ = 1;
   char entered_closing_ = 0;
   bool has_left_ = false;
+  std::vector<Comment> comments_;
   Value::List items_;  // of the lists that are open, one after the other
 };
 

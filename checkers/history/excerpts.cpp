@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <initializer_list>
 #include <iterator>
+#include <optional>
 #include <string_view>
 #include <unordered_map>
 #include <unordered_set>
@@ -43,6 +44,73 @@ ForeignEvent invocation_for(const ForeignEvent& completion, const ForeignEvent& 
   return invocation;
 }
 
+// What the operations on one register say about the value that it held before them.
+class EarlierValue {
+ public:
+  // `completion` is nullptr if there is none.
+  void invoke(const Event& invocation, const Event* completion) {
+    const bool is_cas = invocation.f == "cas" && is_pair(invocation.value);
+    const EventType outcome = completion == nullptr ? EventType::info : completion->type;
+    if (is_read(invocation) || outcome == EventType::fail) return;
+    if (is_cas && outcome == EventType::ok && completion->value == Value(false)) return;
+    written_.insert(is_cas ? invocation.value.as_list()[1] : invocation.value);
+    if (is_cas && outcome == EventType::info && !is_overwritten_) {
+      add_candidate(invocation.value.as_list()[0]);
+    }
+  }
+
+  // `is_early`: no write had completed when the operation began.
+  void complete(const Event& invocation, const Event& completion, bool is_early) {
+    if (is_read(invocation)) return observe(completion.value, is_early);
+    if (invocation.f == "cas" && is_pair(invocation.value)) {
+      if (completion.value == Value(false)) return;
+      observe(invocation.value.as_list()[0], is_early);
+    }
+    is_overwritten_ = true;
+  }
+
+  bool is_overwritten() const { return is_overwritten_; }
+  bool is_certain() const { return unexplained_ || candidates_.size() < 2; }
+  Value value() const {
+    return unexplained_.value_or(candidates_.empty() ? Value() : candidates_[0]);
+  }
+
+ private:
+  static bool is_pair(const Value& value) { return value.is_list() && value.as_list().size() == 2; }
+
+  void observe(const Value& value, bool is_early) {
+    if (!unexplained_ && !written_.contains(value)) unexplained_ = value;
+    if (is_early) add_candidate(value);
+  }
+
+  void add_candidate(const Value& value) {
+    if (candidates_.size() < 2 && std::ranges::count(candidates_, value) == 0) {
+      candidates_.push_back(value);
+    }
+  }
+
+  std::unordered_set<Value> written_;
+  std::optional<Value> unexplained_;  // the first that was seen before anybody wrote it
+  std::vector<Value> candidates_;     // the first two that it may have held
+  bool is_overwritten_ = false;
+};
+
+// For each invocation its completion, or nullptr.
+std::vector<const Event*> completions_of(const std::vector<ForeignEvent>& events) {
+  std::vector<const Event*> completions(events.size(), nullptr);
+  std::unordered_map<ProcessId, std::size_t> last_invocation;
+  for (std::size_t i = 0; i < events.size(); ++i) {
+    const Event& event = events[i].event;
+    if (event.type == EventType::invoke) {
+      last_invocation[event.process] = i;
+    } else if (const auto last = last_invocation.find(event.process);
+               last != last_invocation.end()) {
+      completions[last->second] = &event;
+    }
+  }
+  return completions;
+}
+
 }  // namespace
 
 bool complete_excerpt(std::vector<ForeignEvent>& events, const std::string& source,
@@ -73,29 +141,35 @@ bool add_what_was_there(std::vector<ForeignEvent>& events, ProcessId process) {
   if (!has_only(events, {"read", "get", "write", "put", "cas"})) {
     return has_only(events, {"read", "transfer"});
   }
-  std::unordered_map<Value, std::unordered_set<Value>> written;  // by key
-  std::unordered_map<Value, std::pair<const ForeignEvent*, Value>> there;
-  std::vector<Value> keys;
-  for (const ForeignEvent& told : events) {
-    const Event& event = told.event;
-    const Value key = event.key.value_or(Value());
-    if (event.type == EventType::invoke && !is_read(event)) {
-      const bool is_cas = event.value.is_list() && event.value.as_list().size() == 2;
-      written[key].insert(is_cas && event.f == "cas" ? event.value.as_list()[1] : event.value);
+  const std::vector<const Event*> completions = completions_of(events);
+  std::unordered_map<Value, EarlierValue> registers;                       // by key
+  std::vector<const ForeignEvent*> firsts;                                 // event of each key
+  std::unordered_map<ProcessId, std::pair<const Event*, bool>> in_flight;  // and if it is early
+  for (std::size_t i = 0; i < events.size(); ++i) {
+    const Event& event = events[i].event;
+    const auto [entry, is_new] = registers.try_emplace(event.key.value_or(Value()));
+    if (is_new) firsts.push_back(&events[i]);
+    if (event.type == EventType::invoke) {
+      in_flight[event.process] = {&event, !entry->second.is_overwritten()};
+      entry->second.invoke(event, completions[i]);
+    } else if (event.type == EventType::ok && in_flight.contains(event.process)) {
+      const auto [invocation, is_early] = in_flight.at(event.process);
+      entry->second.complete(*invocation, event, is_early);
     }
-    if (event.type != EventType::ok || !is_read(event) || there.contains(key)) continue;
-    // The first read tells it, or shows that somebody wrote before it could be seen.
-    there.emplace(key, std::pair(&told, event.value));
-    keys.push_back(key);
   }
   std::vector<ForeignEvent> before;
-  for (const Value& key : keys) {
-    const auto& [read, value] = there.at(key);
-    if (value.is_nil() || written[key].contains(value)) continue;
-    ForeignEvent write = *read;
+  bool is_certain = true;
+  const char* write_name = has_only(events, {"read", "write", "cas"}) ? "write" : "put";
+  for (const ForeignEvent* first : firsts) {
+    const EarlierValue& earlier = registers.at(first->event.key.value_or(Value()));
+    is_certain = is_certain && earlier.is_certain();
+    ForeignEvent write = *first;
+    write.event.value = earlier.value();
+    if (write.event.value.is_nil()) continue;
     write.event.process = process;
     write.event.type = EventType::invoke;
-    write.event.f = read->event.f == "get" ? "put" : "write";
+    write.event.f = write_name;
+    write.is_refused = write.is_odd = false;
     write.event.time = events.front().event.time;
     write.partner = -1;
     before.push_back(write);
@@ -104,7 +178,7 @@ bool add_what_was_there(std::vector<ForeignEvent>& events, ProcessId process) {
   }
   events.insert(events.begin(), std::make_move_iterator(before.begin()),
                 std::make_move_iterator(before.end()));
-  return true;
+  return is_certain;
 }
 
 }  // namespace faultrig

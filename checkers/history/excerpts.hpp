@@ -2,8 +2,9 @@
 // to questions that stand further up.
 //
 // A request from before the first line counts as sent when the excerpt began. What a register held
-// then is what the first read of it shows, if nothing in the excerpt could have written that: it is
-// put in as a write that was done before. The start of other objects stays unknown. Cost: linear.
+// then is the first value that a read or a cas found before anybody had begun to write it, or else
+// the only value found before the first write completed. It is put in as a write that was done
+// before. The start of other objects stays unknown. Cost: linear.
 #pragma once
 
 #include <string>

@@ -329,10 +329,9 @@ History ForeignEvents::finish(Keyed keyed, bool mends) {
   }
   origin_->counts = doubts_.order.is_indexed ? Origin::Counts::events : Origin::Counts::lines;
   set_nemesis_apart();
-  const bool are_transactions = mends && has_only_transactions(events_);
-  if (are_transactions) complete_transactions(events_, source_, warnings_);
-  const bool is_excerpt =
-      mends && !are_transactions && complete_excerpt(events_, source_, warnings_);
+  const bool are_transactions = has_only_transactions(events_);
+  if (are_transactions && mends) complete_transactions(events_, source_, warnings_);
+  const bool is_excerpt = !are_transactions && complete_excerpt(events_, source_, warnings_);
   pair_events();
   settle_keys(keyed);
   settle_words(events_, source_);

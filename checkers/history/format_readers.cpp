@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstring>
 #include <utility>
 
@@ -42,6 +43,11 @@ void read_edn(std::string_view text, const ReadOptions& options, const std::stri
     }
     result.warnings.push_back(cut_off_warning(source, error.line));
     maps.skip_truncated(error.line);
+  }
+  const auto commented =
+      std::ranges::find_if(reader.comments(), looks_like_event, &EdnReader::Comment::text);
+  if (commented != reader.comments().end()) {
+    result.warnings.push_back(commented_out_warning(source, commented->line));
   }
   finish_maps(maps, options, result);
 }
@@ -154,6 +160,10 @@ std::string cut_off_warning(const std::string& source, std::int64_t line) {
       "{}:{}: the last event is truncated and was ignored; an operation it completed counts as "
       "unknown",
       source, line);
+}
+
+std::string commented_out_warning(const std::string& source, std::int64_t line) {
+  return fmt::format("{}:{}: events that are commented out were ignored", source, line);
 }
 
 RecordOptions record_options(const ReadOptions& options) {

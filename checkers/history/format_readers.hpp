@@ -24,5 +24,6 @@ bool is_spelled_as_ours(std::string_view text);
 
 // The warning for a text that ends inside its last event.
 std::string cut_off_warning(const std::string& source, std::int64_t line);
+std::string commented_out_warning(const std::string& source, std::int64_t line);
 
 }  // namespace faultrig

@@ -5,9 +5,11 @@
 #include <algorithm>
 #include <chrono>
 #include <unordered_map>
+#include <utility>
 
 #include "checkers/history/edn.hpp"
 #include "checkers/history/foreign_events.hpp"
+#include "checkers/history/format_readers.hpp"
 #include "checkers/history/text_lines.hpp"
 #include "checkers/history/whole.hpp"
 
@@ -78,6 +80,9 @@ class JepsenLines {
         if (line.find("\t:invoke\t") != line.npos || line.find("\t:ok\t") != line.npos) {
           events_.skipped().add("operations in lines of an unknown layout", number,
                                 SkippedInput::Risk::explains_anomaly);
+        } else if (line.starts_with("# ") && jepsen_line_in(line.substr(2)) &&
+                   !std::exchange(has_comments_, true)) {
+          events_.warn(commented_out_warning(source_, number));
         }
         return;
       }
@@ -108,6 +113,7 @@ class JepsenLines {
   ForeignEvents& events_;
   bool is_log_;
   bool may_go_on_ = false;
+  bool has_comments_ = false;                               // with events in them
   std::unordered_map<std::string, std::string> in_flight_;  // what each process is doing
 };
 

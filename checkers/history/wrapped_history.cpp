@@ -6,7 +6,6 @@
 #include <cstdint>
 #include <utility>
 
-#include "checkers/history/excerpt.hpp"
 #include "checkers/history/format_readers.hpp"
 #include "checkers/history/found_lines.hpp"
 #include "checkers/history/found_maps.hpp"
@@ -33,7 +32,6 @@ AnyHistory read_maps(std::vector<FoundMap> events, const std::string& source,
   if (events.front().is_edn) result.format = HistoryFormat::edn;
   result.is_excerpt = events.front().is_named;
   order_by_index(events, source, result.warnings);
-  complete_excerpt(events, source, result.warnings);
   MapEvents maps(source, record_options(options));
   for (const FoundMap& one : events) maps.add(one.map, one.line);
   finish_maps(maps, options, result);
@@ -100,13 +98,13 @@ class WrappedText {
     const bool is_ours_alone = found.is_bare && refusal_ && is_spelled_as_ours(text);
     std::vector<std::string> warnings;
     if (found.is_elle) drop_repeated(found.events);
-    const auto warn = [&](std::int64_t line, std::string_view what) {
-      if (line > 0) warnings.push_back(fmt::format("{}:{}: {}", source_, line, what));
-    };
-    if (!found.is_elle) {
-      warn(found.first_dropped, "other text among the events was ignored");
+    if (!found.is_elle && found.first_dropped > 0) {
+      warnings.push_back(fmt::format("{}:{}: other text among the events was ignored", source_,
+                                     found.first_dropped));
     }
-    warn(found.commented_line, "events that are commented out were ignored");
+    if (found.commented_line > 0) {
+      warnings.push_back(commented_out_warning(source_, found.commented_line));
+    }
     if (found.cut_off_line > 0) warnings.push_back(cut_off_warning(source_, found.cut_off_line));
     const bool lacks_a_record = found.cut_off_line > 0 && is_record(found.events.back().map);
     Histories histories = one_by_one(std::move(found.events), std::move(warnings));
@@ -209,7 +207,7 @@ class WrappedText {
       }
       cuts.push_back(mark);
     }
-    if (cuts.size() == 1) return {read_lines_alone(*all)};
+    if (cuts.size() == 1) return {read_alone(all->format, all->text)};
     if (cuts.size() > most_histories) throw HistoryError(source_, cuts[1]->line, too_many);
     Histories histories;
     for (std::size_t i = 0; i < cuts.size(); ++i) {
@@ -218,26 +216,10 @@ class WrappedText {
       const auto found = find_lines(part_of(text, begin, end));
       if (!found) throw HistoryError(source_, begin, "no operation below can be read");
       const HistoryMark* const mark = i == 0 ? mark_between(marks, 0, all->lines.front()) : cuts[i];
-      histories.push_back(read_lines_alone(*found));
+      histories.push_back(read_alone(found->format, found->text));
       histories.back().part = name_of_part(mark == nullptr ? "" : mark->name, found->lines.front());
     }
     return histories;
-  }
-
-  AnyHistory read_lines_alone(const FoundLines& found) {
-    try {
-      return read_alone(found.format, found.text);
-    } catch (const HistoryError&) {
-      std::vector<FoundMap> events;
-      if (found.format == HistoryFormat::jepsen_log) events = maps_of_lines(found.text);
-      std::vector<std::string> warnings;
-      if (events.empty() || !complete_excerpt(events, source_, warnings)) throw;
-      AnyHistory result{found.format, {}, std::move(warnings), {}, {}, {}, {}, true, {}};
-      MapEvents maps(source_, record_options(options_));
-      for (const FoundMap& one : events) maps.add(one.map, one.line);
-      finish_maps(maps, options_, result);
-      return result;
-    }
   }
 
   std::string_view text_;

@@ -227,6 +227,44 @@ TEST(WrappedKinds, an_excerpt_begins_with_an_answer) {
   EXPECT_EQ(refusal_for(line_events + "7\t:ok\t:read\t5\n").substr(0, 4), "h:5:") << "a mistake";
 }
 
+TEST(WrappedKinds, an_excerpt_means_the_same_in_a_fence_and_with_a_model) {
+  const auto edn = [](int process, const char* rest) {
+    return "{:process " + std::to_string(process) + " :type " + rest + "}\n";
+  };
+  const std::string write = edn(1, ":invoke :f :write :value 5"),
+                    wrote = edn(1, ":ok :f :write :value 5");
+  const std::pair<std::string, std::string> excerpts[] = {
+      {edn(0, ":ok :f :read :value 5") + write + wrote, "before the excerpt write 5"},
+      {edn(0, ":ok :f :cas :value [3 4]") + write + wrote, "before the excerpt write 3"},
+      {wrote + edn(0, ":ok :f :read :value 5") + edn(2, ":ok :f :read :value 3") + write,
+       "before the excerpt write 3"},
+      {edn(0, ":ok :f :read :value 10") + edn(1, ":invoke :f :add :value 3"), "0 read -> 10"}};
+  for (const auto& [text, first] : excerpts) {
+    EXPECT_EQ(all_told(text).front(), first);
+    EXPECT_EQ(all_told("The end:\n```\n" + text + "```\n"), all_told(text));
+    const ReadOptions with_model{.model = "cas-register"};
+    EXPECT_EQ(read_any_history(text, "h", with_model).history.operations().size(),
+              all_told(text).size());
+  }
+  const std::string either = wrote + edn(0, ":ok :f :write :value 3") +
+                             edn(2, ":ok :f :read :value 3") + edn(3, ":ok :f :read :value 5") +
+                             write;
+  EXPECT_EQ(read_any_history(either, "h").history.other_readings().size(), 1U)
+      << "it may have held 3 or 5";
+}
+
+TEST(WrappedKinds, events_that_are_commented_out_cause_a_warning) {
+  const std::string write = "{:process 0 :type :invoke :f :write :value 1} ; no event\n";
+  const std::string read = "{:process 1 :type :invoke :f :read}\n";
+  const Told warning = {"h:2: events that are commented out were ignored"};
+  for (const std::string& text :
+       {write + ";" + read, write + "#_" + read, "[" + write + ";; " + read + "]",
+        line_events.substr(0, line_events.find('\n')) + "\n# 1 :invoke :read nil\n"}) {
+    EXPECT_EQ(read_any_history(text, "h").warnings, warning) << text;
+  }
+  EXPECT_EQ(read_any_history(write + read, "h").warnings, Told{});
+}
+
 TEST(WrappedKinds, what_is_no_history_is_called_by_its_name) {
   const std::pair<std::string_view, std::string_view> others[] = {
       {"{:w {:valid? false, :anomalies {:G1c [{:type :ok, :process 0, :f :txn}]}}, :valid? false}",
