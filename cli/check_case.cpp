@@ -16,6 +16,7 @@
 #include "checkers/history/reading_time.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "checkers/implied_check.hpp"
+#include "checkers/initial_values.hpp"
 #include "checkers/invariants/catalog.hpp"
 #include "checkers/linearizability/object_judge.hpp"
 #include "checkers/models/catalog.hpp"
@@ -285,6 +286,9 @@ void take_what_it_names(const CheckFlags& flags, CheckCase& loaded) {
     loaded.initial = json_value(*flags.initial, "--initial");
   } else if (initial != read.options.end()) {
     loaded.initial = json_value(initial->second, loaded.source + ": initial");
+  } else {
+    loaded.is_initial_known = read.format == HistoryFormat::drawing ||
+                              is_run_folder(fs::path(loaded.source).parent_path());
   }
 }
 
@@ -366,6 +370,17 @@ CheckCase for_model(CheckCase loaded) {
     }
   } else if (!is_script_name(loaded.model)) {
     loaded.read.history = in_words_of(loaded.model, std::move(loaded.read.history));
+    const bool holds_text =
+        loaded.model == "kv-map" || loaded.model == "register" || loaded.model == "cas-register";
+    if (holds_text && !loaded.is_initial_known && loaded.read.format != HistoryFormat::jsonl &&
+        reads_empty_text_for_nil(loaded.read.history.operations())) {
+      loaded.initial = "";
+      loaded.is_initial_known = true;
+      loaded.implied_flags = R"(--initial '""')";
+    }
+  }
+  if (loaded.isolation || loaded.model == "multi-register") {
+    loaded.initial = initial_by_key(loaded.read.history.operations(), loaded.initial);
   }
   return loaded;
 }

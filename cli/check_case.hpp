@@ -29,6 +29,7 @@ struct CheckCase {
   std::string model;
   bool is_model_found = false;  // by the operations: nobody named it, and it is not the usual one
   Value initial;
+  bool is_initial_known = true;                       // a flag, the file or a run gives it
   std::vector<std::unique_ptr<Checker>> of_workload;  // of a run folder; empty: none are known
   std::string consistency;                            // a name of checkers/promises.hpp
   std::optional<IsolationLevel> isolation;            // transactions are held against it instead

@@ -8,6 +8,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "checkers/history/decoded_text.hpp"
@@ -15,13 +16,16 @@
 #include "checkers/history/reading_time.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "checkers/implied_check.hpp"
+#include "checkers/initial_values.hpp"
 #include "checkers/invariants/activity.hpp"
+#include "checkers/invariants/counter_bounds.hpp"
 #include "checkers/invariants/shown.hpp"
 #include "checkers/linearizability/interleavings.hpp"
 #include "checkers/linearizability/linearizability_checker.hpp"
 #include "checkers/models/model.hpp"
 #include "checkers/models/words.hpp"
 #include "checkers/transactions/transaction_checker.hpp"
+#include "checkers/transactions/transaction_history.hpp"
 #include "cli/check_case.hpp"
 #include "cli/check_limit.hpp"
 #include "cli/commands.hpp"
@@ -145,7 +149,10 @@ Judgement judge_history(const CheckCase& loaded, const History& history, const C
                         const CheckBudget& budget) {
   std::vector<std::unique_ptr<Checker>> checkers;
   if (!loaded.checker.empty()) {
-    checkers.push_back(make_invariant_checker(loaded.checker, loaded.promise));
+    checkers.push_back(loaded.checker == "counter" && loaded.initial.is_integer()
+                           ? make_counter_bounds_checker(
+                                 {loaded.initial.as_integer(), loaded.promise == Promise::eventual})
+                           : make_invariant_checker(loaded.checker, loaded.promise));
     expect_activity(loaded, checkers);
     return judge(history, checkers, budget, nullptr);
   }
@@ -185,11 +192,20 @@ std::string open_by(const OtherReading& reading, const CheckCase& loaded, Validi
   }
 }
 
+void make_unknown(Judgement& judgement, std::vector<std::string> reasons) {
+  Verdict& verdict = judgement.verdicts.front();
+  verdict = {verdict.checker, Validity::unknown, verdict.procedure, std::move(reasons), {}, {}};
+  judgement.validity = Validity::valid;
+  for (const Verdict& one : judgement.verdicts) {
+    judgement.validity = worst(judgement.validity, one.validity);
+  }
+}
+
 // A verdict is certain only if every reading of the file leads to it, and if nothing that the
 // reader skipped could change it.
 void ask_other_readings(const CheckCase& loaded, const CheckFlags& flags, const CheckBudget& budget,
                         Judgement& judgement) {
-  Verdict& verdict = judgement.verdicts.front();
+  const Verdict& verdict = judgement.verdicts.front();
   if (verdict.validity == Validity::unknown) return;
   std::vector<std::string> reasons =
       loaded.read.skipped.doubts(verdict.validity == Validity::invalid);
@@ -197,12 +213,7 @@ void ask_other_readings(const CheckCase& loaded, const CheckFlags& flags, const 
     std::string why = open_by(reading, loaded, verdict.validity, flags, budget);
     if (!why.empty()) reasons.push_back(std::move(why));
   }
-  if (reasons.empty()) return;
-  verdict = {verdict.checker, Validity::unknown, verdict.procedure, std::move(reasons), {}, {}};
-  judgement.validity = Validity::valid;
-  for (const Verdict& one : judgement.verdicts) {
-    judgement.validity = worst(judgement.validity, one.validity);
-  }
+  if (!reasons.empty()) make_unknown(judgement, std::move(reasons));
 }
 
 Judgement judge_case(const CheckCase& loaded, const CheckFlags& flags, const CheckBudget& budget) {
@@ -213,6 +224,53 @@ Judgement judge_case(const CheckCase& loaded, const CheckFlags& flags, const Che
   Judgement judgement = judge_history(loaded, loaded.read.history, flags, budget);
   ask_other_readings(loaded, flags, budget, judgement);
   return judgement;
+}
+
+// As it is typed in a shell.
+std::string initial_flag(const Value& value) {
+  if (value.is_integer()) return "--initial " + value.to_string();
+  std::string quoted;
+  for (const char c : shown(to_json(value))) quoted += c == '\'' ? "'\\''" : std::string(1, c);
+  return "--initial '" + quoted + "'";
+}
+
+// Checks an invalid history again with the initial values that it suggests, and returns a note on
+// the result. Another tool's history that fails only because it starts at a zero value is unknown,
+// unless --model was given, which has a default of its own. If it fails with that value too, the
+// case takes it, so that the report shows the real violation.
+std::string try_initial_values(CheckCase& loaded, const CheckFlags& flags,
+                               const CheckBudget& budget, Judgement& judgement) {
+  if (loaded.is_initial_known || !loaded.read.has_real_time) return "";
+  if (judgement.verdicts.front().validity != Validity::invalid) return "";
+  if (!loaded.checker.empty() && loaded.checker != "counter") return "";
+  const auto operations = loaded.read.history.operations();
+  if (has_appends(operations)) return "";
+  const std::string model = !loaded.checker.empty() ? loaded.checker
+                            : loaded.isolation      ? "multi-register"
+                                                    : loaded.model;
+  for (const Value& value : likely_initial_values(operations, model)) {
+    loaded.initial = model == "multi-register" ? initial_by_key(operations, value) : value;
+    Judgement other = judge_case(loaded, flags, budget);
+    const Validity then = other.verdicts.front().validity;
+    const bool is_likely = is_zero_value(value) && loaded.read.format != HistoryFormat::jsonl;
+    if (is_likely && then == Validity::invalid) {
+      judgement = std::move(other);
+      return fmt::format("checked with {}, as its first reads suggest; it is also invalid without",
+                         initial_flag(value));
+    }
+    loaded.initial = Value();
+    if (!is_likely && then != Validity::valid) continue;
+    if (!is_likely || !flags.model.empty()) {
+      return fmt::format("the verdict depends on the initial value: with {} it is {}",
+                         initial_flag(value), to_string(then));
+    }
+    make_unknown(judgement, {fmt::format("the file does not give the initial value, and its first "
+                                         "reads suggest {}: the history is {} with {}, and invalid "
+                                         "with --initial null",
+                                         value.to_string(), to_string(then), initial_flag(value))});
+    break;
+  }
+  return "";
 }
 
 void warn(const CheckCase& loaded) {
@@ -241,11 +299,15 @@ void warn_of_gaps(const CheckCase& loaded, Validity found) {
   }
 }
 
-ExitCode check_one(const CheckCase& loaded, const CheckFlags& flags, CheckProgress& progress) {
+ExitCode check_one(CheckCase& loaded, const CheckFlags& flags, CheckProgress& progress) {
   warn(loaded);
   const CheckBudget budget = budget_of(flags);
   Judgement judgement;
-  const auto work = [&] { judgement = judge_case(loaded, flags, budget); };
+  std::string note;
+  const auto work = [&] {
+    judgement = judge_case(loaded, flags, budget);
+    note = try_initial_values(loaded, flags, budget, judgement);
+  };
   const std::string late =
       "the check timed out; raise --check-limit, or record a history with fewer clients per key, "
       "unique values, or responses that reveal the order";
@@ -258,6 +320,10 @@ ExitCode check_one(const CheckCase& loaded, const CheckFlags& flags, CheckProgre
     return leave_open(loaded.source, "the check reached --check-limit", progress);
   }
   warn_of_gaps(loaded, judgement.validity);
+  if (!note.empty()) {
+    fmt::print(stderr, "note: {}: {}\n", visible_line(loaded.source), note);
+    loaded.read.warnings.push_back(note);
+  }
   const ExitCode code = exit_code_of(judgement.validity);
   const std::string operations =
       loaded.of_logs ? "" : counted(loaded.read.history.operations().size(), "operation") + ", ";
@@ -348,7 +414,7 @@ ExitCode load_and_check(const std::string& name, const CheckFlags& flags,
   for (CheckCase& one : cases) one.reading_took = spent();
   if (cases.size() > 1) refuse_files_of_one(name, flags);
   const bool is_last_file = progress.is_at_last;
-  for (const CheckCase& one : cases) {
+  for (CheckCase& one : cases) {
     progress.is_at_last = is_last_file && &one == &cases.back();
     const ExitCode code = check_one(one, flags, progress);
     progress.code = worse(progress.code, code);

@@ -144,10 +144,6 @@ void add_check(CLI::App& app, Selected& selected) {
       "cas-register");
   add(check, "--checker", flags.checker, "NAME",
       "Use a property checker instead of a model (see faultrig list checkers)");
-  check
-      ->add_option("--promise", flags.promise)  // the old name of --consistency with --checker
-      ->check(CLI::IsMember({"linearizable", "eventual"}))
-      ->group("");
   add(check, "--rules", flags.rules, "RULES",
       "Check node logs against rules, given as for `run --rules` or as a target.toml");
   add(check, "--initial", flags.initial, "JSON", "Initial value of the model", "null");
@@ -163,10 +159,11 @@ void add_check(CLI::App& app, Selected& selected) {
   std::vector<std::string> models = consistency_names();
   models.emplace_back("eventual");
   check
-      ->add_option("--consistency", flags.consistency,
+      ->add_option("--consistency,--promise", flags.consistency,
                    "Consistency model to check; the default is that of the run, otherwise "
                    "linearizable, or strict-serializable for transactions")
-      ->check(CLI::IsMember(models));
+      ->check(CLI::IsMember(models))
+      ->take_last();
   check->add_flag("--ladder", flags.ladder, "Report the strongest consistency models that hold");
   add(check, "--assume", flags.assume, "LIST",
       "Guarantees to assume for transactional registers, such as sequential-keys or "
@@ -186,7 +183,7 @@ void add_check(CLI::App& app, Selected& selected) {
   check->callback([&] {
     const bool is_for_checker = flags.consistency == "eventual" ||
                                 (flags.consistency == "linearizable" && !flags.checker.empty());
-    if (is_for_checker && flags.promise.empty()) flags.promise = flags.consistency;
+    if (is_for_checker) flags.promise = flags.consistency;
     if (flags.consistency == "eventual") flags.consistency.clear();
     selected.command = [&] { return check_command(selected.check); };
   });

@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 
+#include "checkers/initial_values.hpp"
 #include "reports/anomaly.hpp"
 #include "reports/operation_words.hpp"
 #include "reports/words.hpp"
@@ -43,13 +44,6 @@ bool began_before_end_of(const Operation& a, const Operation& b) {
 }
 // The core holds copies: operations are the same when their invocation is.
 bool same(const Operation& a, const Operation& b) { return a.invoked_at == b.invoked_at; }
-
-// What a system may hold before anybody writes, if it is not nil.
-bool is_blank(const Value& value) {
-  const bool is_empty =
-      (value.is_list() && value.as_list().empty()) || (value.is_map() && value.as_map().empty());
-  return is_empty || value == Value(0) || value == Value("") || value == Value(false);
-}
 
 class RegisterAnomaly {
  public:
@@ -160,7 +154,7 @@ class RegisterAnomaly {
         {fmt::format("The first {} of {} was not invoked until later{}.", (*first)->f,
                      value_words(value), when_asked(**first)),
          {(*first)->invoked_at}}};
-    if (is_blank(value) && may_be_initial(value)) sentences.push_back(if_initial(value));
+    if (is_zero_value(value) && may_be_initial(value)) sentences.push_back(if_initial(value));
     return report(Shape::future_value, "A value from the future", std::move(sentences), witness);
   }
 

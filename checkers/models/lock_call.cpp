@@ -31,6 +31,14 @@ LockCall lock_call_of(const Operation& operation, std::string_view model) {
   return is_acquire ? LockCall::acquire : LockCall::release;
 }
 
+LockCall lock_call_or_refused(const Operation& operation) {
+  try {
+    return lock_call_of(operation, "lock");
+  } catch (const ModelMismatch&) {
+    return LockCall::refused;
+  }
+}
+
 Value lock_owner_of(const Operation& operation) {
   return operation.input.is_nil() ? Value(operation.process) : operation.input;
 }

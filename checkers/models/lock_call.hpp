@@ -17,6 +17,8 @@ enum class LockCall : std::uint8_t { acquire, release, refused };
 
 // Throws ModelMismatch for what is neither an acquire nor a release.
 LockCall lock_call_of(const Operation& operation, std::string_view model);
+// The same, but any other operation counts as refused, since it says nothing about the lock.
+LockCall lock_call_or_refused(const Operation& operation);
 
 // Whose call it is: the input where there is one, else the process.
 Value lock_owner_of(const Operation& operation);

@@ -196,6 +196,46 @@ TEST_F(Check, a_folder_of_another_tool_stands_for_its_history) {
             0);
 }
 
+// One operation of process 0 in EDN.
+std::string edn_call(const char* f, const char* input, const char* output) {
+  return fmt::format(
+      "{{:process 0 :type :invoke :f :{0} :value {1}}}\n"
+      "{{:process 0 :type :ok :f :{0} :value {2}}}\n",
+      f, input, output);
+}
+
+TEST_F(Check, tries_the_initial_values_that_another_tools_history_suggests) {
+  const auto expect = [&](const std::string& text, std::vector<std::string> flags, int code,
+                          const std::string& words) {
+    scratch.write("h", text);
+    flags.emplace_back("h");
+    const Result result = call(flags);
+    EXPECT_EQ(result.exit_code, code) << text << result.output;
+    EXPECT_TRUE(says(result, words)) << text << result.output;
+  };
+  const std::string zero = edn_call("read", "nil", "0") + edn_call("write", "0", "0");
+  expect(zero, {}, 2, "--initial 0");
+  expect(zero, {"--initial", "0"}, 0, "valid");
+  expect(zero, {"--initial", "null"}, 1, "A value from the future");
+  expect(zero, {"--model", "register"}, 1, "with --initial 0 it is valid");
+  expect(zero + edn_call("write", "3", "3") + edn_call("read", "nil", "0"), {}, 1, "A stale read");
+  expect(edn_call("read", "nil", "nil") + zero, {}, 1, "A value from the future");
+  expect(edn_call("read", "nil", "7"), {}, 1, "with --initial 7 it is valid");
+  expect(edn_call("get", "nil", "\"\"") + edn_call("put", "\"a\"", "\"a\""), {}, 0, "valid");
+  const std::string counter = edn_call("read", "nil", "5") + edn_call("add", "1", "1");
+  expect(counter, {"--checker", "counter"}, 1, "with --initial 5 it is valid");
+  expect(counter, {"--checker", "counter", "--initial", "5"}, 0, "valid");
+  const std::string transactions =
+      edn_call("txn", "[[:r 1 nil] [:r 2 nil]]", "[[:r 1 0] [:r 2 0]]") +
+      edn_call("txn", "[[:w 1 0]]", "[[:w 1 0]]");
+  expect(transactions, {}, 2, "--initial 0");
+  expect(transactions, {"--initial", "0"}, 0, "valid");
+  const char* ours = R"({"index":0,"time":1,"type":"invoke","process":0,"f":"read","value":null}
+{"index":1,"time":2,"type":"ok","process":0,"f":"read","value":0}
+)";
+  expect(ours, {}, 1, "A value that was never written");
+}
+
 TEST_F(Check, the_one_model_that_has_the_operations_is_taken) {
   scratch.write("kv.edn",
                 "{:process 0 :type :invoke :f :append :key 1 :value \"a\"}\n"

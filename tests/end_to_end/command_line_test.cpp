@@ -297,6 +297,10 @@ TEST_F(CommandLine, old_names_of_flags_work_and_are_not_in_the_help) {
     EXPECT_EQ(result.exit_code, 0) << result.output;
   }
   EXPECT_EQ(help.find("--promise"), std::string::npos);
+  scratch.write("stale.txt", "p0  |-write 1-|\np1               |-read nil-|\n");
+  EXPECT_EQ(call({"check", "--promise", "linearizable", "stale.txt"}).exit_code, 1);
+  EXPECT_EQ(call({"check", "--promise", "sequential", "stale.txt"}).exit_code, 0);
+  EXPECT_EQ(call({"check", "--help"}).output.find("--promise"), std::string::npos);
   EXPECT_EQ(help.find("--most-runs"), std::string::npos);
   EXPECT_LT(help.find("Common options:"), help.find("--max-runs"));
 }
