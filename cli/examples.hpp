@@ -19,7 +19,7 @@ inline constexpr Example examples[] = {
     {"check", "faultrig check history.edn", "Checks a history that Jepsen recorded."},
     {"selftest", "faultrig selftest --target raft_kv", "Finds all planted bugs of a system."},
     {"replay", "faultrig replay runs/latest", "Reproduces a deterministic run exactly."},
-    {"shrink", "faultrig shrink runs/latest", "Finds the smallest run that still fails."},
+    {"shrink", "faultrig shrink runs/latest", "Finds a smaller run that still fails."},
     {"branch", "faultrig branch runs/latest",
      "Finds the moment at which a failure became inevitable."},
     {"bundle", "faultrig bundle runs/latest", "Packs a deterministic run for another computer."},

@@ -32,8 +32,9 @@ void store_core(const Trial& kept) {
   std::string lines;
   for (const Event& event : events_of(proof->core)) lines += to_json_line(event) + "\n";
   write_file(kept.folder / "core.jsonl", lines);
-  fmt::print("  minimal counterexample of {} operations: {}/core.jsonl, drawn in core.txt\n",
-             proof->core.size(), visible_line(kept.folder.string()));
+  fmt::print("  {}counterexample of {} operations: {}/core.jsonl, drawn in core.txt\n",
+             proof->core_is_minimal ? "minimal " : "", proof->core.size(),
+             visible_line(kept.folder.string()));
 }
 
 ExitCode refuse_to_shrink(const StoredRun& stored) {

@@ -1,4 +1,4 @@
-// What kind of anomaly a minimal core shows, in the terms of a replicated register, a collection or
+// What kind of anomaly a core shows, in the terms of a replicated register, a collection or
 // a lock (X_anomaly.cpp): recognised from the core and from all operations on its key. A shape that
 // has a name is certain; what may have another cause is told with both.
 // A core that fits none is `unexplained`; then the sentences say what was asked and answered.
@@ -39,6 +39,8 @@ struct Anomaly {
   std::string title;                 // "A stale read"
   std::vector<Sentence> sentences;   // what happened, in order
   std::optional<Operation> culprit;  // whose answer was impossible
+  // Fewer operations than the core that show it, in order of invocation; empty if none are known.
+  std::vector<Operation> proof = {};
 };
 
 // `operations`: all of the history (any key); may be empty.

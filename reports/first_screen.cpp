@@ -99,15 +99,15 @@ void tell_others(const Report& report, const Story& told, ScreenText& text) {
     if (verdict.validity == Validity::valid || verdict.checker == leading) continue;
     if (count++ >= most_others) continue;
     const std::string why = verdict.reasons.empty() ? "" : "; " + verdict.reasons.front();
-    text.entry(count == 1 ? "also" : "",
-               fmt::format("{}: {}{}", verdict_word(verdict.validity), verdict.checker, why));
+    text.entry(count == 1 ? "also" : "", fmt::format("{}: {}{}", verdict_word(verdict.validity),
+                                                     check_title(verdict.checker), why));
   }
   if (count > most_others) text.entry("", fmt::format("... and {} more", count - most_others));
 }
 
 std::string names_of_checks(const Report& report) {
   std::vector<std::string> names;
-  for (const Verdict& verdict : report.verdicts) names.push_back(verdict.checker);
+  for (const Verdict& verdict : report.verdicts) names.push_back(check_title(verdict.checker));
   return listed(names);
 }
 
@@ -190,7 +190,7 @@ std::string first_screen(const Report& report, const Story& told, const Screen& 
     text.line("");
     text.entry("checks", names_of_checks(report));
   } else {
-    text.line(verdict + ": " + visible_line(told.chapters.front().checker));
+    text.line(verdict + ": " + visible_line(check_title(told.chapters.front().checker)));
     if (!told.caveat.empty()) text.paragraph(told.caveat, 0);
     text.paragraph(told.lead, 0);
     tell_chapter(told.chapters.front(), told.lead, text);

@@ -163,7 +163,7 @@ std::string checks_part(const Report& report) {
     }
     if (!verdict.procedure.empty()) figures += (figures.empty() ? "" : "; ") + verdict.procedure;
     text += fmt::format("<tr><td>{}</td><td class='word {}'>{}</td><td>{}</td><td>{}</td></tr>\n",
-                        escape_markup(verdict.checker), to_string(verdict.validity),
+                        escape_markup(check_title(verdict.checker)), to_string(verdict.validity),
                         verdict_word(verdict.validity), reasons, escape_markup(figures));
   }
   return text + "</table></div>\n";

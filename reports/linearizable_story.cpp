@@ -24,9 +24,7 @@ std::string why_impossible(const NotLinearizable& evidence) {
   }
   return fmt::format("No order of these {} operations explains these responses.{}",
                      evidence.core.size(),
-                     evidence.core_is_minimal
-                         ? " If any one of them is removed, the rest can be ordered."
-                         : " A smaller counterexample may exist, but the search budget ran out.");
+                     evidence.core_is_minimal ? "" : " A smaller counterexample may exist.");
 }
 
 // What a sentence is about, and the proof can do without.
@@ -73,7 +71,7 @@ std::optional<SuspectPeriod> period_before(const Operation* culprit,
 Exhibit where_it_stuck(const NotLinearizable& evidence) {
   Exhibit stuck{"Where the search gets stuck"};
   stuck.sentence = fmt::format(
-      "The longest legal order has {} of {}{}. None of these can come next:",
+      "The longest legal order found has {} of {}{}. None of these can come next:",
       evidence.prefix.size(), counted(static_cast<std::uint64_t>(evidence.operations), "operation"),
       evidence.state_after_prefix.empty() ? ""
                                           : "; " + shown(evidence.state_after_prefix) + " then");
@@ -94,25 +92,31 @@ Exhibit where_it_stuck(const NotLinearizable& evidence) {
 void tell_of(const NotLinearizable& evidence, const Verdict& /*verdict*/, const Report& report,
              Chapter& chapter) {
   const Anomaly anomaly = recognise(evidence, report.operations);
+  const bool has_proof = !anomaly.proof.empty();
+  NotLinearizable shown_core;
+  shown_core.model = evidence.model;
+  shown_core.initial = evidence.initial;
+  shown_core.core = has_proof ? anomaly.proof : evidence.core;
+  shown_core.core_is_minimal = has_proof || evidence.core_is_minimal;
+  const std::vector<Operation>& core = shown_core.core;
   const Operation* culprit = anomaly.culprit ? &*anomaly.culprit : nullptr;
   chapter.headline = headline(anomaly, evidence);
   chapter.steps = anomaly.sentences;
-  chapter.certain = {{why_impossible(evidence), indices_of(evidence.core)}};
+  chapter.certain = {{why_impossible(shown_core), indices_of(core)}};
   chapter.pitfall = pitfall_of(anomaly.shape);
-  chapter.operations = evidence.core;
-  chapter.operations_too = told_beside(evidence.core, chapter.steps, report.operations);
+  chapter.operations = core;
+  chapter.operations_too = told_beside(core, chapter.steps, report.operations);
   if (culprit != nullptr) chapter.impossible = culprit->invoked_at;
   if (report.record != nullptr) {
-    chapter.in_force =
-        faults_in_force(*report.record, evidence.core,
-                        period_before(culprit, evidence.core, report.operations), culprit);
+    chapter.in_force = faults_in_force(*report.record, core,
+                                       period_before(culprit, core, report.operations), culprit);
   }
   chapter.doubts = doubts_about(report, evidence.key);
-  chapter.exhibits.push_back(
-      drawn(drawn_core(evidence), evidence.core_is_projected
-                                      ? "Read results show only the relevant elements. Omitting an "
-                                        "element from every operation cannot create a violation."
-                                      : ""));
+  chapter.exhibits.push_back(drawn(
+      drawn_core(shown_core), evidence.core_is_projected
+                                  ? "Read results show only the relevant elements. Omitting an "
+                                    "element from every operation cannot create a violation."
+                                  : ""));
   if (!evidence.refused.empty()) chapter.exhibits.push_back(where_it_stuck(evidence));
 }
 

@@ -1,11 +1,14 @@
-// What is wrong with a lock: two held it, and nobody can have released it in between.
+// What is wrong with a lock: two clients had acquired it, and neither had begun to release it.
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <utility>
 #include <vector>
 
+#include "checkers/models/lock_call.hpp"
 #include "reports/anomaly.hpp"
 #include "reports/operation_words.hpp"
 #include "reports/words.hpp"
@@ -13,31 +16,16 @@
 namespace faultrig {
 namespace {
 
-bool is_release(const Operation& operation) {
-  return operation.f == "release" || operation.f == "unlock";
-}
-
-// An attempt that may say no, and said it, took nothing.
-bool took(const Operation& operation) {
-  return !is_release(operation) && operation.outcome == Outcome::ok &&
-         operation.output != Value(false);
-}
-
-// As the models see it: the input where there is one, else the process.
-Value owner_of(const Operation& operation) {
-  return operation.input.is_nil() ? Value(operation.process) : operation.input;
-}
-
 // Asks for the earliest invocation among the releases that ended after a given moment. Cost:
 // O(n log n) once, then O(log n).
 class Releases {
  public:
-  Releases(const std::optional<Value>& key, std::span<const Operation> operations) {
-    for (const Operation& operation : operations) {
-      const bool counts =
-          operation.key == key && is_release(operation) && operation.outcome != Outcome::fail;
-      if (counts) by_end_.push_back({operation.completed_at, operation.invoked_at});
-    }
+  void add(const Operation& release) {
+    by_end_.push_back({release.completed_at, release.invoked_at});
+  }
+
+  // Call it after the last `add`.
+  void sort() {
     std::sort(by_end_.begin(), by_end_.end());
     for (std::size_t i = by_end_.size(); i-- > 1;) {
       by_end_[i - 1].earliest = std::min(by_end_[i - 1].earliest, by_end_[i].earliest);
@@ -62,62 +50,98 @@ class Releases {
 class LockAnomaly {
  public:
   LockAnomaly(const NotLinearizable& evidence, std::span<const Operation> operations)
-      : evidence_(evidence), releases_(evidence.key, operations) {}
-
-  // Two who took it before anybody can have given it back. The second ends before the first release
-  // that counts begins, so only few of those after the first are looked at.
-  Anomaly recognise() const {
-    std::vector<const Operation*> takers;
-    for (const Operation& operation : evidence_.core) {
-      if (took(operation)) takers.push_back(&operation);
+      : evidence_(evidence),
+        has_owners_(evidence.model == "reentrant-lock" || evidence.model == "fenced-lock") {
+    for (const Operation& operation : operations) {
+      if (operation.key == evidence.key && operation.outcome != Outcome::fail) add(operation);
     }
-    std::ranges::sort(takers, {}, &Operation::invoked_at);
-    for (std::size_t i = 0; i < takers.size(); ++i) {
-      const Operation& first = *takers[i];
-      const std::int64_t released = releases_.earliest_ending_after(first.invoked_at);
-      if (first.completed_at > released) continue;
-      for (std::size_t j = i + 1; j < takers.size(); ++j) {
-        const Operation& second = *takers[j];
-        if (second.invoked_at > released) break;
-        if (cares_for_owners() && owner_of(first) == owner_of(second)) continue;
-        if (second.completed_at <= released) return told(first, second);
+    for (auto& [name, owner] : owners_) owner.releases.sort();
+    releases_for_others_.sort();
+    std::ranges::sort(acquires_, {}, &Operation::completed_at);
+  }
+
+  // A client holds the lock at least from the end of its acquire to the start of its release.
+  Anomaly recognise() const {
+    const Operation* holder = nullptr;
+    std::int64_t held_until = 0;
+    for (const Operation* acquire : acquires_) {
+      const std::int64_t until = std::min(
+          owners_.at(owner_of(*acquire)).releases.earliest_ending_after(acquire->invoked_at),
+          releases_for_others_.earliest_ending_after(acquire->invoked_at));
+      if (until < acquire->completed_at) continue;
+      const bool is_held = holder != nullptr && acquire->completed_at < held_until;
+      if (is_held && (!has_owners_ || owner_of(*holder) != owner_of(*acquire))) {
+        return told(*holder, *acquire);
       }
+      if (until <= held_until) continue;
+      holder = acquire;
+      held_until = until;
     }
     return {};
   }
 
  private:
-  bool cares_for_owners() const { return evidence_.model != "mutex"; }
+  struct Owner {
+    std::int64_t depth = 0;  // its acknowledged acquires that it has not tried to release
+    Releases releases;       // that may have freed the lock
+  };
+
+  Value owner_of(const Operation& operation) const {
+    return has_owners_ ? lock_owner_of(operation) : Value(operation.process);
+  }
+
+  // Anybody may release a lock without owners, but a client that has acquired it means its own
+  // hold.
+  void add(const Operation& operation) {
+    const LockCall call = lock_call_or_refused(operation);
+    Owner& owner = owners_[owner_of(operation)];
+    if (call == LockCall::acquire && operation.outcome == Outcome::ok) {
+      acquires_.push_back(&operation);
+      owner.depth = evidence_.model == "reentrant-lock" ? owner.depth + 1 : 1;
+    } else if (call == LockCall::release) {
+      if (owner.depth == 0 && !has_owners_) releases_for_others_.add(operation);
+      if (owner.depth <= 1) owner.releases.add(operation);
+      if (owner.depth > 0) --owner.depth;
+    }
+  }
 
   Anomaly told(const Operation& first, const Operation& second) const {
     std::vector<Sentence> sentences = {
         fate_of(first), fate_of(second),
-        fmt::format("No operation can have released {} in between.", object_words(evidence_))};
+        fmt::format("Neither had begun to release {} by then.", object_words(evidence_))};
     if (evidence_.model == "fenced-lock" && second.output.is_integer()) {
-      sentences.push_back(fmt::format(
+      sentences.emplace_back(fmt::format(
           "So client {} still held the lock when client {} acquired it, with token {}.",
           value_words(owner_of(first)), value_words(owner_of(second)), value_words(second.output)));
     }
     const bool are_named = !first.input.is_nil() && !second.input.is_nil();
-    if (!cares_for_owners() && are_named && first.input != second.input) {
-      sentences.push_back(fmt::format(
+    if (evidence_.model == "mutex" && are_named && first.input != second.input) {
+      sentences.emplace_back(fmt::format(
           "The mutex model describes one lock and ignores values. If {} and {} are different "
           "locks, this is not an anomaly: set each operation's `key` to its lock.",
           value_words(first.input), value_words(second.input)));
     }
-    return anomaly_of(Shape::held_by_two, "Two clients held the same lock", std::move(sentences),
-                      second);
+    Anomaly anomaly = anomaly_of(Shape::held_by_two, "Two clients held the same lock",
+                                 std::move(sentences), second);
+    anomaly.proof = {first, second};
+    std::ranges::sort(anomaly.proof, {}, &Operation::invoked_at);
+    return anomaly;
   }
 
   const NotLinearizable& evidence_;
-  Releases releases_;
+  bool has_owners_;
+  std::vector<const Operation*> acquires_;  // acknowledged, by completion
+  std::map<Value, Owner> owners_;
+  Releases releases_for_others_;
 };
 
 }  // namespace
 
 Anomaly recognise_in_lock(const NotLinearizable& evidence, std::span<const Operation> operations) {
   const std::string& model = evidence.model;
-  const bool is_lock = model == "mutex" || model == "reentrant-lock" || model == "fenced-lock";
+  const bool has_one_permit = evidence.initial.is_nil() || evidence.initial == Value(1);
+  const bool is_lock = model == "mutex" || model == "reentrant-lock" || model == "fenced-lock" ||
+                       (model == "semaphore" && has_one_permit);
   if (!is_lock) return {};
   return LockAnomaly(evidence, operations.empty() ? evidence.core : operations).recognise();
 }

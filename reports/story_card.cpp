@@ -109,7 +109,7 @@ std::string title_of(const Chapter& chapter, bool is_first) {
     headline = shown(without_asides(chapter.steps.front().text), longest_headline);
   }
   return fmt::format("<h2><span class='word {}'>{}</span> {}{}</h2>\n", to_string(chapter.validity),
-                     verdict_word(chapter.validity), escape_markup(chapter.checker),
+                     verdict_word(chapter.validity), escape_markup(check_title(chapter.checker)),
                      headline.empty() ? "" : ": " + escape_markup(headline));
 }
 

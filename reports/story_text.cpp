@@ -69,8 +69,9 @@ std::string exhibit_words(const Exhibit& exhibit, std::string_view numbered) {
 }
 
 std::string chapter_words(const Chapter& chapter) {
-  std::string text = fmt::format("{}: {}\n", verdict_word(chapter.validity), chapter.checker) +
-                     steps_of(chapter) + in_force_of(chapter) + proof_of(chapter);
+  std::string text =
+      fmt::format("{}: {}\n", verdict_word(chapter.validity), check_title(chapter.checker)) +
+      steps_of(chapter) + in_force_of(chapter) + proof_of(chapter);
   for (const Exhibit& exhibit : chapter.exhibits) text += exhibit_words(exhibit, chapter.numbered);
   if (chapter.helps.empty()) return text;
   return text + "\nWhat to try\n" + items(chapter.helps, "  ");

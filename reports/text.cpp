@@ -73,8 +73,9 @@ std::string check_lines(const Report& report, bool colour) {
     if (detail.empty()) detail = verdict.procedure;
     const std::string lines =
         wrapped_visibly(shown(detail, longest_cell), std::string(indent, ' '));
-    text += fmt::format("  {:<13}{:<{}} {}{}{}", is_first ? "checks" : "", verdict.checker, width,
-                        painted(verdict.validity, colour), gap, lines.substr(indent));
+    text +=
+        fmt::format("  {:<13}{:<{}} {}{}{}", is_first ? "checks" : "", check_title(verdict.checker),
+                    width, painted(verdict.validity, colour), gap, lines.substr(indent));
     is_first = false;
   }
   return text;

@@ -28,7 +28,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 16> titles_w
     {"cyclic-versions", "A cyclic version order"},
     {"duplicate-elements", "A duplicate element in a list"},
     {"no-order", "No order of the writes explains the reads"},
-    {"torn-writes", "A transaction whose appends are not contiguous"},
+    {"torn-writes", "A transaction whose appends are missing or out of order"},
     {"incompatible-order", "Incompatible orders of one list"},
     {"G1a", "An aborted read"},
     {"G1b", "An intermediate read"},
@@ -57,6 +57,16 @@ bool is_about_one_key(const IsolationAnomaly& anomaly) {
   });
 }
 
+// Whether each transaction that missed a write had read from the one before it in the cycle.
+bool misses_follow_reads(const IsolationAnomaly& anomaly) {
+  CycleReason before = anomaly.circle.back().reason;
+  for (const CycleStep& step : anomaly.circle) {
+    if (step.reason == CycleReason::missed_it && before != CycleReason::read_it) return false;
+    before = step.reason;
+  }
+  return true;
+}
+
 struct CycleName {
   std::string_view title;
   std::string_view meaning = {};  // empty where the title speaks for itself
@@ -74,16 +84,22 @@ CycleName cycle_title(const IsolationAnomaly& anomaly) {
     return {has_time ? "A violation of real-time order" : "A violation of session order"};
   }
   if (missed == 0) {
-    return {steps_by(anomaly, CycleReason::read_it) == 0 ? "Writes in two orders (dirty write)"
-                                                         : "Transactions that saw each other"};
+    const std::size_t reads = steps_by(anomaly, CycleReason::read_it);
+    if (reads == 0) return {"Writes in two orders (dirty write)"};
+    return {reads == anomaly.circle.size() ? "Transactions that saw each other"
+                                           : "Circular information flow"};
   }
   if (missed == 1) {
     const bool overwrites = steps_by(anomaly, CycleReason::wrote_next) == 1;
     if (is_pair && overwrites && is_about_one_key(anomaly)) return lost_update;
-    return {"Read skew",
-            "a transaction saw one write and missed another that was committed with it or earlier"};
+    return {"Read skew", misses_follow_reads(anomaly)
+                             ? "a transaction saw one write and missed another that was committed "
+                               "with it or earlier"
+                             : "a transaction wrote after one write and missed another that was "
+                               "committed with it or earlier"};
   }
-  if (anomaly.name.starts_with("G-nonadjacent")) {
+  if (anomaly.name.starts_with("G-nonadjacent") && anomaly.circle.size() == 4 &&
+      misses_follow_reads(anomaly)) {
     return {"A long fork", "two readers saw two writes in opposite orders"};
   }
   if (is_pair && is_about_one_key(anomaly)) return lost_update;
@@ -281,8 +297,8 @@ std::string anomaly_words(const IsolationAnomaly& anomaly) {
     return fmt::format("{} and {} both read key {} at the same version, and both wrote to it.",
                        reader, other, key);
   }
-  return fmt::format("{} saw what {} wrote elsewhere, and read key {} without its {}.", reader,
-                     other, key, value);
+  return fmt::format("{} saw {}, and read key {} without its {}.", reader,
+                     seen_write_words(anomaly), key, value);
 }
 
 std::string isolation_headline(const NotIsolated& evidence) {

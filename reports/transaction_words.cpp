@@ -32,12 +32,12 @@ const Value::List* actions_of(const Operation& operation) {
   return are_actions ? &actions.as_list() : nullptr;
 }
 
-// "[1 ... 6,7]": a list grows at its end, so that is where lists differ.
+// "[1,(4 more),6,7]": a list grows at its end, so that is where lists differ.
 std::string last_elements(const Value& value) {
   constexpr std::size_t most = 5;
   if (!value.is_list() || value.as_list().size() <= most) return value_words(value);
   const Value::List& list = value.as_list();
-  return fmt::format("[{} ... {},{}]", value_words(list.front()),
+  return fmt::format("[{},({} more),{},{}]", value_words(list.front()), list.size() - 3,
                      value_words(list[list.size() - 2]), value_words(list.back()));
 }
 
@@ -53,8 +53,33 @@ std::string action_words(const Value& action, bool is_answered) {
                      value_words(value), key);
 }
 
+// The first of the writer's writes that a read of the reader shows; nullptr if there is none.
+const Value::List* first_seen_write(const NotIsolated::Anomaly& anomaly) {
+  if (!anomaly.writer) return nullptr;
+  const Value::List* reads = actions_of(anomaly.operations[anomaly.reader]);
+  const Value::List* writes = actions_of(anomaly.operations[*anomaly.writer]);
+  if (reads == nullptr || writes == nullptr) return nullptr;
+  for (const Value& read : *reads) {
+    if (!is_read_action(read)) continue;
+    const Value& result = read.as_list()[2];
+    for (const Value& action : *writes) {
+      const Value::List& write = action.as_list();
+      if (is_read_action(action) || write[1] != read.as_list()[1]) continue;
+      if (result == write[2]) return &write;
+      if (result.is_list() && std::ranges::count(result.as_list(), write[2]) > 0) return &write;
+    }
+  }
+  return nullptr;
+}
+
 std::vector<Value> keys_of(const NotIsolated::Anomaly& anomaly) {
-  if (anomaly.circle.empty()) return {anomaly.key};
+  if (anomaly.circle.empty()) {
+    const bool is_partly_seen =
+        anomaly.name == "fractured-read" || anomaly.name == "observed-transaction-vanishes";
+    const Value::List* seen = is_partly_seen ? first_seen_write(anomaly) : nullptr;
+    if (seen == nullptr) return {anomaly.key};
+    return {anomaly.key, (*seen)[1]};
+  }
   // How a witness came after somebody may be told by any key.
   const bool has_witnesses =
       std::ranges::any_of(anomaly.circle, [](const auto& step) { return !step.shown_by.empty(); });
@@ -105,6 +130,14 @@ std::string transaction_words(const Operation& operation, std::span<const Value>
 std::string member_words(const NotIsolated::Anomaly& anomaly, std::size_t index) {
   return fmt::format("T{}: {}", index + 1,
                      transaction_words(anomaly.operations[index], keys_of(anomaly)));
+}
+
+std::string seen_write_words(const NotIsolated::Anomaly& anomaly) {
+  const std::size_t writer = anomaly.writer.value_or(0) + 1;
+  const Value::List* write = first_seen_write(anomaly);
+  if (write == nullptr) return fmt::format("a write of T{}", writer);
+  return fmt::format("T{}'s {} in key {}", writer, value_words((*write)[2]),
+                     value_words((*write)[1]));
 }
 
 std::string parting_words(const NotIsolated::Anomaly& anomaly) {

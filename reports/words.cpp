@@ -60,6 +60,10 @@ std::string statistic_words(const std::string& name, const std::string& figure) 
   return fmt::format("{} {}", figure, name == "struck" ? "injected" : name);
 }
 
+std::string check_title(const std::string& check) {
+  return check == "judge" ? "check_history" : check;
+}
+
 std::string verdict_word(Validity validity) {
   switch (validity) {
     case Validity::valid:

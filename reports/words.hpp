@@ -29,6 +29,8 @@ std::string without_asides(std::string text);
 // "4 injected". The names of statistics are JSON keys, so an odd one is replaced only here.
 std::string statistic_words(const std::string& name, const std::string& figure);
 std::string verdict_word(Validity validity);  // "VALID", "UNKNOWN", "INVALID"
+// The name of a check as reports show it. That of a Lua workload is stored under its old name.
+std::string check_title(const std::string& check);
 
 // The instant of its completion; of its invocation where none is known.
 Time ended_at(const Operation& operation);

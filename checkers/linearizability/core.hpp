@@ -23,7 +23,8 @@ namespace faultrig {
 
 struct Core {
   std::vector<std::uint32_t> intervals;  // numbers, ascending
-  bool is_minimal = true;                // false when the budget ended first
+  // False if the budget ended first, or if some of them are of a kind that is never left out.
+  bool is_minimal = true;
   std::uint64_t steps = 0;
 };
 
@@ -74,7 +75,9 @@ class CoreShrinker {
     }
     while (shrink_once(numbers)) {
     }
-    return {std::move(numbers), is_minimal_, steps_};
+    const bool was_all_tried =
+        numbers.size() == 1 || std::ranges::all_of(numbers, [&](auto one) { return may_go(one); });
+    return {std::move(numbers), is_minimal_ && was_all_tried, steps_};
   }
 
  private:

@@ -135,6 +135,7 @@ void read_expect(const Options& expect, RunPlan& plan) {
                        "a plan can expect \"valid\" or \"invalid\"");
   }
   plan.expected_checker = expect.text("checker", "");
+  if (plan.expected_checker == "check_history") plan.expected_checker = "judge";  // as it is stored
   read_fields(expect, plan);
 }
 

@@ -264,5 +264,31 @@ TEST(Anomaly, TwoHeldOneLock) {
   EXPECT_EQ(released.shape, Shape::unexplained);
 }
 
+TEST(Anomaly, TheFirstOfTwoHoldersMayHaveWaited) {
+  const std::string waited =
+      "p0  |-acquire-|    |-release-|\n"
+      "p1              |----acquire----|\n";
+  const std::string second = "p2                                  |-acquire-|\n";
+  for (const char* model : {"mutex", "reentrant-lock", "fenced-lock", "semaphore"}) {
+    const Anomaly anomaly = recognised_lock(model, waited + second);
+    EXPECT_EQ(anomaly.shape, Shape::held_by_two) << model;
+    ASSERT_EQ(anomaly.proof.size(), 2U) << model;
+    EXPECT_EQ(anomaly.proof[0].process, 1) << model;
+    EXPECT_EQ(anomaly.proof[1].process, 2) << model;
+    const std::string overtaken =
+        "p0  |----------------acquire----------------|\n"
+        "p1      |-acquire-|  |-release-|\n";
+    EXPECT_EQ(recognised_lock(model, overtaken).shape, Shape::unexplained) << model;
+  }
+}
+
+TEST(Anomaly, AReentrantLockIsHeldUntilItsLastRelease) {
+  const std::string twice = "p0  |-acquire-| |-acquire-| |-release-|";
+  const std::string other = "\np1" + std::string(56, ' ') + "|-acquire-|\n";
+  EXPECT_EQ(recognised_lock("reentrant-lock", twice + other).shape, Shape::held_by_two);
+  EXPECT_EQ(recognised_lock("reentrant-lock", twice + " |-release-|" + other).shape,
+            Shape::unexplained);
+}
+
 }  // namespace
 }  // namespace faultrig

@@ -34,8 +34,7 @@ The operations that prove it
     0, 1  2.900 s    2.904 s        0  n2    write 38
     2, 3  3.908 s    3.912 s        3  n4    write 41
     4, 5  4.125 s    4.126 s        7  n2    read -> 38
-  No order of these 3 operations explains these responses. If any one of them is removed, the rest
-  can be ordered.
+  No order of these 3 operations explains these responses.
 
 As a timeline that you can paste into a test file
 
@@ -47,8 +46,8 @@ p7                                    |--read 38--|
 invalid
 
 Where the search gets stuck
-  The longest legal order has 2 of 6 operations; the register holds 41 then. None of these can
-  come next:
+  The longest legal order found has 2 of 6 operations; the register holds 41 then. None of these
+  can come next:
     read -> 38 (process 7 on n2, event 4): the register holds 41, the read returned 38
 
 Likely cause

@@ -24,7 +24,7 @@ Operation transaction(std::int64_t process, Value::List actions) {
 
 TEST(TransactionWords, SayWhatWasDoneAndCutListsInTheMiddle) {
   Operation operation = transaction(1, {micro("r", 0, numbers_up_to(8)), micro("append", 1, 7)});
-  EXPECT_EQ(transaction_words(operation), "read key 0 -> [1 ... 7,8], append 7 to key 1");
+  EXPECT_EQ(transaction_words(operation), "read key 0 -> [1,(5 more),7,8], append 7 to key 1");
   operation.outcome = Outcome::fail;
   EXPECT_EQ(transaction_words(operation), "read key 0, append 7 to key 1 (failed)");
   operation = make_operation(1, "write", 5, 5, Outcome::ok, 1, 2, "n1");
@@ -40,7 +40,7 @@ TEST(TransactionWords, LeaveOutWhatTheAnomalyIsNotAbout) {
   anomaly.reader = 1;
   anomaly.writer = 0;
   EXPECT_EQ(member_words(anomaly, 0), "T1: read key 3 -> [1,3]");
-  EXPECT_EQ(member_words(anomaly, 1), "T2: ..., read key 3 -> [1 ... 7,8]");
+  EXPECT_EQ(member_words(anomaly, 1), "T2: ..., read key 3 -> [1,(5 more),7,8]");
   EXPECT_EQ(parting_words(anomaly), "At position 2, T2 read 2 and T1 read 3.");
   anomaly.key = 4;
   EXPECT_EQ(parting_words(anomaly), "");

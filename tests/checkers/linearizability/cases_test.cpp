@@ -47,7 +47,11 @@ TEST_P(LinearizabilityCase, is_judged_as_drawn) {
   if (const auto* evidence = std::get_if<NotLinearizable>(&verdict.evidence)) {
     found += fmt::format(" core={}", evidence->core.size());
     core = draw_timeline(evidence->core);
-    EXPECT_TRUE(evidence->core_is_minimal);
+    if (evidence->model == "register" || evidence->model == "cas-register") {
+      EXPECT_TRUE(evidence->core_is_minimal);
+    } else if (evidence->model == "mutex") {
+      EXPECT_FALSE(evidence->core_is_minimal) << "no acquire or release is ever left out";
+    }
     EXPECT_FALSE(evidence->refused.empty());
   }
   EXPECT_EQ(found, timeline.expected)
