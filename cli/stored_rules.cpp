@@ -3,16 +3,24 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdio>
+#include <functional>
 #include <iterator>
 #include <set>
 #include <utility>
 #include <vector>
 
 #include "checkers/built_in_checks.hpp"
+#include "checkers/history/decoded_text.hpp"
+#include "checkers/history/shown_text.hpp"
+#include "checkers/history/text_lines.hpp"
+#include "cli/check_limit.hpp"
 #include "experiment/log_watch.hpp"
 #include "experiment/rule_watch.hpp"
 #include "harness/errors.hpp"
 #include "harness/faults/fault_catalog.hpp"
+#include "harness/plain_log_line.hpp"
+#include "harness/store.hpp"
 #include "runner/bundled.hpp"
 #include "runner/log_lines.hpp"
 
@@ -94,14 +102,34 @@ NodeName node_of_log(const fs::path& file) {
   return is_ours ? folder.string() : file.stem().string();
 }
 
+// Logs are read piece by piece, unless they are packed, wider than UTF-8, or without line feeds.
+void each_line_of(const fs::path& file, const std::function<void(std::string_view)>& take) {
+  std::uint64_t offset = 0;
+  const std::string head = read_from(file, offset);
+  const bool is_encoded =
+      head.starts_with("\x1F\x8B") || head.starts_with("\xFF\xFE") || head.starts_with("\xFE\xFF");
+  if (!is_encoded && (head.find('\n') != head.npos || head.find('\r') == head.npos)) {
+    return each_line({"", false, file, {{}}}, 0, [&](std::string_view line, Time) { take(line); });
+  }
+  const std::string content = read_file(file);
+  std::string storage;
+  std::vector<std::string> warnings;
+  std::string_view text = decoded_text(content, storage, file, memory_for_reading(""), warnings);
+  for (const std::string& warning : warnings)
+    fmt::print(stderr, "warning: {}\n", visible_line(warning));
+  for (bool is_whole = true; !text.empty();) take(faultrig::take_line(text, is_whole));
+}
+
 void take_log(const fs::path& file, const TargetManifest& manifest, LogWatch& patterns,
               RuleJudge& judge, Time& line_number) {
   const NodeName node = node_of_log(file);
   line_number = {};
   TraceContinuity continuity;
-  each_line({node, false, file, {{}}}, 0, [&](std::string_view line, Time) {
+  each_line_of(file, [&](std::string_view line) {
     ++line_number;
-    const auto event = line.starts_with('{') ? read_trace_line(node, line) : std::nullopt;
+    std::string storage;
+    const bool is_json = plain_log_line(line, storage).starts_with('{');
+    const auto event = is_json ? read_trace_line(node, line) : std::nullopt;
     if (!event) {
       const std::string name = event_named_in(line);
       if (!manifest.events.contains(name)) {

@@ -126,7 +126,7 @@ void LogWatch::take(const NodeName& node, const std::string& line) {
     last_failure_[node] = visible_line(line.substr(agent_prefix.size(), 1000));
     return;
   }
-  if (line == "faultrig: bootstrapped") {
+  if (line.starts_with("faultrig: bootstrapped")) {
     awaits_bootstrap_ = false;
     last_failure_.erase(node);
   }
@@ -161,7 +161,8 @@ void LogWatch::take_leader(const NodeName& node, const std::string& line) {
   const std::int64_t term = captured.value_or(leader_->number_in(line, last_term_ + 1).value_or(0));
   last_term_ = std::max(last_term_, term);
   // A command such as `grep -c` prints 1 on every leader, which is not a term.
-  if (asks_leader_command_ && (term <= 1 || !line.ends_with(')'))) captured.reset();
+  if (asks_leader_command_ && (term <= 1 || line.find("(term)") == std::string::npos))
+    captured.reset();
   Value::Map fields = {{"term", term}};
   if (!captured) fields.emplace_back(guessed_term, Value(true));
   if (group != nullptr) fields.emplace_back("group", *group);

@@ -10,6 +10,7 @@
 #include "checkers/history/json.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "harness/node/trace_event.hpp"
+#include "harness/plain_log_line.hpp"
 #include "harness/store.hpp"
 
 namespace faultrig {
@@ -94,6 +95,8 @@ void note_unread_trace_lines(const fs::path& run, const std::vector<std::string>
     std::uint64_t count = 0;
     std::string first;
     each_line(log, 0, [&](std::string_view line, Time) {
+      std::string storage;
+      line = plain_log_line(line, storage);
       const bool is_whole = line.starts_with('{') && line.ends_with('}') &&
                             line.find("\"event\"") == line.rfind("\"event\"");
       if (!is_whole || std::ranges::count(events, event_named_in(line)) == 0) return;

@@ -8,6 +8,8 @@
 #include <memory>
 #include <utility>
 
+#include "harness/plain_log_line.hpp"
+
 namespace faultrig {
 namespace {
 
@@ -212,8 +214,8 @@ bool mentions_disk_error(std::string_view text) {
 }
 
 void CrashScanner::take(std::string_view line, Time now) {
-  line = line.substr(0, max_line_length);
-  if (line.ends_with('\r')) line.remove_suffix(1);
+  std::string storage;
+  line = plain_log_line(line.substr(0, max_line_length), storage);
   line = without_group_margin(line);
   if (stripped(line).empty()) {
     if (expect_ == Expect::go_frames) expect_ = Expect::nothing;  // the other goroutines follow

@@ -1,12 +1,14 @@
 #include "harness/node/trace_event.hpp"
 
 #include "checkers/history/json.hpp"
+#include "harness/plain_log_line.hpp"
 
 namespace faultrig {
 
 std::optional<TraceEvent> read_trace_line(const NodeName& node, std::string_view line) {
   try {
-    Value fields = parse_json(line);
+    std::string storage;
+    Value fields = parse_json(plain_log_line(line, storage));
     std::string event = fields.string_or("event", "");
     if (event.empty()) return std::nullopt;
     return TraceEvent{node, std::move(event), std::move(fields)};

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "checkers/history/whole.hpp"
+#include "harness/plain_log_line.hpp"
 
 namespace faultrig {
 namespace {
@@ -191,10 +192,19 @@ Value field_of(std::string_view text) {
 struct LogExpression::Compiled {
   struct Match {
     bool is_found = false, gave_up = false;
-    std::vector<std::optional<std::string_view>> groups = {};  // from the first group on
+    std::vector<std::optional<std::string>> groups = {};  // from the first group on
   };
 
+  // The line as it was written comes second, for patterns that spell out its control characters.
   Match match(std::string_view line) const {
+    std::string storage;
+    const std::string_view plain = plain_log_line(line, storage);
+    Match found = match_bytes(plain);
+    if (found.is_found || found.gave_up || plain.size() == line.size()) return found;
+    return match_bytes(line);
+  }
+
+  Match match_bytes(std::string_view line) const {
     if (line.data() == nullptr) line = "";  // RE2 marks unused groups by a null pointer
     const re2::StringPiece text(line.data(), line.size());
     if (linear && !RE2::PartialMatch(text, *linear)) return {};
@@ -263,7 +273,7 @@ std::optional<std::int64_t> LogExpression::number_in(std::string_view line,
   const Compiled::Match match = compiled_->match(line);
   if (!match.is_found) return std::nullopt;
   std::int64_t number = otherwise;
-  const std::string_view digits = match.groups.empty() ? "" : match.groups[0].value_or("");
+  const std::string digits = match.groups.empty() ? "" : match.groups[0].value_or("");
   std::from_chars(digits.data(), digits.data() + digits.size(), number);
   return number;
 }
@@ -285,7 +295,7 @@ LogExpression::Search LogExpression::search(std::string_view line) const {
   if (!match.is_found) return {std::nullopt, match.gave_up};
   Value::Map fields;
   for (std::size_t i = 0; i < match.groups.size(); ++i) {
-    const std::optional<std::string_view>& group = match.groups[i];
+    const std::optional<std::string>& group = match.groups[i];
     if (!group || compiled_->names[i].empty()) continue;
     fields.emplace_back(compiled_->names[i], field_of(*group));
   }

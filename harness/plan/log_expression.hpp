@@ -4,6 +4,9 @@
 // The expression is translated for RE2, which matches in time linear in the line. RE2 has no
 // lookaheads and backreferences. An expression with these is matched by std::regex, on the lines
 // that pass RE2 without them, and gives up after a fixed number of steps.
+//
+// A line is searched without its colors and carriage return (harness/plain_log_line.hpp), and if
+// that finds nothing, as it is.
 #pragma once
 
 #include <cstdint>

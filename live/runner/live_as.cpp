@@ -21,6 +21,7 @@
 #include <utility>
 
 #include "harness/errors.hpp"
+#include "harness/plain_log_line.hpp"
 #include "harness/run/readiness.hpp"
 #include "harness/store.hpp"
 #include "live/runner/node_life.hpp"
@@ -138,7 +139,8 @@ std::string words_for_end(int status) {
 
 // The digits of a command's output if it printed a single number; empty otherwise.
 std::string only_number(const std::string& output) {
-  std::istringstream words(output);
+  std::string storage;
+  std::istringstream words{std::string(plain_log_line(output, storage))};
   std::string first, second;
   words >> first >> second;
   return second.empty() && first.find_first_not_of("0123456789") == std::string::npos ? first : "";
@@ -334,8 +336,9 @@ class Life {
 
   void note_leader(bool leads) {
     if (leads && !leads_) {
-      const std::size_t digit = leader_.partial.find_first_of("0123456789");
-      std::string term = digit == std::string::npos ? "" : leader_.partial.substr(digit);
+      std::string storage;
+      const std::string_view output = plain_log_line(leader_.partial, storage);
+      std::string term(output.substr(std::min(output.find_first_of("0123456789"), output.size())));
       term.resize(std::min(term.size(), term.find_first_not_of("0123456789")));
       // Where nobody says which term it is, the last one that began counts.
       if (term.empty()) {

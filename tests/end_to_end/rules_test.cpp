@@ -85,6 +85,7 @@ TEST(WorkloadInFile, is_kept_by_the_run_and_judges_it_again) {
   one.insert(one.end(), {"--seed", "1"});
   const Result first = faultrig(one, scratch.path());
   EXPECT_EQ(first.exit_code, 1) << first.output;
+  expect_words(first, "INVALID: check_history");
   expect_words(first, "Anything: it happened");  // it leads, so it opens as a sentence
   fs::remove(file);
   for (const char* command : {"check", "replay", "shrink"}) {
@@ -150,6 +151,18 @@ TEST(StoredRules, judge_logs_that_no_run_has_left) {
   EXPECT_EQ(check({"n1.log"}, "./target.toml").exit_code, 0);
   EXPECT_EQ(check({"n1.log"}, "elected: one node").exit_code, 2) << "nothing says what to find";
   EXPECT_EQ(check({"n3.log"}, "./target.toml").exit_code, 254);
+  std::string utf16 = "\xFF\xFE";
+  for (const char c : std::string_view("elected in term 3\r\n")) utf16 += {c, '\0'};
+  const std::string with_mark =
+      "\uFEFF"
+      R"({"event":"elected","term":3})"
+      "\r\n";
+  for (const std::string& log :
+       {utf16, with_mark, std::string("elected in term 2\relected in term 3\r"),
+        std::string("elected in term \033[1m3\033[0m\n")}) {
+    scratch.write("n2.log", log);
+    EXPECT_EQ(check({"n1.log", "n2.log"}, "./target.toml").exit_code, 1) << log;
+  }
 }
 
 TEST(RulesOverLogs, search_long_lines_and_name_what_they_cannot_read) {

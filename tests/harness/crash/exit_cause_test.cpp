@@ -74,6 +74,13 @@ const std::string broken_pipe =
     "self._sock.sendall(b)\n"
     "BrokenPipeError: [Errno 32] Broken pipe\n";
 
+TEST(ExitCause, a_colored_traceback_is_a_crash) {
+  ExitedProcess process(python_uncaught("\033[1;35mKeyError\033[0m: \033[35m7\033[0m\r"));
+  const ProcessLog::Outcome outcome = process.exit("exit 1");
+  ASSERT_TRUE(outcome.crash);
+  EXPECT_EQ(outcome.crash->message, "KeyError: 7");
+}
+
 TEST(ExitCause, each_runtime_gives_its_message_and_the_top_of_its_stack) {
   struct Case {
     std::string output, how, message, top_frame;
@@ -363,9 +370,9 @@ TEST(ExitCause, tracebacks_of_a_running_process_are_counted_by_identity) {
 }
 
 TEST(ExitCause, binary_output_stays_text) {
-  ExitedProcess process("Assertion failed: \x1b[2J\xff" + std::string(100'000, 'x') + "\n");
+  ExitedProcess process("Assertion failed: \x1b[2J\a\xff" + std::string(100'000, 'x') + "\n");
   const std::string message = process.exit("signal 6").crash.value_or(Crash()).message;
-  EXPECT_TRUE(message.starts_with("Assertion failed: \\u001b[2J\\xff")) << message;
+  EXPECT_TRUE(message.starts_with("Assertion failed: \\u0007\\xff")) << message;
   EXPECT_LT(message.size(), 600U);
 }
 

@@ -25,6 +25,22 @@ TEST(LogExpression, WithoutANumberSaysWhatItWasTold) {
   EXPECT_EQ(LogExpression("leader(, term (\\d+))?").number_in("the leader", 3), 3);
 }
 
+TEST(LogExpression, SearchesWhatATerminalShows) {
+  const LogExpression expression(R"(^leader at term (\d+)$)");
+  for (const char* line : {"leader at term 7\r", "leader at term 7\r\r", "\uFEFFleader at term 7",
+                           "\033[1;32mleader\033[0m at term \033[36m7\033(B\033[m\r",
+                           "\033]8;;file:///raft.go\033\\leader\033]8;;\a at term 7\033"}) {
+    EXPECT_EQ(expression.whole_number_in(line), 7) << line;
+  }
+  EXPECT_EQ(LogExpression(R"(term\D*(\d+))").whole_number_in("term=\033[36m7"), 7);
+  EXPECT_EQ(LogExpression("voted (?<for>[^ ]+)").fields_in("voted n2\r"),
+            Value::map({{"for", "n2"}}));
+}
+
+TEST(LogExpression, MaySpellOutControlCharacters) {
+  EXPECT_EQ(LogExpression(R"(term \x1b\[36m(\d+)\r$)").whole_number_in("term \033[36m7\r"), 7);
+}
+
 TEST(LogExpression, SearchesLinesOfAnyLength) {
   const std::string line = std::string(1'000'000, '.') + "term 7";
   EXPECT_EQ(LogExpression(R"(.*term (\d+))").whole_number_in(line), 7);
@@ -68,7 +84,9 @@ TEST(LogExpression, MatchesAsEcmaScriptDoes) {
       for (auto size = rng.below(9); size > 0; --size) line += bytes[rng.below(bytes.size())];
       std::smatch groups;
       const std::optional<Value> fields = expression.fields_in(line);
-      ASSERT_EQ(fields.has_value(), std::regex_search(line, groups, reference))
+      const std::string plain = line.substr(0, line.find_last_not_of('\r') + 1);
+      ASSERT_EQ(fields.has_value(), std::regex_search(plain, groups, reference) ||
+                                        std::regex_search(line, groups, reference))
           << before << "(" << inside << after << " in " << line;
       if (!fields || !fields->find("g")->is_string()) continue;
       ASSERT_EQ(fields->find("g")->as_string(), groups[1].str())
