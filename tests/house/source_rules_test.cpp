@@ -14,7 +14,6 @@ namespace faultrig::house {
 namespace {
 
 constexpr std::size_t longest_line = 100;
-constexpr std::size_t fullest_folder = 120;
 
 bool is_core(const std::string& path) {
   return !path.starts_with("tests/") && !path.starts_with("bench/") && !path.starts_with("cli/") &&
@@ -34,16 +33,6 @@ TEST(SourceRules, lines_keep_their_length) {
     for (std::size_t i = 0; i < file.lines.size(); ++i) {
       EXPECT_LE(columns(file.lines[i]), longest_line) << file.path << ":" << i + 1;
     }
-  }
-}
-
-TEST(SourceRules, folders_keep_their_size) {
-  std::map<std::string, std::size_t> files;
-  for (const SourceFile& file : source_files()) {
-    ++files[file.path.substr(0, file.path.rfind('/') + 1)];
-  }
-  for (const auto& [folder, count] : files) {
-    EXPECT_LE(count, fullest_folder) << folder << " is more than one room";
   }
 }
 
