@@ -263,8 +263,7 @@ TEST_F(CommandLine, doctor_prints_a_line_for_every_probe) {
   EXPECT_TRUE(says(result, "ok ")) << result.output;
 }
 
-TEST(OwnPrograms, a_missing_one_is_named_with_its_remedy_before_anything_starts) {
-  const ScratchFolder scratch;
+TEST_F(CommandLine, a_missing_program_is_named_with_its_remedy_before_anything_starts) {
   const std::filesystem::path alone = scratch.path() / "bin/faultrig";
   std::filesystem::create_directory(alone.parent_path());
   std::filesystem::copy(program("faultrig"), alone);
