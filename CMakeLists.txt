@@ -52,8 +52,8 @@ faultrig_layer(live live
                        live/confine live/compose live/backtrace
                        live/machine/guest_main.cpp live/machine/gate.cpp
                DEPENDS faultrig_harness Boost::headers)
-# These know every backend. Static programs must not link them, or they would need glibc's name service.
-set_property(SOURCE live/backends.cpp live/probes.cpp PROPERTY UNITY_GROUP backends)
+# Static programs must not link these, which lead to glibc's name service and to dlopen.
+set_property(SOURCE live/backends.cpp live/probes.cpp live/machine/image.cpp PROPERTY UNITY_GROUP backends)
 include(cmake/clock_image.cmake)
 find_library(FAULTRIG_YAML yaml-cpp REQUIRED)
 faultrig_layer(compose live/compose DEPENDS faultrig_live ${FAULTRIG_YAML})

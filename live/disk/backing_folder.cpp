@@ -87,7 +87,7 @@ bool BackingFolder::copy(int removed, const std::string& path) const {
   }
   // This fails only for an owner whom our user namespace does not know.
   (void)!::fchownat(root_, name, about.st_uid, about.st_gid, AT_SYMLINK_NOFOLLOW);
-  if (!S_ISLNK(about.st_mode)) ::fchmodat(root_, name, about.st_mode & ALLPERMS, 0);
+  if (!S_ISLNK(about.st_mode)) (void)!::fchmodat(root_, name, about.st_mode & ALLPERMS, 0);
   const std::array<timespec, 2> times = {about.st_atim, about.st_mtim};
   return ::utimensat(root_, name, times.data(), AT_SYMLINK_NOFOLLOW) == 0;
 }
