@@ -35,7 +35,7 @@ function(faultrig_use_headers target precompiled)
 endfunction()
 
 faultrig_precompile(faultrig_headers)
-if(CMAKE_BUILD_TYPE STREQUAL "Release")
+if(CMAKE_BUILD_TYPE STREQUAL "Release" OR FAULTRIG_SANITIZER)
   faultrig_precompile(faultrig_headers_waiting OPTIONS -Og HEADERS ${run_headers})
 else()
   faultrig_precompile(faultrig_headers_waiting HEADERS ${run_headers})

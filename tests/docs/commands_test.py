@@ -40,6 +40,7 @@ HISTORY = """{:type :invoke, :f :txn, :value [[:append 1 1]], :process 0}
 {:type :ok, :f :txn, :value [[:r 1 [1]]], :process 1}
 """
 RULES = """name = "logs"
+workloads = ["register"]
 rules = ["led: one node per term"]
 events.led = 'leader at term (?<term>\\d+)'
 node.command = ["true"]

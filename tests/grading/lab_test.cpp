@@ -106,7 +106,7 @@ TEST(Lab, items_share_schedules_by_their_names) {
   EXPECT_NE(changed.items.at(1).judged_by, item.judged_by);
   expect_refusal(with(text, "[schedule.seven]", "[schedule.sevens]"),
                  "the lab has no table [schedule.seven]; did you mean `sevens`?");
-  expect_refusal(with(text, "tells =", "tell ="), "did you mean `tells`?");
+  expect_refusal(with(text, "tells =", "descripton ="), "did you mean `description`?");
 }
 
 TEST(Lab, an_item_about_recovery_has_no_rules_but_its_own) {

@@ -140,7 +140,7 @@ void several_names(CallLog& log) {
   log.note("symlink", ::symlink("nowhere", "dangling"));
   log.note("link of a symlink", ::link("dangling", "dangling too"));
   log.look("dangling too");
-  ::symlink("loop", "loop");
+  (void)!::symlink("loop", "loop");
   opened(log, "loop", O_RDONLY);
   char target[16];
   log.note("readlink", ::readlink("dangling", target, sizeof target));
@@ -188,7 +188,7 @@ void sizes_and_holes(CallLog& log) {
   log.look("a");
   const auto file = opened(log, "b", O_RDWR | O_CREAT);
   const std::string block(65'536, 'y');
-  for (const off_t at : {0, 262'144}) ::pwrite(file.get(), block.data(), block.size(), at);
+  for (const off_t at : {0, 262'144}) (void)!::pwrite(file.get(), block.data(), block.size(), at);
   log.note("fsync", ::fsync(file.get()));
   log.note("hole", ::lseek(file.get(), 0, SEEK_HOLE));
   log.note("data", ::lseek(file.get(), 70'000, SEEK_DATA));
@@ -240,7 +240,7 @@ void modes_and_times(CallLog& log) {
   log.note("utimensat", ::utimensat(AT_FDCWD, "a", times, 0));
   times_of("a");
   times[0] = {3, 4};
-  ::symlink("a", "link");
+  (void)!::symlink("a", "link");
   log.note("of a symlink", ::utimensat(AT_FDCWD, "link", times, AT_SYMLINK_NOFOLLOW));
   times_of("link");
   times_of("a");
