@@ -230,7 +230,8 @@ void probe_own_programs(std::vector<Probe>& probes) {
   std::error_code unknown;
   const fs::path folder = fs::read_symlink("/proc/self/exe", unknown).parent_path();
   const std::vector<OwnProgram> missing = missing_own_programs(folder);
-  if (missing.empty()) probes.push_back({"faultrig's own programs", true, "", "", ""});
+  if (missing.empty())
+    probes.push_back({"faultrig's own programs", true, "", "", "most live runs"});
   for (const OwnProgram& program : missing) {
     probes.push_back({std::string(program.name), false, "it is not in " + folder.string(),
                       std::string(own_programs_remedy), std::string(program.needed_for)});

@@ -69,7 +69,8 @@ class JepsenEventScanner {
   const bool is_edn_;
   char closing_ = 0;  // of the EDN list around the events
   std::int64_t line_ = 1;
-  // Of the previous event, which the next one probably repeats. The last one is never a field.
+  // The previous event's fields, which the next probably repeats, and a spare for the closing
+  // brace.
   std::array<FieldPrefix, 9> layout_;
   Value::List items_;  // of the lists that are open, one after the other
   std::array<Value, 64> recent_texts_;

@@ -23,6 +23,7 @@ struct Exception {
   std::string_view why;
 };
 constexpr Exception exceptions[] = {
+    {"lazy", "only the macro FAULTRIG_LAZY names it"},
     {"BugSetOf", "the tables that cmake/bug_table.cmake makes use it"},
     {"numbered", "the tables that cmake/bug_table.cmake makes use it"},
     {"clone", "a search over runs copies nodes"},

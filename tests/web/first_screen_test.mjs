@@ -18,7 +18,7 @@ const kinds = [
   { what: /nodes disagree on key/, target: "causal_kv", bug: "bcast-no-retry" },
   { what: /acknowledged elements are lost/, target: "crdt_store", bug: "crdt-ack-before-store", flags: [...faults, "--workload", "set"] },
   { what: /Write skew/, target: "mvcc_kv", bug: "mvcc-write-skew", flags: faults },
-  { what: /(two|incompatible) orders/i, target: "mvcc_kv", bug: "mvcc-half-commit", flags: ["--duration", "10s", "--seed", "11"] },
+  { what: /A fractured read/, target: "mvcc_kv", bug: "mvcc-half-commit", flags: ["--duration", "10s", "--seed", "11"] },
   { what: /Reordered: key/, target: "message_queue", bug: "mq-ack-before-replicate", flags: ["--seed", "7"] },
   { what: /nodes still disagreed/, target: "dynamo", bug: "dynamo-merkle-hash-key-only", hasNoOperations: true },
   { what: /have executed different commands/, target: "paxos_kv", bug: "paxos-accept-below-promise", flags: ["--seed", "47"], hasNoOperations: true },
