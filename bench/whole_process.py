@@ -123,14 +123,15 @@ def compare_with_porcupine(faultrig: str, folder: Path) -> None:
 
 def main() -> None:
     parser = argparse.ArgumentParser(usage=__doc__)
-    parser.add_argument("faultrig", type=os.path.abspath)
+    parser.add_argument("faultrig", type=Path)
     parser.add_argument("--porcupine", type=Path)
     parser.add_argument("--operations", type=int, default=1_000_000)
     options = parser.parse_args()
+    faultrig = str(options.faultrig.absolute())
     if options.porcupine:
-        compare_with_porcupine(options.faultrig, options.porcupine.resolve())
+        compare_with_porcupine(faultrig, options.porcupine.resolve())
     if options.operations > 0:
-        compare_formats(options.faultrig, options.operations)
+        compare_formats(faultrig, options.operations)
 
 
 if __name__ == "__main__":

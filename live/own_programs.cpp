@@ -8,6 +8,7 @@
 #include "harness/errors.hpp"
 #include "harness/plan/stdio_command.hpp"
 #include "live/disk/node_disks.hpp"
+#include "live/machine/machine_backend.hpp"
 #include "live/member_tellers.hpp"
 #include "live/node_commands.hpp"
 
@@ -53,7 +54,8 @@ void require_own_programs(const RunPlan& plan, const TargetManifest& manifest,
   if (traits.runs_in_containers) {
     needed.insert({"faultrig_holder", "faultrig_init", "faultrig_helper"});
   }
-  if (traits.runs_in_vm) needed.insert({"faultrig_guest", "gate.so"});
+  // Inside the VM, these two have done their work already.
+  if (traits.runs_in_vm && !repeated_from_outside()) needed.insert({"faultrig_guest", "gate.so"});
   for (const OwnProgram& program : missing_own_programs(folder)) {
     if (!needed.contains(program.name)) continue;
     throw EnvironmentError("cannot find",

@@ -131,9 +131,10 @@ add_dependencies(parity_tests faultrig raft_kv bank_2pc)
 faultrig_tests(docker docker DEPENDS faultrig_test_support faultrig_live
                PROPERTIES RESOURCE_GROUPS engines:1 LABELS docker COST 3000)
 add_dependencies(docker_tests faultrig raft_kv docker_echo_node)
-# The package in an empty Debian, then the image made of it: needs root, mmdebstrap and a network.
+# The package in an empty Debian, then the image made of it: needs root, mmdebstrap and a network. These take minutes,
+# so `./dev test` leaves them to --all, and tries the archive in a root without a C library.
 faultrig_tests(package package DEPENDS faultrig_test_support faultrig_live
-               PROPERTIES LABELS package TIMEOUT 900 COST 2000 IN_CONTAINERS PackageImage.*)
+               PROPERTIES LABELS package_slow TIMEOUT 900 COST 2000 IN_CONTAINERS PackageImage.*)
 if(NOT FAULTRIG_SANITIZER)
   set(made ${PROJECT_BINARY_DIR}/package_test)
   add_test(NAME package.make COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/package/make ${PROJECT_BINARY_DIR} ${made}/packages)
@@ -147,6 +148,7 @@ if(NOT FAULTRIG_SANITIZER)
   set_tests_properties(package.without_libc package.bookworm package.trixie PROPERTIES FIXTURES_REQUIRED packages
                        SKIP_RETURN_CODE 77 LABELS package TIMEOUT 900 COST 2000 RESOURCE_GROUPS runs:1)
   set_tests_properties(package.in_containers PROPERTIES DEPENDS package.bookworm)
+  set_tests_properties(package.bookworm package.trixie package.in_containers PROPERTIES LABELS package_slow)
 endif()
 add_dependencies(package_tests faultrig_package)
 # It goes into an empty image, so it has nothing from elsewhere, sanitizers included.
@@ -246,6 +248,7 @@ if(NOT FAULTRIG_SANITIZER)
              -P ${CMAKE_CURRENT_SOURCE_DIR}/library/consumer_test.cmake)
     set_tests_properties(library.${way} PROPERTIES TIMEOUT 600 COST 900 SKIP_REGULAR_EXPRESSION "not tested")
   endforeach()
+  set_tests_properties(library.fetched PROPERTIES LABELS slow)  # it compiles the checkers again
 endif()
 
 add_test(NAME house.tutorials_compile COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/house/tutorials
