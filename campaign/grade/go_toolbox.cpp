@@ -46,8 +46,10 @@ exec "$@"
 // Without the user's settings for Go, which the confined builds do not have either.
 std::string run_with_go(const fs::path& go_folder, const std::vector<std::string>& words,
                         const fs::path& output) {
-  std::vector<std::string> command = {"/usr/bin/env", "-i", "GOTOOLCHAIN=local", "CGO_ENABLED=0",
-                                      fmt::format("PATH={}:{}", go_folder.string(), confined_path)};
+  std::vector<std::string> command = {
+      "/usr/bin/env",      "-i",
+      "GOTOOLCHAIN=local", "GOWORK=off",
+      "CGO_ENABLED=0",     fmt::format("PATH={}:{}", go_folder.string(), confined_path)};
   command.insert(command.end(), words.begin(), words.end());
   ChildProcesses processes;
   processes.start(0, command, output);

@@ -62,6 +62,7 @@ class OneWork {
     const HandedIn in = take_in(lab_, order_.work, folder, order_.control_group, tools_);
     if (grade_.for_staff.empty()) grade_.for_staff = in.for_staff;
     if (!in.missing.empty()) return leave_ungraded(in.missing);
+    grade_.refusal = in.refusal;
     if (!in.trouble.empty()) return leave_to_staff(in.trouble);
     if (!in.refusal.empty()) return refuse(in.refusal);
     if (in.has_threads) threaded_.emplace(lab_, folder, tools_);
@@ -96,6 +97,11 @@ class OneWork {
     finish();
   }
 
+  bool is_mit_lab() const {
+    return std::ranges::any_of(lab_.programs,
+                               [](const LabProgram& program) { return program.kit == mit_kit; });
+  }
+
   // An equal share of what is left of the time.
   ItemJudging judging_of(std::size_t items_left) const {
     const std::chrono::nanoseconds now = tools_.clock();
@@ -103,6 +109,7 @@ class OneWork {
     const std::chrono::nanoseconds end = now + left / static_cast<std::int64_t>(items_left);
     ItemJudging judging;
     judging.threads = order_.jobs;
+    judging.is_cpu_limit_stated = !is_mit_lab();
     judging.is_over = [this, end] { return tools_.clock() >= end; };
     judging.messages = messages_in_this_thread;
     judging.disk_bytes = take_fullest_disk;
@@ -164,7 +171,7 @@ class OneWork {
     for (ItemGrade& item : grade_.items) {
       if (item.standing != ItemStanding::waiting) continue;
       item.standing = ItemStanding::unjudged;
-      item.reason = not_judged;
+      item.reason = grade_.refusal.empty() ? not_judged : "not graded";
     }
     grade_.for_staff.push_back(trouble);
     finish();

@@ -282,6 +282,22 @@ void note_build(const std::string& name, const ConfinedRun& tried, HandedIn& in)
                            tried.output);
 }
 
+// Only exit code 1 says that the student is at fault. The sheets state no limit for the build.
+void note_mit_build(const ConfinedRun& tried, HandedIn& in) {
+  if (tried.why_stopped.empty() && (tried.exit_code == 0 || tried.exit_code == 1)) {
+    return note_build("go build", tried, in);
+  }
+  in.trouble = refusal_of_machine(tried.output);
+  if (!in.trouble.empty()) return;
+  const std::string why =
+      tried.why_stopped.empty() ? tried.output : "It was stopped because " + tried.why_stopped;
+  in.trouble = "the submission could not be built. " + why;
+  in.refusal = fmt::format(
+      "Your work was not graded, because faultrig could not build it. The course staff can see "
+      "this message.\n\n{}\n",
+      why);
+}
+
 // Returns false if the program has to be built as it is and run in a VM.
 bool build_for_simulator(const LabProgram& program, const Confinement& limits,
                          const fs::path& folder, HandedIn& in, const GradingTools& tools) {
@@ -300,10 +316,10 @@ bool build_for_simulator(const LabProgram& program, const Confinement& limits,
   give_to(0, limits.folder);
   if (tried.exit_code == needs_newer_go) {
     in.missing = tried.output;
+  } else if (program.kit == mit_kit) {
+    note_mit_build(tried, in);
   } else if (tried.exit_code != cannot_be_simulated) {
-    note_build(
-        program.kit == mit_kit ? "go build" : fmt::format("{}", fmt::join(program.build, " ")),
-        tried, in);
+    note_build(fmt::format("{}", fmt::join(program.build, " ")), tried, in);
   } else if (program.has_threads) {
     in.for_staff.push_back("the work runs in a VM, with few seeds: " + tried.output);
     return false;

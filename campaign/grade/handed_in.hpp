@@ -19,7 +19,7 @@ namespace faultrig {
 struct HandedIn {
   std::string manifest;  // path of target.toml
   std::string refusal;   // why it cannot be run, to the student; empty when it can
-  std::string trouble;   // why the machine could not do it; empty when it could
+  std::string trouble;   // why the staff must look at it; then `refusal` costs no points
   std::string missing;   // a program of the machine that the work takes and that is not here: "go"
   std::vector<std::string> for_staff;
   bool has_threads = false;

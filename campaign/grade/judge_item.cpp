@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "campaign/failure_rate.hpp"
+#include "campaign/grade/patience.hpp"
 #include "campaign/grade/seed_look.hpp"
 #include "checkers/parallel.hpp"
 #include "nemesis/waits.hpp"
@@ -185,7 +186,14 @@ class OneItem {
   void confirm(const SeedLook& first) {
     const JudgedRun again = run(first.seed);
     const SeedLook second = look_at(again, item_);
-    if (!second.failure.empty()) {
+    if (second.failure == too_slow && !judging_.is_cpu_limit_stated && !second.ends.any &&
+        again.record.interrupted.starts_with(cpu_limit_reached)) {
+      grade_.standing = ItemStanding::unjudged;
+      grade_.reason =
+          "not graded, so it has no points yet: a run needed too much CPU time, and the course "
+          "staff will decide";
+      grade_.for_staff.push_back(fmt::format("seed {}: {}", first.seed, again.record.interrupted));
+    } else if (!second.failure.empty()) {
       lose_by(again, second);
     } else if (first.may_be_machine || ended_unseen(first) || second.may_be_machine ||
                !second.ends.refusal.empty()) {

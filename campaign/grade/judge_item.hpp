@@ -30,7 +30,8 @@ inline constexpr unsigned most_runs_at_once = 8;
 
 struct ItemJudging {
   unsigned threads = 1;
-  std::function<bool()> is_over;  // the item has had its time; asked before every seed
+  bool is_cpu_limit_stated = true;  // if not, a run that exceeds it leaves the item ungraded
+  std::function<bool()> is_over;    // the item has had its time; asked before every seed
   // Made at the start of every run: asked during it, and says why the run has to end, or nothing.
   std::function<std::function<Stop()>()> patience;
   // How many messages nodes have sent each other in all runs of the calling thread; may be empty.

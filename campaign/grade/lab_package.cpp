@@ -161,6 +161,20 @@ if ! node -e 'process.exit(parseInt(process.versions.node) < 18 ? 1 : 0)'; then
 fi
 )sh";
 
+// Ubuntu 22.04 installs Go 1.18, but also has packages of later releases. MIT's labs need 1.22
+// since 2025. The newest release is that of kits/go-threads/faultrig/simulate.
+constexpr const char* newer_go = R"sh(
+has_new_go() { [ "$(go env GOVERSION | cut -d. -f2 | grep -o '^[0-9]*')" -ge 22 ]; }
+for minor in 26 25 24 23 22; do
+  has_new_go && break
+  apt-cache show "golang-1.$minor-go" 2>/dev/null | grep -q '^Version:' || continue
+  DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends "golang-1.$minor-go"
+  ln -sf "/usr/lib/go-1.$minor/bin/go" "$(command -v go)"
+done
+has_new_go ||
+  echo "faultrig: this image has no Go 1.22 or later, so work that needs it will not be graded" >&2
+)sh";
+
 // It ends with an error where a language is missing all the same, so that no student meets that.
 std::string setup_script(const Lab& lab) {
   std::string text =
@@ -175,6 +189,7 @@ std::string setup_script(const Lab& lab) {
         fmt::join(packages, " "));
   }
   if (programs.contains("node")) text += newer_node;
+  if (programs.contains("go")) text += newer_go;
   if (programs.empty()) return text;
   return text +
          fmt::format(

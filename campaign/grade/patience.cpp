@@ -50,7 +50,7 @@ class RunPatience {
     last_at_ = read;  // nobody slept meanwhile
     last_ = time;
     if (worked_ > patience_.with_work) {
-      reason_ = fmt::format("the program worked for more than {} s in one run",
+      reason_ = fmt::format("{} {} s in one run", cpu_limit_reached,
                             std::chrono::duration_cast<seconds>(patience_.with_work).count());
     }
     if (slept_ > patience_.with_sleep) {

@@ -10,6 +10,9 @@
 
 namespace faultrig {
 
+// How the reason begins when a run has used up its CPU time.
+inline constexpr const char* cpu_limit_reached = "the program worked for more than";
+
 // How much programs have worked, and how long they had to wait for a processor, since any moment.
 struct ProgramTime {
   std::chrono::milliseconds worked{};

@@ -9,6 +9,7 @@
 #include "campaign/grade/give_up.hpp"
 #include "campaign/grade/judge_item.hpp"
 #include "campaign/grade/judge_tests.hpp"
+#include "campaign/grade/patience.hpp"
 #include "experiment/targets.hpp"
 #include "harness/node/runner_wire.hpp"
 #include "harness/plan/plan.hpp"
@@ -77,6 +78,18 @@ TEST(JudgeItem, judged_by_one_seed_of_many_is_not_judged) {
   const ItemGrade grade = judge_item(item, ready(item), seeds, judging);
   EXPECT_EQ(grade.standing, ItemStanding::unjudged) << grade.reason;
   EXPECT_EQ(grade.for_staff, std::vector<std::string>{"time ran out after 2 of 100 seeds"});
+}
+
+TEST(JudgeItem, is_lost_at_the_cpu_limit_only_if_the_sheet_states_it) {
+  const std::string reason = std::string(cpu_limit_reached) + " 30 s in one run";
+  ItemJudging judging;
+  judging.patience = [&reason] { return [&reason] { return Stop(reason); }; };
+  const LabItem item = item_with(Guarantee::works, "");
+  EXPECT_EQ(judge_item(item, ready(item), {1}, judging).finding, "too slow");
+  judging.is_cpu_limit_stated = false;
+  const ItemGrade grade = judge_item(item, ready(item), {1}, judging);
+  EXPECT_EQ(grade.standing, ItemStanding::unjudged) << grade.reason;
+  EXPECT_EQ(grade.for_staff, std::vector<std::string>{"seed 1: " + reason});
 }
 
 TEST(JudgeItem, whose_nodes_log_no_leader_has_shown_no_election) {

@@ -46,13 +46,19 @@ class MitLabs : public ::testing::Test {
   }
 
   void expect_grade(const std::string& lab, const std::string& item,
-                    const std::vector<std::string>& parts, const std::string& seeds = "1..1") {
+                    const std::vector<std::string>& parts, const std::string& seeds = "1..1",
+                    int exit_code = 0) {
     const auto result = end_to_end::faultrig(
         {"grade", lab, "work", "--item", item, "--seeds", seeds, "--jobs", "1"}, folder_.path());
-    EXPECT_EQ(result.exit_code, 0) << result.output;
+    EXPECT_EQ(result.exit_code, exit_code) << result.output;
     for (const std::string& part : parts) {
       EXPECT_NE(result.output.find(part), std::string::npos) << part << " in\n" << result.output;
     }
+  }
+
+  void expect_ungraded(const std::string& reason) {
+    expect_grade("mit-raft", "a-elect", {"10 not graded", "Your work was not graded", reason},
+                 "1..1", 3);
   }
 
   void expect_lab_check(const std::string& lab, const std::string& seeds,
@@ -92,7 +98,7 @@ TEST_F(MitLabs, take_a_tree_of_2020_and_ignore_its_copies_of_the_harness) {
   expect_grade("mit-raft", "c-log", {"10 of 10 points"}, "4..4");
 }
 
-TEST_F(MitLabs, take_a_tree_of_2025_and_check_what_its_clerk_promises) {
+TEST_F(MitLabs, take_trees_of_2025_and_2026_and_check_what_the_clerk_promises) {
   fs::copy(source_ / "tests/grading/mit2025/src", in_tree(""), fs::copy_options::recursive);
   replace("raft/raft.go", "*Persister", "*tester.Persister");
   replace("raft/raft.go", "\"6.5840/labrpc\"", "\"6.5840/labrpc\"; tester \"6.5840/tester1\"");
@@ -100,6 +106,13 @@ TEST_F(MitLabs, take_a_tree_of_2025_and_check_what_its_clerk_promises) {
   replace("replica/replica.go", "\"6.5840/raft\"", "\"6.5840/raft1\"; tester \"6.5840/tester1\"");
   fs::rename(in_tree("raft"), in_tree("raft1"));
   expect_grade("mit-raft", "b-agree", {"10 of 10 points"});
+  write_file(in_tree("raft1/proxy.go"),
+             "package raft\nimport \"6.5840/tester1\"\nvar daemon *tester.DaemonClnt\n");
+  write_file(in_tree("kvraft1/daemon.go"),
+             "package kvraft\nimport \"6.5840/tester1\"\n"
+             "func NewServer(*tester.TesterClnt) bool {\n"
+             "  return tester.UseRaftStateMachine && tester.MaxRaftState > Gid\n}\n");
+  write_file(in_tree("kvraft1/test.go"), "package kvraft\nimport \"testing\"\nconst Gid = 0\n");
   expect_grade("mit-kv", "unreliable", {"20 of 20 points"}, "1..2");
   replace("kvraft1/kvraft.go", "return \"ErrMaybe\"", "return \"ErrVersion\"");
   expect_grade("mit-kv", "unreliable", {"0 of 20 points, 1 item invalid", "INVALID"}, "1..8");
@@ -110,8 +123,30 @@ TEST_F(MitLabs, name_the_line_that_does_not_build) {
   expect_grade("mit-raft", "a-elect", {"does not build", line_of("rf.tock")});
   replace("raft/raft.go", "\"sync\"", "\"example.com/logging\"");
   expect_grade("mit-raft", "a-elect", {line_of("example.com"), "example.com/logging is missing"});
-  fs::remove_all(in_tree("raft"));
-  expect_grade("mit-raft", "a-elect", {"There is no folder raft"});
+}
+
+TEST_F(MitLabs, ignore_a_workspace) {
+  write_file(in_tree("../go.work"), "go 1.18\n\nuse ./src\n");
+  expect_grade("mit-raft", "a-elect", {"10 of 10 points"});
+}
+
+TEST_F(MitLabs, do_not_grade_what_may_not_be_the_students_fault) {
+  fs::create_directory(in_tree("labrpc"));
+  write_file(in_tree("labrpc/labrpc.go"), "package labrpc\ntype Tracer struct{}\n");
+  write_file(in_tree("raft/tracing.go"),
+             "package raft\nimport \"6.5840/labrpc\"\nvar tracer labrpc.Tracer\n");
+  expect_ungraded("raft/tracing.go uses Tracer from src/labrpc/labrpc.go");
+  reset();
+  replace("raft/raft.go", "me int, disk", "me int, verbose bool, disk");
+  expect_ungraded("its interface is not that of the labs");
+  fs::rename(in_tree("raft"), in_tree("raft9"));
+  expect_ungraded("Found in src: go.mod, kvraft, raft9,");
+}
+
+TEST_F(MitLabs, name_a_field_that_the_interface_lacks) {
+  replace("raft/raft.go", "CommandIndex", "Index");
+  expect_grade("mit-raft", "b-agree",
+               {"0 of 10 points", "ApplyMsg has no field `CommandIndex int`"});
 }
 
 TEST_F(MitLabs, name_the_line_at_which_a_node_fails) {

@@ -13,6 +13,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"runtime"
 	"strings"
 )
@@ -35,11 +36,12 @@ func build(arguments []string) (exitCode int, _ error) {
 		return cannotSimulate, fmt.Errorf("goroutines can be simulated only on Linux, on amd64 or arm64")
 	}
 	os.Setenv("CGO_ENABLED", "0")
-	settings, err := exec.Command("go", "env", "GOVERSION", "GOROOT").Output()
+	settings, err := exec.Command("go", "env", "GOVERSION", "GOROOT", "GOMODCACHE").Output()
 	if err != nil {
 		return cannotSimulate, fmt.Errorf("`go env` failed: %w", err)
 	}
-	version, goroot, _ := strings.Cut(strings.TrimSpace(string(settings)), "\n")
+	version, folders, _ := strings.Cut(strings.TrimSpace(string(settings)), "\n")
+	goroot, moduleCache, _ := strings.Cut(folders, "\n")
 	var minor int
 	if fmt.Sscanf(version, "go1.%d", &minor); minor < oldestGo || minor > newestGo {
 		return cannotSimulate, fmt.Errorf("goroutines can be simulated with Go 1.%d to 1.%d, and this is %s",
@@ -55,12 +57,24 @@ func build(arguments []string) (exitCode int, _ error) {
 		return cannotSimulate, err
 	}
 	defer os.RemoveAll(folder)
+	goCommand := "go"
+	// A toolchain that Go has downloaded is in the module cache, whose files no overlay may replace.
+	// Under another path they can be replaced.
+	if moduleCache != "" && strings.HasPrefix(goroot, filepath.Clean(moduleCache)+"/") {
+		link := filepath.Join(folder, "goroot")
+		if err := os.Symlink(goroot, link); err != nil {
+			return cannotSimulate, err
+		}
+		goroot, goCommand = link, filepath.Join(link, "bin", "go")
+		os.Setenv("GOROOT", goroot)
+		os.Setenv("GOTOOLCHAIN", "local")
+	}
 	overlay, err := writeOverlay(goroot, minor, folder)
 	if err != nil {
 		return cannotSimulate, fmt.Errorf("the runtime of %s cannot be patched: %w", version, err)
 	}
 	flags := []string{"build", "-trimpath", "-buildvcs=false", "-ldflags=-w", "-tags=faketime", "-overlay=" + overlay}
-	compiler := exec.Command("go", append(flags, arguments...)...)
+	compiler := exec.Command(goCommand, append(flags, arguments...)...)
 	compiler.Stdout, compiler.Stderr = os.Stdout, os.Stderr
 	if compiler.Run() != nil {
 		return doesNotCompile, nil

@@ -1,4 +1,4 @@
-// Command assemble builds node.bin from a tree of MIT's 6.824 or 6.5840 labs, 2020 to 2025:
+// Command assemble builds node.bin from a tree of MIT's 6.824 or 6.5840 labs, 2020 to 2026:
 //
 //	assemble raft|kv|shardkv
 //
@@ -6,10 +6,12 @@
 // the student's packages to that module, with their imports rewritten and without the course's test
 // harness, and then calls `simulate`. Line numbers stay as they are.
 //
-// The exit code is 1 for a mistake in the submission, and 3 if it needs a newer Go.
+// The exit code is 1 for a mistake in the submission, 3 if it needs a newer Go, and 4 if it cannot be
+// graded for a reason that may not be the student's fault.
 package main
 
 import (
+	"bytes"
 	"fmt"
 	"os"
 	"os/exec"
@@ -19,11 +21,13 @@ import (
 const (
 	moduleFolder = ".faultrig/module"
 	kitPath      = "faultrig/mit/"
+	knownYears   = "2020 to 2026"
 )
 
 var nodePackages = map[string]string{"raft": "raftnode", "kv": "kvnode", "shardkv": "shardnode"}
 
 func main() {
+	os.Setenv("GOWORK", "off") // the submission's workspace does not list our module
 	tree := findTree()
 	var installed int
 	version := exec.Command("go", "env", "GOVERSION")
@@ -50,14 +54,22 @@ func main() {
 	if tree.is2025() && os.Args[1] != "raft" {
 		node += "2025"
 	}
-	assembleModule(tree, node)
+	harness := assembleModule(tree, node)
 	fmt.Printf("This is a tree of %s, with Raft in %s.\n", tree.years(), tree.raft)
 	simulate := exec.Command("simulate", "-unchecked", "-o", "../../node.bin", "./"+node)
-	simulate.Dir, simulate.Stdout, simulate.Stderr = moduleFolder, os.Stdout, os.Stderr
-	if err := simulate.Run(); simulate.ProcessState == nil {
-		check(err)
+	simulate.Dir = moduleFolder
+	output, err := simulate.CombinedOutput()
+	if err == nil {
+		return
 	}
-	os.Exit(simulate.ProcessState.ExitCode())
+	fmt.Printf("%s\n", bytes.TrimSpace(output))
+	if simulate.ProcessState.ExitCode() != 1 {
+		leaveUngraded("simulate: %v", err)
+	}
+	if why := whyNotGraded(string(output), harness); why != "" {
+		leaveUngraded("%s", why)
+	}
+	os.Exit(1)
 }
 
 func write(name string, content []byte) {
@@ -68,8 +80,13 @@ func write(name string, content []byte) {
 
 func check(err error) {
 	if err != nil {
-		refuse("%v", err)
+		leaveUngraded("%v", err)
 	}
+}
+
+func leaveUngraded(format string, values ...any) {
+	fmt.Printf(format+"\n", values...)
+	os.Exit(4)
 }
 
 func refuse(format string, values ...any) {

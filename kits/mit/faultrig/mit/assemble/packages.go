@@ -19,12 +19,17 @@ var otherNames = map[string]string{"raft": "raft1", "shardctrler": "shardmaster"
 
 type assembler struct {
 	tree
-	done map[string]bool // by folder
+	done    map[string]bool // by folder
+	harness *[]string       // the submission's files that are left out or replaced
 }
 
 // assembleModule adds all of the student's packages that the kit's node imports, directly or not.
-func assembleModule(t tree, node string) {
-	a := assembler{t, map[string]bool{}}
+// It returns the files of the course's harness that it left out or replaced.
+func assembleModule(t tree, node string) (harness []string) {
+	for _, name := range []string{"labrpc", "labgob", "tester1", "kvtest1"} {
+		harness = append(harness, goFiles(filepath.Join(t.source, name))...)
+	}
+	a := assembler{t, map[string]bool{}, &harness}
 	a.addKitPackage(node)
 	home, name := "raft", packageName(t.raft)
 	if t.is2025() {
@@ -41,11 +46,14 @@ func assembleModule(t tree, node string) {
 		persister = bytes.Replace(persister, []byte("emptyIsNil = false"), []byte("emptyIsNil = true"), 1)
 	}
 	write(home+"/persister.go", persister)
+	return harness
 }
 
 func packageName(folder string) string {
 	file, err := parser.ParseFile(token.NewFileSet(), goFiles(folder)[0], nil, parser.PackageClauseOnly)
-	check(err)
+	if err != nil {
+		refuse("%v", err)
+	}
 	return file.Name.Name
 }
 
@@ -65,7 +73,8 @@ func (a assembler) addKitPackage(name string) {
 				folder = filepath.Join(a.source, other)
 			}
 			if goFiles(folder) == nil {
-				refuse("This lab needs the folder %s, which was not handed in.", filepath.Join(a.source, wanted))
+				leaveUngraded("This lab needs the folder %s. Found in %s: %s.",
+					filepath.Join(a.source, wanted), a.source, listing(a.source))
 			}
 			return a.addPackage(folder)
 		}))
@@ -81,7 +90,13 @@ func (a assembler) addPackage(folder string) string {
 	if !a.done[folder] {
 		a.done[folder] = true
 		for _, file := range goFiles(folder) {
-			if !a.belongsToTests(file) {
+			if a.belongsToTests(file) {
+				*a.harness = append(*a.harness, file)
+				// The skeleton of 2026 uses this constant of the tests.
+				if declarations([]string{file})["Gid"] != "" {
+					write(name+"/"+filepath.Base(file), []byte("package "+packageName(folder)+"\n\nconst Gid = 0\n"))
+				}
+			} else {
 				write(name+"/"+filepath.Base(file), rewriteImports(file, a.resolve))
 			}
 		}
@@ -97,6 +112,9 @@ func (a assembler) belongsToTests(file string) bool {
 		return folder == a.raft && !a.is2025()
 	case "server.go":
 		return a.is2025() && (folder == a.raft || filepath.Base(folder) == "rsm")
+	case "proxy.go": // since 2026
+		content, _ := os.ReadFile(file)
+		return bytes.Contains(content, []byte("tester.DaemonClnt"))
 	case "config.go", "test.go":
 		content, _ := os.ReadFile(file)
 		return bytes.Contains(content, []byte(`"testing"`))
@@ -139,7 +157,9 @@ func rewriteImports(file string, rename func(imported string, at token.Position)
 	check(err)
 	positions := token.NewFileSet()
 	parsed, err := parser.ParseFile(positions, file, content, parser.ImportsOnly)
-	check(err)
+	if err != nil {
+		refuse("%v", err)
+	}
 	var result []byte
 	copied := 0
 	for _, declaration := range parsed.Imports {

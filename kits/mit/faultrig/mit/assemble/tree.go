@@ -12,18 +12,21 @@ import (
 
 // tree says where things are in a submission. Paths are relative to it.
 type tree struct {
-	raft       string // the folder raft, or raft1 in 2025
+	raft       string // the folder raft, or raft1 since 2025
 	source     string // its parent, usually src
 	module     string // the module's name; empty without go.mod, as in 2020
 	moduleRoot string
 	language   int // N of the directive `go 1.N`; 0 without one
 }
 
+// is2025 is also true for 2026, which has the same packages.
 func (t tree) is2025() bool { return filepath.Base(t.raft) == "raft1" }
 
 // years goes by the Persister and by Raft's methods, because students rename the module.
 func (t tree) years() string {
 	switch {
+	case t.is2025() && mentions(t.raft, "tester.DaemonClnt"):
+		return "2026"
 	case t.is2025():
 		return "2025"
 	case mentions(t.raft, "CondInstallSnapshot("):
@@ -44,6 +47,22 @@ func goFiles(folder string) (files []string) {
 		}
 	}
 	return files
+}
+
+// listing names the first entries of a folder.
+func listing(folder string) string {
+	const maxNames = 30
+	var names []string
+	entries, _ := os.ReadDir(folder)
+	for _, entry := range entries {
+		if name := entry.Name(); name[0] != '.' && len(names) < maxNames {
+			names = append(names, name)
+		}
+	}
+	if names == nil {
+		return "nothing"
+	}
+	return strings.Join(names, ", ")
 }
 
 func mentions(folder, text string) bool {
@@ -98,10 +117,15 @@ func findRaft() string {
 		return nil
 	}))
 	if len(folders) == 0 {
-		refuse("There is no folder raft or raft1 with a Make function. Hand in the lab's whole tree, or its src folder.")
+		place := "."
+		if info, err := os.Stat("src"); err == nil && info.IsDir() {
+			place = "src"
+		}
+		leaveUngraded("There is no folder raft or raft1 with a Make function, as in the labs of %s.\n"+
+			"Found in %s: %s.\nHand in the lab's whole tree, or its src folder.", knownYears, place, listing(place))
 	}
 	if len(folders) > 1 {
-		refuse("Several Raft implementations were found: %s. Hand in only one tree.", strings.Join(folders, ", "))
+		leaveUngraded("Several Raft implementations were found: %s. Hand in only one tree.", strings.Join(folders, ", "))
 	}
 	return folders[0]
 }

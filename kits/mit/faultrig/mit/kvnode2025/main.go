@@ -11,6 +11,7 @@ import (
 
 func main() {
 	maxRaftState := host.BeginService()
+	tester.MaxRaftState = maxRaftState
 	replicas := len(host.Node.IDs)
 	persister := host.OpenPersister[tester.Persister](0)
 	host.WatchRaft(host.ServeAll(0, kvraft.StartKVServer(host.Ends(0, replicas), 0, host.Me, persister, maxRaftState)))

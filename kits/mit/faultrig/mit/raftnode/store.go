@@ -21,6 +21,17 @@ type applyMsg struct {
 	SnapshotIndex int
 }
 
+// requireFields reports the fields that the student's ApplyMsg lacks, which would read as zero.
+func requireFields(original any, names ...string) {
+	for _, name := range names {
+		wanted, _ := reflect.TypeOf(applyMsg{}).FieldByName(name)
+		field, exists := reflect.TypeOf(original).FieldByName(name)
+		if !exists || !field.Type.ConvertibleTo(wanted.Type) {
+			violation("missing_field", "ApplyMsg has no field `%s %v`, which the lab's interface has", name, wanted.Type)
+		}
+	}
+}
+
 func readApplyMsg(original any) (message applyMsg) {
 	from, to := reflect.ValueOf(original), reflect.ValueOf(&message).Elem()
 	for i := 0; i < to.NumField(); i++ {
@@ -28,6 +39,10 @@ func readApplyMsg(original any) (message applyMsg) {
 		if field.IsValid() && field.CanConvert(to.Field(i).Type()) {
 			to.Field(i).Set(field.Convert(to.Field(i).Type()))
 		}
+	}
+	requireFields(original, "CommandValid", "Command", "CommandIndex")
+	if !message.CommandValid && *snapshotEvery > 0 {
+		requireFields(original, "SnapshotValid", "Snapshot", "SnapshotIndex")
 	}
 	return message
 }

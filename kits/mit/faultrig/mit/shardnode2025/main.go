@@ -1,8 +1,10 @@
-// Command shardnode2025 runs a student's sharded service of 2025. The controller and the single
-// server that stores its configuration run on the last node.
+// Command shardnode2025 runs a student's sharded service of 2025 or 2026. The controller and the
+// single server that stores its configuration run on the last node.
 package main
 
 import (
+	"reflect"
+
 	"lab/faultrig/mit/clerks"
 	"lab/faultrig/mit/host"
 	"lab/faultrig/mit/labrpc"
@@ -17,9 +19,10 @@ import (
 
 func main() {
 	maxRaftState := host.BeginService()
+	tester.MaxRaftState = maxRaftState
 	labrpc.PlaceGroupZero(host.Replicas())
 	if host.IsAdministrator() {
-		host.ServeAll(0, kvsrv.StartKVServer(host.Ends(0, 1), 0, 0, host.OpenPersister[tester.Persister](0)))
+		host.ServeAll(0, startConfigStore())
 		administer()
 	} else {
 		host.StartGroups(func(group int) {
@@ -33,6 +36,21 @@ func main() {
 		return clerks.Versioned[rpc.Tversion, rpc.Err]{Clerk: clerk}
 	})
 	host.Node.Run()
+}
+
+// startConfigStore uses reflection, because StartKVServer got another first parameter in 2026.
+func startConfigStore() (services []any) {
+	start := reflect.ValueOf(kvsrv.StartKVServer)
+	all := []any{&tester.TesterClnt{}, host.Ends(0, 1), tester.Tgid(0), 0, host.OpenPersister[tester.Persister](0)}
+	var arguments []reflect.Value
+	for _, argument := range all[len(all)-start.Type().NumIn():] {
+		arguments = append(arguments, reflect.ValueOf(argument))
+	}
+	started := start.Call(arguments)[0]
+	for i := 0; i < started.Len(); i++ {
+		services = append(services, started.Index(i).Interface())
+	}
+	return services
 }
 
 func administer() {

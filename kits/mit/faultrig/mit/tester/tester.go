@@ -1,4 +1,4 @@
-// Package tester stands in for the parts of the course's package tester1 (2025) that solutions use.
+// Package tester stands in for the parts of the course's package tester1 (since 2025) that solutions use.
 // The assembler adds the Persister.
 package tester
 
@@ -13,6 +13,15 @@ type Tgid int
 const GRP0 = 0
 
 type IService interface{ Kill() }
+
+// The skeleton of 2026 uses these. The kit passes `maxraftstate` to the servers as an argument too.
+
+type TesterClnt struct{}
+
+var (
+	MaxRaftState        = -1
+	UseRaftStateMachine bool
+)
 
 func ServerName(group Tgid, replica int) string { return labrpc.ServerName(int(group), replica) }
 
