@@ -232,6 +232,12 @@ class OneItem {
     const bool wavers =
         look.failure == node_ended && look.ends.causes.contains(EndCause::differing_answers);
     lose(wavers ? not_repeatable : look.failure, headline, look.seed, std::move(story));
+    add_kind_of_end(look.ends);
+  }
+
+  // The class report groups by finding.
+  void add_kind_of_end(const NodeEnds& ends) {
+    if (grade_.finding == node_ended && !ends.kind.empty()) grade_.finding += ": " + ends.kind;
   }
 
   void lose(const std::string& finding, const std::string& headline, std::uint64_t seed,
@@ -263,6 +269,7 @@ class OneItem {
     }
     std::string ignored;
     lose(finding_with(ends, node_ended), "", *first_end_, story_of_failure(first, ignored));
+    add_kind_of_end(ends);
     grade_.reason =
         fmt::format("in {} of {} a node exited unexpectedly, and the run was inconclusive; {}",
                     ended_, counted(grade_.seeds, "seed"), ends.first);

@@ -36,6 +36,13 @@ constexpr Cause causes[] = {
     {"two held one lock", "Two clients held one lock at the same time."},
     {"wrong total",
      "Money appeared or disappeared: a transfer was applied only in part, or twice."},
+    {"by itself: panic", "Your program panicked. The stack is below."},
+    {"by itself: deadlock",
+     "Your program deadlocked. Look for a goroutine that holds a lock while it sends on a channel "
+     "or takes another lock."},
+    {"by itself: busy loop",
+     "A goroutine looped without blocking. Sleep, or wait on a channel or a condition variable."},
+    {"by itself: out of memory", "Your program ran out of memory."},
     {node_ended, "Your program exited in the middle of a run. Its last output is below."},
     {too_slow, "Your program was still computing or sleeping when its time ran out."},
     {floods,

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <string_view>
 #include <vector>
 
 #include "harness/plan/confined_command.hpp"
@@ -18,6 +19,24 @@ void add_end(const std::string& text, NodeEnds& ends) {
   }
 }
 
+std::string_view last_words_in(std::string_view death) {
+  constexpr std::string_view marker = "; its last words: ";
+  const std::size_t at = death.find(marker);
+  return at == std::string_view::npos ? "" : death.substr(at + marker.size());
+}
+
+// By the messages of Go's runtime and of the kit for goroutines.
+std::string kind_of_end(std::string_view last_words) {
+  for (const char* kind : {"panic", "deadlock", "busy loop"}) {
+    if (last_words.starts_with(fmt::format("{}: ", kind))) return kind;
+  }
+  const auto has = [&](const char* text) { return last_words.find(text) != last_words.npos; };
+  if (has("log.Fatal or os.Exit(")) return "log.Fatal";
+  if (!last_words.starts_with("fatal error: ")) return "";
+  if (has("out of memory") || has("cannot allocate memory")) return "out of memory";
+  return has("deadlock") ? "deadlock" : "panic";
+}
+
 }  // namespace
 
 NodeEnds ends_of_nodes(const RunRecord& record) {
@@ -29,7 +48,10 @@ NodeEnds ends_of_nodes(const RunRecord& record) {
     add_end(node.down_at_end, ends);
     const std::string& first = node.deaths.empty() ? node.down_at_end : node.deaths.front();
     if (!ends.first.empty() || first.empty()) continue;
-    ends.first = fmt::format("{} exited unexpectedly: {}", node.name, first);
+    const std::string_view last_words = last_words_in(first);
+    ends.kind = kind_of_end(last_words);
+    ends.first = fmt::format("{} exited unexpectedly: {}", node.name,
+                             ends.kind.empty() ? std::string_view(first) : last_words);
   }
   return ends;
 }

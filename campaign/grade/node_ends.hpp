@@ -13,7 +13,8 @@ struct NodeEnds {
   std::set<EndCause> causes;
   // What the machine said that did not confine the programs; empty when it did.
   std::string refusal;
-  std::string first;  // in words: "n1 ended by itself: ..."; may be empty
+  std::string first;  // in words: "n1 exited unexpectedly: ..."; may be empty
+  std::string kind;   // of that one: "panic", "deadlock", "busy loop", "out of memory" ... or empty
 };
 
 NodeEnds ends_of_nodes(const RunRecord& record);

@@ -19,6 +19,7 @@
 
 #include "harness/client.hpp"
 #include "harness/errors.hpp"
+#include "live/stepped/go_crash.hpp"
 #include "live/stepped/process_limit.hpp"
 #include "live/stepped/shared_core.hpp"
 
@@ -204,6 +205,7 @@ void ProgramProcess::ask(std::string_view text, PatienceLimits patience) {
   } else if (Clock::now() >= next_count_) {
     refuse_forks();  // where many compete for the processor, questions take long
   }
+  go_crash_.clear();
   while (!text.empty()) {
     const ssize_t size = ::write(input_.get(), text.data(), text.size());
     if (size >= 0) {
@@ -337,7 +339,16 @@ void ProgramProcess::keep_last_words() {
   if (size == 0) errors_.reset();
   if (size <= 0) return;
   printed_words_ += static_cast<std::size_t>(size);
-  last_words_.append(chunk.data(), static_cast<std::size_t>(size));
+  const std::string_view words(chunk.data(), static_cast<std::size_t>(size));
+  // Go writes a line in pieces, so the message may have begun in the previous read.
+  const std::size_t line_start = last_words_.rfind('\n') + 1;
+  last_words_ += words;
+  if (!go_crash_.empty()) {
+    if (go_crash_.size() < kept_words) go_crash_ += words;
+  } else if (const std::size_t at = find_go_crash(std::string_view(last_words_).substr(line_start));
+             at != std::string_view::npos) {
+    go_crash_ = last_words_.substr(line_start + at);
+  }
   if (last_words_.size() > kept_words) last_words_.erase(0, last_words_.size() - kept_words);
 }
 
@@ -367,8 +378,11 @@ std::string ProgramProcess::with_last_words(const std::string& what) {
   std::string_view words = last_words_;
   while (words.ends_with('\n')) words.remove_suffix(1);
   if (words.empty()) return what;
-  return fmt::format("{}; its last words: {}", what,
-                     printable(words.substr(words.rfind('\n') + 1)));
+  const std::string_view last_line = words.substr(words.rfind('\n') + 1);
+  // The kit for goroutines ends its dumps with a summary of its own.
+  const bool has_summary = go_crash_.starts_with(fmt::format("fatal error: {}\n", last_line));
+  const std::string crash = has_summary ? "" : summarize_go_crash(go_crash_);
+  return fmt::format("{}; its last words: {}", what, crash.empty() ? printable(last_line) : crash);
 }
 
 void ProgramProcess::fail(const ProgramEnd& end) {

@@ -110,6 +110,7 @@ class ProgramProcess {
   std::size_t read_ = 0;    // of those, how many bytes were handed out
   std::size_t looked_ = 0;  // of those, how many are known to have no newline
   std::string last_words_;
+  std::string go_crash_;  // from its message on, which a long dump pushes out of the last words
 
   // Since the last question:
   bool was_interrupted_ = false;

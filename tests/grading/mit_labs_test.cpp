@@ -151,9 +151,10 @@ TEST_F(MitLabs, name_a_field_that_the_interface_lacks) {
 
 TEST_F(MitLabs, name_the_line_at_which_a_node_fails) {
   const std::vector<std::pair<std::string, std::string>> failures = {
-      {"rf.next[99]++", "index out of range"},
-      {"for rf.isLeader {}", "busy loop"},
-      {"make(chan int) <- 1", "deadlock"},
+      {"rf.next[99]++", "unexpectedly: panic: runtime error: index out of range"},
+      {"for rf.isLeader {}", "looped without blocking"},
+      {"make(chan int) <- 1", "Your program deadlocked"},
+      {"rf.snapshot = make([]byte, 1<<33)", "ran out of memory"},
       {R"(if _, err := os.Create("raft.log"); err != nil { log.Fatal(err) })", "open raft.log"}};
   for (const auto& [statement, cause] : failures) {
     reset();

@@ -34,6 +34,18 @@ TEST(NodeEnds, know_their_causes_and_the_first_in_words) {
   EXPECT_EQ(plain.first, "n2 exited unexpectedly: it ended with exit code 1");
 }
 
+TEST(NodeEnds, of_go_programs_have_a_kind_and_lead_with_the_message) {
+  const std::string death = "it threw at step 5: it ended with exit code 2; its last words: ";
+  const NodeEnds panic = ends_with(death + "panic: deadlock at raft.go:7");
+  EXPECT_EQ(panic.kind, "panic");
+  EXPECT_EQ(panic.first, "n2 exited unexpectedly: panic: deadlock at raft.go:7");
+  EXPECT_EQ(ends_with(death + "deadlock: GetState has not returned").kind, "deadlock");
+  EXPECT_EQ(ends_with(death + "busy loop: a goroutine computed").kind, "busy loop");
+  EXPECT_EQ(ends_with(death + "fatal error: runtime: out of memory").kind, "out of memory");
+  EXPECT_EQ(ends_with(death + "no; log.Fatal or os.Exit(1) was called").kind, "log.Fatal");
+  EXPECT_EQ(ends_with(death + "KeyError: 3").kind, "");
+}
+
 TEST(NodeEnds, tell_what_the_machine_refused) {
   const std::string refusal = confinement_refused() + "make a namespace";
   EXPECT_EQ(ends_with("its last words: " + refusal + "\nmore").refusal, refusal);

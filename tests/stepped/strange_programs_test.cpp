@@ -65,6 +65,13 @@ TEST(StrangePrograms, each_is_told_by_name) {
                "so it cannot be simulated");
 }
 
+TEST(StrangePrograms, a_panic_is_named_although_a_long_dump_follows) {
+  expect_words(Script("{ printf 'pan'; printf 'ic: no\\n\\ngoroutine 1 [running]:\\n';"
+                      "printf 'main.f()\\n\\tnode.go:7 +0x1\\n\\n'; seq 9000; } >&2; exit 2")
+                   .start(),
+               "its last words: panic: no at node.go:7");
+}
+
 TEST(StrangePrograms, what_the_node_was_doing_is_said) {
   Script late(std::string(well) + "read line; echo '{\"done\":1}'");
   EXPECT_EQ(late.start(), "");
