@@ -16,26 +16,27 @@ ProgramPool::~ProgramPool() {
   if (starter_.joinable()) starter_.join();
 }
 
-std::unique_ptr<ProgramProcess> ProgramPool::take(const ProgramCommand& command) {
+std::unique_ptr<ProgramProcess> ProgramPool::take(const ProgramCommand& command,
+                                                  const ProgramEnvironment& environment) {
   std::unique_lock lock(mutex_);
-  auto& waiting = waiting_[command];
+  auto& waiting = waiting_[{command, environment}];
   if (!waiting.empty()) {
     std::unique_ptr<ProgramProcess> process = std::move(waiting.back());
     waiting.pop_back();
     return process;
   }
   if (!starter_.joinable()) starter_ = std::thread([this] { start_what_is_ordered(); });
-  orders_.push_back({command, {}});
+  orders_.push_back({command, environment, {}});
   std::future<std::unique_ptr<ProgramProcess>> made = orders_.back().made.get_future();
   lock.unlock();
   has_changed_.notify_one();
   return made.get();
 }
 
-void ProgramPool::give_back(const ProgramCommand& command,
+void ProgramPool::give_back(const ProgramCommand& command, const ProgramEnvironment& environment,
                             std::unique_ptr<ProgramProcess> process) {
   const std::lock_guard lock(mutex_);
-  waiting_[command].push_back(std::move(process));
+  waiting_[{command, environment}].push_back(std::move(process));
 }
 
 void ProgramPool::start_what_is_ordered() {
@@ -48,7 +49,8 @@ void ProgramPool::start_what_is_ordered() {
     lock.unlock();
     for (Order& order : orders) {
       try {
-        order.made.set_value(std::make_unique<ProgramProcess>(order.command, home_));
+        order.made.set_value(
+            std::make_unique<ProgramProcess>(order.command, home_, order.environment));
       } catch (...) {
         order.made.set_exception(std::current_exception());
       }

@@ -12,6 +12,7 @@
 #include <mutex>
 #include <string>
 #include <thread>
+#include <utility>
 #include <vector>
 
 #include "live/stepped/patience.hpp"
@@ -31,15 +32,18 @@ class ProgramPool {
 
   ProgramProcess::Home home() const { return home_; }
   // One that waits, or a new one. Throws EnvironmentError.
-  std::unique_ptr<ProgramProcess> take(const ProgramCommand& command);
+  std::unique_ptr<ProgramProcess> take(const ProgramCommand& command,
+                                       const ProgramEnvironment& environment = {});
   // One that waits for `init` again.
-  void give_back(const ProgramCommand& command, std::unique_ptr<ProgramProcess> process);
+  void give_back(const ProgramCommand& command, const ProgramEnvironment& environment,
+                 std::unique_ptr<ProgramProcess> process);
 
   Patience& patience() { return patience_; }
 
  private:
   struct Order {
     ProgramCommand command;
+    ProgramEnvironment environment;
     std::promise<std::unique_ptr<ProgramProcess>> made;
   };
   void start_what_is_ordered();
@@ -50,7 +54,9 @@ class ProgramPool {
   std::condition_variable has_changed_;
   std::vector<Order> orders_;
   bool is_ending_ = false;
-  std::map<ProgramCommand, std::vector<std::unique_ptr<ProgramProcess>>> waiting_;
+  std::map<std::pair<ProgramCommand, ProgramEnvironment>,
+           std::vector<std::unique_ptr<ProgramProcess>>>
+      waiting_;
   std::thread starter_;
 };
 

@@ -48,10 +48,13 @@ Pipe make_pipe() {
 }
 
 // Nodes are to do the same in every process: Python hashes texts by a number that it draws.
-std::vector<std::string> environment_of_nodes() {
-  std::vector<std::string> environment = {"PYTHONHASHSEED=0"};
+std::vector<std::string> environment_of_nodes(ProgramEnvironment added) {
+  added.emplace("PYTHONHASHSEED", "0");
+  std::vector<std::string> environment;
+  for (const auto& [name, value] : added) environment.push_back(fmt::format("{}={}", name, value));
   for (char** entry = environ; *entry != nullptr; ++entry) {
-    if (!std::string_view(*entry).starts_with("PYTHONHASHSEED=")) environment.emplace_back(*entry);
+    const std::string name(*entry, std::strcspn(*entry, "="));
+    if (!added.contains(name)) environment.emplace_back(*entry);
   }
   return environment;
 }
@@ -136,9 +139,11 @@ void never_wait(const Descriptor& descriptor) {
 
 }  // namespace
 
-ProgramProcess::ProgramProcess(const std::vector<std::string>& command, Home home) : home_(home) {
+ProgramProcess::ProgramProcess(const std::vector<std::string>& command, Home home,
+                               const ProgramEnvironment& added)
+    : home_(home) {
   threads_before_ = threads_of_machine();
-  std::vector<std::string> words = command, environment = environment_of_nodes();
+  std::vector<std::string> words = command, environment = environment_of_nodes(added);
   const std::vector<char*> arguments = pointers(words), variables = pointers(environment);
   Pipe input = make_pipe(), output = make_pipe(), errors = make_pipe(), report = make_pipe();
   const std::array<int, 3> standard = {

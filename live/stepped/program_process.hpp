@@ -13,6 +13,7 @@
 #include <chrono>
 #include <cstdint>
 #include <filesystem>
+#include <map>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -41,6 +42,8 @@ struct ProgramEnd {
   EndCause cause = EndCause::unknown;
 };
 
+using ProgramEnvironment = std::map<std::string, std::string>;  // added to our own
+
 class ProgramProcess {
  public:
   using Clock = std::chrono::steady_clock;
@@ -50,7 +53,8 @@ class ProgramProcess {
   // `command`: the program, by path or to be found in PATH, and its arguments. Its parent is the
   // calling thread, with which it ends. In a simulation the caller has WakeUps. Throws
   // EnvironmentError when it cannot be started.
-  explicit ProgramProcess(const std::vector<std::string>& command, Home home = Home::simulation);
+  explicit ProgramProcess(const std::vector<std::string>& command, Home home = Home::simulation,
+                          const ProgramEnvironment& added = {});
   ~ProgramProcess();
   ProgramProcess(const ProgramProcess&) = delete;
   ProgramProcess& operator=(const ProgramProcess&) = delete;

@@ -60,11 +60,13 @@ std::string in_words(const Input& input) {
 
 }  // namespace
 
-SteppedNode::SteppedNode(ProgramPool& pool, ProgramCommand command, NodeSettings settings)
+SteppedNode::SteppedNode(ProgramPool& pool, ProgramCommand command, NodeSettings settings,
+                         ProgramEnvironment environment)
     : pool_(pool),
       command_(std::move(command)),
+      environment_(std::move(environment)),
       settings_(std::move(settings)),
-      process_(pool_.take(command_)) {}
+      process_(pool_.take(command_, environment_)) {}
 
 SteppedNode::~SteppedNode() {
   if (process_ != nullptr) {
@@ -73,9 +75,9 @@ SteppedNode::~SteppedNode() {
       StormWatch::begin_run();
     }
     if (step_ > 1) pool_.patience().note_good_end();
-    pool_.give_back(command_, std::move(process_));
+    pool_.give_back(command_, environment_, std::move(process_));
   }
-  if (twin_ != nullptr) pool_.give_back(command_, std::move(twin_));
+  if (twin_ != nullptr) pool_.give_back(command_, environment_, std::move(twin_));
 }
 
 void SteppedNode::begin(const Start& start, NodeTime now) {
@@ -90,7 +92,7 @@ void SteppedNode::begin(const Start& start, NodeTime now) {
   storms_.emplace(start.nodes, now);
   core_.emplace();
   wake_ups_.emplace();
-  if (is_first) twin_ = pool_.take(command_);
+  if (is_first) twin_ = pool_.take(command_, environment_);
 }
 
 void SteppedNode::ask(ProgramProcess& process, std::string_view line, const Input& input) {

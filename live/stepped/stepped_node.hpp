@@ -29,7 +29,8 @@ namespace faultrig::live {
 class SteppedNode final : public Node {
  public:
   // `pool` is borrowed. Throws EnvironmentError when the program cannot be started.
-  SteppedNode(ProgramPool& pool, ProgramCommand command, NodeSettings settings);
+  SteppedNode(ProgramPool& pool, ProgramCommand command, NodeSettings settings,
+              ProgramEnvironment environment = {});
   ~SteppedNode() override;
   SteppedNode(const SteppedNode&) = delete;
   SteppedNode& operator=(const SteppedNode&) = delete;
@@ -57,6 +58,7 @@ class SteppedNode final : public Node {
 
   ProgramPool& pool_;
   ProgramCommand command_;
+  ProgramEnvironment environment_;
   NodeSettings settings_;
   std::unique_ptr<ProgramProcess> process_;  // none once it has done something wrong
   std::unique_ptr<ProgramProcess> twin_;     // of the first node

@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <tuple>
 #include <utility>
 
 #include "checkers/history/shown_text.hpp"
@@ -36,10 +37,12 @@ class SteppedTarget {
   explicit SteppedTarget(const TargetManifest& manifest)
       : name_(manifest.name),
         folder_(fs::absolute(manifest.file).lexically_normal().parent_path()),
-        command_(behind_stdio(manifest.command)) {}
+        command_(behind_stdio(manifest.command)),
+        environment_(manifest.environment) {}
 
   std::unique_ptr<Node> make_node(const NodeSettings& settings) {
-    return std::make_unique<SteppedNode>(pool_, command_of(settings), settings);
+    return std::make_unique<SteppedNode>(pool_, command_of(settings), settings,
+                                         environment_of(settings));
   }
 
   void try_once(const NodeSettings& settings, const Surroundings& around) {
@@ -49,7 +52,7 @@ class SteppedTarget {
     for (std::size_t i = 1; i <= around.nodes; ++i) start.nodes.push_back(fmt::format("n{}", i));
     start.self = start.nodes.front();
     Effects effects;
-    SteppedNode node(pool_, command_of(settings), settings);
+    SteppedNode node(pool_, command_of(settings), settings, environment_of(settings));
     try {
       node.step(Clocks(NodeTime(0)), start, effects);
     } catch (const UsageError&) {
@@ -64,12 +67,31 @@ class SteppedTarget {
 
  private:
   // What a node is told by `init` has no place here: all nodes are one program.
-  ProgramCommand command_of(const NodeSettings& settings) const {
+  std::map<std::string, std::string> placeholders_of(const NodeSettings& settings) const {
     std::map<std::string, std::string> values = {
         {"manifest", folder_.string()},
         {"workload", settings.workload},
         {"bugs", fmt::format("{}", fmt::join(settings.bugs, ","))}};
     for (const auto& [name, value] : settings.options) values[name] = word_of(value);
+    return values;
+  }
+
+  // Leaves out the variables that only a live node can have, such as one with {trace}.
+  ProgramEnvironment environment_of(const NodeSettings& settings) const {
+    const auto values = placeholders_of(settings);
+    ProgramEnvironment environment;
+    for (const auto& [name, text] : environment_) {
+      try {
+        environment.emplace(name, substitute(text, values));
+      } catch (const UsageError&) {
+        continue;  // the manifest's reader has rejected the placeholders that no backend knows
+      }
+    }
+    return environment;
+  }
+
+  ProgramCommand command_of(const NodeSettings& settings) const {
+    const auto values = placeholders_of(settings);
     ProgramCommand command;
     for (const std::string& word : command_) command.push_back(substitute(word, values));
     return command;
@@ -78,6 +100,7 @@ class SteppedTarget {
   std::string name_;
   fs::path folder_;
   std::vector<std::string> command_;
+  ProgramEnvironment environment_;
   std::mutex mutex_;
   bool was_tried_ = false;
   ProgramPool pool_;
@@ -99,14 +122,15 @@ SimulatedTarget simulated(const TargetManifest& manifest) {
 }  // namespace
 
 const SimulatedTarget* stepped_target(const TargetManifest& manifest) {
-  using Known = std::map<std::pair<std::string, std::vector<std::string>>, SimulatedTarget>;
+  using Known =
+      std::map<std::tuple<std::string, ProgramCommand, ProgramEnvironment>, SimulatedTarget>;
   static std::mutex mutex;
   static Known known;
   const std::lock_guard lock(mutex);
-  const auto at = known.find({manifest.file, manifest.command});
+  const Known::key_type key{manifest.file, manifest.command, manifest.environment};
+  const auto at = known.find(key);
   if (at != known.end()) return &at->second;
-  return &known.emplace(std::pair(manifest.file, manifest.command), simulated(manifest))
-              .first->second;
+  return &known.emplace(key, simulated(manifest)).first->second;
 }
 
 }  // namespace faultrig::live
