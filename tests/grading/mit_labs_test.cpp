@@ -81,6 +81,15 @@ TEST_F(MitLabs, pass_a_right_raft_and_catch_wrong_ones) {
       {"counts-old-votes", "figure-8", "vote-not-persisted", "old-leader-resets-timer"});
 }
 
+TEST_F(MitLabs, set_no_deadline_that_a_raft_with_slow_batches_misses) {
+  replace("raft/raft.go", "100 * time.Millisecond, 300", "200 * time.Millisecond, 600");
+  replace("raft/raft.go", "rf.persist()\n\t\trf.broadcast()", "rf.persist()");
+  replace("raft/raft.go", "\t\t\trf.countReplicas()\n", "");
+  replace("raft/raft.go", "\t\t\trf.broadcast()", "\t\t\trf.countReplicas(); rf.broadcast()");
+  expect_grade("mit-raft", "b-progress", {"5 of 5 points"});
+  expect_grade("mit-raft", "d-term", {"5 of 5 points"});
+}
+
 TEST_F(MitLabs, grade_the_key_value_services) {
   expect_grade("mit-kv", "unreliable", {"20 of 20 points"});
   expect_grade("mit-shardkv", "moves", {"40 of 40 points"});
