@@ -206,6 +206,8 @@ class OneWork {
       grade = judge_item(item, ready, threaded_ ? seeds_for_threads(lab_) : lab_.seeds,
                          judging_of(items_left));
       grade.basis = basis;
+      // There the kit logs the events, so advice on logging would mislead.
+      if (is_mit_lab() && grade.finding == "events are missing") grade.hint = item.hint;
     } catch (const RunRefused& error) {
       leave_to_staff(error.what());
       return false;

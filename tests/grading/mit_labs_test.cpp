@@ -90,6 +90,12 @@ TEST_F(MitLabs, set_no_deadline_that_a_raft_with_slow_batches_misses) {
   expect_grade("mit-raft", "d-term", {"5 of 5 points"});
 }
 
+TEST_F(MitLabs, give_no_points_for_snapshots_that_are_not_persisted) {
+  replace("raft/raft.go", "rf.disk.Save(state.Bytes(), rf.snapshot)", "");
+  expect_grade("mit-raft", "d-compact", {"0 of 5 points", "Hint: Snapshot discards"});
+  expect_grade("mit-kv", "compact", {"0 of 5 points", "No snapshot was passed"});
+}
+
 TEST_F(MitLabs, grade_the_key_value_services) {
   expect_grade("mit-kv", "unreliable", {"20 of 20 points"});
   expect_grade("mit-shardkv", "moves", {"40 of 40 points"});

@@ -66,10 +66,14 @@ func (p *Persister) write(state, snapshot []byte) {
 	if bytes.Equal(state, p.raftstate) && bytes.Equal(snapshot, p.snapshot) {
 		return
 	}
+	isNewSnapshot := len(snapshot) > 0 && !bytes.Equal(snapshot, p.snapshot)
 	end := 4 + len(state)
 	content := make([]byte, 4, end+len(snapshot))
 	binary.BigEndian.PutUint32(content, uint32(len(state)))
 	content = append(append(content, state...), snapshot...)
 	p.raftstate, p.snapshot = content[4:end:end], content[end:]
 	faultrig.Start().Save(p.file, content)
+	if isNewSnapshot {
+		faultrig.Start().Log("snapshot_persisted", nil)
+	}
 }
