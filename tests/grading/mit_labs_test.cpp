@@ -100,6 +100,7 @@ TEST_F(MitLabs, grade_the_key_value_services) {
   expect_grade("mit-kv", "unreliable", {"20 of 20 points"});
   expect_grade("mit-shardkv", "moves", {"40 of 40 points"});
   expect_lab_check("mit-kv", "1..1", {"applies-retries"});
+  expect_lab_check("mit-shardkv", "1..1", {"keeps-the-first-configuration"});
 }
 
 TEST_F(MitLabs, take_a_tree_of_2020_and_ignore_its_copies_of_the_harness) {

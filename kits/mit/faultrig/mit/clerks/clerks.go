@@ -42,6 +42,8 @@ func (clerk Retrying) Write(key, value string, appends bool) faultrig.Body {
 // A clerk handles one request at a time, and goes on retrying after its client has given up.
 const clerksPerNode = 4
 
+var isFilled = make(chan struct{}) // closed when this node's clerks have been made
+
 // Serve registers the handlers. It calls makeStore when the first request arrives.
 func Serve(makeStore func() Store) {
 	idle, isStarted := make(chan Store, clerksPerNode), false
@@ -50,6 +52,7 @@ func Serve(makeStore func() Store) {
 			if !isStarted {
 				isStarted = true
 				fill(idle, makeStore)
+				close(isFilled)
 			}
 			select {
 			case store := <-idle:

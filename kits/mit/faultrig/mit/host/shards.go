@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"lab/faultrig"
+	"lab/faultrig/mit/labrpc"
 )
 
 // The sharded service has the groups 1 to Groups. Every node but the last runs one replica of each.
@@ -24,8 +25,8 @@ type Change struct {
 // The first change sets the service up. No group returns, since the tests of 2025 never ask for that.
 var changes = []Change{{1, true}, {2, true}, {3, true}, {1, false}, {2, false}}
 
-// Reconfigure makes the changes one after the other, in the background.
-func Reconfigure(apply func(Change)) {
+// Reconfigure makes the changes one after the other, in the background, and then calls `done`.
+func Reconfigure(apply func(Change), done func()) {
 	if Life > 0 {
 		panic("the lab has restarted the node that changes the configuration")
 	}
@@ -40,7 +41,20 @@ func Reconfigure(apply func(Change)) {
 			Node.Log("reconfigured", faultrig.Body{"group": change.Group, "joined": change.Joins})
 			time.Sleep(700 * time.Millisecond)
 		}
+		done()
 	}()
+}
+
+// EndInLastGroup is labrpc.EndByName, except that the groups that leave cannot be reached.
+func EndInLastGroup(name string) *labrpc.ClientEnd {
+	for _, change := range changes {
+		for _, server := range Names(change.Group, Replicas()) {
+			if server == name && !change.Joins {
+				return labrpc.Unreachable()
+			}
+		}
+	}
+	return labrpc.EndByName(name)
 }
 
 var hasSeenSetup bool

@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"reflect"
 	"strings"
+	"time"
 
 	"lab/faultrig"
 )
@@ -34,12 +35,19 @@ func NewEnd(group, replica int) *ClientEnd {
 	return &ClientEnd{faultrig.Start().IDs[replica], groupPrefix(group)}
 }
 
+// Unreachable returns an end whose calls are all lost.
+func Unreachable() *ClientEnd { return &ClientEnd{} }
+
 var raftCalls int // needs no lock, since the simulated runtime does not preempt goroutines
 
 func IsCallingRaft() bool { return raftCalls > 0 }
 
 // Call returns false if no reply arrives within the node's Patience.
 func (end *ClientEnd) Call(method string, args any, reply any) bool {
+	if end.node == "" {
+		time.Sleep(faultrig.Start().Patience)
+		return false
+	}
 	if strings.HasPrefix(method, "Raft.") {
 		raftCalls++
 		defer func() { raftCalls-- }()

@@ -39,5 +39,9 @@ func administer() {
 		} else {
 			clerk.Leave([]int{change.Group})
 		}
+	}, func() {
+		clerks.ProbeShards(func() clerks.Store {
+			return clerks.Retrying{Clerk: shardkv.MakeClerk(controllers(), host.EndInLastGroup)}
+		})
 	})
 }

@@ -32,10 +32,14 @@ func main() {
 	}
 	clerks.Serve(func() clerks.Store {
 		host.AwaitSetup()
-		clerk := shardkv.MakeClerk(&tester.Clnt{}, shardctrler.MakeShardCtrler(&tester.Clnt{}))
-		return clerks.Versioned[rpc.Tversion, rpc.Err]{Clerk: clerk}
+		return makeStore(&tester.Clnt{})
 	})
 	host.Node.Run()
+}
+
+func makeStore(clnt *tester.Clnt) clerks.Store {
+	clerk := shardkv.MakeClerk(clnt, shardctrler.MakeShardCtrler(&tester.Clnt{}))
+	return clerks.Versioned[rpc.Tversion, rpc.Err]{Clerk: clerk}
 }
 
 // startConfigStore uses reflection, because StartKVServer got another first parameter in 2026.
@@ -71,5 +75,7 @@ func administer() {
 			next.LeaveBalance([]tester.Tgid{group})
 		}
 		controller.ChangeConfigTo(next)
+	}, func() {
+		clerks.ProbeShards(func() clerks.Store { return makeStore(tester.NewClnt(host.EndInLastGroup)) })
 	})
 }

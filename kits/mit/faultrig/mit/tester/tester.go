@@ -26,9 +26,16 @@ var (
 func ServerName(group Tgid, replica int) string { return labrpc.ServerName(int(group), replica) }
 
 // Clnt is a clerk's connection to all servers.
-type Clnt struct{}
+type Clnt struct {
+	endByName func(string) *labrpc.ClientEnd // nil means labrpc.EndByName
+}
 
-func (*Clnt) Call(server, method string, args, reply any) bool {
+func NewClnt(endByName func(string) *labrpc.ClientEnd) *Clnt { return &Clnt{endByName} }
+
+func (clnt *Clnt) Call(server, method string, args, reply any) bool {
+	if clnt != nil && clnt.endByName != nil {
+		return clnt.endByName(server).Call(method, args, reply)
+	}
 	return labrpc.EndByName(server).Call(method, args, reply)
 }
 
