@@ -81,6 +81,12 @@ TEST_F(MitLabs, pass_a_right_raft_and_catch_wrong_ones) {
       {"counts-old-votes", "figure-8", "vote-not-persisted", "old-leader-resets-timer"});
 }
 
+TEST_F(MitLabs, catch_mistakes_that_need_a_late_message) {
+  expect_lab_check("mit-raft", "4..4", {"counts-replies-of-old-terms", "installs-old-snapshots"});
+  // The request must also win a race with the node's own election, so this takes several seeds.
+  expect_lab_check("mit-raft", "1..64", {"forgets-its-vote-and-campaigns-at-startup"});
+}
+
 TEST_F(MitLabs, set_no_deadline_that_a_raft_with_slow_batches_misses) {
   replace("raft/raft.go", "100 * time.Millisecond, 300", "200 * time.Millisecond, 600");
   replace("raft/raft.go", "rf.persist()\n\t\trf.broadcast()", "rf.persist()");
@@ -111,7 +117,7 @@ TEST_F(MitLabs, take_a_tree_of_2020_and_ignore_its_copies_of_the_harness) {
   write_file(in_tree("labrpc/labrpc.go"), "not Go");
   write_file(in_tree("raft/persister.go"), "not Go");
   write_file(in_tree("raft/config.go"), "package raft\nimport \"testing\"\n");
-  expect_grade("mit-raft", "c-log", {"10 of 10 points"}, "4..4");
+  expect_grade("mit-raft", "c-log", {"10 of 10 points"}, "5..5");
 }
 
 TEST_F(MitLabs, take_trees_of_2025_and_2026_and_check_what_the_clerk_promises) {
