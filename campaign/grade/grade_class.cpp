@@ -11,6 +11,7 @@
 #include "campaign/grade/judge_item.hpp"
 #include "campaign/grade/kept_grades.hpp"
 #include "campaign/grade/mistakes.hpp"
+#include "campaign/grade/patience.hpp"
 #include "campaign/grade/scratch_room.hpp"
 #include "experiment/exit_code.hpp"
 #include "harness/errors.hpp"
@@ -107,6 +108,9 @@ class ClassRun {
   // The cores of a single one are for its runs.
   unsigned jobs_of_worker() const { return works_.size() == 1 ? options_.jobs : 1; }
 
+  // How many times its time limit a worker may take in real time.
+  int slowdown() const { return options_.counts_cpu_time ? max_slowdown : 1; }
+
   void begin(std::size_t number) {
     Judged& judged = judged_[number];
     const fs::path room = scratch_.path() / std::to_string(number);
@@ -126,7 +130,8 @@ class ClassRun {
     WorkerOrder order;
     order.work = fs::absolute(works_[number].work).string();
     order.file = judged.file.string();
-    order.time = std::max(options_.time - spent, std::chrono::milliseconds(1));
+    order.time = std::max(options_.time - spent / slowdown(), std::chrono::milliseconds(1));
+    order.counts_cpu_time = options_.counts_cpu_time;
     order.jobs = jobs_of_worker();
     if (judged.group != nullptr) order.control_group = judged.group->string();
     processes_.start(number, options_.command_of_worker(order),
@@ -192,7 +197,8 @@ class ClassRun {
   void end_what_is_late() {
     for (const std::size_t number : running_) {
       Judged& judged = judged_[number];
-      if (judged.is_late || options_.clock() < judged.started + options_.time + beyond_its_time)
+      if (judged.is_late ||
+          options_.clock() < judged.started + options_.time * slowdown() + beyond_its_time)
         continue;
       judged.is_late = true;
       processes_.ask_to_end(number);

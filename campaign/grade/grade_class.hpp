@@ -33,6 +33,7 @@ using GroupFolder = std::shared_ptr<const std::filesystem::path>;
 struct ClassOptions {
   std::vector<std::string> items;    // ids; empty: all
   std::chrono::milliseconds time{};  // for each submission
+  bool counts_cpu_time = false;      // against `time`, and not real time
   unsigned jobs = 1;                 // submissions at a time; runs of a single one
   std::string version;               // of faultrig
   MachineClock clock;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ctime>
 #include <filesystem>
 #include <optional>
 
@@ -102,15 +103,27 @@ class OneWork {
                                [](const LabProgram& program) { return program.kit == mit_kit; });
   }
 
+  // Real time is an upper bound, and much cheaper to read.
+  bool has_used(std::chrono::nanoseconds time) const {
+    return tools_.clock() - start_ >= time && time_used() >= time;
+  }
+
+  std::chrono::nanoseconds time_used() const {
+    const std::chrono::nanoseconds real = tools_.clock() - start_;
+    if (!order_.counts_cpu_time || threaded_) return real;
+    const std::chrono::milliseconds own(std::clock() / (CLOCKS_PER_SEC / 1000));
+    return charged_time(real, own + tools_.time_of_programs().worked, order_.jobs);
+  }
+
   // An equal share of what is left of the time.
   ItemJudging judging_of(std::size_t items_left) const {
-    const std::chrono::nanoseconds now = tools_.clock();
-    const auto left = std::max(std::chrono::nanoseconds(0), start_ + order_.time - now);
-    const std::chrono::nanoseconds end = now + left / static_cast<std::int64_t>(items_left);
+    const std::chrono::nanoseconds used = time_used();
+    const auto left = std::max(std::chrono::nanoseconds(0), order_.time - used);
+    const std::chrono::nanoseconds end = used + left / static_cast<std::int64_t>(items_left);
     ItemJudging judging;
     judging.threads = order_.jobs;
     judging.is_cpu_limit_stated = !is_mit_lab();
-    judging.is_over = [this, end] { return tools_.clock() >= end; };
+    judging.is_over = [this, end] { return has_used(end); };
     judging.messages = messages_in_this_thread;
     judging.disk_bytes = take_fullest_disk;
     const unsigned runs_at_once = std::min(order_.jobs, most_runs_at_once);

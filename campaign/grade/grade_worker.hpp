@@ -16,6 +16,7 @@ struct WorkerOrder {
   std::string work;                  // what was handed in: a folder, or the one file
   std::string file;                  // the grade.json that it keeps, in a folder of its own
   std::chrono::milliseconds time{};  // until all items have been judged
+  bool counts_cpu_time = false;      // against `time`, in simulated runs (charged_time)
   unsigned jobs = 1;                 // runs at a time
   std::string control_group;         // the folder of that in which the work runs; may be empty
 };

@@ -75,6 +75,11 @@ Patience patience_with_programs(unsigned runs_at_once, std::function<ProgramTime
   return {most_work * runs_at_once, most_sleep, std::move(processor), std::move(clock)};
 }
 
+std::chrono::nanoseconds charged_time(std::chrono::nanoseconds real, std::chrono::nanoseconds cpu,
+                                      unsigned jobs) {
+  return std::clamp<std::chrono::nanoseconds>(cpu / std::max(jobs, 1u), real / max_slowdown, real);
+}
+
 std::function<std::string()> patience_with_run(const Patience& patience) {
   return [run = RunPatience(patience)]() mutable { return run.ask(); };
 }

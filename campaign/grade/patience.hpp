@@ -30,6 +30,12 @@ struct Patience {
 Patience patience_with_programs(unsigned runs_at_once, std::function<ProgramTime()> processor,
                                 MachineClock clock);
 
+// How much of its time limit a submission has used: its CPU time for each job. On a host that is
+// so busy that this passes `max_slowdown` times slower than real time, the wait counts too.
+inline constexpr int max_slowdown = 10;
+std::chrono::nanoseconds charged_time(std::chrono::nanoseconds real, std::chrono::nanoseconds cpu,
+                                      unsigned jobs);
+
 // Begins now. To be asked during the run: why it has to end, or nothing.
 std::function<std::string()> patience_with_run(const Patience& patience);
 

@@ -32,6 +32,7 @@ struct GradeFlags {
   bool anew = false;   // judges again what was judged
   bool live = false;   // work with threads runs live, not in a machine
   std::string worker;  // of a process that judges one submission: the grade.json that it keeps
+  bool worker_counts_cpu_time = false;
 };
 
 struct LabFlags {

@@ -55,6 +55,7 @@ void add_grade(CLI::App& app, std::function<ExitCode()>& command) {
   grade->add_flag("--live", flags->live, live_help);
   grade->add_flag("--quiet", flags->quiet, "Print only one line per submission");
   grade->add_option("--worker", flags->worker)->group("");  // of our own processes
+  grade->add_flag("--worker-counts-cpu-time", flags->worker_counts_cpu_time)->group("");
   grade->callback([flags, &command] {
     command = [flags] { return flags->worker.empty() ? grade_command(*flags) : grade_one(*flags); };
   });

@@ -47,6 +47,7 @@ std::vector<std::string> words_of_worker(const GradeFlags& flags, const WorkerOr
                                       fmt::format("{}ms", order.time.count())};
   if (flags.seeds) command.insert(command.end(), {"--seeds", *flags.seeds});
   if (!flags.secret.empty()) command.insert(command.end(), {"--secret", flags.secret});
+  if (order.counts_cpu_time) command.emplace_back("--worker-counts-cpu-time");
   if (flags.live) command.emplace_back("--live");
   command.insert(command.end(), {"--jobs", fmt::format("{}", order.jobs)});
   if (!order.control_group.empty()) {
@@ -77,6 +78,8 @@ ClassOptions class_options(const GradeFlags& flags, const Lab& lab, const Interr
   ClassOptions options;
   options.items = flags.items;
   options.time = flags.time ? parse_duration(*flags.time, "--time") : lab.time_limit;
+  // Gradescope's timeout and a user's deadline are in real time.
+  options.counts_cpu_time = !flags.time && flags.gradescope.empty();
   options.jobs = flags.jobs;
   options.version = version_text;
   options.clock = machine_time;

@@ -56,6 +56,7 @@ ExitCode grade_one(const GradeFlags& flags) {
   order.work = flags.work.front();
   order.file = flags.worker;
   order.time = flags.time ? parse_duration(*flags.time, "--time") : lab.time_limit;
+  order.counts_cpu_time = flags.worker_counts_cpu_time;
   order.jobs = flags.jobs;
   order.control_group = flags.control_group;
   const int code = exit_code_of_work(lab, order, tools);

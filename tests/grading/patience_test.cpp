@@ -98,5 +98,12 @@ TEST(ProcessStat, of_what_ends_while_it_is_read_is_empty) {
   EXPECT_NE(live::process_stat("/proc/self"), "");
 }
 
+TEST(ChargedTime, is_cpu_time_per_job_unless_the_host_is_ten_times_too_slow) {
+  EXPECT_EQ(charged_time(60s, 20s, 1), 20s);
+  EXPECT_EQ(charged_time(60s, 20s, 2), 10s);
+  EXPECT_EQ(charged_time(60s, 1s, 1), 6s);
+  EXPECT_EQ(charged_time(60s, 90s, 1), 60s);
+}
+
 }  // namespace
 }  // namespace faultrig
