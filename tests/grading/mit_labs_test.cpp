@@ -102,6 +102,15 @@ TEST_F(MitLabs, give_no_points_for_snapshots_that_are_not_persisted) {
   expect_grade("mit-kv", "compact", {"0 of 5 points", "No snapshot was passed"});
 }
 
+TEST_F(MitLabs, let_a_clerk_retry_without_sleeping) {
+  // For a second it asks only the server on its own node, which replies at once.
+  replace("replica/replica.go", "time.Sleep(50 * time.Millisecond)", "");
+  replace("replica/replica.go", "*leader = (*leader + 1) % len(servers)",
+          "if time.Since(start) > time.Second { *leader = (*leader + 1) % len(servers) }");
+  replace("replica/replica.go", "func must(", "var start = time.Now()\n\nfunc must(");
+  expect_grade("mit-kv", "works", {"20 of 20 points"});
+}
+
 TEST_F(MitLabs, grade_the_key_value_services) {
   expect_grade("mit-kv", "unreliable", {"20 of 20 points"});
   expect_grade("mit-shardkv", "moves", {"40 of 40 points"});

@@ -139,7 +139,7 @@ func BeginService() (maxRaftState int) {
 	return maxRaftState
 }
 
-// OwnFirst rotates a list of servers, since a clerk may not rely on their order.
+// OwnFirst rotates a list of servers, since a clerk of the years up to 2024 may not rely on their order.
 func OwnFirst[T any](servers []T) []T {
 	first := Me % len(servers)
 	return append(append([]T{}, servers[first:]...), servers[:first]...)

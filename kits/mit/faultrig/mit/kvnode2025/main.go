@@ -16,7 +16,8 @@ func main() {
 	persister := host.OpenPersister[tester.Persister](0)
 	host.WatchRaft(host.ServeAll(0, kvraft.StartKVServer(host.Ends(0, replicas), 0, host.Me, persister, maxRaftState)))
 	clerks.Serve(func() clerks.Store {
-		clerk := kvraft.MakeClerk(&tester.Clnt{}, host.OwnFirst(host.Names(0, replicas)))
+		// In their order, as in the course's tests, so a server may name the leader by its index.
+		clerk := kvraft.MakeClerk(&tester.Clnt{}, host.Names(0, replicas))
 		return clerks.Versioned[rpc.Tversion, rpc.Err]{Clerk: clerk}
 	})
 	host.Node.Run()

@@ -42,6 +42,23 @@ var raftCalls int // needs no lock, since the simulated runtime does not preempt
 
 func IsCallingRaft() bool { return raftCalls > 0 }
 
+var (
+	windowStart   time.Time
+	callsInWindow int
+)
+
+// throttle delays calls that follow each other very quickly. A clerk may retry without sleeping
+// until there is a leader, which would exceed the simulator's limits on messages.
+func throttle() {
+	const window, freeCalls, delay = 100 * time.Millisecond, 30, 20 * time.Millisecond
+	if time.Since(windowStart) >= window {
+		windowStart, callsInWindow = time.Now(), 0
+	}
+	if callsInWindow++; callsInWindow > freeCalls {
+		time.Sleep(delay)
+	}
+}
+
 // Call returns false if no reply arrives within the node's Patience.
 func (end *ClientEnd) Call(method string, args any, reply any) bool {
 	if end.node == "" {
@@ -51,6 +68,8 @@ func (end *ClientEnd) Call(method string, args any, reply any) bool {
 	if strings.HasPrefix(method, "Raft.") {
 		raftCalls++
 		defer func() { raftCalls-- }()
+	} else {
+		throttle()
 	}
 	var answer payload
 	if !faultrig.Start().Call(end.node, end.prefix+method, pack(method, args), &answer) {
