@@ -56,6 +56,8 @@ func patchesFor(minor int) []patch {
 			prepend("runtime/rand.go", "rand", "if true { return "+random+" }"))
 	}
 	patches = append(patches,
+		// A stack that grows draws a number for this cache, which would change the order of maps.
+		patch{"runtime/symtab.go", `ci := fastrand.*`, "ci := 0"},
 		prepend("runtime/stubs.go", "fastrand", "if true { return uint32("+random+") }"),
 		prepend("runtime/os_linux.go", "getRandomData", "if true { for i := range r { r[i] = byte("+random+") }; return }"))
 	if minor == 18 {
