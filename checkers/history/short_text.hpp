@@ -41,7 +41,7 @@ inline std::uint64_t first_letters(std::string_view text) {
 inline bool is_same_text(std::string_view a, std::string_view b) {
   if (a.size() != b.size()) return false;
   if (a.size() > 8) {
-    return word_at<std::uint64_t>(a.data()) == word_at<std::uint64_t>(b.data()) &&
+    return word_at<std::uint64_t>(a.data()) == word_at<std::uint64_t>(b.data()) &&  // NOLINT
            std::memcmp(a.data() + 8, b.data() + 8, a.size() - 8) == 0;
   }
   // NOLINTNEXTLINE(bugprone-suspicious-stringview-data-usage): the size is passed too.

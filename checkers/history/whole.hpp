@@ -15,7 +15,7 @@ template <std::integral Number>
 std::optional<Number> whole(std::string_view text) {
   Number number = 0;
   const char* const last = text.data() + text.size();
-  const auto [end, error] = std::from_chars(text.data(), last, number);
+  const auto [end, error] = std::from_chars(text.data(), last, number);  // NOLINT: `last` bounds it
   if (error != std::errc() || end != last) return std::nullopt;
   return number;
 }
