@@ -14,6 +14,7 @@ void prefer_large_pages(void* begin, std::size_t bytes);
 template <typename T>
 void reserve_large(std::vector<T>& array, std::size_t size) {
   array.reserve(size);
+  // NOLINTNEXTLINE(bugprone-sizeof-expression,bugprone-multi-level-implicit-pointer-conversion)
   prefer_large_pages(array.data() + array.size(), (array.capacity() - array.size()) * sizeof(T));
 }
 
