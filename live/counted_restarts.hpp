@@ -24,7 +24,7 @@ class CountedRestarts final : public ForwardingCluster {
   }
 
  private:
-  const NodeName& counted(const NodeName& node) {
+  NodeName counted(const NodeName& node) {
     ++counts_[node];
     return node;
   }

@@ -68,8 +68,10 @@ KeyReaders in_nemesis_tables(const KeyNames& starts) {
   KeyReaders readers;
   for (const std::string& start : starts) {
     readers.emplace_back([=](const std::string& line) {
-      resolve_plan(read_plan("run = {target = 'raft_kv', backend = 'sim'}\n" + start + line, "p"),
-                   PlanSource::file, 1);
+      resolve_plan(
+          read_plan(fmt::format("run = {{target = 'raft_kv', backend = 'sim'}}\n{}{}", start, line),
+                    "p"),
+          PlanSource::file, 1);
     });
   }
   return readers;
@@ -83,7 +85,8 @@ KeyReaders in_client_table() {
   }
   for (const std::string& start : starts) {
     readers.emplace_back([=](const std::string& line) {
-      live::read_clients(read_manifest(small_manifest + "[client]\n" + start + line, "t"), {});
+      live::read_clients(
+          read_manifest(fmt::format("{}[client]\n{}{}", small_manifest, start, line), "t"), {});
     });
   }
   return readers;
@@ -183,7 +186,8 @@ TEST(DocumentedKeys, of_plans) {
       const std::string target =
           table == "[run]" ? "\ntarget = 'raft_kv'" : "\n[run]\ntarget = 'raft_kv'";
       const std::string fault = table == "[[nemesis.script]]" ? "\nfault = 'kill-one'" : "";
-      resolve_plan(read_plan(table + "\n" + line + fault + target, "p"), PlanSource::file, 1);
+      resolve_plan(read_plan(fmt::format("{}\n{}{}{}", table, line, fault, target), "p"),
+                   PlanSource::file, 1);
     };
     expect_known_keys(plain_keys(row.at(1)), {read});
   }

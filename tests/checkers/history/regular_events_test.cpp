@@ -145,7 +145,8 @@ std::string jepsen_history(unsigned seed, unsigned rarity, EventSyntax syntax) {
   std::vector<std::string> events = JepsenWriter(seed, rarity).events();
   const bool is_json = syntax == EventSyntax::json;
   for (std::string& event : events) {
-    event = is_json ? json_of_edn(event) : seed % 5 == 0 ? "#jepsen.history.Op" + event : event;
+    if (is_json) event = json_of_edn(event);
+    if (!is_json && seed % 5 == 0) event.insert(0, "#jepsen.history.Op");
   }
   if (seed % 2 == 0) return fmt::format("{}\n", fmt::join(events, seed % 4 == 0 ? "\n" : "\r\n"));
   return fmt::format("[{}]", fmt::join(events, ",\n "));

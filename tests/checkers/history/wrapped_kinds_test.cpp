@@ -257,9 +257,10 @@ TEST(WrappedKinds, events_that_are_commented_out_cause_a_warning) {
   const std::string write = "{:process 0 :type :invoke :f :write :value 1} ; no event\n";
   const std::string read = "{:process 1 :type :invoke :f :read}\n";
   const Told warning = {"h:2: events that are commented out were ignored"};
-  for (const std::string& text :
-       {write + ";" + read, write + "#_" + read, "[" + write + ";; " + read + "]",
-        line_events.substr(0, line_events.find('\n')) + "\n# 1 :invoke :read nil\n"}) {
+  const std::vector<std::string> texts = {
+      write + ";" + read, write + "#_" + read, "[" + write + ";; " + read + "]",
+      line_events.substr(0, line_events.find('\n')) + "\n# 1 :invoke :read nil\n"};
+  for (const std::string& text : texts) {
     EXPECT_EQ(read_any_history(text, "h").warnings, warning) << text;
   }
   EXPECT_EQ(read_any_history(write + read, "h").warnings, Told{});
