@@ -12,7 +12,9 @@ namespace {
 TEST(ResumeOnExit, resumes_a_process_when_the_one_that_paused_it_is_killed) {
   const pid_t victim = ::fork();
   ASSERT_GE(victim, 0);
-  while (victim == 0) ::pause();
+  if (victim == 0) {
+    while (true) ::pause();
+  }
   const pid_t agent = ::fork();
   if (agent == 0) {
     const ResumeOnExit guard(victim);
