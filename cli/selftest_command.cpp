@@ -10,6 +10,7 @@
 #include "checkers/history/json.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "cli/commands.hpp"
+#include "cli/resolve/merge.hpp"
 #include "experiment/simulated_run.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/plan_fields.hpp"
