@@ -147,7 +147,7 @@ faultrig_layer(commands cli EXCLUDE cli/main.cpp cli/allocator.cpp cli/launcher.
 faultrig_program(faultrig_program cli/main.cpp DEPENDS faultrig_commands ${lua_library})
 set_target_properties(faultrig_program PROPERTIES OUTPUT_NAME faultrig)
 # The linker keeps the first copy of each template instantiation, which must be one that was compiled with -O2.
-foreach(library IN ITEMS faultrig_checkers faultrig_harness faultrig_raft faultrig_systems)
+foreach(library IN LISTS computing_targets)
   if(TARGET ${library})
     target_link_options(faultrig_program PRIVATE
       LINKER:--push-state,--whole-archive,$<TARGET_FILE:${library}>,--pop-state)

@@ -1,7 +1,7 @@
 # How much g++ optimizes each target, and the headers that are precompiled for it. Optimizing is most of a build's
 # time, so only the code that computes gets -O2. Everything else mostly waits for the network, a process or the user,
 # and gets -Og, which compiles in half the time.
-set(computing_targets faultrig_checkers faultrig_harness faultrig_raft faultrig_systems)
+set(computing_targets faultrig_checkers faultrig_harness faultrig_raft faultrig_systems faultrig_workloads faultrig_nemesis)
 set(common_headers <algorithm> <array> <charconv> <chrono> <cstdint> <deque> <filesystem> <fstream> <functional>
                    <limits> <map> <memory> <optional> <set> <span> <sstream> <stdexcept> <string> <string_view>
                    <tuple> <unordered_map> <utility> <variant> <vector> <fmt/format.h> <fmt/ranges.h>)

@@ -64,7 +64,7 @@ struct Json {
     for (std::size_t at = 0, begin = 1, depth = 0; at < written.size(); ++at) {
       const char c = written[at];
       if (c == '"')
-        while (++at < written.size() && written[at] != '"') at += written[at] == '\\';
+        for (++at; at < written.size() && written[at] != '"'; ++at) at += written[at] == '\\';
       if (c == '[' || c == '{') ++depth;
       if (c != ',' && c != ']' && c != '}') continue;
       if (depth == 1 && at > begin) {
