@@ -18,6 +18,7 @@
 #include "runner/bundled.hpp"
 #include "runner/experiment.hpp"
 #include "runner/interruption.hpp"
+#include "runner/output.hpp"
 #include "runner/run_reports.hpp"
 
 namespace faultrig {
