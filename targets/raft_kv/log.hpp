@@ -98,7 +98,8 @@ struct Entry {
       : term(of),
         digest(combine(static_cast<std::uint64_t>(term), what->hash)),
         command(std::move(what)) {}
-  Entry(Term of, const Value& what) : Entry(of, std::make_shared<const LogCommand>(what)) {}
+  // NOLINTNEXTLINE(performance-unnecessary-value-param): callers hand over their value.
+  Entry(Term of, Value what) : Entry(of, std::make_shared<const LogCommand>(std::move(what))) {}
   friend bool operator==(const Entry& a, const Entry& b) {
     return a.term == b.term && a.digest == b.digest;
   }
