@@ -37,7 +37,7 @@ const char* end_of_class(const char* at, const char* end, CharacterClass wanted)
 }
 
 // In the order of JepsenEventScanner::Field.
-constexpr std::array<std::string_view, 8> usual_fields = {"type", "f",     "process", "value",
+constexpr std::array<std::string_view, 8> plain_fields = {"type", "f",     "process", "value",
                                                           "time", "index", "key",     "node"};
 
 }  // namespace
@@ -58,14 +58,14 @@ JepsenEventScanner::Found JepsenEventScanner::next(ScannedEvent& scanned) {
   if (closing_ != 0 && take(closing_)) return skip_blanks() ? Found::something_else : Found::end;
   const char* const begin = at_;
   scanned.line = line_;
-  if (usual_event(scanned)) return Found::usual_event;
+  if (plain_event(scanned)) return Found::plain_event;
   at_ = begin;
   line_ = scanned.line;
   items_.clear();
   return any_map(scanned);
 }
 
-bool JepsenEventScanner::usual_event(ScannedEvent& scanned) {
+bool JepsenEventScanner::plain_event(ScannedEvent& scanned) {
   Event& event = scanned.event;
   event.index = ScannedEvent::absent;
   event.time = Time(ScannedEvent::absent);
@@ -101,9 +101,9 @@ bool JepsenEventScanner::field_name(bool is_first, Field& field) {
   const bool is_named = is_edn_ ? keyword(name)
                                 : (is_first || (take(',') && skip_blanks())) && quoted(name) &&
                                       skip_blanks() && take(':');
-  const auto* const known = std::ranges::find(usual_fields, name);
-  if (!is_named || known == usual_fields.end() || !skip_blanks()) return false;
-  field = static_cast<Field>(known - usual_fields.begin());
+  const auto* const known = std::ranges::find(plain_fields, name);
+  if (!is_named || known == plain_fields.end() || !skip_blanks()) return false;
+  field = static_cast<Field>(known - plain_fields.begin());
   return true;
 }
 

@@ -1,6 +1,6 @@
-// Splits a text of EDN or JSON into its events, and reads the usual ones without building a map.
+// Splits a text of EDN or JSON into its events, and reads the plain ones without building a map.
 //
-// A usual event has only Jepsen's fields, and its values are integers, ASCII text without escapes,
+// A plain event has only Jepsen's fields, and its values are integers, ASCII text without escapes,
 // keywords, booleans, nil and lists of these. Any other event is parsed by edn.hpp or json.hpp.
 // Cost: linear.
 #pragma once
@@ -22,12 +22,12 @@ struct ScannedEvent {
   Event event;  // its index and time may be `absent`
   bool is_nemesis = false;
   std::int64_t line = 1;
-  Value map;  // of an event that is not usual; `event` and `is_nemesis` are then meaningless
+  Value map;  // of an event that is not plain; `event` and `is_nemesis` are then meaningless
 };
 
 class JepsenEventScanner {
  public:
-  enum class Found : std::uint8_t { usual_event, map, end, something_else };
+  enum class Found : std::uint8_t { plain_event, map, end, something_else };
 
   JepsenEventScanner(std::string_view text, EventSyntax syntax);
 
@@ -42,12 +42,12 @@ class JepsenEventScanner {
     Field field = Field::type;
   };
 
-  bool usual_event(ScannedEvent& scanned);
+  bool plain_event(ScannedEvent& scanned);
   bool field_name(bool is_first, Field& field);
   bool field(Field which, ScannedEvent& scanned);
   Found any_map(ScannedEvent& scanned);
 
-  // Each of these returns false if the text is not usual, and may have consumed some of it.
+  // Each of these returns false if the text is not plain, and may have consumed some of it.
   bool value(Value& out, int depth);
   bool list(Value& out, int depth);
   bool integer(std::int64_t& out);
