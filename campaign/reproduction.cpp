@@ -1,11 +1,14 @@
 #include "campaign/reproduction.hpp"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "campaign/changed_plan.hpp"
 #include "checkers/built_in_checks.hpp"
+#include "experiment/run_folder.hpp"
 #include "harness/plan/clock_speed.hpp"
+#include "harness/run/refusal.hpp"
 #include "nemesis/script.hpp"
 #include "runner/backend.hpp"
 
@@ -15,6 +18,7 @@ namespace {
 constexpr std::size_t small_plan = 5;       // faults
 constexpr std::size_t max_examples = 24;    // each holds a run folder
 constexpr std::uint64_t min_attempts = 10;  // for a rate
+constexpr std::uint64_t min_hits = 3;       // for a rate from fewer attempts
 constexpr std::uint64_t max_attempts = 24;  // to confirm one candidate
 constexpr std::uint64_t max_reproducing_runs = 400;
 
@@ -52,9 +56,38 @@ std::vector<const FaultRecord*> choose_faults(std::vector<const FaultRecord*> fa
   return faults;
 }
 
-}  // namespace
+// When a node responded for the last time, or else when the cluster served its last request, if
+// that was before healing. The faults that were active then may have hidden the actual moment, so
+// it is the end of the last of them.
+std::optional<Time> time_of_hang(const Trial& trial) {
+  const RunRecord& record = trial.run.record;
+  if (trial.folder.empty() || !record.main_ended) return std::nullopt;
+  std::map<std::string, Time> responded;
+  Time served{};
+  const History history = history_of_run(trial.folder);
+  for (const Operation& operation : history.operations()) {
+    const std::string_view error = operation.error ? *operation.error : std::string_view();
+    if (!operation.complete_time || transport_failure_of(error)) continue;
+    if (error_word(error) == cut_off_word) continue;
+    responded[operation.node] = std::max(responded[operation.node], *operation.complete_time);
+    if (operation.outcome == Outcome::ok) served = std::max(served, *operation.complete_time);
+  }
+  Time last = served;
+  for (const auto& [node, time] : responded) last = std::min(last, time);
+  Time hang = last;
+  for (const FaultRecord& fault : record.faults) {
+    if (fault.started <= last && fault.kind != "stall")
+      hang = std::max(hang, fault.ended.value_or(last));
+  }
+  // A fault that began a moment later may have been the first reason for the silence.
+  return last < *record.main_ended ? std::optional(hang + record.plan.timeout) : std::nullopt;
+}
 
-std::optional<Time> time_of(const Finding& finding, const RunRecord& record) {
+std::optional<Time> time_of(const Finding& finding, const Trial& trial) {
+  const RunRecord& record = trial.run.record;
+  if (finding.check == checks::recovery) return time_of_hang(trial);
+  if (finding.check == checks::progress && record.progress)
+    return record.progress->begun + record.progress->within;
   if (finding.check == checks::invariants) {
     const auto& all = record.broken_invariants;
     const auto broken = std::ranges::find(all, finding.detail, &BrokenInvariant::property);
@@ -67,6 +100,8 @@ std::optional<Time> time_of(const Finding& finding, const RunRecord& record) {
   }
   return std::nullopt;
 }
+
+}  // namespace
 
 Reproduction::Reproduction(Finding finding, const Trial& first) : finding_(std::move(finding)) {
   add_example(first);
@@ -93,6 +128,9 @@ void Reproduction::learn(std::size_t index, const Trial& trial) {
   if (candidate.example) {
     ++candidate.attempts;
     if (is_shown) ++candidate.hits;
+    if (is_shown && !confirms_liveness(candidate.example->run.record.plan)) {
+      candidate.example = trial;
+    }
     return;
   }
   if (!is_shown) {
@@ -101,6 +139,7 @@ void Reproduction::learn(std::size_t index, const Trial& trial) {
     return;
   }
   candidate.example = trial;
+  candidate.failed_at = time_of(finding_, trial);
   if (shown_.empty() || size_of(index) < size_of(shown_.front())) failed_in_a_row_ = 0;
   const auto size = [this](std::size_t one) { return size_of(one); };
   shown_.insert(std::ranges::upper_bound(shown_, size_of(index), {}, size), index);
@@ -112,11 +151,17 @@ void Reproduction::learn(std::size_t index, const Trial& trial) {
 std::size_t Reproduction::best_index() const {
   const auto confirmed =
       std::ranges::find_if(shown_, [this](std::size_t one) { return candidates_[one].hits > 0; });
-  return confirmed != shown_.end() ? *confirmed : shown_.front();
+  if (confirmed != shown_.end()) return *confirmed;
+  const auto counts = std::ranges::find_if(shown_, [this](std::size_t one) {
+    return confirms_liveness(candidates_[one].example->run.record.plan);
+  });
+  return counts != shown_.end() ? *counts : shown_.front();
 }
 
 // The candidates that would be better than the best take turns.
 std::optional<std::size_t> Reproduction::next_to_confirm() const {
+  const bool has_small_plan = best().hits > 0 && size_of(best_index()) <= small_plan;
+  const std::uint64_t limit = has_small_plan ? max_attempts / 6 : max_attempts;
   std::optional<std::size_t> next;
   const auto cost = [this](std::size_t one) {
     return static_cast<double>(candidates_[one].started + 2) * static_cast<double>(size_of(one));
@@ -124,7 +169,7 @@ std::optional<std::size_t> Reproduction::next_to_confirm() const {
   for (const std::size_t index : shown_) {
     const Candidate& candidate = candidates_[index];
     if (candidate.hits > 0) break;
-    if (candidate.started < max_attempts && (!next || cost(index) < cost(*next))) next = index;
+    if (candidate.started < limit && (!next || cost(index) < cost(*next))) next = index;
   }
   return next;
 }
@@ -132,13 +177,18 @@ std::optional<std::size_t> Reproduction::next_to_confirm() const {
 bool Reproduction::is_done() const {
   if (runs_ >= max_reproducing_runs) return true;
   const std::size_t size = size_of(best_index());
-  const std::uint64_t patience = size <= 1 ? 0 : size <= small_plan ? 15 : 100;
-  return !next_to_confirm() && best().attempts >= min_attempts && failed_in_a_row_ >= patience;
+  if (size == 0 && best().hits > 0) return true;
+  // A small plan is good enough, and the runs are better spent on other bugs.
+  const std::uint64_t max_failures = size <= 1 ? 0 : size <= small_plan ? 4 : 100;
+  const bool has_rate = best().attempts >= min_attempts || best().hits >= min_hits;
+  return has_rate && failed_in_a_row_ >= max_failures && !next_to_confirm();
 }
 
 Reproduction::Attempt Reproduction::repeat(std::size_t candidate) {
   ++candidates_[candidate].started;
-  return {candidate, candidates_[candidate].plan};
+  RunPlan plan = candidates_[candidate].plan;
+  if (!confirms_liveness(plan)) own_backend_options(plan).set("confirm", true);
+  return {candidate, std::move(plan)};
 }
 
 Reproduction::Attempt Reproduction::next(Random random) {
@@ -153,20 +203,21 @@ Reproduction::Attempt Reproduction::next(Random random) {
   if (candidates_[best].started < min_attempts && random.chance(odds(best))) return repeat(best);
   const std::size_t parent = random.chance({1, 2}) ? shown_.front() : random.pick(shown_);
   if (size_of(best) == 0 || size_of(parent) == 0) return repeat(unconfirmed.value_or(best));
-  candidates_.push_back({smaller_plan(*candidates_[parent].example, random)});
+  candidates_.push_back({smaller_plan(candidates_[parent], random)});
   return {candidates_.size() - 1, candidates_.back().plan};
 }
 
-RunPlan Reproduction::smaller_plan(const Trial& parent, Random& random) const {
+RunPlan Reproduction::smaller_plan(const Candidate& candidate, Random& random) const {
+  const Trial& parent = *candidate.example;
   const RunRecord& record = parent.run.record;
   RunPlan plan = derived_plan(parent.request.plan.value_or(record.plan), "shrunk");
   plan.expected_verdict = "invalid";
   plan.expected_checker = finding_.check;
-  // The finding has been confirmed at normal speed, and doing so again takes a minute each time.
-  if (clock_speed(plan) > 1 && checks::is_about_liveness(finding_.check)) {
+  // A full wait takes a minute, so only candidates that seem to work get one.
+  if (checks::is_about_liveness(finding_.check) && traits_of(plan.backend).runs_in_namespaces) {
     own_backend_options(plan).set("confirm", false);
   }
-  const std::optional<Time> failed = time_of(finding_, record);
+  const std::optional<Time> failed = candidate.failed_at;
   const Time ready = record.ready.value_or(Time{});
   const Time end =
       std::min(failed.value_or(Time::max()), record.main_ended.value_or(ready + plan.duration));

@@ -5,7 +5,8 @@
 // delta debugging (shrink.hpp) stops early. This only learns from the runs that do show it. Each
 // candidate is a random few of the faults of such a run, mostly those just before the failure. A
 // candidate counts as confirmed once it has shown the finding a second time. Attempts are
-// independent, so any number can be under way at once.
+// independent, so any number can be under way at once. For a finding about time, a new candidate
+// gets a short wait, and only the runs that confirm it get the full one.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +22,8 @@ class Reproduction {
  public:
   struct Candidate {
     RunPlan plan;
-    std::optional<Trial> example = {};  // its first run that showed the finding
+    std::optional<Trial> example = {};   // its first run that showed the finding
+    std::optional<Time> failed_at = {};  // when it showed in that run, if that is known
     // These count the runs after that one. Some of those that were started may not have ended.
     std::uint64_t started = 0, attempts = 0, hits = 0;
   };
@@ -48,7 +50,7 @@ class Reproduction {
   std::size_t size_of(std::size_t candidate) const;
   std::optional<std::size_t> next_to_confirm() const;
   Attempt repeat(std::size_t candidate);
-  RunPlan smaller_plan(const Trial& parent, Random& random) const;
+  RunPlan smaller_plan(const Candidate& candidate, Random& random) const;
 
   Finding finding_;
   std::vector<Candidate> candidates_;
@@ -56,8 +58,5 @@ class Reproduction {
   std::uint64_t runs_ = 0;
   std::uint64_t failed_in_a_row_ = 0;  // new candidates that did not show the finding
 };
-
-// When the finding first showed, on the run's clock. Nothing if the record does not say.
-std::optional<Time> time_of(const Finding& finding, const RunRecord& record);
 
 }  // namespace faultrig

@@ -26,8 +26,8 @@ int causal_rank(const Finding& finding) {
 
 std::string describe_settings(const RunPlan& plan, const TargetManifest& manifest) {
   std::string text =
-      fmt::format("workload {}, {} nodes, {} s at {} requests a second", plan.workload, plan.nodes,
-                  plan.duration.count() / 1'000, plan.rate);
+      fmt::format("workload {}, {} node{}, {} s at {} requests a second", plan.workload, plan.nodes,
+                  plan.nodes == 1 ? "" : "s", plan.duration.count() / 1'000, plan.rate);
   if (clock_speed(plan) > 1) text += fmt::format(", clocks x{}", clock_speed(plan));
   for (const auto& [name, option] : plan.workload_options.entries()) {
     if (name.ends_with("_weight")) continue;  // from the manifest's list of unsupported operations
@@ -96,8 +96,7 @@ std::vector<std::string> SearchFindings::add(const Trial& trial) {
     entries_.at(attempt->second.name).reproduction.learn(attempt->second.candidate, trial);
   }
   const RunRecord& record = trial.run.record;
-  const bool is_unconfirmed =
-      clock_speed(record.plan) > 1 && !record.slowed_down && attempt != attempts_.end();
+  const bool is_unconfirmed = !confirms_liveness(record.plan) && attempt != attempts_.end();
   std::vector<std::string> fresh;
   for (const Finding& finding : trial.result.findings) {
     if (is_unconfirmed && checks::is_about_liveness(finding.check)) continue;
@@ -187,7 +186,7 @@ std::vector<HuntFinding> SearchFindings::report(const Runner& runner) const {
          .attempts = best.attempts,
          .reproduced = best.hits,
          .cause = cause != nullptr ? cause->finding.name() : "",
-         .failed_at = time_of(entry->finding, record),
+         .failed_at = best.failed_at,
          .length = record.main_ended.value_or(Time(record.plan.duration)),
          .explanation = explanation_of(entry->finding, example.folder)});
   }

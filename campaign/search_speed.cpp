@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "checkers/built_in_checks.hpp"
 #include "harness/plan/clock_speed.hpp"
 
 namespace faultrig {
@@ -27,6 +28,17 @@ double share_of_successes(const RunResult& result) {
   return all == 0 ? 0 : static_cast<double>(ok) / static_cast<double>(all);
 }
 
+// A crash does not count, since the program may not tolerate the way in which we stall it.
+bool violates_safety(const RunResult& result) {
+  return std::ranges::any_of(result.findings, [](const Finding& finding) {
+    return finding.check != checks::crashes && !checks::is_about_liveness(finding.check);
+  });
+}
+
+std::string describe_speed(int speed) {
+  return speed > 1 ? fmt::format("{} times as fast as real time", speed) : "normal speed";
+}
+
 }  // namespace
 
 std::string kind_of_warning(std::string warning) {
@@ -44,14 +56,17 @@ SearchSpeed::SearchSpeed(const Trial& normal, std::optional<int> given, bool wan
   if (!is_given_ && record.cpu && record.cpu->elapsed > Duration{}) {
     const double cores = std::chrono::duration<double>(record.cpu->used) / record.cpu->elapsed;
     speed_ = static_cast<int>(std::clamp<double>(max_cores_per_run / cores, 1, max_search_speed));
-    note_ = fmt::format(
-        "{}, since a run without faults used {:.0f} % of a core",
-        speed_ > 1 ? fmt::format("{} times as fast as real time", speed_) : "normal speed",
-        cores * 100);
+    note_ = fmt::format("{}, since a run without faults used {:.0f} % of a core",
+                        describe_speed(speed_), cores * 100);
   }
-  if (wants_stalls) probes_.push_back({speed_, true});
-  if (speed_ > 1 && !is_given_) probes_.push_back({speed_, false});
-  if (speed_ > 3 && !is_given_) probes_.push_back({speed_ / 3 + 1, false});
+  allows_stalls_ = wants_stalls;
+  const auto add_probes = [&](int speed) {
+    if (wants_stalls) probes_.push_back({speed, true});
+    if (speed > 1 && !is_given_) probes_.push_back({speed, false});
+  };
+  add_probes(speed_);
+  if (speed_ > 3 && !is_given_) add_probes(speed_ / 3 + 1);
+  if (speed_ > 1 && !is_given_) add_probes(1);
 }
 
 std::optional<SearchSpeed::Probe> SearchSpeed::next_probe() const {
@@ -66,7 +81,8 @@ std::string SearchSpeed::misbehavior(const Trial& probe) const {
   if (result.validity != Validity::valid && result.validity != normal_.validity) {
     return result.reason();
   }
-  constexpr double min_ratio = 0.7;
+  // The share varies widely, as it depends on how many clients happen to ask the leader.
+  constexpr double min_ratio = 0.4;
   const double share = share_of_successes(result);
   if (share >= min_ratio * share_of_successes(normal_)) return "";
   return fmt::format("only {:.0f} % of its requests succeeded", share * 100);
@@ -76,19 +92,20 @@ void SearchSpeed::learn_from_probe(const Trial& probe) {
   const Probe tried = probes_.front();
   probes_.pop_front();
   const std::string why = misbehavior(probe);
-  if (why.empty()) {
-    probes_.clear();
-    allows_stalls_ = tried.has_stalls;
-    if (tried.speed == speed_) return;
-    speed_ = tried.speed;
-    note_ = fmt::format("{} times as fast as real time; a faster run misbehaved: {}", speed_,
-                        obstacle_);
+  // Any thread may be stalled in production, so a violation of safety speaks for trying stalls.
+  if (tried.has_stalls) {
+    allows_stalls_ = why.empty() || violates_safety(probe.result);
+    obstacle_ = why;
+  }
+  const bool is_last = tried.speed == 1 || is_given_;
+  if (!why.empty() && !is_last) {
+    if (tried.has_stalls) return;
+    speed_ = probes_.empty() ? 1 : probes_.front().speed;
+    note_ = fmt::format("{}, since a faster run without faults misbehaved: {}",
+                        describe_speed(speed_), why);
     return;
   }
-  obstacle_ = why;
-  if (!probes_.empty() || is_given_ || speed_ == 1) return;
-  speed_ = 1;
-  note_ = "normal speed, since a faster run without faults misbehaved: " + why;
+  probes_.clear();
 }
 
 void SearchSpeed::learn_from_run(const RunRecord& record) {

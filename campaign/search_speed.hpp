@@ -31,7 +31,7 @@ class SearchSpeed {
 
   int speed() const { return speed_; }
   bool allows_stalls() const { return allows_stalls_; }
-  // Why the last probe that failed did so; empty if none did.
+  // How the last probe with stalls misbehaved; empty if it did not.
   const std::string& obstacle() const { return obstacle_; }
   // What was chosen and why, as a sentence; empty if there was no choice.
   const std::string& note() const { return note_; }

@@ -280,8 +280,8 @@ void PlanVariation::vary_load(RunPlan& plan, Random random) const {
     try_change(plan, [&](RunPlan& changed) { set_workload(changed, workload); });
   }
   if (has_own_load()) return;
-  // Most bugs need faults more than requests, and requests take most of the CPU.
-  if (is_open("run.rate")) plan.rate = random.pick(std::vector{20, 20, 30, 30, 30, 50, 100, 300});
+  // Requests take most of the CPU, but snapshots and full queues need many of them.
+  if (is_open("run.rate")) plan.rate = random.pick(std::vector{20, 30, 30, 50, 50, 100, 100, 250});
   if (is_open("run.clients")) {
     const int clients = random.pick(std::vector{6, 10, 10, 20});
     try_change(plan, [&](RunPlan& changed) { changed.clients = clients; });

@@ -98,6 +98,10 @@ void ProgressWatch::look(Time now) {
     return count >= min_unserved_requests && sent >= began_ + within_;
   };
   if (!measured_since_ || !std::ranges::all_of(majority, has_failed)) return;
+  if (cluster_->slow_down()) {
+    slowed_down_ = now;
+    return restart_wait(now);
+  }
   const std::string starvation =
       starvation_during(now - *measured_since_, cluster_->longest_cpu_wait(), stalled_);
   if (starvation.empty()) {
@@ -168,6 +172,7 @@ bool ProgressWatch::has_harmless_faults(const std::vector<NodeName>& majority) c
 }
 
 void ProgressWatch::note_in(RunRecord& record) {
+  if (slowed_down_) record.slowed_down = slowed_down_;
   if (violation_) record.progress = violation_;
   if (violation_ || starvation_.empty()) return;
   record.warnings.push_back(

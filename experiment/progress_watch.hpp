@@ -4,8 +4,8 @@
 //
 // The time counts from the last change of the faults. A restarted node gets as long as it took to
 // start at first, and a healed link as long as it was broken, since TCP backs off that far. A wait
-// on an overloaded host does not count. A violation ends the main phase, so that the stacks of the
-// nodes can be taken.
+// on an overloaded host does not count, and one on fast clocks is repeated at normal speed. A
+// violation ends the main phase, so that the stacks of the nodes can be taken.
 //
 // Cost: a look at every link ten times a second.
 #pragma once
@@ -64,6 +64,7 @@ class ProgressWatch final : public RunObserver {
   std::optional<Time> measured_since_;                 // the host's load
   Duration stalled_{};
 
+  std::optional<Time> slowed_down_;
   std::optional<ProgressRecord> violation_;
   std::string starvation_;
 };

@@ -15,6 +15,7 @@ namespace faultrig {
 Duration recovery_timeout(const FailurePolicy& policy, const RunPlan& plan) {
   const Duration fast = clock_speed(plan) > 1 ? fast_recovery_time : Duration{};
   if (policy.recovery_timeout.count() > 0) return fast + policy.recovery_timeout;
+  if (!confirms_liveness(plan)) return fast_recovery_time;
   return fast + std::max<Duration>({std::chrono::minutes(1), plan.settle, plan.ready});
 }
 

@@ -198,7 +198,7 @@ TEST_F(HuntOfSystem, goes_on_after_a_find_and_shrinks_each_distinct_finding) {
     ASSERT_EQ(finding.faults.size(), 1u) << finding.name;
     const std::string& kind = finding.faults.front().kind;
     EXPECT_TRUE(kind.starts_with(finding.check == "crashes" ? "pause" : "partition")) << kind;
-    EXPECT_GE(finding.attempts, 10u);
+    EXPECT_GE(finding.attempts, 3u);
     EXPECT_EQ(finding.reproduced, finding.attempts);
     EXPECT_TRUE(system.kept.contains(finding.folder));
   }
@@ -352,6 +352,41 @@ TEST_F(SpeedOfSearch, is_normal_if_a_fast_run_misbehaves_which_is_no_finding) {
   const HuntReport report = hunt.finish();
   EXPECT_TRUE(report.findings.empty());
   EXPECT_TRUE(report.clocks.ends_with("it reads the counter")) << report.clocks;
+}
+
+TEST_F(SpeedOfSearch, keeps_stalls_that_reveal_a_bug_but_not_those_that_crash_a_node) {
+  const auto allows_stalls = [](const char* check) {
+    Trial normal;
+    normal.result.validity = Validity::valid;
+    SearchSpeed speed(normal, 1, true);
+    Trial probe;
+    probe.result.validity = Validity::invalid;
+    probe.result.findings.push_back({check, "found"});
+    probe.run.record.warnings.emplace_back("something went wrong");
+    speed.learn_from_probe(probe);
+    EXPECT_FALSE(speed.next_probe());
+    return speed.allows_stalls();
+  };
+  EXPECT_TRUE(allows_stalls("invariants"));
+  EXPECT_FALSE(allows_stalls("crashes"));
+}
+
+TEST_F(HuntOfSystem, reports_a_smaller_plan_for_a_hang_only_after_a_full_wait) {
+  system.has_bugs = false;
+  bool has_hung = false;
+  // One run hangs. After it, the system is only slower to recover than a trial run allows.
+  system.amend = [&](Trial& trial) {
+    const bool is_first = trial.run.record.faults.size() > 5 && !std::exchange(has_hung, true);
+    if (!is_first && confirms_liveness(trial.run.record.plan)) return;
+    trial.result.validity = Validity::invalid;
+    trial.result.findings.push_back({"catch-up", ""});
+  };
+  explore();
+  hunt.shrink_findings({1});
+  const HuntReport report = hunt.finish();
+  ASSERT_EQ(report.findings.size(), 1U);
+  EXPECT_EQ(report.findings.front().faults.size(), report.findings.front().first_size);
+  EXPECT_EQ(report.findings.front().reproduced, 0U);
 }
 
 TEST_F(SpeedOfSearch, falls_on_a_starved_host) {
