@@ -65,32 +65,15 @@ RunFlags flags_of(const Cell& cell, const std::string& suite_file) {
   return flags;
 }
 
-// The command line that says the same as these flags.
-std::vector<std::string> words_of_run(const RunFlags& flags) {
-  std::vector<std::string> command = {(programs_folder() / "faultrig").string(), "run"};
-  const auto add = [&](const std::string& flag, const std::string& value) {
-    command.push_back(flag);
-    command.push_back(value);
-  };
-  if (!flags.target.empty()) command.push_back(flags.target);
-  if (!flags.plan.empty()) add("--plan", flags.plan);
-  if (flags.faults) add("--faults", *flags.faults);
-  for (const std::string& bug : flags.bugs) add("--bug", bug);
-  for (const std::string& setting : flags.settings) add("--set", setting);
-  for (const auto& [flag, value] : flags.fields) {
-    command.push_back(flag);
-    if (!value.empty()) command.push_back(value);
-  }
-  command.emplace_back("--quiet");
-  return command;
-}
-
 // What all seeds of a combination have in common. Throws UsageError.
 PlannedCell plan_combination(const RunFlags& flags) {
   Experiment experiment = resolve_experiment(flags, 1);
   PlannedCell planned;
   planned.backend = traits_of(experiment.plan.backend);
-  planned.command = std::make_shared<const std::vector<std::string>>(words_of_run(flags));
+  std::vector<std::string> command = command_of_run(flags);
+  command.front() = programs_folder() / "faultrig";
+  command.emplace_back("--quiet");
+  planned.command = std::make_shared<const std::vector<std::string>>(std::move(command));
   if (!planned.backend.is_simulated) {
     planned.usual = experiment.plan.duration;
   } else if (behind_stdio(experiment.manifest.command).empty()) {

@@ -150,6 +150,12 @@ std::optional<ChildProcesses::Ended> ChildProcesses::wait(std::chrono::milliseco
   return first;
 }
 
+ChildProcesses::Ended ChildProcesses::wait() {
+  while (true) {
+    if (const auto ended = wait(std::chrono::seconds(1))) return *ended;
+  }
+}
+
 void ChildProcesses::ask_to_end(std::size_t number) {
   const auto found = state_->running.find(number);
   boost::system::error_code ignored;

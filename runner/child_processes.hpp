@@ -42,6 +42,8 @@ class ChildProcesses {
   std::size_t running() const;
   // The next that ends, or nothing after `longest`, or when a signal came.
   std::optional<Ended> wait(std::chrono::milliseconds longest);
+  // The next that ends, however long that takes. One must be running.
+  Ended wait();
   // SIGTERM: a run heals and says what it saw so far.
   void ask_to_end(std::size_t number);
   void ask_all_to_end();

@@ -11,7 +11,6 @@
 #include "experiment/run_folder.hpp"
 #include "harness/store.hpp"
 #include "runner/bundled.hpp"
-#include "runner/child_processes.hpp"
 #include "runner/host_load.hpp"
 #include "runner/memory_limit.hpp"
 #include "workloads/lua/named_script.hpp"
@@ -20,8 +19,6 @@ namespace faultrig {
 namespace {
 
 namespace fs = std::filesystem;
-
-constexpr const char* child_output_name = "output.txt";
 
 // Trial::backend_state: the subfolder of one child process.
 struct ChildFolder {
@@ -115,17 +112,12 @@ class SubprocessRunner final : public Runner {
     RunPlan single = keep_scripts(plan, folder);
     single.expected_attempts = 1;
     write_file(file, to_toml(single));
-    child.start(0,
-                {(programs_folder() / "faultrig").string(), "run", "--plan", file.string(),
-                 "--runs", folder.string()},
-                folder / child_output_name);
+    start_run(child, 0, command_for_plan(file), *plan.seed, folder);
   }
 
   static void read_result(Trial& trial, const fs::path& folder, int exit_code) {
-    std::error_code missing;
-    const fs::path name = fs::read_symlink(folder / "latest", missing);
-    if (!missing) {
-      trial.folder = folder / name;
+    trial.folder = latest_run(folder);
+    if (!trial.folder.empty()) {
       StoredResult stored = read_run_result(trial.folder);
       if (stored.state == StoredResult::State::judged) {
         trial.result = std::move(stored.result);
@@ -148,6 +140,22 @@ class SubprocessRunner final : public Runner {
 };
 
 }  // namespace
+
+std::vector<std::string> command_for_plan(const fs::path& file) {
+  return {(programs_folder() / "faultrig").string(), "run", "--plan", file.string()};
+}
+
+void start_run(ChildProcesses& children, std::size_t number, std::vector<std::string> command,
+               std::uint64_t seed, const fs::path& runs, const fs::path& output) {
+  command.insert(command.end(), {"--seed", std::to_string(seed), "--runs", runs.string()});
+  children.start(number, command, output.empty() ? runs / child_output_name : output);
+}
+
+fs::path latest_run(const fs::path& runs) {
+  std::error_code missing;
+  const fs::path name = fs::read_symlink(runs / "latest", missing);
+  return missing ? fs::path() : runs / name;
+}
 
 std::unique_ptr<Runner> make_subprocess_runner(Experiment experiment, OutputOptions output,
                                                bool waits_for_room) {

@@ -7,9 +7,25 @@
 
 #include <memory>
 
+#include "runner/child_processes.hpp"
 #include "runner/runner.hpp"
 
 namespace faultrig {
+
+// What a child process prints goes to this file of its runs folder, unless the caller names
+// another.
+inline constexpr const char* child_output_name = "output.txt";
+
+// `faultrig run --plan FILE` with the program that is running.
+std::vector<std::string> command_for_plan(const std::filesystem::path& file);
+
+// The one launcher of `faultrig run`. `command` has neither --seed nor --runs.
+void start_run(ChildProcesses& children, std::size_t number, std::vector<std::string> command,
+               std::uint64_t seed, const std::filesystem::path& runs,
+               const std::filesystem::path& output = {});
+
+// The newest run folder in `runs`; empty if there is none.
+std::filesystem::path latest_run(const std::filesystem::path& runs);
 
 // With `waits_for_room`, a run starts beside others only while the host has processor time and
 // memory to spare.

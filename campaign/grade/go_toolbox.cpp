@@ -53,14 +53,10 @@ std::string run_with_go(const fs::path& go_folder, const std::vector<std::string
   command.insert(command.end(), words.begin(), words.end());
   ChildProcesses processes;
   processes.start(0, command, output);
-  while (true) {
-    const auto ended = processes.wait(std::chrono::seconds(1));
-    if (!ended) continue;
-    if (ended->exit_code == 0) return read_file(output);
-    throw EnvironmentError("cannot prepare the simulation of goroutines with",
-                           (go_folder / "go").string(), 0,
-                           fmt::format("{}", fmt::join(last_lines(output, 5), "\n")));
-  }
+  if (processes.wait().exit_code == 0) return read_file(output);
+  throw EnvironmentError("cannot prepare the simulation of goroutines with",
+                         (go_folder / "go").string(), 0,
+                         fmt::format("{}", fmt::join(last_lines(output, 5), "\n")));
 }
 
 // Workers start together, and only one of them is to compile the library.

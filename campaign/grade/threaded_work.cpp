@@ -13,8 +13,8 @@
 #include "experiment/run_folder.hpp"
 #include "harness/node/trace_event.hpp"
 #include "harness/sim/settings.hpp"
-#include "runner/child_processes.hpp"
 #include "runner/machine/graded_work.hpp"
+#include "runner/subprocess_runner.hpp"
 
 namespace faultrig {
 namespace {
@@ -70,7 +70,7 @@ class ThreadedRunner final : public Runner {
         item_(item) {}
 
   Trial run(const RunRequest& request, const Cancellation&) override {
-    const fs::path scratch = output_.runs_folder, output = scratch / "output.txt";
+    const fs::path scratch = output_.runs_folder, output = scratch / child_output_name;
     fs::remove_all(scratch);
     fs::create_directories(scratch);
     work_.run(item_, request.seed, scratch, output);
@@ -158,22 +158,13 @@ fs::path ThreadedWork::plan_file(const LabItem& item, std::uint64_t seed) const 
 
 int ThreadedWork::run(const LabItem& item, std::uint64_t seed, const fs::path& runs,
                       const fs::path& output) const {
-  const std::vector<std::string> command = {(tools_.programs / "faultrig").string(),
-                                            "run",
-                                            "--plan",
-                                            plan_file(item, seed).string(),
-                                            "--seed",
-                                            std::to_string(seed),
-                                            "--runs",
-                                            runs.string()};
+  const std::vector<std::string> command = command_for_plan(plan_file(item, seed));
   ChildProcesses processes;
   {
     const AllMemory all;
-    processes.start(0, command, output);
+    start_run(processes, 0, command, seed, runs, output);
   }
-  while (true) {  // a machine has a budget, and a live run ends by its plan
-    if (const auto ended = processes.wait(std::chrono::seconds(1))) return ended->exit_code;
-  }
+  return processes.wait().exit_code;  // a VM has a budget, and a live run ends by its plan
 }
 
 ReadyItem ThreadedWork::ready(const LabItem& item) const {

@@ -15,6 +15,7 @@
 #include "harness/stored_value.hpp"
 #include "reports/story.hpp"
 #include "runner/bundled.hpp"
+#include "runner/subprocess_runner.hpp"
 
 namespace faultrig {
 namespace {
@@ -23,13 +24,6 @@ namespace fs = std::filesystem;
 
 constexpr std::size_t longest_story = 20'000;
 constexpr std::size_t longest_headline = 300;
-
-// The newest folder that a run made below `runs`; empty when there is none.
-fs::path run_in(const fs::path& runs) {
-  std::error_code none;
-  const fs::path name = fs::read_symlink(runs / "latest", none);
-  return none ? fs::path() : runs / name;
-}
 
 std::string shortened_text(const std::string& text, std::size_t most) {
   if (text.size() <= most) return text;
@@ -90,7 +84,7 @@ CellResult begun_result(const PlannedCell& cell) {
 // Its log says what ended it.
 CellResult without_verdict(const PlannedCell& cell, const fs::path& runs) {
   CellResult result = begun_result(cell);
-  const auto lines = last_lines(runs / "output.txt", 20);
+  const auto lines = last_lines(runs / child_output_name, 20);
   std::string last = lines.empty() ? "" : lines.back();
   if (last.starts_with("faultrig: ")) last.erase(0, last.find(' ') + 1);
   result.headline = shortened_text(visible(last), longest_headline);
@@ -166,7 +160,7 @@ CellResult cell_result_of(const PlannedCell& cell, const Trial& trial) {
 }
 
 CellResult read_cell_run(const PlannedCell& cell, const fs::path& runs, const EndedRun& ended) {
-  const fs::path folder = run_in(runs);
+  const fs::path folder = latest_run(runs);
   std::optional<RunResult> run = result_in(folder);
   if (run) run->exit_code = static_cast<ExitCode>(ended.exit_code);
   if (run && run->stopped_by == StopCause::signal) ignore_goals(*run);
@@ -179,7 +173,7 @@ CellResult read_cell_run(const PlannedCell& cell, const fs::path& runs, const En
 }
 
 std::optional<CellResult> finished_before(const PlannedCell& cell, const fs::path& runs) {
-  const fs::path folder = run_in(runs);
+  const fs::path folder = latest_run(runs);
   const std::optional<RunResult> run = result_in(folder);
   // run.json is what a run writes last.
   if (!run || !fs::exists(folder / "run.json")) return std::nullopt;

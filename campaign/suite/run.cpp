@@ -13,6 +13,7 @@
 #include "harness/errors.hpp"
 #include "reports/suite_changes.hpp"
 #include "runner/error_exit.hpp"
+#include "runner/subprocess_runner.hpp"
 
 namespace faultrig {
 namespace {
@@ -63,7 +64,7 @@ void SuiteRun::run() {
   } catch (...) {
     // Runs heal before they end, whatever has happened to us.
     stop_all();
-    while (processes_.running() > 0) processes_.wait(longest_wait);
+    while (processes_.running() > 0) processes_.wait();
     throw;
   }
 }
@@ -152,16 +153,10 @@ bool SuiteRun::begin(std::size_t number) {
 
 void SuiteRun::start(std::size_t number) {
   const PlannedCell cell = next_try(number);
-  const std::filesystem::path runs = folder_.make_runs_of(cell.cell.id);
-  std::vector<std::string> command = *cell.command;
-  command.insert(command.end(), {"--seed", std::to_string(cell.seed), "--runs", runs.string()});
-  processes_.start(number, command, runs / "output.txt");
-  started_[number] = {cores_for(cell, options_.cores),
-                      !cell.backend.is_simulated,
-                      false,
-                      options_.clock(),
-                      {},
-                      nullptr};
+  start_run(processes_, number, *cell.command, cell.seed, folder_.make_runs_of(cell.cell.id));
+  started_[number] = {.cores = cores_for(cell, options_.cores),
+                      .is_live = !cell.backend.is_simulated,
+                      .at = options_.clock()};
 }
 
 bool SuiteRun::is_simulated_here(std::size_t number) const {
@@ -204,7 +199,7 @@ void SuiteRun::start_copy() {
   const auto carry_out = [&] { return copy->carry_out(*simulated_, cell_of, is_enough); };
   processes_.start_copy(
       number, [&] { return with_exit_codes(carry_out); }, copy->output());
-  started_[number] = {1, false, false, options_.clock(), {}, copy};
+  started_[number] = {.cores = 1, .at = options_.clock(), .copy = copy};
   ++copies_for_them_;
 }
 
@@ -247,7 +242,7 @@ void SuiteRun::take_copy(const ChildProcesses::Ended& ended, Started& started) {
     if (!started.is_stopped) {
       const auto runs = folder_.make_runs_of(cells_[last->number].cell.id);
       std::error_code ignored;
-      std::filesystem::rename(copy.output(), runs / "output.txt", ignored);
+      std::filesystem::rename(copy.output(), runs / child_output_name, ignored);
     }
     take_cell(last->number, {ended.exit_code, last->time}, started.is_stopped);
   }
@@ -324,8 +319,8 @@ void SuiteRun::keep(CellResult result, std::size_t number) {
   if (is_kept) ++examples_[problem_name(result)];
   if (is_good_news(result.standing) || !is_kept) result.story.clear();
   if (is_kept) {
-    const auto run = std::filesystem::read_symlink(runs / "latest", none);
-    const auto page = none ? runs / "output.txt" : runs / run / "report.html";
+    const auto run = latest_run(runs);
+    const auto page = run.empty() ? runs / child_output_name : run / "report.html";
     result.page = page.lexically_relative(folder_.path()).string();
   }
   folder_.add(result);

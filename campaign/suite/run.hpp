@@ -49,8 +49,8 @@ class SuiteRun {
     bool is_live = false;
     bool is_stopped = false;  // we asked it to end
     std::chrono::nanoseconds at{};
-    std::chrono::nanoseconds took{};       // once it has ended
-    std::shared_ptr<SimulatingCopy> copy;  // of a process that simulates
+    std::chrono::nanoseconds took{};            // once it has ended
+    std::shared_ptr<SimulatingCopy> copy = {};  // of a process that simulates
   };
 
   // What came of a cell so far.

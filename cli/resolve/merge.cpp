@@ -159,31 +159,13 @@ void apply_flags(RunPlan& plan, const RunFlags& flags) {
   options_of_table(plan, "ssh").set("hosts_file", std::filesystem::absolute(*flags.hosts).string());
 }
 
-std::string command_without_seed(const RunFlags& flags, const RunPlan& plan) {
-  std::string command = shell_word(flags.program) + " run";
-  const bool has_secret = !secrets_in("", flags.target).empty();
-  if (!flags.target.empty()) command += " " + shell_word(has_secret ? plan.target : flags.target);
-  if (!flags.plan.empty()) command += " --plan " + shell_word(flags.plan);
-  const auto add = [&](std::string_view flag, const std::optional<std::string>& value) {
-    if (value) command += fmt::format(" {} {}", flag, shell_word(*value));
-  };
-  for (const std::string& bug : flags.bugs) add("--bug", bug);
-  add("--faults", flags.faults);
-  for (const PlanField& field : plan_fields) {
-    const auto given = flags.fields.find(std::string(field.flag));
-    // What a plan expects of several runs is no part of one.
-    if (given == flags.fields.end() || field.table == "expect") continue;
-    if (type_of(field).empty()) {
-      command += fmt::format(" {}", field.flag);
-    } else {
-      add(field.flag, given->second);
-    }
+std::string command_without_seed(RunFlags flags, const RunPlan& plan) {
+  if (!secrets_in("", flags.target).empty()) flags.target = plan.target;
+  for (std::string& setting : flags.settings) setting = live::concealed_setting(setting, plan);
+  std::string command;
+  for (const std::string& word : command_of_run(flags)) {
+    command += (command.empty() ? "" : " ") + shell_word(word);
   }
-  add("--hosts", flags.hosts);
-  for (const std::string& setting : flags.settings) {
-    add("--set", live::concealed_setting(setting, plan));
-  }
-  add("--check-limit", flags.check_limit);
   return command;
 }
 
@@ -211,6 +193,28 @@ RunPlan merged_plan(const RunFlags& flags) {
   check_goals(plan);
   live::conceal_secrets(plan, traits_of(plan.backend).runs_in_vm ? cache_folder() / "secrets" : "");
   return plan;
+}
+
+std::vector<std::string> command_of_run(const RunFlags& flags) {
+  std::vector<std::string> command = {flags.program, "run"};
+  const auto add = [&](std::string_view flag, const std::optional<std::string>& value) {
+    if (value) command.insert(command.end(), {std::string(flag), *value});
+  };
+  if (!flags.target.empty()) command.push_back(flags.target);
+  if (!flags.plan.empty()) add("--plan", flags.plan);
+  for (const std::string& bug : flags.bugs) add("--bug", bug);
+  add("--faults", flags.faults);
+  for (const PlanField& field : plan_fields) {
+    const auto given = flags.fields.find(std::string(field.flag));
+    // What a plan expects of several runs is no part of one.
+    if (given == flags.fields.end() || field.table == "expect") continue;
+    command.emplace_back(field.flag);
+    if (!type_of(field).empty()) command.push_back(given->second);
+  }
+  add("--hosts", flags.hosts);
+  for (const std::string& setting : flags.settings) add("--set", setting);
+  add("--check-limit", flags.check_limit);
+  return command;
 }
 
 PlanSource source_of(const RunFlags& flags) {

@@ -14,6 +14,10 @@ namespace faultrig {
 RunPlan merged_plan(const RunFlags& flags);
 PlanSource source_of(const RunFlags& flags);
 
+// The command line of one run with these flags, without its seed and its output options. It has the
+// secrets that the flags have.
+std::vector<std::string> command_of_run(const RunFlags& flags);
+
 // `fresh_seed` is used when neither flags nor plan name one. Throws UsageError.
 Experiment resolve_experiment(const RunFlags& flags, std::uint64_t fresh_seed);
 
