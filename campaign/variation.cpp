@@ -28,9 +28,6 @@ std::string group_name_of(const FaultDescription& fault) {
   return is_apart ? fault.name : fault.family_name();
 }
 
-// resolve_plan then takes the setting as given, and fills in no default.
-void mark_given(RunPlan& plan, const char* setting) { plan.places[setting] = {}; }
-
 Options& family_options(RunPlan& plan, const std::string& family) {
   const std::string table = "nemesis." + family;
   const auto found = std::ranges::find(plan.fault_options, table, &Options::table);
@@ -49,9 +46,9 @@ PlanVariation::PlanVariation(RunPlan asked, PlanSource source, Experiment resolv
       source_(source),
       max_duration_(max_duration),
       default_(std::move(resolved)),
-      varies_faults_(is_open("nemesis.faults") && asked_.faults.empty() && !is_scripted(asked_)) {
+      varies_faults_(!asked_.has_given_faults && asked_.faults.empty() && !is_scripted(asked_)) {
   if (varies_faults_) find_groups();
-  if (is_open("run.workload") && asked_.workload.empty()) find_workloads();
+  if (is_open(&RunPlan::workload) && asked_.workload.empty()) find_workloads();
 }
 
 // A system may serve a workload without promising what its checker looks for.
@@ -90,7 +87,7 @@ void PlanVariation::find_groups() {
     }
     RunPlan plan = seeded(1);
     plan.faults = {fault.name};
-    mark_given(plan, "nemesis.faults");
+    plan.has_given_faults = true;
     try {
       resolved(std::move(plan));
     } catch (const UsageError& error) {
@@ -182,9 +179,9 @@ RunPlan PlanVariation::smoke_test(std::uint64_t seed) const {
   RunPlan plan = seeded(seed);
   plan.faults.clear();
   plan.fault_script.clear();
-  mark_given(plan, "nemesis.faults");
+  plan.has_given_faults = true;
   plan.duration = std::min(plan.duration, length);
-  if (!has_own_load() && is_open("run.rate")) plan.rate = 100;
+  if (!has_own_load() && is_open(&RunPlan::rate)) plan.rate = 100;
   const TargetManifest& manifest = default_.manifest;
   for (const VariedOption& option : manifest.varied) {
     const Value& value = manifest.options.entries().at(option.name).value;
@@ -209,7 +206,7 @@ std::optional<RunPlan> PlanVariation::sync_test(std::uint64_t seed) const {
 RunPlan PlanVariation::speed_test(std::uint64_t seed, int speed, bool has_stalls) const {
   RunPlan plan = smoke_test(seed);
   plan.duration *= std::min(speed, 4);
-  if (speed > 1 && !has_own_load() && is_open("run.rate")) plan.rate = light_rate;
+  if (speed > 1 && !has_own_load() && is_open(&RunPlan::rate)) plan.rate = light_rate;
   if (speed > 1) own_backend_options(plan).set("speed", speed);
   if (!has_stalls) return plan;
   Options& step = plan.fault_script.emplace_back("", "nemesis.script");
@@ -239,12 +236,12 @@ RunPlan PlanVariation::with_everything_varied(std::uint64_t seed) {
   if (varies_faults_ && !isolation.empty() && plans_++ % 3 == 0) {
     const std::string& name = plans_ % 9 == 7 ? isolation.back() : isolation.front();
     try_change(plan, [&](RunPlan& changed) { set_workload(changed, name); });
-    if (!has_own_load() && is_open("run.rate")) plan.rate = 300;
-    mark_given(plan, "nemesis.faults");
+    if (!has_own_load() && is_open(&RunPlan::rate)) plan.rate = 300;
+    plan.has_given_faults = true;
     return resolved(std::move(plan));
   }
-  const bool is_loaded = !backend_options(plan, plan.backend).has("speed") && is_open("run.rate") &&
-                         plan.rate > light_rate;
+  const bool is_loaded = !backend_options(plan, plan.backend).has("speed") &&
+                         is_open(&RunPlan::rate) && plan.rate > light_rate;
   const int speed = is_loaded ? speed_ * light_rate / plan.rate : speed_;
   if (speed > 1) own_backend_options(plan).set("speed", speed);
   vary_faults(plan, random.fork("faults"));
@@ -255,15 +252,15 @@ RunPlan PlanVariation::with_everything_varied(std::uint64_t seed) {
 void PlanVariation::vary_size(RunPlan& plan, Random random) const {
   // A scripted step may name a node, and given hosts or services fix their number.
   const bool has_fixed_nodes = default_.machines.machines || !asked_.fault_script.empty();
-  if (is_open("run.nodes") && !has_fixed_nodes) {
+  if (is_open(&RunPlan::nodes) && !has_fixed_nodes) {
     // Small clusters cost less, and one fault takes them closer to losing their quorum.
     const int nodes = random.pick(std::vector{3, 3, 3, 4, 5, 5});
     try_change(plan, [&](RunPlan& changed) {
       changed.nodes = nodes;
-      mark_given(changed, "run.nodes");
+      changed.given.emplace_back(&RunPlan::nodes);
     });
   }
-  if (is_open("run.duration_ms") && asked_.fault_script.empty()) {
+  if (is_open(&RunPlan::duration) && asked_.fault_script.empty()) {
     const milliseconds length = std::chrono::seconds(random.pick(std::vector{10, 15, 20, 20}));
     plan.duration = std::min(length, max_duration_ * speed_);
   }
@@ -281,8 +278,9 @@ void PlanVariation::vary_load(RunPlan& plan, Random random) const {
   }
   if (has_own_load()) return;
   // Most bugs need faults more than requests, and requests take most of the CPU.
-  if (is_open("run.rate")) plan.rate = random.pick(std::vector{20, 20, 30, 30, 30, 50, 100, 300});
-  if (is_open("run.clients")) {
+  if (is_open(&RunPlan::rate))
+    plan.rate = random.pick(std::vector{20, 20, 30, 30, 30, 50, 100, 300});
+  if (is_open(&RunPlan::clients)) {
     const int clients = random.pick(std::vector{6, 10, 10, 20});
     try_change(plan, [&](RunPlan& changed) { changed.clients = clients; });
   }
@@ -312,7 +310,7 @@ void PlanVariation::vary_faults(RunPlan& plan, Random random) {
   maybe_add("kill", {1, 3});
   if (chosen.size() < 3 && random.chance({1, 2})) choose(random.pick(groups_));
   maybe_add("stall", {1, 4});
-  mark_given(plan, "nemesis.faults");
+  plan.has_given_faults = true;
   for (const FaultGroup* group : chosen) add_group(plan, *group, random);
 }
 

@@ -66,7 +66,7 @@ class PlanVariation {
   RunPlan with_everything_varied(std::uint64_t seed);
 
  private:
-  bool is_open(std::string_view setting) const { return !asked_.places.contains(setting); }
+  bool is_open(PlanMember setting) const { return !asked_.is_given(setting); }
   RunPlan resolved(RunPlan plan) const;
   RunPlan seeded(std::uint64_t seed) const;
   // Applies the change if the plan can still be run with it.

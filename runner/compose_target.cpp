@@ -215,7 +215,7 @@ TargetManifest manifest_of_compose(const std::string& path) {
 }
 
 void take_services(const ComposeTarget& target, RunPlan& plan) {
-  if (!plan.places.contains("run.backend")) plan.backend = "docker";
+  if (!plan.is_given(&RunPlan::backend)) plan.backend = "docker";
   if (!traits_of(plan.backend).runs_in_containers) {
     throw place_of(plan, "run.backend")
         .error(fmt::format("a compose file needs containers and cannot run on backend `{}`",

@@ -131,7 +131,7 @@ bool is_named(const std::string& node, const RunPlan& plan) {
 void name_nodes(RunPlan& plan) {
   if (traits_of(plan.backend).is_simulated) {
     plan.first_node = 1;
-  } else if (!plan.places.contains("run.first_node") && names_program(plan.target)) {
+  } else if (!plan.is_given(&RunPlan::first_node) && names_program(plan.target)) {
     const bool counts_from_one =
         is_named(fmt::format("n{}", plan.nodes), plan) || is_written_with_kit(plan.target);
     plan.first_node = counts_from_one ? 1 : 0;

@@ -46,7 +46,7 @@ RunPlan for_live_runs(const RunPlan& known, std::string_view backend) {
   });
   if (!known.faults.empty() && can_all) {
     plan.faults = known.faults;
-    plan.places["nemesis.faults"] = {};
+    plan.has_given_faults = true;
   }
   return plan;
 }
@@ -57,7 +57,6 @@ void leave_out_faults(RunPlan& plan) {
   plan.nemesis_options = {};
   plan.fault_options.clear();
   plan.fault_script.clear();
-  plan.places.erase("nemesis.faults");
 }
 
 }  // namespace
@@ -76,7 +75,7 @@ std::optional<RunPlan> settings_of_bug(const RunFlags& flags) {
   if (backend != plan.backend) {
     plan = for_live_runs(plan, backend.empty() ? RunPlan().backend : backend);
   } else {
-    plan.places.try_emplace("nemesis.faults");
+    plan.has_given_faults = true;
   }
   if (flags.faults) leave_out_faults(plan);
   plan.name.clear();

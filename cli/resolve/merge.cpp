@@ -104,6 +104,7 @@ void apply_fields(RunPlan& plan, const RunFlags& flags) {
 
 void apply_faults(RunPlan& plan, const std::string& faults) {
   said_by_flag(plan, "nemesis.faults");
+  plan.has_given_faults = true;
   plan.fault_script.clear();
   if (plan.nemesis_options.has("scripted")) plan.nemesis_options.set("scripted", false);
   plan.faults = split(faults, ',');

@@ -85,6 +85,7 @@ Options without(const TomlTable& from, const std::vector<std::string>& names,
 
 void read_nemesis(const TomlTable& nemesis, RunPlan& plan) {
   plan.faults = nemesis.options.texts("faults", {});
+  plan.has_given_faults = nemesis.options.has("faults");
   if (plan.faults == std::vector<std::string>{"none"}) plan.faults.clear();
   std::vector<std::string> elsewhere = {"faults", "script"};
   for (const auto& [family, table] : nemesis.tables) {

@@ -16,6 +16,7 @@
 //   [expect]   verdict = "invalid", checker = "linearizable", attempts = 3 (for label negative)
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -35,9 +36,12 @@ inline bool names_manifest(std::string_view target) { return has_file_ending(tar
 
 struct RunPlan : PlanValues {
   std::string file;  // where it was read; empty when made from flags
-  // The places of its tables, and of their values that are no Options: "run", "run.nodes". A flag
-  // that says more leaves an empty one.
+  // Where its tables and their plain values were written ("run", "run.nodes"), for error messages
+  // and for the scripts that lie beside that file. A value from a flag has an empty place.
   std::map<std::string, SourcePlace, std::less<>> places;
+  // What the user or a search has chosen. Resolving the plan replaces none of it by a default.
+  std::vector<PlanMember> given;
+  bool has_given_faults = false;
   std::string name;  // of the run folder; letters, digits, - and _
   // A bundled name, the path of a target.toml, or a program (runner/program_target.hpp).
   std::string target;
@@ -63,6 +67,7 @@ struct RunPlan : PlanValues {
   std::string expected_verdict;  // "valid", "invalid" or empty
   std::string expected_checker;
 
+  bool is_given(PlanMember member) const { return std::ranges::count(given, member) > 0; }
   bool has_own_manifest() const { return names_manifest(target); }
 };
 

@@ -49,6 +49,7 @@ void read_fields(const Options& options, RunPlan& plan) {
   for (const PlanField& field : plan_fields) {
     if (field.table != options.table()) continue;
     const std::string key(field.key);
+    if (options.has(key)) plan.given.push_back(field.member);
     std::visit(
         Overloaded{
             [&](std::string PlanValues::*text) { plan.*text = options.text(key, plan.*text); },
@@ -78,6 +79,7 @@ void write_fields(const RunPlan& plan, Options& options) {
 }
 
 void set_field(const PlanField& field, const std::string& text, RunPlan& plan) {
+  plan.given.push_back(field.member);
   std::visit(Overloaded{[&](std::string PlanValues::*member) { plan.*member = text; },
                         [&](bool PlanValues::*is_set) { plan.*is_set = true; },
                         [&](int PlanValues::*number) { plan.*number = whole_number(field, text); },

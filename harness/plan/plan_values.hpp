@@ -46,13 +46,14 @@ struct PlanValues {
   int expected_attempts = 1;
 };
 
+using PlanMember = std::variant<std::string PlanValues::*, bool PlanValues::*, int PlanValues::*,
+                                std::chrono::milliseconds PlanValues::*>;
+
 struct PlanField {
   std::string_view table;  // "run"
   std::string_view key;    // "duration_ms"; times are whole milliseconds in a file
   std::string_view flag;   // "--duration"; empty: only in files
-  std::variant<std::string PlanValues::*, bool PlanValues::*, int PlanValues::*,
-               std::chrono::milliseconds PlanValues::*>
-      member;
+  PlanMember member;
   std::string_view help;  // of the flag
   std::int64_t low = 0;   // of numbers and times
   std::int64_t high = 0;

@@ -456,7 +456,7 @@ std::string kubernetes_cannot(Capability capability) {
 
 ReadyBackend read_kubernetes(const RunPlan& plan) {
   const KubernetesOptions options = kubernetes_options(plan);
-  const PodSurvey survey = survey_for(options, plan, plan.places.contains("run.nodes"));
+  const PodSurvey survey = survey_for(options, plan, plan.is_given(&RunPlan::nodes));
   ReadyBackend backend;
   backend.machines = static_cast<int>(survey.pods.size());
   if (options.is_dry_run) {

@@ -103,7 +103,7 @@ void apply_kubernetes_manifest(TargetManifest& manifest, RunPlan& plan) {
                                  is_backend ? "the backend `kubernetes`" : "--dry-run"),
                      how_to_init);
   }
-  if (!is_backend && plan.places.contains("run.backend")) {
+  if (!is_backend && plan.is_given(&RunPlan::backend)) {
     throw place_of(plan, "run.backend")
         .error(fmt::format("target `{}` runs on Kubernetes, not on the backend `{}`", manifest.name,
                            plan.backend),

@@ -33,9 +33,9 @@ void fit_to_machines(RunPlan& plan, std::optional<int> machines, bool count_is_g
 
 // An emulated processor pays for every request and every node, so it is given fewer.
 void fit_to_emulator(RunPlan& plan) {
-  if (!plan.places.contains("run.nodes")) plan.nodes = 3;
-  if (!plan.places.contains("run.rate")) plan.rate = 100;
-  if (!plan.places.contains("run.duration_ms")) plan.duration = std::chrono::seconds(10);
+  if (!plan.is_given(&RunPlan::nodes)) plan.nodes = 3;
+  if (!plan.is_given(&RunPlan::rate)) plan.rate = 100;
+  if (!plan.is_given(&RunPlan::duration)) plan.duration = std::chrono::seconds(10);
 }
 
 bool can_do_all_of(const std::string& family, const std::string& backend) {
@@ -151,7 +151,7 @@ void fill_in(Experiment& experiment, PlanSource source, std::uint64_t fresh_seed
     if (!manifest.workload_options.entries().empty()) plan.workload_options = std::move(options);
   }
   // Each request costs an application several more, all on this host.
-  if (is_application(manifest) && !plan.places.contains("run.rate")) plan.rate = 100;
+  if (is_application(manifest) && !plan.is_given(&RunPlan::rate)) plan.rate = 100;
   leave_out_missing(manifest.lacks, plan);
   leave_out_missing(live::operations_without_template(manifest, plan), plan);
   retire_rows_early(manifest, plan);
@@ -159,16 +159,15 @@ void fill_in(Experiment& experiment, PlanSource source, std::uint64_t fresh_seed
   refuse_unknown_backend(plan.backend, place_of(plan, "run.backend"));  // it has defaults, too
   check_backend_options(plan);
   if (traits_of(plan.backend).runs_in_vm && source == PlanSource::flags) fit_to_emulator(plan);
-  const bool has_usual_faults =
-      source == PlanSource::flags && !plan.places.contains("nemesis.faults");
+  const bool has_usual_faults = source == PlanSource::flags && !plan.has_given_faults;
   if (has_usual_faults) plan.faults = default_faults(plan, manifest);
   const live::Backend* const live = live::find_backend(plan.backend);
   if (live != nullptr && !experiment.machines.make) experiment.machines = live->read(plan);
-  const bool counts_nodes = plan.places.contains("run.nodes");
+  const bool counts_nodes = plan.is_given(&RunPlan::nodes);
   if (!counts_nodes) {
     plan.nodes = std::clamp(plan.nodes, manifest.fewest_nodes, manifest.most_nodes);
   }
-  if (manifest.ready_within.count() > 0 && !plan.places.contains("run.ready_ms")) {
+  if (manifest.ready_within.count() > 0 && !plan.is_given(&RunPlan::ready)) {
     plan.ready = manifest.ready_within;
   }
   fit_to_machines(plan, experiment.machines.machines, counts_nodes);
@@ -177,7 +176,7 @@ void fill_in(Experiment& experiment, PlanSource source, std::uint64_t fresh_seed
   const bool is_given = plan.convergence.count() > 0;
   // What a search has found says `progress_ms = 0`, and repeats only so. A live plan says it too.
   const bool settles_progress =
-      plan.places.contains("run.progress_ms") && !is_set_by_flag(plan, "run.backend");
+      plan.is_given(&RunPlan::progress) && !is_set_by_flag(plan, "run.backend");
   if (traits_of(plan.backend).is_simulated && !settles_progress) promise_progress(plan, manifest);
   promise_convergence(plan, manifest);
   if (!is_given && plan.convergence.count() > 0) {

@@ -94,6 +94,15 @@ checker = "linearizable"
 attempts = 3
 )";
 
+TEST(Plan, knows_which_values_were_given_even_if_they_equal_the_defaults) {
+  const RunPlan plan =
+      read_plan("[run]\ntarget = \"a\"\nnodes = 5\n[nemesis]\nfaults = []\n", "plan.toml");
+  EXPECT_TRUE(plan.is_given(&RunPlan::nodes));
+  EXPECT_FALSE(plan.is_given(&RunPlan::clients));
+  EXPECT_TRUE(plan.has_given_faults);
+  EXPECT_FALSE(read_plan("[run]\ntarget = \"a\"\n", "plan.toml").has_given_faults);
+}
+
 TEST(Plan, reads_everything) {
   const RunPlan plan = read_plan(full_plan, "plan.toml");
   EXPECT_EQ(plan.file, "plan.toml");
