@@ -99,8 +99,9 @@ std::uint64_t count_field(const Value& map, std::string_view name) {
   return static_cast<std::uint64_t>(std::max<std::int64_t>(0, map.integer_or(name, 0)));
 }
 
-// run.json has only the names of the findings, and that of the first release has none.
-std::vector<Finding> stored_findings(const Value& record, const std::vector<Verdict>& verdicts) {
+// For a run.json without `typed_findings`. It has only their names, or in the first release none.
+std::vector<Finding> findings_from_names(const Value& record,
+                                         const std::vector<Verdict>& verdicts) {
   std::vector<Finding> failed;
   for (const Verdict& verdict : verdicts) {
     if (verdict.validity == Validity::invalid) failed.push_back({verdict.checker});
@@ -153,7 +154,10 @@ void read_verdict(const Value& verdict, const Value& record, RunResult& result) 
     result.verdicts.push_back(stored_verdict(one));
   }
   if (result.validity == Validity::invalid) {
-    result.findings = stored_findings(record, result.verdicts);
+    for (const Value& one : list_field(record, "typed_findings")) {
+      result.findings.push_back({one.string_or("check", ""), one.string_or("detail", "")});
+    }
+    if (result.findings.empty()) result.findings = findings_from_names(record, result.verdicts);
   }
   result.headline = verdict.string_or("headline", "");
   for (const auto& [kind, counts] : map_field(verdict, "operations")) {
@@ -275,8 +279,13 @@ JudgedRun judge_run_folder(const fs::path& folder) {
 Value stored_form_of(const JudgedRun& run) {
   const Value record = to_value(run.record);
   Value::Map fields = record.as_map();
-  const std::vector<std::string> findings = finding_names(run);
-  fields.emplace_back("findings", Value(Value::List(findings.begin(), findings.end())));
+  Value::List names, findings;
+  for (const Finding& finding : findings_of(run)) {
+    names.emplace_back(finding.name());
+    findings.push_back(Value::map({{"check", finding.check}, {"detail", finding.detail}}));
+  }
+  fields.emplace_back("findings", std::move(names));
+  fields.emplace_back("typed_findings", std::move(findings));
   if (run.service) fields.emplace_back("service", to_value(*run.service));
   // Limits hold for the sum over many runs, some of which may only have left their folders.
   Value::Map figures;

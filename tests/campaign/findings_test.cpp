@@ -2,6 +2,9 @@
 
 #include <gtest/gtest.h>
 
+#include "experiment/run_folder.hpp"
+#include "harness/store.hpp"
+#include "live/machine/work_folder.hpp"
 #include "tests/campaign/plans_support.hpp"
 #include "workloads/workload.hpp"
 
@@ -58,6 +61,35 @@ TEST(Findings, a_history_that_is_not_linearizable_has_the_name_of_its_shape) {
   run.judgement = judge(run.history, workload.checkers, {}, nullptr);
   EXPECT_EQ(run.judgement.validity, Validity::invalid);
   EXPECT_EQ(finding_names(run), Names{"linearizable: stale read"});
+}
+
+// The findings that are read back from an invalid run with this run.json.
+std::vector<Finding> stored_findings(const std::string& record) {
+  const live::WorkFolder folder(std::filesystem::temp_directory_path());
+  write_file(folder.path() / "run.json", record);
+  write_file(folder.path() / "verdict.json",
+             R"({"validity":"invalid","checkers":[{"name":"progress","validity":"invalid"}]})");
+  return read_run_result(folder.path()).result.findings;
+}
+
+TEST(Findings, a_rule_that_is_named_like_a_check_is_still_a_rule_when_read_back) {
+  JudgedRun run;
+  run.record.broken_invariants = {broken("progress")};
+  run.judgement.verdicts = {verdict_of("progress", Validity::invalid)};
+  const std::vector<Finding> findings = stored_findings(stored_form_of(run).to_string());
+  ASSERT_EQ(findings.size(), 2u);
+  EXPECT_EQ(findings[0].check, "invariants");
+  EXPECT_EQ(findings[0].detail, "progress");
+  EXPECT_EQ(findings[1].check, "progress");
+}
+
+TEST(Findings, are_read_from_their_names_in_older_runs) {
+  const std::vector<Finding> findings =
+      stored_findings(R"({"findings":["log-matching","progress: no leader"]})");
+  ASSERT_EQ(findings.size(), 2u);
+  EXPECT_EQ(findings[0].check, "invariants");
+  EXPECT_EQ(findings[1].check, "progress");
+  EXPECT_EQ(findings[1].detail, "no leader");
 }
 
 TEST(Judge, nothing_judged_is_unknown) {
