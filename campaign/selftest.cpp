@@ -100,8 +100,7 @@ class OneBug {
   }
 
   void carry_out() {
-    const auto now = [this] { return options_.now ? options_.now() : std::chrono::nanoseconds(0); };
-    const auto start = now();
+    const auto start = machine_time();
     const auto most = static_cast<std::uint64_t>(planted_.plan.expected_attempts);
     while (row_.tried < most && !options_.cancellation.is_requested()) {
       const bool is_known = row_.found >= static_cast<std::uint64_t>(options_.finds);
@@ -114,7 +113,7 @@ class OneBug {
     for (std::string& name : by_frequency(all_findings_)) {
       if (name != row_.anomaly) row_.also.push_back(std::move(name));
     }
-    row_.took = std::chrono::duration_cast<std::chrono::milliseconds>(now() - start);
+    row_.took = std::chrono::duration_cast<std::chrono::milliseconds>(machine_time() - start);
   }
 
   SelftestRow row() const { return row_; }

@@ -30,7 +30,6 @@ struct SelftestOptions {
   int finds = 5;  // after which a bug counts as well known
   Cancellation cancellation;
   std::function<void(const std::string&)> progress;  // the bug that is being tried; may be empty
-  std::function<std::chrono::nanoseconds()> now;     // a clock, for `took`; may be empty
   // Without them a run with the bug ends at its first certain anomaly, but for that of seed 1.
   bool wants_signatures = true;
 };

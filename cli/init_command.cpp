@@ -10,7 +10,6 @@
 
 #include "campaign/grade/lab_files.hpp"
 #include "campaign/grade/starter.hpp"
-#include "cli/grade/lending.hpp"
 #include "cli/init_suite.hpp"
 #include "experiment/role_proposals.hpp"
 #include "harness/errors.hpp"
@@ -42,8 +41,7 @@ void make_folder(const fs::path& folder) {
 
 std::map<std::string, std::string> files_to_write(const InitFlags& flags) {
   if (!flags.lab.empty()) {
-    const GradingTools tools = grading_tools();
-    return starter_files(find_lab(flags.lab, tools), flags.language, tools);
+    return starter_files(find_lab(flags.lab), flags.language);
   }
   const fs::path kit = kits_folder() / flags.language;
   std::map<std::string, std::string> files;
@@ -51,8 +49,7 @@ std::map<std::string, std::string> files_to_write(const InitFlags& flags) {
     if (!entry.is_regular_file() || entry.path().filename() == starter_template) continue;
     files[entry.path().lexically_relative(kit)] = read_file(entry.path());
   }
-  if (files.size() ==
-      files_of_kit(flags.language, grading_tools()).size() + 1) {  // and target.toml
+  if (files.size() == files_of_kit(flags.language).size() + 1) {  // and target.toml
     throw UsageError("the student edition of faultrig has no examples",
                      fmt::format("start from a lab: faultrig init {} --lab NAME", flags.language));
   }

@@ -155,7 +155,6 @@ ExitCode selftest_command(const SelftestFlags& flags) {
   const auto budget = parse_duration(flags.budget, "--budget");
   const Interruption interruption;
   SelftestOptions options;
-  options.now = [] { return Clock::now().time_since_epoch(); };
   options.threads = static_cast<unsigned>(flags.threads);
   options.finds = flags.finds;
   options.wants_signatures = !flags.record.empty();

@@ -18,7 +18,6 @@
 #include "campaign/suite/shard.hpp"
 #include "campaign/suite/suite.hpp"
 #include "cli/commands.hpp"
-#include "cli/machine_clock.hpp"
 #include "cli/suite_display.hpp"
 #include "cli/suite_plan.hpp"
 #include "cli/suite_reports.hpp"
@@ -166,7 +165,6 @@ SuiteRunOptions run_options(const SuiteFlags& flags, const Suite& suite) {
   options.cores = flags.jobs.value_or(usable_cores());
   auto budget = suite.budget;
   if (flags.budget) budget = parse_duration(*flags.budget, "--budget");
-  options.clock = machine_time;
   if (budget) options.deadline = machine_time() + *budget;
   options.keeps_all = flags.keeps_all;
   options.today = utc_time("%F");

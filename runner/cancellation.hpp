@@ -11,6 +11,11 @@
 
 namespace faultrig {
 
+// The clock for budgets and for how long things took. It is the same in all processes of the host.
+inline std::chrono::nanoseconds machine_time() {
+  return std::chrono::steady_clock::now().time_since_epoch();
+}
+
 class Cancellation {
  public:
   Cancellation() = default;  // is never requested
@@ -23,9 +28,9 @@ class Cancellation {
 
   // A cancellation that is also requested once `budget` has passed from now.
   Cancellation with_budget(std::chrono::nanoseconds budget) const {
-    return Cancellation([outer = *this, end = std::chrono::steady_clock::now() + budget] {
+    return Cancellation([outer = *this, end = machine_time() + budget] {
       Stop stop = outer.reason();
-      if (stop.empty() && std::chrono::steady_clock::now() > end) stop = "the budget ended";
+      if (stop.empty() && machine_time() > end) stop = "the budget ended";
       return stop;
     });
   }

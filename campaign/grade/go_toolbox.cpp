@@ -14,6 +14,7 @@
 #include "campaign/grade/lab_files.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
+#include "runner/bundled.hpp"
 #include "runner/child_processes.hpp"
 #include "runner/packages.hpp"
 
@@ -76,21 +77,21 @@ class ToolboxLock {
   int descriptor_;
 };
 
-void copy_kit(const std::string& kit, const fs::path& module, const GradingTools& tools) {
-  for (const fs::path& file : files_of_kit(kit, tools)) {
+void copy_kit(const std::string& kit, const fs::path& module) {
+  for (const fs::path& file : files_of_kit(kit)) {
     fs::create_directories((module / file).parent_path());
-    write_file(module / file, read_file(tools.shared / "kits" / kit / file));
+    write_file(module / file, read_file(share_folder() / "kits" / kit / file));
   }
 }
 
 // An autograder has the kit `mit` only if its lab needs it.
-bool has_mit_kit(const GradingTools& tools) { return fs::exists(tools.shared / "kits" / mit_kit); }
+bool has_mit_kit() { return fs::exists(share_folder() / "kits" / mit_kit); }
 
-fs::path cached_toolbox(const fs::path& goroot, const std::string& version, const fs::path& scratch,
-                        const GradingTools& tools) {
+fs::path cached_toolbox(const fs::path& goroot, const std::string& version,
+                        const fs::path& scratch) {
   std::uint64_t digest = digest_of(goroot.string() + version + toolbox_script);
   for (const char* tool : {"go-threads/faultrig/simulate", "mit/faultrig/mit/assemble"}) {
-    digest = digest_of(std::to_string(digest_of_work(tools.shared / "kits" / tool)), digest);
+    digest = digest_of(std::to_string(digest_of_work(share_folder() / "kits" / tool)), digest);
   }
   const fs::path place = fs::absolute(cache_folder()) / "go" / fmt::format("{:016x}", digest);
   if (fs::exists(place)) return place;
@@ -99,11 +100,11 @@ fs::path cached_toolbox(const fs::path& goroot, const std::string& version, cons
   if (fs::exists(place)) return place;
   const fs::path unfinished = place.string() + ".new";
   fs::remove_all(unfinished);
-  copy_kit(goroutines_kit, unfinished / "kit", tools);
+  copy_kit(goroutines_kit, unfinished / "kit");
   write_file(unfinished / "kit/go.mod", "module lab\n\ngo 1.18\n");
   std::string programs = "./faultrig/simulate";
-  if (has_mit_kit(tools)) {
-    copy_kit(mit_kit, unfinished / "kit", tools);
+  if (has_mit_kit()) {
+    copy_kit(mit_kit, unfinished / "kit");
     programs += " ./faultrig/mit/assemble";
   }
   run_with_go(goroot / "bin", {"sh", "-c", toolbox_script, "sh", unfinished.string(), programs},
@@ -135,8 +136,8 @@ fs::path find_go() {
   return {};
 }
 
-GoBuild prepare_go_build(const LabProgram& program, const fs::path& work, const fs::path& scratch,
-                         const GradingTools& tools) try {
+GoBuild prepare_go_build(const LabProgram& program, const fs::path& work,
+                         const fs::path& scratch) try {
   std::istringstream settings(run_with_go(find_go().parent_path(),
                                           {"sh", "-c", "cd / && go env GOROOT GOVERSION"},
                                           scratch / "go-env.txt"));
@@ -145,11 +146,9 @@ GoBuild prepare_go_build(const LabProgram& program, const fs::path& work, const 
   std::getline(settings, version);
   GoBuild build{goroot, work / toolbox_in_work, {"sh", "-c", build_script, goroot}};
   fs::remove_all(build.toolbox);
-  fs::copy(cached_toolbox(goroot, version, scratch, tools), build.toolbox,
-           fs::copy_options::recursive);
+  fs::copy(cached_toolbox(goroot, version, scratch), build.toolbox, fs::copy_options::recursive);
   if (program.kit == mit_kit) {
-    for (const char* kit : {goroutines_kit, mit_kit})
-      copy_kit(kit, build.toolbox / "module", tools);
+    for (const char* kit : {goroutines_kit, mit_kit}) copy_kit(kit, build.toolbox / "module");
     build.command.insert(build.command.end(), {"assemble", program.build.back()});
   } else {
     build.command.emplace_back("simulate");

@@ -12,7 +12,6 @@
 #include <vector>
 
 #include "campaign/grade/lab.hpp"
-#include "campaign/grade/tools.hpp"
 
 namespace faultrig {
 
@@ -35,6 +34,6 @@ struct GoBuild {
 // Copies the toolbox into `work`, and writes logs into `scratch`. Requires that find_go finds one.
 // Throws EnvironmentError.
 GoBuild prepare_go_build(const LabProgram& program, const std::filesystem::path& work,
-                         const std::filesystem::path& scratch, const GradingTools& tools);
+                         const std::filesystem::path& scratch);
 
 }  // namespace faultrig

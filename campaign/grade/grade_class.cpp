@@ -118,7 +118,7 @@ class ClassRun {
     fs::permissions(room / "private", fs::perms(0700));
     judged.file = room / "private" / "grade.json";
     write_file(judged.file, grade_json(judged.grade));
-    judged.started = options_.clock();
+    judged.started = machine_time();
     if (!lab_.tests) judged.group = options_.make_group(jobs_of_worker());
     start(number);
   }
@@ -126,7 +126,7 @@ class ClassRun {
   void start(std::size_t number) {
     const Judged& judged = judged_[number];
     const auto spent =
-        std::chrono::duration_cast<std::chrono::milliseconds>(options_.clock() - judged.started);
+        std::chrono::duration_cast<std::chrono::milliseconds>(machine_time() - judged.started);
     WorkerOrder order;
     order.work = fs::absolute(works_[number].work).string();
     order.file = judged.file.string();
@@ -198,7 +198,7 @@ class ClassRun {
     for (const std::size_t number : running_) {
       Judged& judged = judged_[number];
       if (judged.is_late ||
-          options_.clock() < judged.started + options_.time * slowdown() + beyond_its_time)
+          machine_time() < judged.started + options_.time * slowdown() + beyond_its_time)
         continue;
       judged.is_late = true;
       processes_.ask_to_end(number);

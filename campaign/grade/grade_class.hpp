@@ -12,7 +12,6 @@
 
 #include "campaign/grade/grade_worker.hpp"
 #include "campaign/grade/lab.hpp"
-#include "campaign/machine_clock.hpp"
 #include "reports/grade_results.hpp"
 #include "runner/cancellation.hpp"
 
@@ -36,7 +35,6 @@ struct ClassOptions {
   bool counts_cpu_time = false;      // against `time`, and not real time
   unsigned jobs = 1;                 // submissions at a time; runs of a single one
   std::string version;               // of faultrig
-  MachineClock clock;
   Cancellation cancellation;
   // What was judged of a submission before, by its name; may be empty (kept_grades.hpp).
   std::function<std::optional<Grade>(const std::string&)> earlier;

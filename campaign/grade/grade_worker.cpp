@@ -11,6 +11,7 @@
 #include "campaign/grade/handed_in.hpp"
 #include "campaign/grade/judge_item.hpp"
 #include "campaign/grade/lab_files.hpp"
+#include "campaign/grade/patience.hpp"
 #include "campaign/grade/seed_look.hpp"
 #include "campaign/grade/students_tests.hpp"
 #include "campaign/grade/threaded_work.hpp"
@@ -49,24 +50,21 @@ std::string advice_on_kits(const Lab& lab) {
 
 class OneWork {
  public:
-  OneWork(const Lab& lab, const WorkerOrder& order, const GradingTools& tools)
-      : lab_(lab),
-        order_(order),
-        tools_(tools),
-        grade_(read_grade_json(read_file(order.file), order.file)) {}
+  OneWork(const Lab& lab, const WorkerOrder& order)
+      : lab_(lab), order_(order), grade_(read_grade_json(read_file(order.file), order.file)) {}
 
   void judge() {
     if (lab_.tests) return judge_students_tests();
     const fs::path folder = submission_folder(order_.file);
     fs::remove_all(folder);  // of a worker that has ended
     fs::create_directories(folder);
-    const HandedIn in = take_in(lab_, order_.work, folder, order_.control_group, tools_);
+    const HandedIn in = take_in(lab_, order_.work, folder, order_.control_group);
     if (grade_.for_staff.empty()) grade_.for_staff = in.for_staff;
     if (!in.missing.empty()) return leave_ungraded(in.missing);
     grade_.refusal = in.refusal;
     if (!in.trouble.empty()) return leave_to_staff(in.trouble);
     if (!in.refusal.empty()) return refuse(in.refusal);
-    if (in.has_threads) threaded_.emplace(lab_, folder, tools_);
+    if (in.has_threads) threaded_.emplace(lab_, folder);
     for (std::size_t i = 0; i < grade_.items.size(); ++i) {
       if (grade_.items[i].standing != ItemStanding::waiting) continue;
       if (!judge(grade_.items[i], in.manifest, grade_.items.size() - i)) return;
@@ -105,14 +103,14 @@ class OneWork {
 
   // Real time is an upper bound, and much cheaper to read.
   bool has_used(std::chrono::nanoseconds time) const {
-    return tools_.clock() - start_ >= time && time_used() >= time;
+    return machine_time() - start_ >= time && time_used() >= time;
   }
 
   std::chrono::nanoseconds time_used() const {
-    const std::chrono::nanoseconds real = tools_.clock() - start_;
+    const std::chrono::nanoseconds real = machine_time() - start_;
     if (!order_.counts_cpu_time || threaded_) return real;
     const std::chrono::milliseconds own(std::clock() / (CLOCKS_PER_SEC / 1000));
-    return charged_time(real, own + tools_.time_of_programs().worked, order_.jobs);
+    return charged_time(real, own + time_of_programs().worked, order_.jobs);
   }
 
   // An equal share of what is left of the time.
@@ -127,8 +125,7 @@ class OneWork {
     judging.messages = messages_in_this_thread;
     judging.disk_bytes = take_fullest_disk;
     const unsigned runs_at_once = std::min(order_.jobs, most_runs_at_once);
-    const Patience patience =
-        patience_with_programs(runs_at_once, tools_.time_of_programs, tools_.clock);
+    const Patience patience = patience_with_programs(runs_at_once);
     judging.patience = [patience, most_mb = lab_.sent_mb]() -> std::function<Stop()> {
       if (most_mb == 0) return patience_with_run(patience);
       return [time = patience_with_run(patience), messages = patience_with_messages(most_mb)] {
@@ -145,7 +142,7 @@ class OneWork {
   }
 
   void keep() {
-    grade_.seconds = std::chrono::duration<double>(tools_.clock() - start_).count();
+    grade_.seconds = std::chrono::duration<double>(machine_time() - start_).count();
     write_file(order_.file, grade_json(grade_));
   }
 
@@ -248,16 +245,13 @@ class OneWork {
 
   const Lab& lab_;
   const WorkerOrder& order_;
-  const GradingTools& tools_;
   Grade grade_;
   std::optional<ThreadedWork> threaded_;  // empty: it is stepped
-  std::chrono::nanoseconds start_ = tools_.clock();
+  std::chrono::nanoseconds start_ = machine_time();
 };
 
 }  // namespace
 
-void judge_work(const Lab& lab, const WorkerOrder& order, const GradingTools& tools) {
-  OneWork(lab, order, tools).judge();
-}
+void judge_work(const Lab& lab, const WorkerOrder& order) { OneWork(lab, order).judge(); }
 
 }  // namespace faultrig

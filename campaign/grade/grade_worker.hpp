@@ -8,7 +8,6 @@
 #include <string>
 
 #include "campaign/grade/lab.hpp"
-#include "campaign/grade/tools.hpp"
 
 namespace faultrig {
 
@@ -26,6 +25,6 @@ struct WorkerOrder {
 inline constexpr int flooded_worker_exit = 5;
 
 // Leaves processes of the work behind. Throws EnvironmentError.
-void judge_work(const Lab& lab, const WorkerOrder& order, const GradingTools& tools);
+void judge_work(const Lab& lab, const WorkerOrder& order);
 
 }  // namespace faultrig

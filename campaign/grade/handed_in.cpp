@@ -18,8 +18,8 @@
 #include "checkers/history/shown_text.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
+#include "runner/bundled.hpp"
 #include "runner/child_processes.hpp"
-#include "runner/machine/graded_work.hpp"
 
 namespace faultrig {
 namespace {
@@ -29,7 +29,6 @@ namespace fs = std::filesystem;
 constexpr std::uintmax_t most_files = 10'000;
 constexpr std::uintmax_t most_bytes = std::uintmax_t{200} << 20;
 constexpr std::uintmax_t most_built_bytes = std::uintmax_t{2} << 30;
-constexpr std::chrono::minutes longest_build{3};
 constexpr std::size_t build_lines = 30;
 constexpr int first_stranger = 1'000'000'000;  // user ids far from any that a machine gives out
 
@@ -213,27 +212,27 @@ struct ConfinedRun {
 
 // Without a program of its own: only how it would be confined is told.
 ConfinedRun run_confined(const Confinement& limits, const std::vector<std::string>& own,
-                         const fs::path& output, const GradingTools& tools,
+                         const fs::path& output, const Patience& timeout,
                          const fs::path& shown = {}) {
   ConfinedRun tried;
   {
     ChildProcesses processes;
     std::vector<std::string> command =
-        confined_command((tools.programs / confining_program).string(), limits, own);
+        confined_command((programs_folder() / confining_program).string(), limits, own);
     if (own.empty()) command.insert(command.begin() + 1, "--tell");
     if (!shown.empty()) command.insert(command.begin() + 1, {"--show", shown.string()});
     processes.start(0, command, output);
-    const std::chrono::nanoseconds deadline = tools.clock() + longest_build;
+    const std::chrono::nanoseconds deadline = timeout.clock() + timeout.with_work;
     // Time in which a busy machine lets the compiler wait is not the student's.
-    const auto why_over =
-        patience_with_run({longest_build, longest_build, tools.time_of_programs, tools.clock});
+    const auto why_over = patience_with_run(timeout);
     while (true) {
       if (const auto ended = processes.wait(std::chrono::milliseconds(100))) {
         tried.exit_code = ended->exit_code;
         break;
       }
-      if (!why_over().empty() && tools.clock() > deadline) {
-        tried.why_stopped = fmt::format("it took more than {} minutes", longest_build.count());
+      if (!why_over().empty() && timeout.clock() > deadline) {
+        tried.why_stopped = fmt::format("it took more than {} minutes",
+                                        timeout.with_work / std::chrono::minutes(1));
       } else if (limits.may_write && size_of_folder(limits.folder) > most_built_bytes) {
         tried.why_stopped = fmt::format("it wrote more than {} GB", most_built_bytes >> 30);
       }
@@ -300,18 +299,18 @@ void note_mit_build(const ConfinedRun& tried, HandedIn& in) {
 
 // Returns false if the program has to be built as it is and run in a VM.
 bool build_for_simulator(const LabProgram& program, const Confinement& limits,
-                         const fs::path& folder, HandedIn& in, const GradingTools& tools) {
+                         const fs::path& folder, HandedIn& in, const BuildControl& control) {
   GoBuild go;
   try {
-    go = prepare_go_build(program, limits.folder, folder, tools);
+    go = prepare_go_build(program, limits.folder, folder);
   } catch (const EnvironmentError& error) {
     in.trouble = error.what();
     return true;
   }
   give_to(limits.user, limits.folder);
   const ConfinedRun tried =
-      run_confined(limits, go.command, folder / "build.txt", tools, go.goroot);
-  tools.end_programs();
+      run_confined(limits, go.command, folder / "build.txt", control.limit, go.goroot);
+  control.clean_up();
   fs::remove_all(go.toolbox);
   give_to(0, limits.folder);
   if (tried.exit_code == needs_newer_go) {
@@ -330,40 +329,39 @@ bool build_for_simulator(const LabProgram& program, const Confinement& limits,
 }
 
 void write_manifests(const Lab& lab, const LabProgram& program, const Confinement& limits,
-                     const std::string& manifest, const GradingTools& tools) {
-  write_file(manifest, manifest_of_work(lab, program, limits, tools));
+                     const std::string& manifest) {
+  write_file(manifest, manifest_of_work(lab, program, limits));
   for (const LabItem& item : lab.items) {
     if (item.arguments.empty()) continue;
     LabProgram own = program;
     own.command.insert(own.command.end(), item.arguments.begin(), item.arguments.end());
-    write_file(manifest_of_item(item, manifest), manifest_of_work(lab, own, limits, tools));
+    write_file(manifest_of_item(item, manifest), manifest_of_work(lab, own, limits));
   }
 }
 
 void build(const LabProgram& program, const Confinement& limits, const fs::path& folder,
-           HandedIn& in, const GradingTools& tools) {
+           HandedIn& in, const BuildControl& control) {
   if (program.build.empty()) return;
   give_to(limits.user, limits.folder);
-  ConfinedRun tried = run_confined(limits, program.build, folder / "build.txt", tools);
+  ConfinedRun tried = run_confined(limits, program.build, folder / "build.txt", control.limit);
   const std::vector<std::string> all = build_of_all_files(program, limits.folder);
   if (tried.exit_code != 0 && tried.why_stopped.empty() && !all.empty()) {
-    const ConfinedRun again = run_confined(limits, all, folder / "build-all.txt", tools);
+    const ConfinedRun again = run_confined(limits, all, folder / "build-all.txt", control.limit);
     if (again.exit_code == 0 && again.why_stopped.empty()) tried = again;
   }
-  tools.end_programs();
+  control.clean_up();
   give_to(0, limits.folder);
   note_build(fmt::format("{}", fmt::join(program.build, " ")), tried, in);
 }
 
 // Chooses among the programs whose file is there. The kit of one with threads tells it from a
 // stepped one.
-const LabProgram* program_in(const Lab& lab, const std::function<bool(const fs::path&)>& is_there,
-                             const GradingTools& tools) {
+const LabProgram* program_in(const Lab& lab, const std::function<bool(const fs::path&)>& is_there) {
   const LabProgram* first = nullptr;
   for (const LabProgram& program : lab.programs) {
     if (program.kit != mit_kit && !is_there(program.file)) continue;  // that kit searches itself
     const bool may_go_first = program.has_threads && !program.kit.empty();
-    if (may_go_first && std::ranges::any_of(files_of_kit(program.kit, tools), is_there)) {
+    if (may_go_first && std::ranges::any_of(files_of_kit(program.kit), is_there)) {
       return &program;
     }
     if (first == nullptr) first = &program;
@@ -372,13 +370,13 @@ const LabProgram* program_in(const Lab& lab, const std::function<bool(const fs::
 }
 
 // So that the program speaks the protocol, whatever became of these files.
-void add_kit(const std::string& kit, const fs::path& work, const GradingTools& tools) {
-  for (const fs::path& file : files_of_kit(kit, tools)) {
+void add_kit(const std::string& kit, const fs::path& work) {
+  for (const fs::path& file : files_of_kit(kit)) {
     const fs::path place = work / file;
     if (!fs::is_directory(place.parent_path())) fs::remove(place.parent_path());
     fs::remove_all(place);
     fs::create_directories(place.parent_path());
-    copy_work_file(tools.shared / "kits" / kit / file, place);
+    copy_work_file(share_folder() / "kits" / kit / file, place);
   }
 }
 
@@ -398,7 +396,7 @@ std::uint64_t memory_mb_for(const Lab& lab, unsigned at_once) {
   return std::max(for_compilers_mb, programs * mb_of_each);
 }
 
-std::string missing_for(const Lab& lab, const fs::path& given, const GradingTools& tools) {
+std::string missing_for(const Lab& lab, const fs::path& given) {
   const bool is_folder = fs::is_directory(given);
   if (is_folder && ::access(given.c_str(), R_OK | X_OK) != 0) return "";  // its grade says so
   const fs::path folder = is_folder ? folder_with(given, lab.programs) : given.parent_path();
@@ -406,12 +404,12 @@ std::string missing_for(const Lab& lab, const fs::path& given, const GradingTool
     std::error_code ignored;
     return is_folder ? fs::is_regular_file(folder / file, ignored) : given.filename() == file;
   };
-  const LabProgram* const program = program_in(lab, is_there, tools);
+  const LabProgram* const program = program_in(lab, is_there);
   return program == nullptr ? "" : missing_program(*program, lab);
 }
 
 HandedIn take_in(const Lab& lab, const fs::path& given, const fs::path& folder,
-                 const std::string& group, const GradingTools& tools) {
+                 const std::string& group, const BuildControl& control) {
   HandedIn in;
   const fs::path work = folder / "work";
   fs::create_directories(work);
@@ -423,7 +421,7 @@ HandedIn take_in(const Lab& lab, const fs::path& given, const fs::path& folder,
   }
   if (!in.refusal.empty()) return in;
   const auto is_there = [&work](const fs::path& file) { return fs::is_regular_file(work / file); };
-  const LabProgram* const program = program_in(lab, is_there, tools);
+  const LabProgram* const program = program_in(lab, is_there);
   if (program == nullptr) {
     in.refusal = what_is_missing(lab, work);
     return in;
@@ -433,7 +431,7 @@ HandedIn take_in(const Lab& lab, const fs::path& given, const fs::path& folder,
     in.refusal = fmt::format("{} is empty: did you save it before submitting it?\n", program->file);
     return in;
   }
-  const fs::path example = tools.shared / "kits" / program->kit / program->file;
+  const fs::path example = share_folder() / "kits" / program->kit / program->file;
   // A lab without a starter may well have the example as its solution.
   if (!lab.requests.empty() && !program->has_threads && fs::is_regular_file(example) &&
       fs::file_size(example) == fs::file_size(work / program->file) &&
@@ -445,15 +443,15 @@ HandedIn take_in(const Lab& lab, const fs::path& given, const fs::path& folder,
   }
   in.missing = missing_program(*program, lab);
   if (!in.missing.empty()) return in;
-  if (!is_mit && !program->kit.empty()) add_kit(program->kit, work, tools);
+  if (!is_mit && !program->kit.empty()) add_kit(program->kit, work);
   Confinement limits = lab.limits;
   limits.folder = fs::absolute(work).lexically_normal().string();
   limits.user = first_stranger + ::getpid();
-  limits.hidden = {fs::absolute(lab.folder).lexically_normal().string(), tools.shared.string()};
+  limits.hidden = {fs::absolute(lab.folder).lexically_normal().string(), share_folder().string()};
   limits.group = group;
   // Work that could say in the machine's name that it does not run would keep all points.
-  ::setenv(confinement_mark, tools.secret().c_str(), 1);
-  const ConfinedRun told = run_confined(limits, {}, folder / "confinement.txt", tools);
+  ::setenv(confinement_mark, new_secret().c_str(), 1);
+  const ConfinedRun told = run_confined(limits, {}, folder / "confinement.txt", control.limit);
   if (told.exit_code != 0) {
     in.trouble = told.output;
     return in;
@@ -463,16 +461,16 @@ HandedIn take_in(const Lab& lab, const fs::path& given, const fs::path& folder,
   }
   LabProgram built = *program;
   if (simulates_goroutines(built, lab) &&
-      build_for_simulator(built, limits_of_build(limits), folder, in, tools)) {
+      build_for_simulator(built, limits_of_build(limits), folder, in, control)) {
     built.has_threads = false;
   } else {
     in.missing = missing_for_own_build(built, lab);
     if (!in.missing.empty()) return in;
-    build(built, limits_of_build(limits), folder, in, tools);
+    build(built, limits_of_build(limits), folder, in, control);
   }
   in.has_threads = built.has_threads;
   in.manifest = (folder / "target.toml").string();
-  write_manifests(lab, built, limits, in.manifest, tools);
+  write_manifests(lab, built, limits, in.manifest);
   return in;
 }
 

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "campaign/grade/lab.hpp"
-#include "campaign/grade/tools.hpp"
+#include "campaign/grade/patience.hpp"
 
 namespace faultrig {
 
@@ -33,14 +33,19 @@ inline constexpr const char* missing_machines = "--backend vm";
 std::uint64_t memory_mb_for(const Lab& lab, unsigned at_once);
 
 // The program of the machine that the work takes and that is not here: "go"; else empty.
-std::string missing_for(const Lab& lab, const std::filesystem::path& work,
-                        const GradingTools& tools);
+std::string missing_for(const Lab& lab, const std::filesystem::path& work);
+
+// How a build is timed, and how what it leaves running is ended.
+struct BuildControl {
+  Patience limit = {std::chrono::minutes(3), std::chrono::minutes(3)};
+  std::function<void()> clean_up = end_programs;
+};
 
 // `work`: a folder, or the one file. `folder` must exist. `group`: the folder of the control group
 // in which it runs; may be empty. Only the student's build is run; after it all children of this
 // process are ended. Throws EnvironmentError when files cannot be written.
 HandedIn take_in(const Lab& lab, const std::filesystem::path& work,
                  const std::filesystem::path& folder, const std::string& group,
-                 const GradingTools& tools);
+                 const BuildControl& control = {});
 
 }  // namespace faultrig

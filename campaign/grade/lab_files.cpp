@@ -59,10 +59,10 @@ void refuse_unplanted(const Lab& lab) {
 
 }  // namespace
 
-Lab find_lab(const std::string& name_or_folder, const GradingTools& tools) {
+Lab find_lab(const std::string& name_or_folder) {
   fs::path folder = name_or_folder;
   if (!fs::exists(folder / "lab.toml")) {
-    const fs::path labs = tools.shared / "labs";
+    const fs::path labs = share_folder() / "labs";
     const std::vector<std::string> names = names_of_labs(labs);
     if (std::find(names.begin(), names.end(), name_or_folder) == names.end()) {
       throw UsageError("`" + name_or_folder + "` is not a lab: it has no lab.toml",
@@ -81,13 +81,13 @@ Lab find_lab(const std::string& name_or_folder, const GradingTools& tools) {
   }
   if (lab.tests) refuse_unplanted(lab);
   for (const LabProgram& program : lab.programs) {
-    if (!program.kit.empty()) files_of_kit(program.kit, tools);
+    if (!program.kit.empty()) files_of_kit(program.kit);
   }
   return lab;
 }
 
-std::vector<fs::path> files_of_kit(const std::string& kit, const GradingTools& tools) {
-  const fs::path kits = tools.shared / "kits";
+std::vector<fs::path> files_of_kit(const std::string& kit) {
+  const fs::path kits = share_folder() / "kits";
   if (!fs::exists(kits / kit)) {
     std::vector<std::string> known;
     std::error_code missing;

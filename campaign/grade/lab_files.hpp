@@ -9,17 +9,16 @@
 
 #include "campaign/grade/judge_item.hpp"
 #include "campaign/grade/lab.hpp"
-#include "campaign/grade/tools.hpp"
 
 namespace faultrig {
 
 // By shipped name, or by the path of its folder. Every plan is understood. Throws UsageError with
 // the nearest name, or with the place in a file of the lab.
-Lab find_lab(const std::string& name_or_folder, const GradingTools& tools);
+Lab find_lab(const std::string& name_or_folder);
 
 // What a program of that language needs beside it, without the example: paths below the folder of
 // the kit. Throws UsageError.
-std::vector<std::filesystem::path> files_of_kit(const std::string& kit, const GradingTools& tools);
+std::vector<std::filesystem::path> files_of_kit(const std::string& kit);
 
 // The files in Lua that plans name, as workload or among their rules; relative to the lab.
 std::set<std::string> scripts_of(const LabItem& item);

@@ -15,6 +15,7 @@
 #include "harness/lazy_library.hpp"
 #include "harness/plan/confined_command.hpp"
 #include "harness/store.hpp"
+#include "runner/bundled.hpp"
 
 namespace faultrig {
 namespace {
@@ -76,26 +77,27 @@ void add_grader(ArchiveBuilder& zip, const fs::path& bin) {
                0755);
 }
 
-void add_kits(ArchiveBuilder& zip, const Lab& lab, const GradingTools& tools) {
+void add_kits(ArchiveBuilder& zip, const Lab& lab) {
   std::set<std::string> kits;
   for (const LabProgram& program : lab.programs) {
     if (!program.kit.empty()) kits.insert(program.kit);
     if (program.kit == mit_kit) kits.insert(goroutines_kit);
   }
   for (const std::string& kit : kits) {
-    for (const fs::path& file : files_of_kit(kit, tools)) {
+    for (const fs::path& file : files_of_kit(kit)) {
       const fs::path place = fs::path("kits") / kit / file;
-      zip.add_file("faultrig/share/faultrig/" + place.string(), read_file(tools.shared / place));
+      zip.add_file("faultrig/share/faultrig/" + place.string(), read_file(share_folder() / place));
     }
   }
 }
 
 // So that the grader recognises one that is handed in as a solution.
-void add_examples(ArchiveBuilder& zip, const Lab& lab, const GradingTools& tools) {
+void add_examples(ArchiveBuilder& zip, const Lab& lab) {
   for (const LabProgram& program : lab.programs) {
     const fs::path example = fs::path("kits") / program.kit / program.file;
-    if (program.has_threads || !fs::is_regular_file(tools.shared / example)) continue;
-    zip.add_file("faultrig/share/faultrig/" + example.string(), read_file(tools.shared / example));
+    if (program.has_threads || !fs::is_regular_file(share_folder() / example)) continue;
+    zip.add_file("faultrig/share/faultrig/" + example.string(),
+                 read_file(share_folder() / example));
   }
 }
 
@@ -231,7 +233,7 @@ void add_lab_files(ArchiveBuilder& zip, const Lab& lab, const std::string& where
 
 }  // namespace
 
-std::string packed_for_gradescope(const Lab& lab, const GradingTools& tools) {
+std::string packed_for_gradescope(const Lab& lab) {
   ArchiveBuilder zip(ArchiveFormat::zip);
   zip.add_file("setup.sh", setup_script(lab), 0755);
   zip.add_file("run_autograder", gradescope_script, 0755);
@@ -239,10 +241,10 @@ std::string packed_for_gradescope(const Lab& lab, const GradingTools& tools) {
   if (const auto hidden = std::span(lab.seeds).subspan(lab.public_seeds); !hidden.empty()) {
     zip.add_file("lab/hidden.toml", fmt::format("seeds = [{}]\n", fmt::join(hidden, ", ")));
   }
-  add_grader(zip, tools.programs);
-  add_kits(zip, lab, tools);
-  add_examples(zip, lab, tools);
-  add_tested_target(zip, lab, tools.shared / "targets");
+  add_grader(zip, programs_folder());
+  add_kits(zip, lab);
+  add_examples(zip, lab);
+  add_tested_target(zip, lab, targets_folder());
   return zip.finish();
 }
 

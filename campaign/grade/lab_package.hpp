@@ -10,12 +10,11 @@
 #include <vector>
 
 #include "campaign/grade/lab.hpp"
-#include "campaign/grade/tools.hpp"
 
 namespace faultrig {
 
 // The content of the archives. Throws EnvironmentError for a file that cannot be read.
-std::string packed_for_gradescope(const Lab& lab, const GradingTools& tools);
+std::string packed_for_gradescope(const Lab& lab);
 // Without hidden seeds, solutions and the grader itself.
 std::string packed_for_students(const Lab& lab);
 

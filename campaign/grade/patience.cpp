@@ -70,9 +70,8 @@ class RunPatience {
 
 }  // namespace
 
-Patience patience_with_programs(unsigned runs_at_once, std::function<ProgramTime()> processor,
-                                MachineClock clock) {
-  return {most_work * runs_at_once, most_sleep, std::move(processor), std::move(clock)};
+Patience patience_with_programs(unsigned runs_at_once) {
+  return {most_work * runs_at_once, most_sleep};
 }
 
 std::chrono::nanoseconds charged_time(std::chrono::nanoseconds real, std::chrono::nanoseconds cpu,

@@ -6,29 +6,23 @@
 #include <functional>
 #include <string>
 
-#include "campaign/machine_clock.hpp"
+#include "runner/cancellation.hpp"
+#include "runner/machine/graded_work.hpp"
 
 namespace faultrig {
 
 // How the reason begins when a run has used up its CPU time.
 inline constexpr const char* cpu_limit_reached = "the program worked for more than";
 
-// How much programs have worked, and how long they had to wait for a processor, since any moment.
-struct ProgramTime {
-  std::chrono::milliseconds worked{};
-  std::chrono::milliseconds waited{};
-};
-
 struct Patience {
   std::chrono::milliseconds with_work;
   std::chrono::milliseconds with_sleep;
-  std::function<ProgramTime()> processor;  // may cost some milliseconds
-  MachineClock clock;
+  std::function<ProgramTime()> processor = time_of_programs;
+  std::function<std::chrono::nanoseconds()> clock = machine_time;
 };
 
 // `runs_at_once` share the time of the programs.
-Patience patience_with_programs(unsigned runs_at_once, std::function<ProgramTime()> processor,
-                                MachineClock clock);
+Patience patience_with_programs(unsigned runs_at_once);
 
 // How much of its time limit a submission has used: its CPU time for each job. On a host that is
 // so busy that this passes `max_slowdown` times slower than real time, the wait counts too.

@@ -10,6 +10,7 @@
 #include "campaign/grade/lab_files.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
+#include "runner/bundled.hpp"
 
 namespace faultrig {
 namespace {
@@ -39,21 +40,20 @@ std::string starter_program(const std::string& form, const Lab& lab, const fs::p
 
 }  // namespace
 
-std::map<std::string, std::string> starter_files(const Lab& lab, const std::string& kit,
-                                                 const GradingTools& tools) {
+std::map<std::string, std::string> starter_files(const Lab& lab, const std::string& kit) {
   const auto program = std::ranges::find(lab.programs, kit, &LabProgram::kit);
-  const fs::path folder = tools.shared / "kits" / kit;
+  const fs::path folder = share_folder() / "kits" / kit;
   if (program == lab.programs.end()) {
     std::set<std::string> kits;
     for (const LabProgram& each : lab.programs) {
-      if (fs::exists(tools.shared / "kits" / each.kit / "target.toml")) kits.insert(each.kit);
+      if (fs::exists(share_folder() / "kits" / each.kit / "target.toml")) kits.insert(each.kit);
     }
     throw UsageError(fmt::format("the lab `{}` has no starter for `{}`", lab.name, kit),
                      kits.empty() ? "its task.md says what to submit"
                                   : fmt::format("it has one for {}", fmt::join(kits, ", ")));
   }
   std::map<std::string, std::string> files;
-  for (const fs::path& file : files_of_kit(kit, tools)) files[file] = read_file(folder / file);
+  for (const fs::path& file : files_of_kit(kit)) files[file] = read_file(folder / file);
   // A Go module is known by its go.mod, and its code is in another file.
   const bool is_module = program->file == "go.mod";
   if (is_module) files[program->file] = read_file(folder / program->file);

@@ -6,14 +6,12 @@
 #include <string>
 
 #include "campaign/grade/lab.hpp"
-#include "campaign/grade/tools.hpp"
 
 namespace faultrig {
 
 inline constexpr const char* starter_template = "starter.in";
 
 // File names and contents. Throws UsageError if the lab does not accept that kit.
-std::map<std::string, std::string> starter_files(const Lab& lab, const std::string& kit,
-                                                 const GradingTools& tools);
+std::map<std::string, std::string> starter_files(const Lab& lab, const std::string& kit);
 
 }  // namespace faultrig

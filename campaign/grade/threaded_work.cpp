@@ -126,8 +126,8 @@ RunPlan plan_for_threads(RunPlan plan, bool is_live) {
   return plan;
 }
 
-ThreadedWork::ThreadedWork(const Lab& lab, const fs::path& folder, const GradingTools& tools)
-    : lab_(lab), tools_(tools), scratch_(folder / "runs"), node_(folder / "node") {
+ThreadedWork::ThreadedWork(const Lab& lab, const fs::path& folder)
+    : lab_(lab), scratch_(folder / "runs"), node_(folder / "node") {
   fs::create_directories(node_ / "scripts");
   fs::rename(folder / "work", node_ / "work");
   fs::rename(folder / "target.toml", node_ / "target.toml");

@@ -15,7 +15,6 @@
 
 #include "campaign/grade/judge_item.hpp"
 #include "campaign/grade/lab.hpp"
-#include "campaign/grade/tools.hpp"
 
 namespace faultrig {
 
@@ -33,8 +32,8 @@ RunPlan plan_for_threads(RunPlan plan, bool is_live);
 
 class ThreadedWork {
  public:
-  // `folder`: what take_in has filled. `lab` and `tools` are borrowed. Throws EnvironmentError.
-  ThreadedWork(const Lab& lab, const std::filesystem::path& folder, const GradingTools& tools);
+  // `folder`: what take_in has filled. `lab` is borrowed. Throws EnvironmentError.
+  ThreadedWork(const Lab& lab, const std::filesystem::path& folder);
 
   // Its runs throw RunRefused, and need this object.
   ReadyItem ready(const LabItem& item) const;
@@ -47,7 +46,6 @@ class ThreadedWork {
   std::filesystem::path plan_file(const LabItem& item, std::uint64_t seed) const;
 
   const Lab& lab_;
-  const GradingTools& tools_;
   std::filesystem::path scratch_;  // of run folders that nobody keeps
   std::filesystem::path node_;     // what nodes see: manifest, work and the lab's scripts
 };

@@ -8,6 +8,7 @@
 
 #include "campaign/grade/kept_grades.hpp"
 #include "harness/plan/toml_reader.hpp"
+#include "runner/bundled.hpp"
 
 namespace faultrig {
 namespace {
@@ -28,11 +29,10 @@ std::string without_placeholders(const std::string& word) {
   return text;
 }
 
-Value::List confined_words(const LabProgram& program, const Confinement& limits,
-                           const GradingTools& tools) {
+Value::List confined_words(const LabProgram& program, const Confinement& limits) {
   Value::List words;
-  for (const std::string& word :
-       confined_command((tools.programs / confining_program).string(), limits, program.command)) {
+  for (const std::string& word : confined_command((programs_folder() / confining_program).string(),
+                                                  limits, program.command)) {
     words.emplace_back(without_placeholders(word));
   }
   return words;
@@ -53,14 +53,13 @@ Value::List live_words(const LabProgram& program, const fs::path& work) {
 
 }  // namespace
 
-std::string manifest_of_work(const Lab& lab, const LabProgram& program, const Confinement& limits,
-                             const GradingTools& tools) {
+std::string manifest_of_work(const Lab& lab, const LabProgram& program, const Confinement& limits) {
   std::set<std::string> workloads;
   for (const LabItem& item : lab.items) {
     for (std::size_t i = 0; i < item.plan_count(); ++i) workloads.insert(item.plan_at(i).workload);
   }
   const Value command(program.has_threads ? live_words(program, limits.folder)
-                                          : confined_words(program, limits, tools));
+                                          : confined_words(program, limits));
   std::string text = fmt::format(
       "name = {}\nworkloads = {}\n\n[node]\ncommand = {}\nstdio = true\n",
       toml_value(Value(lab.name)),

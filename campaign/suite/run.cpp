@@ -50,7 +50,7 @@ void SuiteRun::run() {
       if (processes_.running() == 0) break;
       if (const auto ended = processes_.wait(longest_wait)) {
         Started started = std::move(started_.extract(ended->number).mapped());
-        started.took = options_.clock() - started.at;
+        started.took = machine_time() - started.at;
         // First of all the next one, so that no core waits for what we read and write.
         stop_if_asked();
         if (!is_stopping_) start_what_fits();
@@ -78,13 +78,13 @@ void SuiteRun::stop_all() {
 
 void SuiteRun::stop_if_asked() {
   if (is_stopping_) return;
-  const bool is_late = options_.deadline && options_.clock() >= *options_.deadline;
+  const bool is_late = options_.deadline && machine_time() >= *options_.deadline;
   if (is_late || options_.cancellation.is_requested()) stop_all();
 }
 
 bool SuiteRun::has_time_for(const PlannedCell& cell) const {
   if (!options_.deadline || cell.backend.is_simulated) return true;
-  return options_.clock() + cell.usual + to_start_and_heal <= *options_.deadline;
+  return machine_time() + cell.usual + to_start_and_heal <= *options_.deadline;
 }
 
 unsigned SuiteRun::free_cores() const {
@@ -156,7 +156,7 @@ void SuiteRun::start(std::size_t number) {
   start_run(processes_, number, *cell.command, cell.seed, folder_.make_runs_of(cell.cell.id));
   started_[number] = {.cores = cores_for(cell, options_.cores),
                       .is_live = !cell.backend.is_simulated,
-                      .at = options_.clock()};
+                      .at = machine_time()};
 }
 
 bool SuiteRun::is_simulated_here(std::size_t number) const {
@@ -186,7 +186,7 @@ std::size_t SuiteRun::gather_simulated(std::size_t number, std::size_t place) {
 }
 
 void SuiteRun::start_copy() {
-  const auto copy = std::make_shared<SimulatingCopy>(folder_.next_copy(), options_.clock);
+  const auto copy = std::make_shared<SimulatingCopy>(folder_.next_copy());
   const auto cell_of = [this](std::size_t number) {
     return SimulatingCopy::One{next_try(number), folder_.runs_of(cells_[number].cell.id)};
   };
@@ -199,7 +199,7 @@ void SuiteRun::start_copy() {
   const auto carry_out = [&] { return copy->carry_out(*simulated_, cell_of, is_enough); };
   processes_.start_copy(
       number, [&] { return with_exit_codes(carry_out); }, copy->output());
-  started_[number] = {.cores = 1, .at = options_.clock(), .copy = copy};
+  started_[number] = {.cores = 1, .at = machine_time(), .copy = copy};
   ++copies_for_them_;
 }
 

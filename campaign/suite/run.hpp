@@ -14,7 +14,6 @@
 #include <string>
 #include <vector>
 
-#include "campaign/machine_clock.hpp"
 #include "campaign/suite/cell_result.hpp"
 #include "campaign/suite/folder.hpp"
 #include "campaign/suite/observer.hpp"
@@ -26,8 +25,7 @@ namespace faultrig {
 
 struct SuiteRunOptions {
   unsigned cores = 1;
-  MachineClock clock;
-  // By that clock: when what still runs is asked to end, and counts as not run.
+  // By machine_time(): when what still runs is asked to end, and counts as not run.
   std::optional<std::chrono::nanoseconds> deadline;
   bool keeps_all = false;  // run folders of cells that passed as well
   std::string today;

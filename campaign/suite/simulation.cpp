@@ -119,10 +119,8 @@ std::vector<std::size_t> SimulatedCells::take_all() const {
   return left;
 }
 
-SimulatingCopy::SimulatingCopy(const fs::path& stem, MachineClock clock)
-    : results_(stem.string() + ".jsonl"),
-      output_(stem.string() + ".txt"),
-      clock_(std::move(clock)) {
+SimulatingCopy::SimulatingCopy(const fs::path& stem)
+    : results_(stem.string() + ".jsonl"), output_(stem.string() + ".txt") {
   write_file(results_, "");
 }
 
@@ -135,7 +133,7 @@ ExitCode SimulatingCopy::carry_out(const SimulatedCells& cells, const CellOf& ce
   while (::getppid() == suite) {
     const std::optional<std::size_t> number = cells.take();
     if (!number) break;
-    const std::chrono::nanoseconds begun = clock_();
+    const std::chrono::nanoseconds begun = machine_time();
     shared_->at = *number;
     shared_->since = begun.count();
     ++shared_->begun;
@@ -149,7 +147,7 @@ ExitCode SimulatingCopy::carry_out(const SimulatedCells& cells, const CellOf& ce
     if (worth != nullptr) worth->note(*number, behaviour);
     // If the suite was killed, --resume makes the whole run, which may show more.
     if (!result || (code == ExitCode::interrupted && ::getppid() != suite)) return code;
-    result->seconds = std::chrono::duration<double>(clock_() - begun).count();
+    result->seconds = std::chrono::duration<double>(machine_time() - begun).count();
     results.append(to_json(to_value(*result)));
   }
   return ExitCode::valid;
@@ -167,7 +165,7 @@ std::vector<CellResult> SimulatingCopy::new_results() {
 
 std::optional<SimulatingCopy::Unfinished> SimulatingCopy::unfinished() const {
   if (shared_->begun <= given_) return std::nullopt;
-  return Unfinished{shared_->at, clock_() - std::chrono::nanoseconds(shared_->since)};
+  return Unfinished{shared_->at, machine_time() - std::chrono::nanoseconds(shared_->since)};
 }
 
 void SimulatingCopy::remove_files() const {

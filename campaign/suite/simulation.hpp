@@ -18,7 +18,6 @@
 #include <string>
 #include <vector>
 
-#include "campaign/machine_clock.hpp"
 #include "campaign/shared_memory.hpp"
 #include "campaign/suite/planned_cell.hpp"
 #include "campaign/suite/seed_worth.hpp"
@@ -74,7 +73,7 @@ class SimulatingCopy {
   };
 
   // It writes results to `stem`.jsonl and prints to `stem`.txt. Throws EnvironmentError.
-  SimulatingCopy(const std::filesystem::path& stem, MachineClock clock);
+  explicit SimulatingCopy(const std::filesystem::path& stem);
 
   // In the copy. Ends early with a cell that leaves no result, and then with the exit code of its
   // `faultrig run`.
@@ -96,7 +95,6 @@ class SimulatingCopy {
     std::atomic<std::size_t> begun{0};
   };
   std::filesystem::path results_, output_;
-  MachineClock clock_;
   std::uint64_t read_ = 0;  // bytes of results_
   std::string cut_off_;     // the last line, as far as it is written
   std::size_t given_ = 0;

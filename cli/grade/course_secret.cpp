@@ -10,6 +10,7 @@
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
 #include "live/machine/sha256.hpp"
+#include "runner/bundled.hpp"
 
 namespace faultrig {
 
@@ -42,8 +43,8 @@ void derive_hidden_seeds(Lab& lab, const std::string& secret_file) {
   }
 }
 
-void warn_of_public_seeds(const Lab& lab, const GradingTools& tools) {
-  const std::filesystem::path shipped = tools.shared / "labs" / lab.name;
+void warn_of_public_seeds(const Lab& lab) {
+  const std::filesystem::path shipped = share_folder() / "labs" / lab.name;
   if (!std::filesystem::exists(shipped / "hidden.toml")) return;
   const Lab original = read_lab(read_file(shipped / "lab.toml"), shipped.string(),
                                 read_file(shipped / "hidden.toml"));

@@ -5,7 +5,6 @@
 #include <string>
 
 #include "campaign/grade/lab.hpp"
-#include "campaign/grade/tools.hpp"
 
 namespace faultrig {
 
@@ -15,6 +14,6 @@ namespace faultrig {
 void derive_hidden_seeds(Lab& lab, const std::string& secret_file);
 
 // Prints a warning if the lab's hidden seeds are those of a shipped lab.
-void warn_of_public_seeds(const Lab& lab, const GradingTools& tools);
+void warn_of_public_seeds(const Lab& lab);
 
 }  // namespace faultrig

@@ -20,7 +20,6 @@
 #include "cli/commands.hpp"
 #include "cli/grade/course_secret.hpp"
 #include "cli/grade/lending.hpp"
-#include "cli/machine_clock.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
 #include "reports/grade_class.hpp"
@@ -136,15 +135,15 @@ ExitCode show_tests(const Lab& lab, const LabItem& item, const ClassWork& work,
 }
 
 ExitCode show_program(const Lab& lab, const LabItem& item, const ClassWork& work,
-                      const GradeFlags& flags, const GradingTools& tools) {
+                      const GradeFlags& flags) {
   const std::uint64_t seed = seed_of(*flags.seed);
   const fs::path folder =
       fs::absolute(flags.results_folder).lexically_normal() / work.name / "submission";
-  refuse_without_tools(lab, {work}, tools);
+  refuse_without_tools(lab, {work});
   fs::remove_all(folder);
   make_results_folder(folder);
   const GroupFolder group = control_group_for(lab, flags.control_group, 1);
-  const HandedIn in = take_in(lab, work.work, folder, group ? group->string() : "", tools);
+  const HandedIn in = take_in(lab, work.work, folder, group ? group->string() : "");
   if (!in.trouble.empty()) throw EnvironmentError("cannot run", work.name, 0, in.trouble);
   if (!in.missing.empty()) throw EnvironmentError("cannot find", in.missing, 0, "install it");
   if (!in.refusal.empty()) return show_refusal(in.refusal);
@@ -153,13 +152,13 @@ ExitCode show_program(const Lab& lab, const LabItem& item, const ClassWork& work
                            item, flags);
   }
   const fs::path output = folder / "output.txt";
-  const int code = ThreadedWork(lab, folder, tools).run(item, seed, RunFlags().runs_folder, output);
+  const int code = ThreadedWork(lab, folder).run(item, seed, RunFlags().runs_folder, output);
   fmt::print("{}", read_file(output));
   return static_cast<ExitCode>(code);
 }
 
 // One run, stored like any other: to be looked at, replayed and shrunk.
-ExitCode show_run(const Lab& lab, const GradeFlags& flags, const GradingTools& tools) {
+ExitCode show_run(const Lab& lab, const GradeFlags& flags) {
   if (flags.items.size() != 1 || flags.work.size() != 1) {
     throw UsageError(
         "--seed needs exactly one submission and one item",
@@ -174,8 +173,7 @@ ExitCode show_run(const Lab& lab, const GradeFlags& flags, const GradingTools& t
                      did_you_mean(flags.items[0], known));
   }
   const ClassWork work = name_work(flags.work).front();
-  return lab.tests ? show_tests(lab, *item, work, flags)
-                   : show_program(lab, *item, work, flags, tools);
+  return lab.tests ? show_tests(lab, *item, work, flags) : show_program(lab, *item, work, flags);
 }
 
 // An old or broken file is no reason to stop: its work is judged again.
@@ -232,12 +230,11 @@ ClassGrades grade_and_tell(const Lab& lab, const std::vector<ClassWork>& works,
 }  // namespace
 
 ExitCode grade_command(const GradeFlags& flags) {
-  const GradingTools tools = grading_tools();
-  Lab lab = find_lab(flags.lab, tools);
+  Lab lab = find_lab(flags.lab);
   lab.is_live = flags.live;
-  if (flags.seed) return show_run(lab, flags, tools);
+  if (flags.seed) return show_run(lab, flags);
   derive_hidden_seeds(lab, flags.secret);
-  if (!flags.seeds) warn_of_public_seeds(lab, tools);
+  if (!flags.seeds) warn_of_public_seeds(lab);
   if (flags.seeds) lab.seeds = read_seed_range(*flags.seeds, "--seeds", most_lab_seeds).all();
   const std::vector<ClassWork> works = name_work(flags.work);
   if (!flags.gradescope.empty() && works.size() != 1) {
@@ -254,7 +251,7 @@ ExitCode grade_command(const GradeFlags& flags) {
                "a submission's total memory\n");
   }
   // Gradescope shows its results to the student, who has to hear why there are none.
-  if (!lab.tests && flags.gradescope.empty()) refuse_without_tools(lab, works, tools);
+  if (!lab.tests && flags.gradescope.empty()) refuse_without_tools(lab, works);
   const ClassGrades result = grade_and_tell(lab, works, flags);
   write_class_reports(flags, result.grades);
   if (!flags.quiet && result.grades.size() == 1) say_items(result.grades.front());

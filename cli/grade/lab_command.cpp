@@ -193,8 +193,7 @@ class LabCheck {
 }  // namespace
 
 ExitCode lab_check_command(const LabFlags& flags) {
-  const GradingTools tools = grading_tools();
-  Lab lab = find_lab(flags.lab, tools);
+  Lab lab = find_lab(flags.lab);
   lab.is_live = flags.live;
   std::vector<std::string> items;
   for (const LabItem& item : lab.items) items.push_back(item.id);
@@ -207,7 +206,7 @@ ExitCode lab_check_command(const LabFlags& flags) {
   keep_named(flags.solutions, solutions);
   const fs::path folder = fs::path(flags.results_folder) / ("check-" + lab.name);
   const auto works = write_solutions(lab, solutions, folder);
-  if (!lab.tests) refuse_without_tools(lab, works, tools);
+  if (!lab.tests) refuse_without_tools(lab, works);
   LabCheck check(flags, lab, solutions, works);
   if (!check.run()) return ExitCode::interrupted;
   fmt::print("\n{}", worth_of_items(solutions, check.grades()));

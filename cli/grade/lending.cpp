@@ -9,20 +9,16 @@
 #include <filesystem>
 #include <map>
 #include <memory>
-#include <random>
 
 #include "campaign/grade/handed_in.hpp"
 #include "campaign/seed_range.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "cli/commands.hpp"
-#include "cli/machine_clock.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/confined_command.hpp"
 #include "harness/plan/plan_fields.hpp"
 #include "live/own_programs.hpp"
 #include "live/spawn/control_group.hpp"
-#include "live/spawn/orphans.hpp"
-#include "live/spawn/processor_time.hpp"
 #include "runner/bundled.hpp"
 #include "runner/machine/graded_work.hpp"
 
@@ -30,11 +26,6 @@ namespace faultrig {
 namespace {
 
 namespace fs = std::filesystem;
-
-std::string new_secret() {
-  std::random_device chance;
-  return fmt::format("{:08x}{:08x}", chance(), chance());
-}
 
 std::vector<std::string> words_of_worker(const GradeFlags& flags, const WorkerOrder& order) {
   std::vector<std::string> command = {(programs_folder() / "faultrig").string(),
@@ -58,20 +49,6 @@ std::vector<std::string> words_of_worker(const GradeFlags& flags, const WorkerOr
 
 }  // namespace
 
-GradingTools grading_tools() {
-  GradingTools tools;
-  tools.programs = programs_folder();
-  tools.shared = targets_folder().parent_path();
-  tools.clock = machine_time;
-  tools.time_of_programs = [] {
-    const live::ProcessorTime time = live::processor_time_below();
-    return ProgramTime{time.worked, time.waited};
-  };
-  tools.end_programs = live::end_all_children;
-  tools.secret = new_secret;
-  return tools;
-}
-
 ClassOptions class_options(const GradeFlags& flags, const Lab& lab, const Interruption& signals) {
   // Refused once, and not by every worker.
   if (flags.seeds) read_seed_range(*flags.seeds, "--seeds", most_lab_seeds);
@@ -82,7 +59,6 @@ ClassOptions class_options(const GradeFlags& flags, const Lab& lab, const Interr
   options.counts_cpu_time = !flags.time && flags.gradescope.empty();
   options.jobs = flags.jobs;
   options.version = version_text;
-  options.clock = machine_time;
   options.cancellation = signals.cancellation();
   options.make_group = [&lab, above = flags.control_group](unsigned runs_at_once) {
     return control_group_for(lab, above, runs_at_once);
@@ -93,16 +69,15 @@ ClassOptions class_options(const GradeFlags& flags, const Lab& lab, const Interr
   return options;
 }
 
-void refuse_without_tools(const Lab& lab, const std::vector<ClassWork>& works,
-                          const GradingTools& tools) {
-  const fs::path helper = tools.programs / confining_program;
+void refuse_without_tools(const Lab& lab, const std::vector<ClassWork>& works) {
+  const fs::path helper = programs_folder() / confining_program;
   if (::access(helper.c_str(), X_OK) != 0) {
     throw EnvironmentError("cannot grade without", helper.string(), errno,
                            std::string(live::own_programs_remedy));
   }
   std::map<std::string, std::vector<std::string>> needed_by;
   for (const ClassWork& work : works) {
-    const std::string program = missing_for(lab, work.work, tools);
+    const std::string program = missing_for(lab, work.work);
     if (!program.empty()) needed_by[program].push_back(visible_line(work.name));
   }
   if (needed_by.empty()) return;

@@ -8,18 +8,16 @@
 #include "campaign/grade/lab_package.hpp"
 #include "cli/grade/course_secret.hpp"
 #include "cli/grade/grade_command.hpp"
-#include "cli/grade/lending.hpp"
 #include "harness/store.hpp"
 
 namespace faultrig {
 
 ExitCode lab_package_command(const LabFlags& flags) {
-  const GradingTools tools = grading_tools();
-  Lab lab = find_lab(flags.lab, tools);
+  Lab lab = find_lab(flags.lab);
   derive_hidden_seeds(lab, flags.secret);
-  if (!flags.for_students) warn_of_public_seeds(lab, tools);
+  if (!flags.for_students) warn_of_public_seeds(lab);
   const std::string content =
-      flags.for_students ? packed_for_students(lab) : packed_for_gradescope(lab, tools);
+      flags.for_students ? packed_for_students(lab) : packed_for_gradescope(lab);
   const std::string usual = lab.name + (flags.for_students ? "-for-students.zip" : ".zip");
   const std::string file = flags.output.empty() ? usual : flags.output;
   write_file(file, content);

@@ -28,9 +28,9 @@ const SimulatedTarget* guarded_program(const TargetManifest& manifest) {
   return guarded_target(live::stepped_target(manifest));
 }
 
-int exit_code_of_work(const Lab& lab, const WorkerOrder& order, const GradingTools& tools) {
+int exit_code_of_work(const Lab& lab, const WorkerOrder& order) {
   try {
-    judge_work(lab, order, tools);
+    judge_work(lab, order);
     return static_cast<int>(ExitCode::valid);
   } catch (const std::bad_alloc&) {
     fmt::print(stderr, "faultrig: {}\n", words_of_no_memory());
@@ -47,8 +47,7 @@ ExitCode grade_one(const GradeFlags& flags) {
   ::setrlimit(RLIMIT_DATA, &memory);
   live::adopt_orphans();
   find_program_target = guarded_program;
-  const GradingTools tools = grading_tools();
-  Lab lab = find_lab(flags.lab, tools);
+  Lab lab = find_lab(flags.lab);
   lab.is_live = flags.live;
   derive_hidden_seeds(lab, flags.secret);
   if (flags.seeds) lab.seeds = read_seed_range(*flags.seeds, "--seeds", most_lab_seeds).all();
@@ -59,7 +58,7 @@ ExitCode grade_one(const GradeFlags& flags) {
   order.counts_cpu_time = flags.worker_counts_cpu_time;
   order.jobs = flags.jobs;
   order.control_group = flags.control_group;
-  const int code = exit_code_of_work(lab, order, tools);
+  const int code = exit_code_of_work(lab, order);
   std::fflush(nullptr);
   live::end_all_children();
   ::_exit(code);  // the pools of programs would wait for theirs

@@ -1,15 +1,19 @@
 #include "runner/machine/graded_work.hpp"
 
 #include <fcntl.h>
+#include <fmt/format.h>
 #include <sys/stat.h>
 
 #include <array>
 #include <cerrno>
+#include <random>
 #include <utility>
 
 #include "harness/errors.hpp"
 #include "live/machine/machine_backend.hpp"
 #include "live/machine/work_folder.hpp"
+#include "live/spawn/orphans.hpp"
+#include "live/spawn/processor_time.hpp"
 #include "runner/bundled.hpp"
 #include "runner/packages.hpp"
 
@@ -28,6 +32,18 @@ void give_same_time(const fs::path& path) {
 }
 
 }  // namespace
+
+ProgramTime time_of_programs() {
+  const live::ProcessorTime time = live::processor_time_below();
+  return {time.worked, time.waited};
+}
+
+void end_programs() { live::end_all_children(); }
+
+std::string new_secret() {
+  std::random_device entropy;
+  return fmt::format("{:08x}{:08x}", entropy(), entropy());
+}
 
 fs::path keep_for_machines(const fs::path& folder, const std::string& name) {
   const fs::path place = cache_folder() / "graded" / (name + ".work");

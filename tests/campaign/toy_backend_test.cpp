@@ -180,8 +180,7 @@ struct ToySuite : Toy {
     }
     SuiteFolder folder =
         SuiteFolder::create(scratch.path() / "suites", "toy", {}, live::lock_folder);
-    SuiteRunOptions options;
-    options.clock = [] { return std::chrono::steady_clock::now().time_since_epoch(); };
+    const SuiteRunOptions options;
     SuiteRun(folder, cells, options, observer).run();
     return folder;
   }

@@ -27,7 +27,6 @@ Grade grade_by(const std::string& script) {
   const end_to_end::ScratchFolder work;
   ClassOptions options;
   options.time = std::chrono::minutes(5);
-  options.clock = [] { return std::chrono::steady_clock::now().time_since_epoch(); };
   options.make_group = [](unsigned) { return nullptr; };
   options.command_of_worker = [&](const WorkerOrder&) {
     return std::vector<std::string>{"/bin/sh", "-c", script};

@@ -5,7 +5,6 @@
 #include <string>
 
 #include "campaign/grade/handed_in.hpp"
-#include "cli/grade/lending.hpp"
 #include "tests/end_to_end/program_support.hpp"
 
 namespace faultrig {
@@ -18,15 +17,15 @@ HandedIn built_in(const std::string& seconds, bool waits_for_processor) {
   Lab lab;
   lab.folder = of_lab.path().string();
   lab.programs = {{"a.sh", "", {"sleep", seconds}, {"sh", "a.sh"}, false}};
-  GradingTools tools = grading_tools();
-  tools.clock = [real = tools.clock, start = tools.clock()] { return (real() - start) * 3'600; };
-  tools.time_of_programs = [clock = tools.clock, waits_for_processor] {
+  BuildControl control;
+  control.limit.clock = [start = machine_time()] { return (machine_time() - start) * 3'600; };
+  control.limit.processor = [clock = control.limit.clock, waits_for_processor] {
     using std::chrono::milliseconds;
     return ProgramTime{
         {}, waits_for_processor ? std::chrono::ceil<milliseconds>(clock()) : milliseconds(0)};
   };
-  tools.end_programs = [] {};
-  return take_in(lab, given.path(), folder.path(), "", tools);
+  control.clean_up = [] {};
+  return take_in(lab, given.path(), folder.path(), "", control);
 }
 
 TEST(LongBuild, is_not_the_fault_of_work_that_waits_for_a_processor) {

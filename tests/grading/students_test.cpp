@@ -18,9 +18,7 @@ namespace {
 namespace fs = std::filesystem;
 
 Lab shipped_lab(const std::string& name) {
-  GradingTools tools;
-  tools.shared = FAULTRIG_SOURCE_DIR;
-  return find_lab(name, tools);
+  return find_lab((fs::path(FAULTRIG_SOURCE_DIR) / "labs" / name).string());
 }
 
 TEST(Starters, run_and_earn_nothing) {

@@ -1,7 +1,6 @@
 // The runner of a suite, on cells whose runs are small scripts.
 #include <gtest/gtest.h>
 
-#include <chrono>
 #include <filesystem>
 
 #include "campaign/suite/run.hpp"
@@ -34,7 +33,6 @@ std::vector<CellResult> results_of(const std::vector<std::string>& scripts) {
   }
   SuiteRunOptions options;
   options.cores = 2;
-  options.clock = [] { return std::chrono::steady_clock::now().time_since_epoch(); };
   Watcher watcher;
   SuiteRun(folder, cells, options, watcher).run();
   EXPECT_EQ(folder.finished().size(), scripts.size());
