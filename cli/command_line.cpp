@@ -16,6 +16,7 @@
 #include "cli/commands.hpp"
 #include "cli/completion.hpp"
 #include "cli/examples.hpp"
+#include "cli/flag_definitions.hpp"
 #include "cli/grade/grade_command.hpp"
 #include "cli/help_formatter.hpp"
 #include "cli/init_command.hpp"
@@ -38,27 +39,13 @@ namespace {
 struct Selected {
   RunFlags run;
   CheckFlags check;
-  SelftestFlags selftest;
-  ReplayFlags replay;
   ShrinkFlags shrink;
   bool follows = false;  // a page follows the run
-  ListFlags list;
-  ShowFlags show;
-  ServeFlags serve;
-  DoctorFlags doctor;
-  CleanFlags clean;
   ClientTestFlags client_test;
   InitFlags init;
   InitKubernetesFlags init_kubernetes;
-  std::function<ExitCode()> command;
+  SelectedCommand command;
 };
-
-// An option with the word that stands for its value in `--help`, and what holds without it.
-template <typename Target>
-CLI::Option* add(CLI::App* command, const char* name, Target& target, const char* type,
-                 const std::string& help, const std::string& fallback = "") {
-  return command->add_option(name, target, help)->type_name(type)->default_str(fallback);
-}
 
 // One for each value of a plan that has a flag.
 void add_fields(CLI::App* run, std::map<std::string, std::string>& given) {
@@ -115,7 +102,7 @@ void add_run(CLI::App& app, Selected& selected) {
   add(run, "--set", flags.settings, "TABLE.KEY=VALUE",
       "Set an option of the target, client, workload, nemesis or backend; may be repeated");
   add(run, "--name", flags.name, "NAME", "Name of the run folder (default: the target's name)");
-  add(run, "--runs", flags.runs_folder, "FOLDER", "Folder in which runs are stored", "runs");
+  add_runs_folder(run, flags.runs_folder);
   add(run, "--junit", flags.junit, "FILE", "Also write a JUnit report to this file");
   add(run, "--html", flags.html, "FILE", "Also write the HTML report to this file");
   run->add_flag("--live", selected.follows, "Follow the run in a browser, on 127.0.0.1");
@@ -190,9 +177,9 @@ void add_check(CLI::App& app, Selected& selected) {
 }
 
 void add_selftest(CLI::App& app, Selected& selected) {
-  SelftestFlags& flags = selected.selftest;
   CLI::App* selftest = app.add_subcommand(
       "selftest", "Verify that faultrig finds a reference system's planted bugs");
+  SelftestFlags& flags = flags_for(selftest, selected.command, selftest_command);
   add(selftest, "--target", flags.target, "NAME", "Bundled target", flags.target);
   add(selftest, "--bug", flags.bug, "NAME", "Look only for this planted bug");
   add(selftest, "--budget", flags.budget, "TIME",
@@ -206,14 +193,12 @@ void add_selftest(CLI::App& app, Selected& selected) {
   add(selftest, "--record", flags.record, "FILE",
       "Write the bug signatures that hints use to this file");
   selftest->add_flag("--markdown", flags.markdown, "Print the table as Markdown");
-  add(selftest, "--runs", flags.runs_folder, "FOLDER", "Folder in which runs are stored", "runs");
-  selftest->callback(
-      [&] { selected.command = [&] { return selftest_command(selected.selftest); }; });
+  add_runs_folder(selftest, flags.runs_folder);
 }
 
 void add_again(CLI::App& app, Selected& selected) {
-  ReplayFlags& replay_flags = selected.replay;
   CLI::App* replay = app.add_subcommand("replay", "Reproduce a stored deterministic run exactly");
+  ReplayFlags& replay_flags = flags_for(replay, selected.command, replay_command);
   add(replay, "run", replay_flags.run, "RUN", "Run folder")->required();
   add(replay, "--target", replay_flags.target, "TARGET", "Location of the target, if it has moved");
   replay->add_flag("--compare", replay_flags.compare,
@@ -221,7 +206,6 @@ void add_again(CLI::App& app, Selected& selected) {
   add(replay, "--junit", replay_flags.junit, "FILE", "Write a JUnit report of the replay");
   add(replay, "--html", replay_flags.html, "FILE", "Write the HTML report of the replay");
   replay->add_flag("--quiet", replay_flags.quiet, "Print only whether the replay matched");
-  replay->callback([&] { selected.command = [&] { return replay_command(selected.replay); }; });
 
   ShrinkFlags& flags = selected.shrink;
   CLI::App* shrink =
@@ -229,7 +213,7 @@ void add_again(CLI::App& app, Selected& selected) {
   add(shrink, "run", flags.run, "RUN", "Folder of an invalid run")->required();
   add(shrink, "--budget", flags.budget, "TIME", "Total time limit; 30m with --backend vm", "60s");
   add(shrink, "--threads", flags.threads, "N", "Parallel runs", "2")->check(CLI::Range(1, 256));
-  add(shrink, "--runs", flags.runs_folder, "FOLDER", "Folder in which runs are stored", "runs");
+  add_runs_folder(shrink, flags.runs_folder);
   shrink->add_flag("--quiet", flags.quiet, "Print only the result");
   shrink->callback([&] { selected.command = [&] { return shrink_command(selected.shrink); }; });
 }
@@ -237,38 +221,32 @@ void add_again(CLI::App& app, Selected& selected) {
 void add_others(CLI::App& app, Selected& selected) {
   CLI::App* list =
       app.add_subcommand("list", "List targets, workloads, faults, backends, models and more");
-  add(list, "what", selected.list.what, "WHAT",
+  ListFlags& list_flags = flags_for(list, selected.command, list_command);
+  add(list, "what", list_flags.what, "WHAT",
       "targets, workloads, faults, backends, models, checkers, plans, runs")
       ->required();
-  add(list, "name", selected.list.name, "NAME",
-      "With targets: show this target and its planted bugs");
-  add(list, "--backend", selected.list.backend, "NAME",
+  add(list, "name", list_flags.name, "NAME", "With targets: show this target and its planted bugs");
+  add(list, "--backend", list_flags.backend, "NAME",
       "With faults: show which ones this backend supports");
-  add(list, "--runs", selected.list.runs_folder, "FOLDER", "Folder in which runs are stored",
-      "runs");
-  list->callback([&] { selected.command = [&] { return list_command(selected.list); }; });
+  add_runs_folder(list, list_flags.runs_folder);
 
   CLI::App* show = app.add_subcommand("show", "Open a run's report in the browser");
-  add(show, "run", selected.show.run, "RUN", "Run folder", "runs/latest");
-  add(show, "--runs", selected.show.runs_folder, "FOLDER", "Folder in which runs are stored",
-      "runs");
-  show->callback([&] { selected.command = [&] { return show_command(selected.show); }; });
+  ShowFlags& show_flags = flags_for(show, selected.command, show_command);
+  add(show, "run", show_flags.run, "RUN", "Run folder", "runs/latest");
+  add_runs_folder(show, show_flags.runs_folder);
 
   CLI::App* serve = app.add_subcommand("serve", "Browse, search and compare stored runs");
-  add(serve, "--runs", selected.serve.runs_folder, "FOLDER", "Folder in which runs are stored",
-      "runs");
-  add(serve, "--port", selected.serve.port, "N", "Port on 127.0.0.1; 0 picks a free one", "8321");
-  serve->callback([&] { selected.command = [&] { return serve_command(selected.serve); }; });
+  ServeFlags& serve_flags = flags_for(serve, selected.command, serve_command);
+  add_runs_folder(serve, serve_flags.runs_folder);
+  add(serve, "--port", serve_flags.port, "N", "Port on 127.0.0.1; 0 picks a free one", "8321");
 
   CLI::App* doctor = app.add_subcommand("doctor", "Check that this host can run tests");
-  add(doctor, "--runs", selected.doctor.runs_folder, "FOLDER", "Folder in which runs are stored",
-      "runs");
-  doctor->callback([&] { selected.command = [&] { return doctor_command(selected.doctor); }; });
+  DoctorFlags& doctor_flags = flags_for(doctor, selected.command, doctor_command);
+  add_runs_folder(doctor, doctor_flags.runs_folder);
 
   CLI::App* clean = app.add_subcommand("clean", "Remove what killed runs left behind");
-  add(clean, "--runs", selected.clean.runs_folder, "FOLDER", "Folder in which runs are stored",
-      "runs");
-  clean->callback([&] { selected.command = [&] { return clean_command(selected.clean); }; });
+  CleanFlags& clean_flags = flags_for(clean, selected.command, clean_command);
+  add_runs_folder(clean, clean_flags.runs_folder);
 }
 
 void add_init(CLI::App& app, Selected& selected) {

@@ -2,6 +2,7 @@
 #include <CLI/CLI.hpp>
 #include <memory>
 
+#include "cli/flag_definitions.hpp"
 #include "cli/try_command.hpp"
 
 namespace faultrig {
@@ -10,8 +11,8 @@ void add_try_command(CLI::App& app, std::function<ExitCode()>& command) {
   const auto flags = std::make_shared<RunFlags>();
   CLI::App* parser =
       app.add_subcommand("try", "Send a few requests without faults and show each response");
-  parser->add_option("target", flags->target, "A target.toml, a compose file or a bundled target")
-      ->type_name("TARGET")
+  add(parser, "target", flags->target, "TARGET",
+      "A target.toml, a compose file or a bundled target")
       ->required();
   const auto add_field = [&](const std::string& flag, const char* type, const char* help) {
     const auto keep = [flags, flag](const std::string& text) { flags->fields[flag] = text; };
@@ -23,13 +24,10 @@ void add_try_command(CLI::App& app, std::function<ExitCode()>& command) {
   add_field("--timeout", "TIME", "How long to wait for each response");
   add_field("--ready", "TIME", "How long to wait for the nodes to start");
   add_field("--backend", "NAME", "Where the nodes run");
-  parser->add_option("--hosts", flags->hosts, "With --backend ssh: the file that lists the hosts")
-      ->type_name("FILE");
-  parser->add_option("--set", flags->settings, "Set an option, as in `faultrig run`")
-      ->type_name("TABLE.KEY=VALUE");
-  parser->add_option("--runs", flags->runs_folder, "Where the folder with the nodes' logs goes")
-      ->type_name("FOLDER")
-      ->default_str("runs");
+  add(parser, "--hosts", flags->hosts, "FILE", "With --backend ssh: the file that lists the hosts");
+  add(parser, "--set", flags->settings, "TABLE.KEY=VALUE", "Set an option, as in `faultrig run`");
+  add(parser, "--runs", flags->runs_folder, "FOLDER", "Where the folder with the nodes' logs goes",
+      "runs");
   parser->callback([&command, flags] { command = [flags] { return try_command(*flags); }; });
 }
 
