@@ -42,6 +42,7 @@
 #include "runner/error_exit.hpp"
 #include "runner/run_messages.hpp"
 #include "runner/run_reports.hpp"
+#include "runner/shell_words.hpp"
 
 namespace faultrig {
 namespace {
@@ -229,9 +230,7 @@ Judgement judge_case(const CheckCase& loaded, const CheckFlags& flags, const Che
 // As it is typed in a shell.
 std::string initial_flag(const Value& value) {
   if (value.is_integer()) return "--initial " + value.to_string();
-  std::string quoted;
-  for (const char c : shown(to_json(value))) quoted += c == '\'' ? "'\\''" : std::string(1, c);
-  return "--initial '" + quoted + "'";
+  return "--initial " + shell_word(shown(to_json(value)), true);
 }
 
 // Checks an invalid history again with the initial values that it suggests, and returns a note on

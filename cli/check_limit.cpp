@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "checkers/strings.hpp"
 #include "harness/errors.hpp"
 #include "runner/memory_limit.hpp"
 
@@ -66,12 +67,9 @@ Amount amount_from(std::string_view part) {
 
 std::vector<Amount> amounts_from(std::string_view text) {
   std::vector<Amount> amounts;
-  while (true) {
-    const std::size_t comma = text.find(',');
-    amounts.push_back(amount_from(text.substr(0, comma)));
-    if (comma == std::string_view::npos) return amounts;
-    text.remove_prefix(comma + 1);
-  }
+  for (const std::string_view part : strings::split(text, ','))
+    amounts.push_back(amount_from(part));
+  return amounts;
 }
 
 std::optional<std::chrono::nanoseconds> time_in(const std::string& limit) {

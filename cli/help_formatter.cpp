@@ -4,9 +4,9 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <memory>
-#include <sstream>
 #include <vector>
 
+#include "checkers/strings.hpp"
 #include "cli/help_groups.hpp"
 #include "reports/words.hpp"
 
@@ -25,8 +25,7 @@ std::string grouped(std::string_view command, std::vector<HelpEntry> entries,
   for (const HelpGroup& group : help_groups) {
     if (group.command != command) continue;
     std::string members;
-    std::istringstream names{std::string(group.members)};
-    for (std::string name; names >> name;) {
+    for (const std::string_view name : strings::words(group.members)) {
       const auto entry = std::ranges::find(entries, name, &HelpEntry::name);
       if (entry == entries.end()) continue;
       members += entry->text;
@@ -36,7 +35,7 @@ std::string grouped(std::string_view command, std::vector<HelpEntry> entries,
   }
   if (entries.empty()) return text;
   text += text.empty() ? fmt::format("\n{}:\n", kind)
-                       : fmt::format("\nOther {}:\n", CLI::detail::to_lower(std::string(kind)));
+                       : fmt::format("\nOther {}:\n", strings::lower_case(kind));
   for (const HelpEntry& entry : entries) text += entry.text;
   return text;
 }
@@ -100,11 +99,7 @@ class HelpFormatter final : public CLI::Formatter {
   static bool has_many_words(const CLI::Option& option) { return type_words(option).size() > 60; }
   // "{a,b}" as text that can be wrapped.
   static std::string listed(const std::string& words) {
-    std::string text;
-    for (const char letter : words.substr(1, words.size() - 2)) {
-      text += letter == ',' ? ", " : std::string(1, letter);
-    }
-    return text;
+    return strings::replace_all(words.substr(1, words.size() - 2), ",", ", ");
   }
 
   std::size_t width_;

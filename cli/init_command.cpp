@@ -10,6 +10,7 @@
 
 #include "campaign/grade/lab_files.hpp"
 #include "campaign/grade/starter.hpp"
+#include "checkers/strings.hpp"
 #include "cli/init_suite.hpp"
 #include "experiment/role_proposals.hpp"
 #include "harness/errors.hpp"
@@ -178,7 +179,7 @@ ExitCode init_command(const InitFlags& flags) {
   const std::string known =
       fmt::format("the kits are {}; `http` writes a manifest, and `shop` an example application",
                   fmt::join(languages, ", "));
-  if (std::find(languages.begin(), languages.end(), flags.language) == languages.end()) {
+  if (!strings::is_among(flags.language, languages)) {
     throw UsageError(fmt::format("there is no kit for `{}`", flags.language),
                      did_you_mean(flags.language, languages, known));
   }

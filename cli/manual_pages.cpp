@@ -4,6 +4,7 @@
 #include <CLI/CLI.hpp>
 #include <vector>
 
+#include "checkers/strings.hpp"
 #include "cli/commands.hpp"
 #include "cli/completion.hpp"
 #include "cli/examples.hpp"
@@ -29,17 +30,11 @@ CommandOptions all_options_of(const CLI::App& app) {
   return options;
 }
 
-std::string replaced(std::string text, const std::string& what, const std::string& with) {
-  for (std::size_t at = 0; (at = text.find(what, at)) != std::string::npos; at += with.size())
-    text.replace(at, what.size(), with);
-  return text;
-}
-
 // A line of text in roff: no backslash of its own, hyphens that can be copied, no dot in front.
 std::string roff(const std::string& text) {
-  std::string line = replaced(replaced(text, "\\", "\\e"), "-", "\\-");
+  std::string line = strings::replace_all(strings::replace_all(text, "\\", "\\e"), "-", "\\-");
   if (line.starts_with('.') || line.starts_with('\'')) line = "\\&" + line;
-  return replaced(std::move(line), "\n", "\n.br\n");
+  return strings::replace_all(line, "\n", "\n.br\n");
 }
 
 void describe_option(std::string& page, const CLI::Option& option) {
@@ -49,7 +44,7 @@ void describe_option(std::string& page, const CLI::Option& option) {
   constexpr std::size_t longest = 60;
   std::string type = type_words(option), about = option.get_description();
   if (type.size() > longest) {
-    about += ". One of " + replaced(type.substr(1, type.size() - 2), ",", ", ");
+    about += ". One of " + strings::replace_all(type.substr(1, type.size() - 2), ",", ", ");
     type = "NAME";
   }
   const std::string value = takes_value ? " \\fI" + roff(type) + "\\fR" : "";
@@ -137,7 +132,7 @@ std::string words_of(const CLI::Option& option) {
   const std::string type = option.get_type_name();
   const std::size_t begin = type.find('{'), end = type.rfind('}');
   if (begin == std::string::npos || end == std::string::npos) return "";
-  return replaced(type.substr(begin + 1, end - begin - 1), ",", " ");
+  return strings::replace_all(type.substr(begin + 1, end - begin - 1), ",", " ");
 }
 
 // "    'run --plan') kind='plans' ;;": what the shell offers behind an option.
@@ -229,7 +224,7 @@ std::string fish_completion(const CLI::App& app) {
   std::string script =
       "# Completion of faultrig's command line; made by `faultrig --manual fish`.\n";
   const auto quoted = [](const std::string& text) {
-    return "'" + replaced(text, "'", "\\'") + "'";
+    return "'" + strings::replace_all(text, "'", "\\'") + "'";
   };
   const auto asked_for = [](std::string_view kind) {
     return fmt::format("(faultrig --words {} (commandline -opc)[3] 2>/dev/null)", kind);

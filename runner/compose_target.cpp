@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "checkers/strings.hpp"
 #include "harness/backend_traits.hpp"
 #include "live/clients/catalog.hpp"
 #include "live/compose/applications.hpp"
@@ -26,13 +27,9 @@ std::vector<std::string> words_in(const Value& value) {
     for (const Value& one : value.as_list()) {
       if (one.is_string()) words.push_back(one.as_string());
     }
-    return words;
-  }
-  std::string text = value.is_string() ? value.as_string() : "";
-  while (!text.empty()) {
-    const std::size_t comma = std::min(text.find(','), text.size());
-    if (comma > 0) words.push_back(text.substr(0, comma));
-    text.erase(0, comma + 1);
+  } else if (value.is_string()) {
+    for (const std::string_view word : strings::words(value.as_string(), ","))
+      words.emplace_back(word);
   }
   return words;
 }
@@ -63,14 +60,11 @@ std::vector<std::string> named_services(const Services& services, const RunPlan&
 // How many of the user's options and workloads the protocol does not support.
 std::size_t misfits(const live::ClientProtocol& protocol, const Options& options,
                     const std::string& workload) {
-  const auto supports = [](const std::vector<std::string>& all, const std::string& one) {
-    return std::ranges::count(all, one) > 0;
-  };
-  const bool serves =
-      workload.empty() || protocol.workloads.empty() || supports(protocol.workloads, workload);
+  const bool serves = workload.empty() || protocol.workloads.empty() ||
+                      strings::is_among(workload, protocol.workloads);
   std::size_t count = serves ? 0 : 1;
   for (const auto& [name, entry] : options.entries())
-    count += supports(protocol.options, name) ? 0 : 1;
+    count += strings::is_among(name, protocol.options) ? 0 : 1;
   return count;
 }
 

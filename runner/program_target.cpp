@@ -11,6 +11,7 @@
 #include <sstream>
 #include <string_view>
 
+#include "checkers/strings.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/plan.hpp"
 #include "harness/plan/stdio_command.hpp"
@@ -132,11 +133,7 @@ bool is_written_with_kit(const std::string& target) {
   if (command.empty()) return false;
   const std::string text = read_file(main_file(command));
   if (text.find('\0') != std::string::npos) return text.find("faultrig") != std::string::npos;
-  std::istringstream lines(text);
-  for (std::string line; std::getline(lines, line);) {
-    if (loads_kit(line)) return true;
-  }
-  return false;
+  return std::ranges::any_of(strings::split(text, '\n'), loads_kit);
 }
 
 TargetManifest manifest_of_program(const std::string& target) {

@@ -4,6 +4,8 @@
 #include <cctype>
 #include <string_view>
 
+#include "checkers/strings.hpp"
+
 namespace faultrig {
 namespace {
 
@@ -16,11 +18,7 @@ bool is_plain(unsigned char letter) {
 
 std::string shell_word(const std::string& word, bool always) {
   if (!always && !word.empty() && std::ranges::all_of(word, is_plain)) return word;
-  std::string text = "'";
-  for (const char letter : word) {
-    text += letter == '\'' ? std::string("'\\''") : std::string(1, letter);
-  }
-  return text + "'";
+  return "'" + strings::replace_all(word, "'", "'\\''") + "'";
 }
 
 }  // namespace faultrig

@@ -13,6 +13,7 @@
 #include "campaign/grade/mistakes.hpp"
 #include "campaign/grade/patience.hpp"
 #include "campaign/grade/scratch_room.hpp"
+#include "checkers/strings.hpp"
 #include "experiment/exit_code.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
@@ -46,12 +47,11 @@ Grade blank_grade(const Lab& lab, const ClassWork& work, const ClassOptions& opt
   std::vector<std::string> known;
   for (const LabItem& item : lab.items) {
     known.push_back(item.id);
-    const bool is_wanted =
-        items.empty() || std::find(items.begin(), items.end(), item.id) != items.end();
+    const bool is_wanted = items.empty() || strings::is_among(item.id, items);
     if (is_wanted) grade.items.push_back(waiting_item(item));
   }
   for (const std::string& id : items) {
-    if (std::find(known.begin(), known.end(), id) != known.end()) continue;
+    if (strings::is_among(id, known)) continue;
     throw UsageError(fmt::format("the lab has no item `{}`", id), did_you_mean(id, known));
   }
   return grade;

@@ -15,6 +15,7 @@
 #include "campaign/grade/seed_look.hpp"
 #include "campaign/grade/students_tests.hpp"
 #include "campaign/grade/threaded_work.hpp"
+#include "checkers/strings.hpp"
 #include "harness/errors.hpp"
 #include "harness/node/not_stepped.hpp"
 #include "harness/store.hpp"
@@ -32,12 +33,8 @@ fs::path submission_folder(const fs::path& worker_file) {
 }
 
 // Where the file lies on this machine tells a student nothing.
-std::string without_folder(std::string text, const fs::path& file) {
-  const std::string folder = file.parent_path().string() + "/";
-  for (std::size_t at = 0; (at = text.find(folder, at)) != std::string::npos;) {
-    text.erase(at, folder.size());
-  }
-  return text;
+std::string without_folder(const std::string& text, const fs::path& file) {
+  return strings::replace_all(text, file.parent_path().string() + "/", "");
 }
 
 std::string advice_on_kits(const Lab& lab) {
@@ -191,9 +188,7 @@ class OneWork {
   std::string lost_before(const LabItem& item) const {
     int slow = 0;
     for (const ItemGrade& above : grade_.items) {
-      const bool is_needed =
-          std::find(item.needs.begin(), item.needs.end(), above.id) != item.needs.end();
-      if (is_needed && above.standing == ItemStanding::lost) {
+      if (strings::is_among(above.id, item.needs) && above.standing == ItemStanding::lost) {
         return fmt::format("it counts only if `{}` passes, which it did not", above.title);
       }
       if (above.finding == forks_endlessly) return forked_before;

@@ -5,7 +5,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <cctype>
 #include <chrono>
 #include <cstdlib>
 #include <functional>
@@ -16,6 +15,7 @@
 #include "campaign/grade/node_ends.hpp"
 #include "campaign/grade/work_manifest.hpp"
 #include "checkers/history/shown_text.hpp"
+#include "checkers/strings.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
 #include "runner/bundled.hpp"
@@ -132,21 +132,12 @@ std::string missing_program(const LabProgram& work, const Lab& lab) {
   return find_go().empty() ? "go" : "";
 }
 
-bool is_blank(const fs::path& file) {
-  return read_file(file).find_first_not_of(" \t\r\n") == std::string::npos;
-}
-
-std::string in_small_letters(std::string text) {
-  std::ranges::transform(text, text.begin(), [](unsigned char c) { return std::tolower(c); });
-  return text;
-}
-
 // "Register.py" for register.py, which is another file to most machines.
 std::string misspelt(const std::vector<std::string>& wanted,
                      const std::vector<std::string>& there) {
   for (const std::string& name : wanted) {
     for (const std::string& other : there) {
-      if (in_small_letters(name) != in_small_letters(other)) continue;
+      if (strings::lower_case(name) != strings::lower_case(other)) continue;
       return fmt::format("Did you mean {}? Rename {} to that.\n", name, other);
     }
   }
@@ -246,17 +237,15 @@ ConfinedRun run_confined(const Confinement& limits, const std::vector<std::strin
 // The command for a program in several files: all that end like the one by which it is known, in
 // its place. Nothing where there are no more; the tests of Go are no part of a program.
 std::vector<std::string> build_of_all_files(const LabProgram& program, const fs::path& work) {
-  const auto is_named = [&program](const std::string& name) {
-    return std::find(program.build.begin(), program.build.end(), name) != program.build.end();
-  };
   std::vector<std::string> more;
   for (const auto& entry : fs::directory_iterator(work)) {
     const std::string name = entry.path().filename().string();
     const bool is_source =
         entry.is_regular_file() && entry.path().extension() == fs::path(program.file).extension();
-    if (is_source && !is_named(name) && !name.ends_with("_test.go")) more.push_back(name);
+    if (is_source && !strings::is_among(name, program.build) && !name.ends_with("_test.go"))
+      more.push_back(name);
   }
-  if (more.empty() || !is_named(program.file)) return {};
+  if (more.empty() || !strings::is_among(program.file, program.build)) return {};
   std::sort(more.begin(), more.end());
   std::vector<std::string> command = program.build;
   command.insert(std::find(command.begin(), command.end(), program.file) + 1, more.begin(),
@@ -427,7 +416,7 @@ HandedIn take_in(const Lab& lab, const fs::path& given, const fs::path& folder,
     return in;
   }
   const bool is_mit = program->kit == mit_kit;
-  if (!is_mit && is_blank(work / program->file)) {
+  if (!is_mit && strings::trim(read_file(work / program->file)).empty()) {
     in.refusal = fmt::format("{} is empty: did you save it before submitting it?\n", program->file);
     return in;
   }

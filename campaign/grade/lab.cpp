@@ -10,6 +10,7 @@
 #include "campaign/grade/lab_plan.hpp"
 #include "campaign/seed_range.hpp"
 #include "checkers/history/file_ending.hpp"
+#include "checkers/strings.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/plan_fields.hpp"
 #include "harness/plan/toml_reader.hpp"
@@ -124,7 +125,7 @@ Guarantee read_guarantee(const Options& item, bool is_of_tests) {
 std::string read_visibility(const Options& item) {
   const std::vector<std::string> known = {"visible", "hidden", "after_due_date", "after_published"};
   std::string word = item.text("visibility", "visible");
-  if (std::find(known.begin(), known.end(), word) != known.end()) return word;
+  if (strings::is_among(word, known)) return word;
   throw item.error("visibility", fmt::format("`item.visibility` is \"{}\"", word),
                    did_you_mean(word, known));
 }
@@ -133,7 +134,7 @@ std::string read_visibility(const Options& item) {
 std::string text_of(const TomlTable& table, const std::vector<std::string>& left_out = {}) {
   std::string text = "{";
   for (const auto& [key, entry] : table.options.entries()) {
-    if (std::find(left_out.begin(), left_out.end(), key) != left_out.end()) continue;
+    if (strings::is_among(key, left_out)) continue;
     text += key + "=" + entry.value.to_string() + ";";
   }
   for (const auto& [name, inner] : table.tables) text += name + text_of(inner);
@@ -221,11 +222,11 @@ void check_needs(const std::vector<LabItem>& items, const TomlTable& root) {
   for (std::size_t i = 0; i < items.size(); ++i) {
     const Options& options = root.list("item")[i].options;
     for (const std::string& need : items[i].needs) {
-      if (std::find(above.begin(), above.end(), need) != above.end()) continue;
+      if (strings::is_among(need, above)) continue;
       throw options.error("needs", fmt::format("no earlier item is called `{}`", need),
                           above.empty() ? "" : did_you_mean(need, above));
     }
-    if (std::find(above.begin(), above.end(), items[i].id) != above.end()) {
+    if (strings::is_among(items[i].id, above)) {
       throw options.error("id", fmt::format("two items are called `{}`", items[i].id));
     }
     above.push_back(items[i].id);
@@ -239,7 +240,7 @@ LabMistake read_mistake(const Options& options, const std::vector<LabItem>& item
   std::vector<std::string> known;
   for (const LabItem& item : items) known.push_back(item.id);
   for (const std::string& id : mistake.items) {
-    if (std::find(known.begin(), known.end(), id) != known.end()) continue;
+    if (strings::is_among(id, known)) continue;
     throw options.error("items", fmt::format("the lab has no item `{}`", id),
                         did_you_mean(id, known));
   }

@@ -10,6 +10,7 @@
 #include "checkers/history/file_ending.hpp"
 #include "checkers/models/catalog.hpp"
 #include "checkers/rules/rule.hpp"
+#include "checkers/strings.hpp"
 #include "experiment/rule_watch.hpp"
 #include "harness/errors.hpp"
 #include "harness/sim/settings.hpp"
@@ -50,7 +51,7 @@ void refuse_unplanted(const Lab& lab) {
   std::vector<std::string> known;
   for (const PlantedBug& bug : find_target(lab.tests->target).bugs) known.push_back(bug.name);
   for (const LabItem& item : lab.items) {
-    if (std::find(known.begin(), known.end(), item.bug) != known.end()) continue;
+    if (strings::is_among(item.bug, known)) continue;
     throw UsageError("item `" + item.id + "`: target `" + lab.tests->target +
                          "` has no planted bug `" + item.bug + "`",
                      did_you_mean(item.bug, known), (fs::path(lab.folder) / "lab.toml").string());
@@ -64,7 +65,7 @@ Lab find_lab(const std::string& name_or_folder) {
   if (!fs::exists(folder / "lab.toml")) {
     const fs::path labs = share_folder() / "labs";
     const std::vector<std::string> names = names_of_labs(labs);
-    if (std::find(names.begin(), names.end(), name_or_folder) == names.end()) {
+    if (!strings::is_among(name_or_folder, names)) {
       throw UsageError("`" + name_or_folder + "` is not a lab: it has no lab.toml",
                        did_you_mean(name_or_folder, names));
     }

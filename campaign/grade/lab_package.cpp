@@ -11,6 +11,7 @@
 
 #include "campaign/grade/lab_files.hpp"
 #include "checkers/history/file_ending.hpp"
+#include "checkers/strings.hpp"
 #include "harness/archives.hpp"
 #include "harness/lazy_library.hpp"
 #include "harness/plan/confined_command.hpp"
@@ -138,9 +139,8 @@ std::set<std::string> programs_for(const Lab& lab) {
 }
 
 bool has_package(const std::vector<std::string>& packages, std::string_view part) {
-  return std::ranges::any_of(packages, [&](const std::string& package) {
-    return package.find(part) != std::string::npos;
-  });
+  return std::ranges::any_of(packages,
+                             [&](const auto& one) { return strings::contains(one, part); });
 }
 
 // Those of the lab, and those of languages that it accepts and has no package for.
@@ -210,22 +210,20 @@ exec /autograder/source/faultrig/bin/faultrig grade /autograder/source/lab /auto
   --gradescope /autograder/results/results.json
 )sh";
 
-// What else lies in a folder that somebody works in, and may hold solutions or hidden seeds:
-// results and archives of before, and what version control keeps.
+// The solutions and hidden seeds, and what may hold copies of them: earlier results and archives,
+// and the files of version control.
 bool is_no_part_of_lab(const fs::path& name) {
-  const std::string top = name.begin()->string();
-  return top == "grades" || top == "runs" || name.extension() == ".zip" ||
+  constexpr std::string_view secret[] = {"hidden.toml", "solutions", "solutions.toml", "grades",
+                                         "runs"};
+  return strings::is_among(name.begin()->string(), secret) || name.extension() == ".zip" ||
          std::any_of(name.begin(), name.end(),
                      [](const fs::path& part) { return part.string().starts_with("."); });
 }
 
-void add_lab_files(ArchiveBuilder& zip, const Lab& lab, const std::string& where,
-                   const std::vector<std::string>& left_out) {
+void add_lab_files(ArchiveBuilder& zip, const Lab& lab, const std::string& where) {
   for (const auto& entry : fs::recursive_directory_iterator(lab.folder)) {
     const fs::path name = entry.path().lexically_relative(lab.folder);
-    const bool is_left_out =
-        std::find(left_out.begin(), left_out.end(), name.begin()->string()) != left_out.end();
-    if (entry.is_regular_file() && !is_left_out && !is_no_part_of_lab(name)) {
+    if (entry.is_regular_file() && !is_no_part_of_lab(name)) {
       zip.add_file(where + name.string(), read_file(entry.path()));
     }
   }
@@ -237,7 +235,7 @@ std::string packed_for_gradescope(const Lab& lab) {
   ArchiveBuilder zip(ArchiveFormat::zip);
   zip.add_file("setup.sh", setup_script(lab), 0755);
   zip.add_file("run_autograder", gradescope_script, 0755);
-  add_lab_files(zip, lab, "lab/", {"hidden.toml", "solutions", "solutions.toml"});
+  add_lab_files(zip, lab, "lab/");
   if (const auto hidden = std::span(lab.seeds).subspan(lab.public_seeds); !hidden.empty()) {
     zip.add_file("lab/hidden.toml", fmt::format("seeds = [{}]\n", fmt::join(hidden, ", ")));
   }
@@ -250,7 +248,7 @@ std::string packed_for_gradescope(const Lab& lab) {
 
 std::string packed_for_students(const Lab& lab) {
   ArchiveBuilder zip(ArchiveFormat::zip);
-  add_lab_files(zip, lab, lab.name + "/", {"hidden.toml", "solutions", "solutions.toml"});
+  add_lab_files(zip, lab, lab.name + "/");
   return zip.finish();
 }
 

@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "campaign/grade/seed_look.hpp"
+#include "checkers/strings.hpp"
 
 namespace faultrig {
 namespace {
@@ -52,12 +53,8 @@ constexpr Cause causes[] = {
      "Your program behaved differently when it was run again with the same inputs."},
 };
 
-bool is_in(const std::string& finding, std::string_view part) {
-  return finding.find(part) != std::string::npos;
-}
-
 bool is_supported(const LabMistake& mistake, const ItemGrade& item, const Grade& grade) {
-  if (!is_in(item.finding, mistake.finding)) return false;
+  if (!strings::contains(item.finding, mistake.finding)) return false;
   if (mistake.items.empty()) return true;
   const auto is_named = [&](const ItemGrade& one) {
     return std::ranges::count(mistake.items, one.id) > 0;
@@ -65,7 +62,7 @@ bool is_supported(const LabMistake& mistake, const ItemGrade& item, const Grade&
   if (item.guarantee == to_string(Guarantee::works)) return is_named(item);  // it has no faults
   return is_named(item) && std::ranges::none_of(grade.items, [&](const ItemGrade& other) {
            return !is_named(other) && other.standing == ItemStanding::lost &&
-                  is_in(other.finding, mistake.finding);
+                  strings::contains(other.finding, mistake.finding);
          });
 }
 
@@ -81,7 +78,7 @@ void name_mistake(const Lab& lab, const Grade& grade, ItemGrade& item) {
     return;
   }
   const auto* const cause = std::ranges::find_if(
-      causes, [&](const Cause& one) { return is_in(item.finding, one.finding); });
+      causes, [&](const Cause& one) { return strings::contains(item.finding, one.finding); });
   if (cause != std::end(causes)) item.mistake = cause->says;
 }
 

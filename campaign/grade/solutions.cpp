@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "checkers/strings.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/plan.hpp"
 #include "harness/plan/toml_reader.hpp"
@@ -45,7 +46,7 @@ LabSolution read_solution(const TomlTable& table, const std::vector<std::string>
   }
   solution.loses = options.texts("loses", {});
   for (const std::string& id : solution.loses) {
-    if (std::find(items.begin(), items.end(), id) != items.end()) continue;
+    if (strings::is_among(id, items)) continue;
     throw options.error("loses", fmt::format("the lab has no item `{}`", id),
                         did_you_mean(id, items));
   }
@@ -79,10 +80,6 @@ bool is_lost(const Grade& grade, const std::string& id) {
   return std::any_of(grade.items.begin(), grade.items.end(), [&](const ItemGrade& item) {
     return item.id == id && item.standing == ItemStanding::lost;
   });
-}
-
-bool contains_word(const std::vector<std::string>& words, const std::string& word) {
-  return std::find(words.begin(), words.end(), word) != words.end();
 }
 
 }  // namespace
@@ -124,7 +121,7 @@ std::vector<std::string> faults_of_lab(const std::vector<LabSolution>& solutions
   for (std::size_t i = 0; i < solutions.size(); ++i) {
     const LabSolution& solution = solutions[i];
     for (const ItemGrade& item : grades.at(i).items) {
-      const bool is_meant = contains_word(solution.loses, item.id);
+      const bool is_meant = strings::is_among(item.id, solution.loses);
       // Time ended: whoever asked for so many seeds says so.
       const bool is_tried_in_part = item.seeds > 0 && item.seeds < item.asked;
       if (solution.loses.empty() && !item.is_judged() && is_tried_in_part) continue;

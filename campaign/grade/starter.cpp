@@ -8,6 +8,7 @@
 #include <set>
 
 #include "campaign/grade/lab_files.hpp"
+#include "checkers/strings.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
 #include "runner/bundled.hpp"
@@ -17,14 +18,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-std::string fill_in_marker(std::string text, std::string_view marker, const std::string& value) {
-  for (std::size_t at = text.find(marker); at != std::string::npos;
-       at = text.find(marker, at + value.size())) {
-    text.replace(at, marker.size(), value);
-  }
-  return text;
-}
-
 // The lines between @EACH@ and @END@ are repeated for each request.
 std::string starter_program(const std::string& form, const Lab& lab, const fs::path& file) {
   constexpr std::string_view begin_marker = "@EACH@\n", end_marker = "@END@\n";
@@ -32,10 +25,11 @@ std::string starter_program(const std::string& form, const Lab& lab, const fs::p
   const std::size_t inside = begin + begin_marker.size();
   std::string text = form.substr(0, begin);
   for (const std::string& request : lab.requests) {
-    text += fill_in_marker(form.substr(inside, end - inside), "@REQUEST@", request);
+    text += strings::replace_all(form.substr(inside, end - inside), "@REQUEST@", request);
   }
   text += form.substr(end + end_marker.size());
-  return fill_in_marker(fill_in_marker(text, "@LAB@", lab.name), "@CLASS@", file.stem());
+  return strings::replace_all(strings::replace_all(text, "@LAB@", lab.name), "@CLASS@",
+                              file.stem().string());
 }
 
 }  // namespace

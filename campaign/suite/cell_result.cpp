@@ -9,6 +9,7 @@
 #include "campaign/campaign.hpp"
 #include "campaign/suite/assess.hpp"
 #include "checkers/history/shown_text.hpp"
+#include "checkers/strings.hpp"
 #include "experiment/exit_code.hpp"
 #include "experiment/run_folder.hpp"
 #include "harness/store.hpp"
@@ -66,12 +67,9 @@ std::string image_of(const fs::path& run) {
 }
 
 // Commands as somebody would type them: the program by the name it is known by.
-std::string with_known_program(std::string text) {
+std::string with_known_program(const std::string& text) {
   static const std::string program = (programs_folder() / "faultrig").string();
-  for (std::size_t at = text.find(program); at != text.npos; at = text.find(program, at + 1)) {
-    text.replace(at, program.size(), "faultrig");
-  }
-  return text;
+  return strings::replace_all(text, program, "faultrig");
 }
 
 CellResult begun_result(const PlannedCell& cell) {

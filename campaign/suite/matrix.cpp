@@ -9,6 +9,7 @@
 
 #include "campaign/seed_range.hpp"
 #include "checkers/history/json.hpp"
+#include "checkers/strings.hpp"
 #include "harness/plan/plan_fields.hpp"
 #include "harness/plan/setting.hpp"
 #include "harness/plan/spellings.hpp"
@@ -41,9 +42,8 @@ Texts one_or_more(const Options& options, const std::string& key, Texts fallback
 // "partition, kill" and "./target.toml" are names of "partition,kill" and "target.toml".
 std::string plain_value(std::string value, std::string_view key) {
   if (key == "faults") std::erase(value, ' ');
-  value.erase(0, value.find_first_not_of(' '));
-  value.erase(value.find_last_not_of(' ') + 1);
-  return value.starts_with("./") ? value.substr(2) : value;
+  const std::string_view name = strings::trim(value, " ");
+  return std::string(name.starts_with("./") ? name.substr(2) : name);
 }
 
 // An axis that is not given has one value, which says nothing.

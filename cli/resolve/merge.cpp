@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <algorithm>
 #include <filesystem>
 
 #include "checkers/history/whole.hpp"
+#include "checkers/strings.hpp"
 #include "cli/challenges.hpp"
 #include "cli/check_limit.hpp"
 #include "cli/maelstrom_words.hpp"
@@ -25,19 +25,13 @@
 namespace faultrig {
 namespace {
 
-// The words between separators, without the spaces around them.
-std::vector<std::string> split(std::string_view text, char separator) {
-  std::vector<std::string> parts;
-  while (!text.empty()) {
-    const auto at = std::min(text.find(separator), text.size());
-    const std::string_view part = text.substr(0, at);
-    const auto begin = part.find_first_not_of(' ');
-    if (begin != std::string_view::npos) {
-      parts.emplace_back(part.substr(begin, part.find_last_not_of(' ') + 1 - begin));
-    }
-    text.remove_prefix(std::min(at + 1, text.size()));
+// Without the spaces around them, and without empty ones.
+std::vector<std::string> items_of_list(std::string_view text) {
+  std::vector<std::string> items;
+  for (const std::string_view part : strings::split(text, ',')) {
+    if (const auto item = strings::trim(part, " "); !item.empty()) items.emplace_back(item);
   }
-  return parts;
+  return items;
 }
 
 std::uint64_t parse_seed(const std::string& text) {
@@ -56,9 +50,8 @@ Options& options_of_table(RunPlan& plan, const std::string& table) {
     }
     return plan.fault_options.emplace_back("--set", table);
   }
-  const auto& backends = backend_names();
   const std::string backend = stored_backend(table);
-  if (std::find(backends.begin(), backends.end(), backend) != backends.end()) {
+  if (strings::is_among(backend, backend_names())) {
     return plan.backend_options.try_emplace(backend, "--set", table).first->second;
   }
   throw UsageError(fmt::format("--set: unknown table `{}`", table),
@@ -107,7 +100,7 @@ void apply_faults(RunPlan& plan, const std::string& faults) {
   plan.has_given_faults = true;
   plan.fault_script.clear();
   if (plan.nemesis_options.has("scripted")) plan.nemesis_options.set("scripted", false);
-  plan.faults = split(faults, ',');
+  plan.faults = items_of_list(faults);
   if (plan.faults.empty()) {
     throw UsageError(fmt::format("--faults `{}` does not contain any fault", faults),
                      "see `faultrig list faults`, or use --faults none to run without faults");
@@ -150,7 +143,7 @@ void apply_flags(RunPlan& plan, const RunFlags& flags) {
       leave_out_bugs(plan);
       continue;
     }
-    for (std::string& name : split(bug, ',')) plan.bugs.push_back(std::move(name));
+    for (std::string& name : items_of_list(bug)) plan.bugs.push_back(std::move(name));
   }
   for (const std::string& setting : flags.settings) apply_setting(plan, setting);
   if (!flags.hosts) return;

@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "checkers/history/shown_text.hpp"
+#include "checkers/strings.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/manifest_words.hpp"
 #include "harness/plan/secret_references.hpp"
@@ -101,14 +102,8 @@ fs::path program_named(const std::string& name) {
 
 // The words of a shell's script that may name programs or files.
 std::vector<std::string> names_in(const std::string& script) {
-  constexpr std::string_view separators = " \t\n;|&()<>$\"'`=:,";
-  std::vector<std::string> names;
-  for (std::size_t at = 0; at < script.size();) {
-    const std::size_t end = std::min(script.find_first_of(separators, at), script.size());
-    if (end > at) names.push_back(script.substr(at, end - at));
-    at = end + 1;
-  }
-  return names;
+  const auto names = strings::words(script, " \t\n;|&()<>$\"'`=:,");
+  return {names.begin(), names.end()};
 }
 
 bool is_of_system(const fs::path& path) {
@@ -174,8 +169,7 @@ void refuse_what_machine_lacks(const std::vector<std::string>& command) {
   const std::string remedy = "remove that from the manifest, or use --backend local";
   std::vector<std::string> words;
   for (const std::string& word : command) {
-    std::istringstream parts(word);
-    for (std::string part; parts >> part;) words.push_back(std::move(part));
+    for (const std::string_view part : strings::words(word)) words.emplace_back(part);
   }
   for (std::size_t at = 0; at < words.size(); ++at) {
     if (asks_for_other_processor(words, at)) {

@@ -5,6 +5,7 @@
 #include <cstdio>
 
 #include "checkers/history/shown_text.hpp"
+#include "checkers/strings.hpp"
 #include "experiment/run_folder.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
@@ -20,13 +21,6 @@ namespace faultrig {
 namespace {
 
 namespace fs = std::filesystem;
-
-std::string replace_all(std::string text, const std::string& word, const std::string& by) {
-  for (std::size_t at = 0; (at = text.find(word, at)) != std::string::npos; at += by.size()) {
-    text.replace(at, word.size(), by);
-  }
-  return text;
-}
 
 // Trial::backend_state of a run that is not stored.
 struct UnstoredVmRun {
@@ -210,16 +204,16 @@ std::unique_ptr<Runner> make_vm_runner(const StoredRun& stored, OutputOptions ou
 
 void say_words(const MachineOutcome& outcome, const RunPlan& plan, const fs::path& folder,
                bool is_quiet) {
-  const std::string words =
-      replace_all(outcome.words, std::string(live::guest_programs) + "/faultrig ", "faultrig ");
+  const std::string words = strings::replace_all(
+      outcome.words, std::string(live::guest_programs) + "/faultrig ", "faultrig ");
   if (is_quiet && !words.empty()) {
     const RunResult result = read_run_result(folder).result;
     fmt::print("{}  {}  ({})\n", verdict_word(result.validity),
                visible_line(result.headline.empty() ? result.reason() : result.headline),
                folder.string());
   } else {
-    const std::string named = replace_all(words, own_folder_word, folder_in_machine(plan));
-    fmt::print("{}", replace_all(named, folder_in_machine(plan), folder.string()));
+    const std::string named = strings::replace_all(words, own_folder_word, folder_in_machine(plan));
+    fmt::print("{}", strings::replace_all(named, folder_in_machine(plan), folder.string()));
   }
   std::fflush(stdout);
 }

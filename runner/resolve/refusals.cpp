@@ -5,11 +5,11 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <algorithm>
 #include <cstdio>
 #include <utility>
 
 #include "checkers/models/catalog.hpp"
+#include "checkers/strings.hpp"
 #include "experiment/judge.hpp"
 #include "experiment/rule_watch.hpp"
 #include "experiment/sifting.hpp"
@@ -25,13 +25,9 @@
 namespace faultrig {
 namespace {
 
-bool is_among(const std::string& word, const std::vector<std::string>& words) {
-  return std::find(words.begin(), words.end(), word) != words.end();
-}
-
 void refuse_unknown(const std::string& what, const std::string& word,
                     const std::vector<std::string>& known, const SourcePlace& place) {
-  if (is_among(word, known)) return;
+  if (strings::is_among(word, known)) return;
   throw place.error(fmt::format("unknown {} `{}`", what, word), did_you_mean(word, known));
 }
 
@@ -67,7 +63,8 @@ void refuse_node_count(const RunPlan& plan, const TargetManifest& manifest) {
 // What comes back from a system that does not speak a workload looks like one that serves nobody.
 void refuse_unserved_workload(const RunPlan& plan, const TargetManifest& manifest) {
   const std::vector<std::string>& served = manifest.workloads;
-  if (served.empty() || is_among(plan.workload, served) || is_script_name(plan.workload)) return;
+  if (served.empty() || strings::is_among(plan.workload, served) || is_script_name(plan.workload))
+    return;
   throw place_of(plan, "run.workload")
       .error(
           fmt::format("target `{}` does not support workload `{}`", manifest.name, plan.workload),
@@ -79,7 +76,7 @@ void refuse_unserved_workload(const RunPlan& plan, const TargetManifest& manifes
 void warn_of_unknown_checker(const RunPlan& plan, const WorkloadMaker& workload) {
   if (plan.expected_checker.empty()) return;
   const std::vector<std::string> known = possible_verdicts(workload());
-  if (is_among(plan.expected_checker, known)) return;
+  if (strings::is_among(plan.expected_checker, known)) return;
   const SourcePlace place = place_of(plan, "expect.checker");
   fmt::print(stderr, "warning: {}:{}: this run has no checker `{}`; {}\n", place.file, place.line,
              plan.expected_checker, did_you_mean(plan.expected_checker, known));
