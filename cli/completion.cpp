@@ -1,7 +1,6 @@
 #include "cli/completion.hpp"
 
 #include <algorithm>
-#include <filesystem>
 #include <iterator>
 
 #include "checkers/invariants/catalog.hpp"
@@ -54,17 +53,6 @@ std::vector<std::string> bugs_of(const std::string& target) {
   }
 }
 
-std::vector<std::string> shipped_labs() {
-  std::vector<std::string> names;
-  std::error_code missing;
-  const std::filesystem::path labs = share_folder() / "labs";
-  for (const auto& entry : std::filesystem::directory_iterator(labs, missing)) {
-    if (std::filesystem::exists(entry.path() / "lab.toml"))
-      names.push_back(entry.path().filename());
-  }
-  return names;
-}
-
 }  // namespace
 
 std::string_view kind_of_words(std::string_view command, std::string_view option) {
@@ -88,7 +76,7 @@ std::vector<std::string> words_of_kind(std::string_view kind, const std::string&
   if (kind == "models") return names_in(model_catalog(), &ModelDescription::name);
   if (kind == "checkers") return names_in(invariant_catalog(), &InvariantDescription::name);
   if (kind == "lists") return listable();
-  if (kind == "labs") return shipped_labs();
+  if (kind == "labs") return subfolders_with(share_folder() / "labs", "lab.toml");
   return {};
 }
 

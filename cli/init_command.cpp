@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <algorithm>
 #include <iomanip>
 #include <map>
 #include <sstream>
@@ -150,16 +149,8 @@ ExitCode init_shop(const fs::path& folder) {
 
 }  // namespace
 
-std::vector<std::string> kit_languages() {
-  std::vector<std::string> languages;
-  std::error_code missing;
-  for (const auto& entry : fs::directory_iterator(kits_folder(), missing)) {
-    // The kit `mit` is for grading only, and has no example.
-    if (fs::exists(entry.path() / "target.toml")) languages.push_back(entry.path().filename());
-  }
-  std::sort(languages.begin(), languages.end());
-  return languages;
-}
+// The kit `mit` is for grading only, and has no example.
+std::vector<std::string> kit_languages() { return subfolders_with(kits_folder(), "target.toml"); }
 
 ExitCode init_command(const InitFlags& flags) {
   if (flags.language == "http") return init_http(flags);

@@ -35,14 +35,18 @@ fs::path share_folder() {
 
 fs::path targets_folder() { return share_folder() / "targets"; }
 
-std::vector<std::string> bundled_targets() {
+std::vector<std::string> subfolders_with(const fs::path& parent, const char* file) {
   std::vector<std::string> names;
   std::error_code missing;
-  for (const auto& entry : fs::directory_iterator(targets_folder(), missing)) {
-    if (fs::exists(entry.path() / "target.toml")) names.push_back(entry.path().filename());
+  for (const auto& entry : fs::directory_iterator(parent, missing)) {
+    if (fs::exists(entry.path() / file, missing)) names.push_back(entry.path().filename());
   }
   std::sort(names.begin(), names.end());
   return names;
+}
+
+std::vector<std::string> bundled_targets() {
+  return subfolders_with(targets_folder(), "target.toml");
 }
 
 TargetManifest find_target(const std::string& name_or_path) {

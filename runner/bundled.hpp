@@ -22,6 +22,9 @@ std::filesystem::path share_folder();
 // Manifests, plans, and the script that fetches packages.
 std::filesystem::path targets_folder();
 
+// The sorted names of the subfolders that have this file. None if `parent` does not exist.
+std::vector<std::string> subfolders_with(const std::filesystem::path& parent, const char* file);
+
 // Names of the bundled targets, in order.
 std::vector<std::string> bundled_targets();
 // By bundled name, by the path of a target.toml, or a program (runner/program_target.hpp).

@@ -8,7 +8,6 @@
 #include <cctype>
 #include <cstdlib>
 #include <filesystem>
-#include <sstream>
 #include <string_view>
 
 #include "checkers/strings.hpp"
@@ -31,23 +30,13 @@ bool is_program(const fs::path& path) {
   return fs::is_regular_file(path, error) && ::access(path.c_str(), X_OK) == 0;
 }
 
-// By its name alone; empty when there is none.
-std::string found_in_path(const std::string& name) {
-  const char* const path = std::getenv("PATH");
-  std::istringstream folders(path == nullptr ? "/usr/bin:/bin" : path);
-  for (std::string folder; std::getline(folders, folder, ':');) {
-    if (!folder.empty() && is_program(fs::path(folder) / name)) return fs::path(folder) / name;
-  }
-  return "";
-}
-
 // The command that a target is; empty when it is none.
 std::vector<std::string> command_of(const std::string& target) {
   if (names_manifest(target) || live::names_compose_file(target)) return {};
   if (target.find('/') != std::string::npos && is_program(target)) return {target};
   std::vector<std::string> words = live::split_command(target).value_or(std::vector<std::string>());
   if (words.size() < 2) return {};
-  if (words.front().find('/') == std::string::npos) words.front() = found_in_path(words.front());
+  if (words.front().find('/') == std::string::npos) words.front() = find_in_path(words.front());
   if (!is_program(words.front())) return {};
   return words;
 }
@@ -98,6 +87,15 @@ bool loads_kit(std::string_view line) {
 
 }  // namespace
 
+std::string find_in_path(const std::string& name, const char* folders) {
+  if (folders == nullptr) folders = std::getenv("PATH");
+  for (const fs::path folder :
+       strings::words(folders == nullptr ? "/usr/bin:/bin" : folders, ":")) {
+    if (is_program(folder / name)) return folder / name;
+  }
+  return "";
+}
+
 std::string shell_words(const std::vector<std::string>& words) {
   std::string text;
   for (const std::string& word : words)
@@ -108,7 +106,7 @@ std::string shell_words(const std::vector<std::string>& words) {
 std::string target_of_program(const std::string& program, std::vector<std::string> arguments) {
   std::string path = program;
   if (program.find('/') == std::string::npos) {
-    path = found_in_path(program);
+    path = find_in_path(program);
     if (path.empty()) {
       throw UsageError(fmt::format("there is no program `{}` in PATH", program),
                        fmt::format("for a program in this folder, write ./{}", program));

@@ -12,6 +12,10 @@
 
 namespace faultrig {
 
+// The first executable file of that name in `folders`, which is written like PATH and defaults to
+// it. Empty if there is none.
+std::string find_in_path(const std::string& name, const char* folders = nullptr);
+
 // The words of a command, as a shell reads them back.
 std::string shell_words(const std::vector<std::string>& words);
 

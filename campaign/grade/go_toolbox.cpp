@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <sys/file.h>
-#include <unistd.h>
 
 #include <cerrno>
 #include <cstdlib>
@@ -12,11 +11,14 @@
 
 #include "campaign/grade/kept_grades.hpp"
 #include "campaign/grade/lab_files.hpp"
+#include "checkers/strings.hpp"
+#include "harness/descriptor.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
 #include "runner/bundled.hpp"
 #include "runner/child_processes.hpp"
 #include "runner/packages.hpp"
+#include "runner/program_target.hpp"
 
 namespace faultrig {
 namespace {
@@ -61,21 +63,13 @@ std::string run_with_go(const fs::path& go_folder, const std::vector<std::string
 }
 
 // Workers start together, and only one of them is to compile the library.
-class ToolboxLock {
- public:
-  explicit ToolboxLock(const fs::path& file)
-      : descriptor_(::open(file.c_str(), O_CREAT | O_RDWR | O_CLOEXEC, 0600)) {
-    if (descriptor_ < 0) throw EnvironmentError("cannot open", file.string(), errno);
-    while (::flock(descriptor_, LOCK_EX) != 0 && errno == EINTR) {
-    }
+Descriptor lock_toolbox(const fs::path& file) {
+  Descriptor lock(::open(file.c_str(), O_CREAT | O_RDWR | O_CLOEXEC, 0600));
+  if (!lock.is_open()) throw EnvironmentError("cannot open", file.string(), errno);
+  while (::flock(lock.get(), LOCK_EX) != 0 && errno == EINTR) {
   }
-  ~ToolboxLock() { ::close(descriptor_); }
-  ToolboxLock(const ToolboxLock&) = delete;
-  ToolboxLock& operator=(const ToolboxLock&) = delete;
-
- private:
-  int descriptor_;
-};
+  return lock;
+}
 
 void copy_kit(const std::string& kit, const fs::path& module) {
   for (const fs::path& file : files_of_kit(kit)) {
@@ -96,7 +90,7 @@ fs::path cached_toolbox(const fs::path& goroot, const std::string& version,
   const fs::path place = fs::absolute(cache_folder()) / "go" / fmt::format("{:016x}", digest);
   if (fs::exists(place)) return place;
   fs::create_directories(place.parent_path());
-  const ToolboxLock lock(place.parent_path() / "lock");
+  const Descriptor lock = lock_toolbox(place.parent_path() / "lock");
   if (fs::exists(place)) return place;
   const fs::path unfinished = place.string() + ".new";
   fs::remove_all(unfinished);
@@ -124,14 +118,11 @@ bool simulates_goroutines(const LabProgram& program, const Lab& lab) {
 
 fs::path find_go() {
   const char* const own = std::getenv("PATH");
-  std::istringstream folders(fmt::format("{}:{}", own == nullptr ? "" : own, confined_path));
-  for (std::string folder; std::getline(folders, folder, ':');) {
-    const fs::path go = fs::path(folder) / "go";
-    std::error_code ignored;
+  const std::string path = fmt::format("{}:{}", own == nullptr ? "" : own, confined_path);
+  for (const std::string_view folder : strings::words(path, ":")) {
     // A relative folder could be inside a submission.
-    if (go.is_absolute() && fs::is_regular_file(go, ignored) && ::access(go.c_str(), X_OK) == 0) {
-      return go;
-    }
+    if (!folder.starts_with('/')) continue;
+    if (fs::path go = find_in_path("go", std::string(folder).c_str()); !go.empty()) return go;
   }
   return {};
 }

@@ -8,7 +8,6 @@
 #include <chrono>
 #include <cstdlib>
 #include <functional>
-#include <sstream>
 
 #include "campaign/grade/go_toolbox.hpp"
 #include "campaign/grade/lab_files.hpp"
@@ -20,6 +19,7 @@
 #include "harness/store.hpp"
 #include "runner/bundled.hpp"
 #include "runner/child_processes.hpp"
+#include "runner/program_target.hpp"
 
 namespace faultrig {
 namespace {
@@ -115,12 +115,7 @@ std::string copy_given(const Lab& lab, const fs::path& given, const fs::path& to
 std::string missing_for_own_build(const LabProgram& work, const Lab& lab) {
   for (const auto* command : {&work.build, &work.command}) {
     if (command->empty() || command->front().find('/') != std::string::npos) continue;
-    std::istringstream folders(confined_path);
-    bool is_here = false;
-    for (std::string folder; !is_here && std::getline(folders, folder, ':');) {
-      is_here = ::access((fs::path(folder) / command->front()).c_str(), X_OK) == 0;
-    }
-    if (!is_here) return command->front();
+    if (find_in_path(command->front(), confined_path).empty()) return command->front();
   }
   const bool needs_machines = work.has_threads && !lab.is_live;
   return needs_machines && !what_machines_lack().empty() ? missing_machines : "";

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <algorithm>
 #include <filesystem>
 
 #include "campaign/grade/work_manifest.hpp"
@@ -24,16 +23,6 @@ namespace faultrig {
 namespace {
 
 namespace fs = std::filesystem;
-
-std::vector<std::string> names_of_labs(const fs::path& labs) {
-  std::vector<std::string> names;
-  std::error_code missing;
-  for (const auto& entry : fs::directory_iterator(labs, missing)) {
-    if (fs::exists(entry.path() / "lab.toml")) names.push_back(entry.path().filename());
-  }
-  std::sort(names.begin(), names.end());
-  return names;
-}
 
 // All that a plan says but the program, which a lab does not have.
 void understand_plan(const RunPlan& plan) {
@@ -64,7 +53,7 @@ Lab find_lab(const std::string& name_or_folder) {
   fs::path folder = name_or_folder;
   if (!fs::exists(folder / "lab.toml")) {
     const fs::path labs = share_folder() / "labs";
-    const std::vector<std::string> names = names_of_labs(labs);
+    const std::vector<std::string> names = subfolders_with(labs, "lab.toml");
     if (!strings::is_among(name_or_folder, names)) {
       throw UsageError("`" + name_or_folder + "` is not a lab: it has no lab.toml",
                        did_you_mean(name_or_folder, names));
@@ -90,12 +79,8 @@ Lab find_lab(const std::string& name_or_folder) {
 std::vector<fs::path> files_of_kit(const std::string& kit) {
   const fs::path kits = share_folder() / "kits";
   if (!fs::exists(kits / kit)) {
-    std::vector<std::string> known;
-    std::error_code missing;
-    for (const auto& entry : fs::directory_iterator(kits, missing)) {
-      known.push_back(entry.path().filename());
-    }
-    throw UsageError("there is no kit for `" + kit + "`", did_you_mean(kit, known));
+    throw UsageError("there is no kit for `" + kit + "`",
+                     did_you_mean(kit, subfolders_with(kits, ".")));
   }
   std::vector<fs::path> files;
   for (const auto& entry : fs::recursive_directory_iterator(kits / kit)) {

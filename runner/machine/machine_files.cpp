@@ -1,13 +1,11 @@
 #include "runner/machine/machine_files.hpp"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <cctype>
 #include <filesystem>
 #include <map>
-#include <sstream>
 #include <string_view>
 
 #include "checkers/history/shown_text.hpp"
@@ -20,6 +18,7 @@
 #include "live/node_commands.hpp"
 #include "runner/bundled.hpp"
 #include "runner/packages.hpp"
+#include "runner/program_target.hpp"
 
 namespace faultrig {
 namespace {
@@ -92,12 +91,7 @@ std::vector<std::vector<std::string>> all_commands(const Experiment& experiment)
 // As the machine will find it; empty when it will not.
 fs::path program_named(const std::string& name) {
   if (name.find('/') != std::string::npos) return name;
-  std::istringstream folders(live::guest_path);
-  for (std::string folder; std::getline(folders, folder, ':');) {
-    const fs::path file = fs::path(folder) / name;
-    if (::access(file.c_str(), X_OK) == 0) return file;
-  }
-  return "";
+  return find_in_path(name, live::guest_path);
 }
 
 // The words of a shell's script that may name programs or files.
