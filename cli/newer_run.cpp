@@ -2,14 +2,12 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <string_view>
 #include <utility>
 #include <vector>
 
-#include "checkers/history/json.hpp"
 #include "checkers/history/jsonl.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "cli/commands.hpp"
@@ -26,17 +24,8 @@ namespace fs = std::filesystem;
 
 constexpr std::size_t longest_version = 40;
 
-// Each line is a value of its own; the last one may be cut off.
 void refuse_newer_lines(std::string_view text, std::int64_t known, const std::string& name) {
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find('\n'), text.size());
-    try {
-      refuse_newer(parse_json(text.substr(0, end)), known, name);
-    } catch (const JsonError&) {
-      return;
-    }
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
+  for_each_json_line(text, [&](const Value& line) { refuse_newer(line, known, name); });
 }
 
 // Little more than that is read: histories are long. Empty where the file cannot be read.

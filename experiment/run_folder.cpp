@@ -15,6 +15,7 @@
 #include "harness/errors.hpp"
 #include "harness/formats.hpp"
 #include "harness/store.hpp"
+#include "harness/stored_value.hpp"
 #include "workloads/lua/scripted_judge.hpp"
 
 namespace faultrig {
@@ -40,19 +41,11 @@ std::vector<std::string> text_list(const Value& map, std::string_view name) {
 std::vector<FaultRecord> faults_in_file(const fs::path& path) {
   if (!fs::exists(path)) return {};
   std::map<int, FaultRecord> faults;
-  const std::string text = read_file(path);
-  for (std::string_view left = text; !left.empty();) {
-    const std::size_t end = std::min(left.find('\n'), left.size());
-    try {
-      const Value stored = parse_json(left.substr(0, end));
-      refuse_newer(stored, faults_format, path.string());
-      FaultRecord fault = fault_record_from(stored);
-      faults[fault.id] = std::move(fault);
-    } catch (const JsonError&) {
-      // The line that a killed run was writing.
-    }
-    left.remove_prefix(std::min(end + 1, left.size()));
-  }
+  for_each_json_line(read_file(path), [&](const Value& stored) {
+    refuse_newer(stored, faults_format, path.string());
+    FaultRecord fault = fault_record_from(stored);
+    faults[fault.id] = std::move(fault);
+  });
   std::vector<FaultRecord> all;
   for (auto& [id, fault] : faults) all.push_back(std::move(fault));
   return all;

@@ -7,11 +7,11 @@
 #include <string>
 #include <utility>
 
-#include "checkers/history/json.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "harness/node/trace_event.hpp"
 #include "harness/plain_log_line.hpp"
 #include "harness/store.hpp"
+#include "harness/stored_value.hpp"
 
 namespace faultrig {
 namespace {
@@ -24,19 +24,11 @@ using NamedLengths = std::map<std::pair<NodeName, std::string>, std::vector<Stor
 
 NamedLengths lengths_in(const fs::path& file) {
   NamedLengths lengths;
-  const std::string text = read_file(file);
-  for (std::string_view left = text; !left.empty();) {
-    const std::size_t end = std::min(left.find('\n'), left.size());
-    try {
-      const Value line = parse_json(left.substr(0, end));
-      lengths[{line.string_or("node", ""), line.string_or("file", "")}].push_back(
-          {static_cast<std::uint64_t>(line.integer_or("bytes", 0)),
-           Time(line.integer_or("time", 0))});
-    } catch (const JsonError&) {
-      // The line that a killed run was writing.
-    }
-    left.remove_prefix(std::min(end + 1, left.size()));
-  }
+  for_each_json_line(read_file(file), [&](const Value& line) {
+    lengths[{line.string_or("node", ""), line.string_or("file", "")}].push_back(
+        {static_cast<std::uint64_t>(line.integer_or("bytes", 0)),
+         Time(line.integer_or("time", 0))});
+  });
   return lengths;
 }
 

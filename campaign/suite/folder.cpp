@@ -13,6 +13,7 @@
 #include "harness/errors.hpp"
 #include "harness/formats.hpp"
 #include "harness/node/hashing.hpp"
+#include "harness/stored_value.hpp"
 #include "reports/suite_json.hpp"
 
 namespace faultrig {
@@ -52,23 +53,14 @@ bool go_together(const JournalHead& a, const JournalHead& b) {
          a.selection == b.selection;
 }
 
-// The lines of a journal; one that was cut off, as when we are killed, ends it.
+// Without a last line that was cut off.
 std::vector<Value> journal_lines(const fs::path& file) {
   std::vector<Value> lines;
   std::error_code none;
-  if (!fs::exists(file, none)) return lines;
-  const std::string text = read_file(file);
-  std::string_view left = text;
-  while (true) {
-    const std::size_t end = left.find('\n');
-    if (end == std::string_view::npos) return lines;
-    try {
-      lines.push_back(parse_json(left.substr(0, end)));
-    } catch (const JsonError&) {
-      // Cut off by a death, and another run went on behind it.
-    }
-    left.remove_prefix(end + 1);
-  }
+  std::string text = fs::exists(file, none) ? read_file(file) : "";
+  text.resize(text.rfind('\n') + 1);
+  for_each_json_line(text, [&](const Value& line) { lines.push_back(line); });
+  return lines;
 }
 
 void make_folder_of_cells(const fs::path& folder) {

@@ -16,6 +16,7 @@
 #include "checkers/history/json.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
+#include "harness/stored_value.hpp"
 #include "reports/suite_json.hpp"
 #include "runner/interruption.hpp"
 
@@ -76,15 +77,11 @@ void forget_output() {
 // Takes the whole lines out of `text`. One that is none was cut off by a full disk or a death.
 std::vector<CellResult> results_in(std::string& text, const fs::path& file) {
   std::vector<CellResult> results;
-  std::size_t begin = 0;
-  for (std::size_t end = 0; (end = text.find('\n', begin)) != std::string::npos; begin = end + 1) {
-    try {
-      const auto line = std::string_view(text).substr(begin, end - begin);
-      results.push_back(cell_result_from(parse_json(line), file.string()));
-    } catch (const JsonError&) {
-    }
-  }
-  text.erase(0, begin);
+  const std::size_t end = text.rfind('\n') + 1;
+  for_each_json_line(std::string_view(text).substr(0, end), [&](const Value& line) {
+    results.push_back(cell_result_from(line, file.string()));
+  });
+  text.erase(0, end);
   return results;
 }
 
