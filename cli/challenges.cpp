@@ -32,11 +32,7 @@ void apply_challenge(RunFlags& flags) {
 
 void check_goals(const RunPlan& plan) {
   if (!plan.challenge.empty()) challenge_called(plan.challenge, place_of(plan, "check.challenge"));
-  try {
-    read_service_limits(plan.limits);
-  } catch (const UsageError& error) {
-    throw place_of(plan, "check.limits").error(error.message, error.hint);
-  }
+  place_of(plan, "check.limits").blame([&] { read_service_limits(plan.limits); });
   if (plan.availability.empty() || availability_in(plan.availability)) return;
   throw place_of(plan, "check.availability")
       .error(fmt::format("availability `{}`", plan.availability),

@@ -37,12 +37,7 @@ namespace {
 
 // What is wrong in the manifest has a place there.
 TargetManifest manifest_of(const RunPlan& plan) {
-  try {
-    return find_target_to_run(plan.target);
-  } catch (const UsageError& error) {
-    if (!error.file.empty()) throw;
-    throw place_of(plan, "run.target").error(error.message, error.hint);
-  }
+  return place_of(plan, "run.target").blame([&] { return find_target_to_run(plan.target); });
 }
 
 // A program that speaks over its standard input and output may use its network before it has

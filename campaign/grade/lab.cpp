@@ -39,15 +39,6 @@ int usual_answers(Guarantee guarantee) {
   return 0;
 }
 
-std::chrono::milliseconds read_time(const Options& options, const char* key, const char* usual) {
-  try {
-    return parse_duration(options.text(key, usual), key);
-  } catch (const UsageError& error) {
-    if (!error.file.empty()) throw;
-    throw options.error(key, error.message, error.hint);
-  }
-}
-
 std::string required(const Options& options, const char* key, const char* example) {
   std::string text = options.text(key, "");
   if (!text.empty()) return text;
@@ -274,7 +265,9 @@ void read_lab_head(const Options& head, Lab& lab) {
   lab.seeds = read_lab_seeds(head);
   lab.public_seeds = lab.seeds.size();
   lab.machine_seeds = static_cast<std::size_t>(head.integer("machine_seeds", 4, 1, 10'000));
-  lab.time_limit = read_time(head, "time_limit", "8m");
+  lab.time_limit = head.place("time_limit").blame([&] {
+    return parse_duration(head.text("time_limit", "8m"), "time_limit");
+  });
   lab.packages = head.texts("packages", {});
   lab.requests = head.texts("requests", {});
   lab.leader = head.text("leader", "");

@@ -94,12 +94,8 @@ Gate read_gate(const Options& options) {
 
 std::optional<std::chrono::milliseconds> read_budget(const Options& profile) {
   if (!profile.has("budget")) return std::nullopt;
-  try {
-    return parse_duration(profile.text("budget", ""), "budget");
-  } catch (const UsageError& error) {
-    if (!error.file.empty()) throw;
-    throw profile.error("budget", error.message, error.hint);
-  }
+  const std::string text = profile.text("budget", "");
+  return profile.place("budget").blame([&] { return parse_duration(text, "budget"); });
 }
 
 void read_head(const TomlTable& root, Suite& suite) {

@@ -200,11 +200,7 @@ static void read_programs(const Options& table, TargetManifest& manifest) {
   std::map<std::string, std::string> known = {{"manifest", ""}, {"packages", ""}};
   for (const auto& option : manifest.options.entries()) known[option.first] = "";
   for (const std::string& word : programs.version) {
-    try {
-      substitute(word, known);
-    } catch (const UsageError& error) {
-      throw table.error("version", error.message, error.hint);
-    }
+    table.place("version").blame([&] { substitute(word, known); });
   }
 }
 

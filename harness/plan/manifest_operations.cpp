@@ -46,11 +46,7 @@ void read_upgrade(const Options& table, TargetManifest& manifest) {
     expect_option(table, name, manifest);
     const std::string text =
         entry.value.is_string() ? entry.value.as_string() : entry.value.to_string();
-    try {
-      substitute(text, known);
-    } catch (const UsageError& error) {
-      throw table.error(name, error.message, error.hint);
-    }
+    table.place(name).blame([&] { substitute(text, known); });
     manifest.upgrade[name] = text;
   }
 }

@@ -283,11 +283,8 @@ void load_recipes(TargetManifest& manifest,
   int nodes = 0;
   Value::Map ports;
   for (Service& service : manifest.services) {
-    try {
-      if (!service.recipe.empty()) load_recipe(service, find(service.recipe));
-    } catch (const UsageError& error) {
-      if (!error.file.empty()) throw;
-      throw service.place.error(error.message, error.hint);
+    if (!service.recipe.empty()) {
+      service.place.blame([&] { load_recipe(service, find(service.recipe)); });
     }
     nodes += service.replicas;
     if (nodes > max_replicas_in_all) {

@@ -55,15 +55,12 @@ std::string required_text(const Options& options, const char* name, const char* 
 
 void check_placeholders(const Options& options, const char* name, const std::string& text,
                         const std::map<std::string, std::string>& known) {
-  try {
-    substitute(text, known, [](const std::string& word, const std::string&) {
-      const bool takes_form =
-          word == "peers" || word == "others" || word == "address" || word == "workload";
-      return takes_form ? std::optional<std::string>("") : std::nullopt;
-    });
-  } catch (const UsageError& error) {
-    throw options.error(name, error.message, error.hint);
-  }
+  const FormedValue formed = [](const std::string& word, const std::string&) {
+    const bool takes_form =
+        word == "peers" || word == "others" || word == "address" || word == "workload";
+    return takes_form ? std::optional<std::string>("") : std::nullopt;
+  };
+  options.place(name).blame([&] { substitute(text, known, formed); });
 }
 
 std::string unfilled_placeholder(const TargetManifest& manifest) {
@@ -104,11 +101,8 @@ std::chrono::milliseconds read_length(const Options& options, const char* name,
   }
   const std::string text = options.text(name, "");
   if (text.empty()) return fallback;
-  try {
-    return parse_duration(text, fmt::format("{}.{}", options.table(), name));
-  } catch (const UsageError& error) {
-    throw options.error(name, error.message, error.hint);
-  }
+  const std::string path = fmt::format("{}.{}", options.table(), name);
+  return options.place(name).blame([&] { return parse_duration(text, path); });
 }
 
 std::vector<std::string> read_command(const Options& options, const char* name,

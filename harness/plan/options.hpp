@@ -20,6 +20,16 @@ struct SourcePlace {
   int column = 0;
 
   UsageError error(std::string message, std::string hint = "") const;
+
+  // Returns what `read` returns. A UsageError that it throws gets this place, unless it has one.
+  auto blame(const auto& read) const {
+    try {
+      return read();
+    } catch (const UsageError& refusal) {
+      if (!refusal.file.empty()) throw;
+      throw error(refusal.message, refusal.hint);
+    }
+  }
 };
 
 class Options {
