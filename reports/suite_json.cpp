@@ -7,11 +7,34 @@
 #include <optional>
 
 #include "checkers/history/json.hpp"
+#include "checkers/history/whole.hpp"
 #include "harness/errors.hpp"
 #include "harness/formats.hpp"
 
 namespace faultrig {
 namespace {
+
+// The fields of a cell that are written and read as they are. An empty text is left out.
+constexpr std::pair<const char*, std::string CellResult::*> cell_texts[] = {
+    {"id", &CellResult::id},
+    {"target", &CellResult::target},
+    {"workload", &CellResult::workload},
+    {"faults", &CellResult::faults},
+    {"backend", &CellResult::backend},
+    {"options", &CellResult::options},
+    {"seed", &CellResult::seed},
+    {"reason", &CellResult::reason},
+    {"fingerprint", &CellResult::fingerprint},
+    {"headline", &CellResult::headline},
+    {"story", &CellResult::story},
+    {"page", &CellResult::page},
+    {"repeat_with", &CellResult::repeat_with},
+    {"image", &CellResult::image}};
+constexpr std::pair<const char*, std::uint64_t CellResult::*> cell_counts[] = {
+    {"operations", &CellResult::operations},
+    {"faults_struck", &CellResult::faults_struck},
+    {"faults_effective", &CellResult::faults_effective},
+    {"updates_under_faults", &CellResult::updates_under_faults}};
 
 std::optional<Standing> standing_of(std::string_view word) {
   for (int i = 0; i < standings; ++i) {
@@ -28,14 +51,6 @@ Validity validity_of_word(std::string_view word) {
   return word == "valid"     ? Validity::valid
          : word == "invalid" ? Validity::invalid
                              : Validity::unknown;
-}
-
-std::uint64_t number_from(const std::string& digits) {
-  try {
-    return std::stoull(digits);
-  } catch (const std::exception&) {
-    return 0;
-  }
 }
 
 Value texts_value(const std::vector<std::string>& texts) {
@@ -106,7 +121,7 @@ SuiteResults results_from_head(const Value& value, const std::string& file) {
   results.version = value.string_or("version", "");
   results.builds = texts_from(value, "builds");
   results.started_at = value.string_or("started_at", "");
-  results.seed = number_from(value.string_or("seed", "0"));
+  results.seed = whole<std::uint64_t>(value.string_or("seed", "")).value_or(0);
   results.seconds = static_cast<double>(value.integer_or("milliseconds", 0)) / 1000;
   results.cells_in_suite = count_in(value, "cells_in_suite");
   results.shards = texts_from(value, "shards");
@@ -153,72 +168,33 @@ std::optional<SuiteResults> read_by_line(std::string_view text, const std::strin
 }  // namespace
 
 Value to_value(const CellResult& result) {
-  Value::Map fields;
-  const auto text = [&](const char* name, const std::string& value) {
-    if (!value.empty()) fields.emplace_back(name, value);
-  };
-  text("id", result.id);
-  text("target", result.target);
-  text("workload", result.workload);
-  text("faults", result.faults);
-  text("backend", result.backend);
-  text("options", result.options);
-  text("seed", result.seed);
-  fields.emplace_back("result", to_string(result.standing));
-  text("reason", result.reason);
-  fields.emplace_back("verdict", to_string(result.verdict));
-  fields.emplace_back("exit_code", result.exit_code);
-  fields.emplace_back("tries", result.tries);
-  fields.emplace_back("milliseconds", std::llround(result.seconds * 1000));
-  fields.emplace_back("operations", result.operations);
-  fields.emplace_back("faults_struck", result.faults_struck);
-  fields.emplace_back("faults_effective", result.faults_effective);
-  fields.emplace_back("updates_under_faults", result.updates_under_faults);
+  Value::Map fields = {{"result", to_string(result.standing)},
+                       {"verdict", to_string(result.verdict)},
+                       {"exit_code", result.exit_code},
+                       {"tries", result.tries},
+                       {"milliseconds", std::llround(result.seconds * 1000)}};
+  for (const auto& [name, text] : cell_texts) {
+    if (!(result.*text).empty()) fields.emplace_back(name, result.*text);
+  }
+  for (const auto& [name, count] : cell_counts) fields.emplace_back(name, result.*count);
   if (!result.findings.empty()) fields.emplace_back("findings", texts_value(result.findings));
-  text("fingerprint", result.fingerprint);
-  text("headline", result.headline);
-  text("story", result.story);
-  text("page", result.page);
-  text("repeat_with", result.repeat_with);
-  text("image", result.image);
   return Value(std::move(fields));
 }
 
 CellResult cell_result_from(const Value& value, const std::string& file) {
   CellResult result;
-  result.id = value.string_or("id", "");
-  const std::string standing = value.string_or("result", "");
-  const std::optional<Standing> known = standing_of(standing);
+  for (const auto& [name, text] : cell_texts) result.*text = value.string_or(name, "");
+  for (const auto& [name, count] : cell_counts) result.*count = count_in(value, name);
+  const std::optional<Standing> known = standing_of(value.string_or("result", ""));
   if (result.id.empty() || !known) {
     throw UsageError("this is not a valid cell result", "use a file written by a suite", file);
   }
   result.standing = *known;
-  result.target = value.string_or("target", "");
-  result.workload = value.string_or("workload", "");
-  result.faults = value.string_or("faults", "");
-  result.backend = value.string_or("backend", "");
-  result.options = value.string_or("options", "");
-  result.seed = value.string_or("seed", "");
-  result.reason = value.string_or("reason", "");
   result.verdict = validity_of_word(value.string_or("verdict", ""));
   result.exit_code = static_cast<int>(value.integer_or("exit_code", 0));
   result.tries = static_cast<int>(value.integer_or("tries", 0));
   result.seconds = static_cast<double>(value.integer_or("milliseconds", 0)) / 1000;
-  result.operations = count_in(value, "operations");
-  result.faults_struck = count_in(value, "faults_struck");
-  result.faults_effective = count_in(value, "faults_effective");
-  result.updates_under_faults = count_in(value, "updates_under_faults");
-  if (const Value* findings = value.find("findings"); findings != nullptr && findings->is_list()) {
-    for (const Value& finding : findings->as_list()) {
-      if (finding.is_string()) result.findings.push_back(finding.as_string());
-    }
-  }
-  result.fingerprint = value.string_or("fingerprint", "");
-  result.headline = value.string_or("headline", "");
-  result.story = value.string_or("story", "");
-  result.page = value.string_or("page", "");
-  result.repeat_with = value.string_or("repeat_with", "");
-  result.image = value.string_or("image", "");
+  result.findings = texts_from(value, "findings");
   return result;
 }
 
