@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <algorithm>
 #include <system_error>
 
 #include "campaign/campaign.hpp"
@@ -31,26 +30,6 @@ std::string shortened_text(const std::string& text, std::size_t most) {
   std::size_t end = most;
   while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xC0) == 0x80) --end;
   return text.substr(0, end) + " ...";
-}
-
-// "A stale read: key 6, answered by n2": what follows the line of verdicts in a story of an earlier
-// release.
-std::string headline_of(const std::string& story) {
-  const std::size_t first = story.find('\n');
-  if (first == std::string::npos) return shortened_text(story, longest_headline);
-  // A sentence may go on over several lines.
-  std::string line;
-  for (std::size_t at = first + 1; at < story.size();) {
-    const std::size_t end = std::min(story.find('\n', at), story.size());
-    const std::string next = story.substr(at, end - at);
-    const std::size_t text = next.find_first_not_of(' ');
-    if (text == next.npos || (!line.empty() && next[text] == '-')) break;
-    line += line.empty() ? next : " " + next.substr(text);
-    at = end + 1;
-  }
-  const std::size_t begin = line.find_first_not_of(" -");
-  return begin == std::string::npos ? story.substr(0, first)
-                                    : shortened_text(line.substr(begin), longest_headline);
 }
 
 // By the files that a run writes first and last.
@@ -105,10 +84,9 @@ CellResult cell_result_with(const PlannedCell& cell, const RunResult& run,
   for (const Finding& finding : run.findings) result.findings.push_back(finding.name());
   result.repeat_with = with_known_program(run.repeat_with);
   if (!story.empty()) {
-    const std::string text = with_known_program(story);
     result.headline =
-        run.headline.empty() ? headline_of(text) : shortened_text(run.headline, longest_headline);
-    result.story = shortened_text(text, longest_story);
+        shortened_text(run.headline.empty() ? run.reason() : run.headline, longest_headline);
+    result.story = shortened_text(with_known_program(story), longest_story);
   }
   if (!run.environment_error.empty() && run.validity == Validity::unknown) {
     const std::string& error = run.environment_error;
