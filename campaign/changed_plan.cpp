@@ -14,9 +14,7 @@ RunPlan derived_plan(RunPlan plan, const std::string& label) {
   const std::string suffix = "-" + label;
   if (!plan.name.ends_with(suffix)) plan.name = plan.name.substr(0, 64 - suffix.size()) + suffix;
   plan.label = label;
-  plan.expected_verdict.clear();
-  plan.expected_checker.clear();
-  plan.expected_attempts = 1;
+  plan.clear_expectation();
   return plan;
 }
 

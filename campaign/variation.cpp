@@ -156,10 +156,7 @@ RunPlan PlanVariation::resolved(RunPlan plan) const {
 RunPlan PlanVariation::seeded(std::uint64_t seed) const {
   RunPlan plan = asked_;
   plan.seed = seed;
-  // The campaign as a whole has these.
-  plan.expected_verdict.clear();
-  plan.expected_checker.clear();
-  plan.expected_attempts = 1;
+  plan.clear_expectation();  // it is that of the whole campaign
   return plan;
 }
 

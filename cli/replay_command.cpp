@@ -157,9 +157,7 @@ ExitCode replay_command(const ReplayFlags& flags) {
     fmt::print("{}\n", both_releases(stored));
   }
   const ExitCode code = exit_code_of(repeated.run.judgement.validity);
-  Report report{&repeated.run.record, repeated.run.history.operations(),
-                repeated.run.judgement.verdicts, repeated.run.judgement.validity,
-                static_cast<int>(code)};
+  Report report = report_of(repeated.run, code);
   if (!flags.quiet) fmt::print("\n{}", story(report));
   std::optional<PageExtras> extras;
   if (flags.html) extras.emplace(report, stored.folder).lend_to(report);

@@ -137,8 +137,7 @@ ExitCode report_run(JudgedRun& run, const RunFolder& folder, const OutputOptions
   run.record.version = version_text;
   if (!run.record.costs) run.record.costs.emplace();
   const ExitCode code = exit_code_of(run);
-  const Report report{&run.record, run.history.operations(), run.judgement.verdicts,
-                      run.judgement.validity, static_cast<int>(code)};
+  const Report report = report_of(run, code);
   const int written = with_exit_codes([&] {
     write_reports(report, run, folder, options);
     return ExitCode::valid;

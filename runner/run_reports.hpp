@@ -39,4 +39,10 @@ std::string portable_target_name(const RunPlan& plan);
 // that of the workload.
 void say_ladder(const History& history, const std::string& model, const RunPlan& plan);
 
+// It borrows from `run`.
+inline Report report_of(const JudgedRun& run, ExitCode code = ExitCode::valid) {
+  return {&run.record, run.history.operations(), run.judgement.verdicts, run.judgement.validity,
+          static_cast<int>(code)};
+}
+
 }  // namespace faultrig

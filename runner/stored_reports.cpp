@@ -12,6 +12,7 @@
 #include "reports/html.hpp"
 #include "reports/story.hpp"
 #include "runner/run_messages.hpp"
+#include "runner/run_reports.hpp"
 
 namespace faultrig {
 namespace {
@@ -48,16 +49,13 @@ void store_sentences(const fs::path& file, const std::vector<std::string>& sente
 
 bool is_told_anew(const fs::path& run, const std::string& name) {
   const bool may_be = name == "run.json" || name == "story.txt" || name == "report.html";
-  return may_be && !stored_value(run / "run.json").is_nil() &&
-         stored_value(run / "run.json").find(told_name) != nullptr;
+  return may_be && stored_value(run / "run.json").find(told_name) != nullptr;
 }
 
 void tell_in_reports(const fs::path& run, const std::vector<std::string>& sentences) {
   store_sentences(run / "run.json", sentences);
   const JudgedRun judged = judge_run_folder(run);
-  const Judgement& judgement = judged.judgement;
-  Report report{&judged.record, judged.history.operations(), judgement.verdicts, judgement.validity,
-                static_cast<int>(exit_code_of(judgement.validity, judged.record))};
+  Report report = report_of(judged, exit_code_of(judged.judgement.validity, judged.record));
   const PageExtras extras(report, run);
   extras.lend_to(report);
   write_file(run / "story.txt", story(report));

@@ -44,15 +44,10 @@ Grade blank_grade(const Lab& lab, const ClassWork& work, const ClassOptions& opt
   grade.lab = lab.name;
   grade.submission = work.name;
   grade.version = options.version;
-  std::vector<std::string> known;
+  for (const std::string& id : items) find_item(lab, id);  // throws for an unknown one
   for (const LabItem& item : lab.items) {
-    known.push_back(item.id);
-    const bool is_wanted = items.empty() || strings::is_among(item.id, items);
-    if (is_wanted) grade.items.push_back(waiting_item(item));
-  }
-  for (const std::string& id : items) {
-    if (strings::is_among(id, known)) continue;
-    throw UsageError(fmt::format("the lab has no item `{}`", id), did_you_mean(id, known));
+    if (items.empty() || strings::is_among(item.id, items))
+      grade.items.push_back(waiting_item(item));
   }
   return grade;
 }

@@ -77,7 +77,7 @@ class OneWork {
     for (std::size_t i = 0; i < grade_.items.size(); ++i) {
       ItemGrade& grade = grade_.items[i];
       if (grade.standing != ItemStanding::waiting) continue;
-      const LabItem& item = lab_item(grade.id);
+      const LabItem& item = find_item(lab_, grade.id);
       const std::string basis = grade.basis;
       try {
         grade = judge_tests(item, ready_tests(lab_, item, file), lab_.seeds,
@@ -131,11 +131,6 @@ class OneWork {
       };
     };
     return judging;
-  }
-
-  const LabItem& lab_item(const std::string& id) const {
-    return *std::find_if(lab_.items.begin(), lab_.items.end(),
-                         [&](const LabItem& item) { return item.id == id; });
   }
 
   void keep() {
@@ -199,7 +194,7 @@ class OneWork {
 
   // False when the work is not run any more.
   bool judge(ItemGrade& grade, const std::string& manifest, std::size_t items_left) {
-    const LabItem& item = lab_item(grade.id);
+    const LabItem& item = find_item(lab_, grade.id);
     if (const std::string why = lost_before(item); !why.empty()) {
       grade.standing = ItemStanding::lost;
       grade.reason = why;

@@ -224,17 +224,13 @@ void check_needs(const std::vector<LabItem>& items, const TomlTable& root) {
   }
 }
 
-LabMistake read_mistake(const Options& options, const std::vector<LabItem>& items) {
+LabMistake read_mistake(const Options& options, const Lab& lab) {
   options.expect_only({"finding", "items", "says"});
   LabMistake mistake{required(options, "finding", "\"stale read\""), options.texts("items", {}),
                      required(options, "says", "\"A read must ask a majority.\"")};
-  std::vector<std::string> known;
-  for (const LabItem& item : items) known.push_back(item.id);
-  for (const std::string& id : mistake.items) {
-    if (strings::is_among(id, known)) continue;
-    throw options.error("items", fmt::format("the lab has no item `{}`", id),
-                        did_you_mean(id, known));
-  }
+  options.place("items").blame([&] {
+    for (const std::string& id : mistake.items) find_item(lab, id);
+  });
   return mistake;
 }
 
@@ -315,6 +311,15 @@ std::string LabItem::told_of(std::uint64_t seed) const {
   return at >= tells.size() || tells[at].empty() ? "" : tells[at] + "\n\n";
 }
 
+const LabItem& find_item(const Lab& lab, const std::string& id) {
+  std::vector<std::string> known;
+  for (const LabItem& item : lab.items) {
+    if (item.id == id) return item;
+    known.push_back(item.id);
+  }
+  throw UsageError(fmt::format("the lab has no item `{}`", id), did_you_mean(id, known));
+}
+
 Lab read_lab(std::string_view toml, const std::string& folder, std::string_view hidden) {
   const std::string file = (std::filesystem::path(folder) / "lab.toml").string();
   TomlTable root = read_toml(toml, file);
@@ -347,7 +352,7 @@ Lab read_lab(std::string_view toml, const std::string& folder, std::string_view 
   check_needs(lab.items, root);
   add_needed(lab.items);
   for (const TomlTable& mistake : root.list("mistake")) {
-    lab.mistakes.push_back(read_mistake(mistake.plain(), lab.items));
+    lab.mistakes.push_back(read_mistake(mistake.plain(), lab));
   }
   if (lab.programs.empty() == !lab.tests.has_value() || lab.items.empty()) {
     throw UsageError(lab.items.empty()

@@ -131,4 +131,7 @@ Lab read_lab(std::string_view toml, const std::string& folder, std::string_view 
 // In one range. More take no grader to an end.
 inline constexpr std::uint64_t most_lab_seeds = 1'000'000;
 
+// Throws UsageError with the nearest id.
+const LabItem& find_item(const Lab& lab, const std::string& id);
+
 }  // namespace faultrig

@@ -41,8 +41,7 @@ std::chrono::duration<double> time_taken(const fs::path& run) {
 }
 
 std::string image_of(const fs::path& run) {
-  const Value machine = run.empty() ? Value() : stored_value(run / "machine.json");
-  return machine.is_map() ? machine.string_or("image", "") : "";
+  return run.empty() ? "" : stored_value(run / "machine.json").string_or("image", "");
 }
 
 // Commands as somebody would type them: the program by the name it is known by.
@@ -126,9 +125,7 @@ CellResult blank_result(const Cell& cell) {
 
 CellResult cell_result_of(const PlannedCell& cell, const Trial& trial) {
   if (trial.result.validity == Validity::valid) return cell_result_with(cell, trial.result, "");
-  const JudgedRun& run = trial.run;
-  const Report report{&run.record, run.history.operations(), run.judgement.verdicts,
-                      run.judgement.validity, static_cast<int>(trial.result.exit_code)};
+  const Report report = report_of(trial.run, trial.result.exit_code);
   const Story told = tell(report);
   RunResult result = trial.result;
   result.headline = told.lead;

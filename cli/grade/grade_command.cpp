@@ -164,16 +164,9 @@ ExitCode show_run(const Lab& lab, const GradeFlags& flags) {
         "--seed needs exactly one submission and one item",
         "give one folder and one --item, as in the command printed for an invalid item");
   }
-  const auto item = std::find_if(lab.items.begin(), lab.items.end(),
-                                 [&](const LabItem& one) { return one.id == flags.items[0]; });
-  if (item == lab.items.end()) {
-    std::vector<std::string> known;
-    for (const LabItem& one : lab.items) known.push_back(one.id);
-    throw UsageError(fmt::format("the lab has no item `{}`", flags.items[0]),
-                     did_you_mean(flags.items[0], known));
-  }
+  const LabItem& item = find_item(lab, flags.items[0]);
   const ClassWork work = name_work(flags.work).front();
-  return lab.tests ? show_tests(lab, *item, work, flags) : show_program(lab, *item, work, flags);
+  return lab.tests ? show_tests(lab, item, work, flags) : show_program(lab, item, work, flags);
 }
 
 // An old or broken file is no reason to stop: its work is judged again.

@@ -81,9 +81,7 @@ std::optional<RunPlan> settings_of_bug(const RunFlags& flags) {
   plan.name.clear();
   plan.label.clear();
   plan.bugs.clear();
-  plan.expected_verdict.clear();
-  plan.expected_checker.clear();
-  plan.expected_attempts = RunPlan().expected_attempts;
+  plan.clear_expectation();
   return plan;
 }
 

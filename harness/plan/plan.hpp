@@ -67,6 +67,12 @@ struct RunPlan : PlanValues {
   std::string expected_verdict;  // "valid", "invalid" or empty
   std::string expected_checker;
 
+  // For a plan that is derived from this one, and makes a single run.
+  void clear_expectation() {
+    expected_verdict.clear();
+    expected_checker.clear();
+    expected_attempts = 1;
+  }
   bool is_given(PlanMember member) const { return std::ranges::count(given, member) > 0; }
   bool has_own_manifest() const { return names_manifest(target); }
 };

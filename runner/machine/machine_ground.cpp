@@ -78,9 +78,7 @@ RunPlan common_plan(RunPlan plan) {
   plan.name = "run";
   plan.label.clear();
   plan.seed = 0;
-  plan.expected_verdict.clear();
-  plan.expected_checker.clear();
-  plan.expected_attempts = 1;
+  plan.clear_expectation();
   std::map<std::string, Options> by_kind;
   for (const Options& step : plan.fault_script) {
     if (!step.has("fault")) continue;

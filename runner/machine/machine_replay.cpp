@@ -43,7 +43,7 @@ Value ingredients_of(const fs::path& run) {
 
 live::MachineCourse stages_in(const fs::path& run, std::string_view name) {
   const Value was = ingredients_of(run);
-  const Value* const stages = was.is_map() ? was.find(name) : nullptr;
+  const Value* const stages = was.find(name);
   live::MachineCourse course;
   if (stages == nullptr || !stages->is_list()) return course;
   for (const Value& stage : stages->as_list()) {
@@ -147,17 +147,15 @@ live::MachineParts machine_of(const StoredRun& stored) {
   }
   const RunPlan plan = read_plan_file((stored.folder / "plan.toml").string());
   live::MachineParts parts = machine_for(resolve_plan(plan, PlanSource::file, *plan.seed), 1);
-  const std::string kernel = was.is_map() ? was.string_or("kernel", "") : "";
+  const std::string kernel = was.string_or("kernel", "");
   if (!kernel.empty() && kernel != parts.kernel.package) {
     unpacked_packages({kernel}, "Debian keeps old kernels at snapshot.debian.org");
     parts.kernel = live::find_kernel(cache_folder() / "packages", kernel);
   }
-  const std::string image = was.is_map() ? was.string_or("image", "") : "";
+  const std::string image = was.string_or("image", "");
   const fs::path file = live::image_file(parts.cache, image);
   if (!image.empty() && fs::exists(file)) parts.image = {file, image, fs::file_size(file)};
-  if (was.is_map()) {
-    parts.memory_mb = static_cast<int>(was.integer_or("memory_mb", parts.memory_mb));
-  }
+  parts.memory_mb = static_cast<int>(was.integer_or("memory_mb", parts.memory_mb));
   return parts;
 }
 
