@@ -207,7 +207,9 @@ ExitCode suite_command(const SuiteFlags& flags) {
     SuiteDisplay display(cells.size() - std::min(cells.size(), folder.finished().size()),
                          flags.quiet);
     options.cancellation = signals.cancellation();
-    SuiteRun(folder, planned, options, display).run();
+    options.on_result = std::bind_front(&SuiteDisplay::ended, &display);
+    options.progress = std::bind_front(&SuiteDisplay::tick, &display);
+    SuiteRun(folder, planned, options).run();
     folder.forget_what_copies_left();
     display.finish();
     interruption = options.cancellation.reason().why;

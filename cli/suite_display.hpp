@@ -6,18 +6,17 @@
 #include <cstddef>
 #include <string>
 
-#include "campaign/suite/observer.hpp"
 #include "reports/suite_results.hpp"
 
 namespace faultrig {
 
-class SuiteDisplay final : public SuiteObserver {
+class SuiteDisplay {
  public:
   // `cells` of them will run.
   SuiteDisplay(std::size_t cells, bool is_quiet);
-  void ended(const CellResult& result) override;
+  void ended(const CellResult& result);
   // Shows at most a line every while.
-  void tick(std::size_t running, const std::string& longest) override;
+  void tick(std::size_t running, const std::string& longest);
   // Removes the live line.
   void finish() const;
 

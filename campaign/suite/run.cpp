@@ -30,8 +30,8 @@ unsigned cores_for(const PlannedCell& cell, unsigned all) {
 }  // namespace
 
 SuiteRun::SuiteRun(SuiteFolder& folder, const std::vector<PlannedCell>& cells,
-                   const SuiteRunOptions& options, SuiteObserver& observer)
-    : folder_(folder), cells_(cells), options_(options), observer_(observer) {
+                   const SuiteRunOptions& options)
+    : folder_(folder), cells_(cells), options_(options) {
   for (std::size_t i = 0; i < cells.size(); ++i) numbers_.emplace(cells[i].cell.id, i);
   if (options.deadline) worth_.emplace(cells);
   for (const auto& [id, result] : folder.finished()) {
@@ -59,7 +59,7 @@ void SuiteRun::run() {
       for (auto& [number, started] : started_) {
         if (started.copy != nullptr) take_results_of(*started.copy);
       }
-      observer_.tick(processes_.running(), longest_running());
+      if (options_.progress) options_.progress(processes_.running(), longest_running());
     }
   } catch (...) {
     // Runs heal before they end, whatever has happened to us.
@@ -324,7 +324,7 @@ void SuiteRun::keep(CellResult result, std::size_t number) {
     result.page = page.lexically_relative(folder_.path()).string();
   }
   folder_.add(result);
-  observer_.ended(result);
+  if (options_.on_result) options_.on_result(result);
   if (!is_kept) std::filesystem::remove_all(runs, none);
 }
 

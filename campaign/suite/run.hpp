@@ -16,7 +16,6 @@
 
 #include "campaign/suite/cell_result.hpp"
 #include "campaign/suite/folder.hpp"
-#include "campaign/suite/observer.hpp"
 #include "campaign/suite/planned_cell.hpp"
 #include "campaign/suite/simulation.hpp"
 #include "runner/child_processes.hpp"
@@ -30,13 +29,16 @@ struct SuiteRunOptions {
   bool keeps_all = false;  // run folders of cells that passed as well
   std::string today;
   Cancellation cancellation;
+  // Both may be empty. `progress` is called now and then, with the cell that has run the longest.
+  std::function<void(const CellResult&)> on_result;
+  std::function<void(std::size_t running, const std::string& longest)> progress;
 };
 
 class SuiteRun {
  public:
   // Cells are started in this order. All must outlive this.
   SuiteRun(SuiteFolder& folder, const std::vector<PlannedCell>& cells,
-           const SuiteRunOptions& options, SuiteObserver& observer);
+           const SuiteRunOptions& options);
   // To the end of all cells, of the budget, or an interruption. What has no result in the folder
   // then was not run. Throws EnvironmentError where results cannot be kept.
   void run();
@@ -97,7 +99,6 @@ class SuiteRun {
   SuiteFolder& folder_;
   const std::vector<PlannedCell>& cells_;
   const SuiteRunOptions& options_;
-  SuiteObserver& observer_;
   ChildProcesses processes_;
   std::map<std::string_view, std::size_t> numbers_;  // by id
   std::vector<std::size_t> waiting_;                 // the next one last

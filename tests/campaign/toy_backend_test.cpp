@@ -169,10 +169,6 @@ TEST_F(Toy, gets_shrinking) {
 
 struct ToySuite : Toy {
   SuiteFolder run_cells(const std::vector<std::uint64_t>& seeds) {
-    struct Silent final : SuiteObserver {
-      void ended(const CellResult&) override {}
-      void tick(std::size_t, const std::string&) override {}
-    } observer;
     std::vector<PlannedCell> cells;
     for (const std::uint64_t seed : seeds) {
       cells.push_back({.cell = {}, .seed = seed, .backend = runner->traits(), .runner = runner});
@@ -181,7 +177,7 @@ struct ToySuite : Toy {
     SuiteFolder folder =
         SuiteFolder::create(scratch.path() / "suites", "toy", {}, live::lock_folder);
     const SuiteRunOptions options;
-    SuiteRun(folder, cells, options, observer).run();
+    SuiteRun(folder, cells, options).run();
     return folder;
   }
 };

@@ -12,12 +12,6 @@ namespace {
 
 using end_to_end::ScratchFolder;
 
-struct Watcher final : SuiteObserver {
-  void ended(const CellResult& result) override { results.push_back(result); }
-  void tick(std::size_t, const std::string&) override {}
-  std::vector<CellResult> results;
-};
-
 // Each script is the run of a cell.
 std::vector<CellResult> results_of(const std::vector<std::string>& scripts) {
   const ScratchFolder root;
@@ -33,10 +27,11 @@ std::vector<CellResult> results_of(const std::vector<std::string>& scripts) {
   }
   SuiteRunOptions options;
   options.cores = 2;
-  Watcher watcher;
-  SuiteRun(folder, cells, options, watcher).run();
+  std::vector<CellResult> results;
+  options.on_result = [&](const CellResult& result) { results.push_back(result); };
+  SuiteRun(folder, cells, options).run();
   EXPECT_EQ(folder.finished().size(), scripts.size());
-  return watcher.results;
+  return results;
 }
 
 TEST(SuiteRun, a_run_that_crashes_costs_its_cell_alone) {
