@@ -49,12 +49,6 @@ void write_all(int descriptor, std::string_view bytes, const fs::path& path,
   }
 }
 
-void make_folders(const fs::path& path) {
-  std::error_code problem;
-  fs::create_directories(path, problem);
-  if (problem) refuse("could not create the folder", path, problem.value());
-}
-
 // The number of a run folder "0007-name"; 0 for any other name.
 int number_of(const std::string& folder) {
   const std::size_t digits = folder.find_first_not_of("0123456789");
@@ -142,6 +136,12 @@ fs::path RunFolder::node(const std::string& name) const {
   fs::path path = path_ / "nodes" / name;
   make_folders(path);
   return path;
+}
+
+void make_folders(const fs::path& path) {
+  std::error_code problem;
+  fs::create_directories(path, problem);
+  if (problem) refuse("could not create the folder", path, problem.value());
 }
 
 void write_file(const fs::path& path, std::string_view content) {

@@ -50,6 +50,8 @@ class RunFolder {
   std::filesystem::path path_;
 };
 
+// With the folders above it; one that exists is fine. EnvironmentError.
+void make_folders(const std::filesystem::path& path);
 // Writes beside and renames, so that a reader sees the old or the new content; what is there and no
 // regular file (a pipe, a device) is written to instead. EnvironmentError.
 void write_file(const std::filesystem::path& path, std::string_view content);

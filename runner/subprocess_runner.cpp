@@ -104,10 +104,7 @@ class SubprocessRunner final : public Runner {
   }
 
   static void start(ChildProcesses& child, const RunPlan& plan, const fs::path& folder) {
-    std::error_code error;
-    fs::create_directories(folder, error);
-    if (error)
-      throw EnvironmentError("could not create the folder", folder.string(), error.value());
+    make_folders(folder);
     const fs::path file = folder / "plan.toml";
     RunPlan single = keep_scripts(plan, folder);
     single.expected_attempts = 1;

@@ -63,13 +63,6 @@ std::vector<Value> journal_lines(const fs::path& file) {
   return lines;
 }
 
-void make_folder_of_cells(const fs::path& folder) {
-  std::error_code problem;
-  fs::create_directories(folder, problem);
-  if (problem)
-    throw EnvironmentError("could not create the folder", folder.string(), problem.value());
-}
-
 std::vector<fs::path> files_of_copies(const fs::path& suite) {
   std::vector<fs::path> files;
   std::error_code none;
@@ -160,12 +153,12 @@ fs::path SuiteFolder::runs_of(const std::string& id) const {
 
 fs::path SuiteFolder::make_runs_of(const std::string& id) const {
   fs::path folder = runs_of(id);
-  make_folder_of_cells(folder);
+  make_folders(folder);
   return folder;
 }
 
 fs::path SuiteFolder::next_copy() {
-  make_folder_of_cells(path_ / cells_name);
+  make_folders(path_ / cells_name);
   return path_ / cells_name / fmt::format("{}{}", copy_prefix, ++copies_);
 }
 
