@@ -3,14 +3,13 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <algorithm>
 #include <iomanip>
 #include <map>
 #include <sstream>
 
 #include "campaign/grade/lab_files.hpp"
 #include "campaign/grade/starter.hpp"
-#include "cli/grade/lending.hpp"
+#include "checkers/strings.hpp"
 #include "cli/init_suite.hpp"
 #include "experiment/role_proposals.hpp"
 #include "harness/errors.hpp"
@@ -42,8 +41,7 @@ void make_folder(const fs::path& folder) {
 
 std::map<std::string, std::string> files_to_write(const InitFlags& flags) {
   if (!flags.lab.empty()) {
-    const GradingTools tools = grading_tools();
-    return starter_files(find_lab(flags.lab, tools), flags.language, tools);
+    return starter_files(find_lab(flags.lab), flags.language);
   }
   const fs::path kit = kits_folder() / flags.language;
   std::map<std::string, std::string> files;
@@ -51,8 +49,7 @@ std::map<std::string, std::string> files_to_write(const InitFlags& flags) {
     if (!entry.is_regular_file() || entry.path().filename() == starter_template) continue;
     files[entry.path().lexically_relative(kit)] = read_file(entry.path());
   }
-  if (files.size() ==
-      files_of_kit(flags.language, grading_tools()).size() + 1) {  // and target.toml
+  if (files.size() == files_of_kit(flags.language).size() + 1) {  // and target.toml
     throw UsageError("the student edition of faultrig has no examples",
                      fmt::format("start from a lab: faultrig init {} --lab NAME", flags.language));
   }
@@ -152,16 +149,8 @@ ExitCode init_shop(const fs::path& folder) {
 
 }  // namespace
 
-std::vector<std::string> kit_languages() {
-  std::vector<std::string> languages;
-  std::error_code missing;
-  for (const auto& entry : fs::directory_iterator(kits_folder(), missing)) {
-    // The kit `mit` is for grading only, and has no example.
-    if (fs::exists(entry.path() / "target.toml")) languages.push_back(entry.path().filename());
-  }
-  std::sort(languages.begin(), languages.end());
-  return languages;
-}
+// The kit `mit` is for grading only, and has no example.
+std::vector<std::string> kit_languages() { return subfolders_with(kits_folder(), "target.toml"); }
 
 ExitCode init_command(const InitFlags& flags) {
   if (flags.language == "http") return init_http(flags);
@@ -181,7 +170,7 @@ ExitCode init_command(const InitFlags& flags) {
   const std::string known =
       fmt::format("the kits are {}; `http` writes a manifest, and `shop` an example application",
                   fmt::join(languages, ", "));
-  if (std::find(languages.begin(), languages.end(), flags.language) == languages.end()) {
+  if (!strings::is_among(flags.language, languages)) {
     throw UsageError(fmt::format("there is no kit for `{}`", flags.language),
                      did_you_mean(flags.language, languages, known));
   }

@@ -37,12 +37,7 @@ namespace {
 
 // What is wrong in the manifest has a place there.
 TargetManifest manifest_of(const RunPlan& plan) {
-  try {
-    return find_target_to_run(plan.target);
-  } catch (const UsageError& error) {
-    if (!error.file.empty()) throw;
-    throw place_of(plan, "run.target").error(error.message, error.hint);
-  }
+  return place_of(plan, "run.target").blame([&] { return find_target_to_run(plan.target); });
 }
 
 // A program that speaks over its standard input and output may use its network before it has
@@ -131,7 +126,7 @@ bool is_named(const std::string& node, const RunPlan& plan) {
 void name_nodes(RunPlan& plan) {
   if (traits_of(plan.backend).is_simulated) {
     plan.first_node = 1;
-  } else if (!plan.places.contains("run.first_node") && names_program(plan.target)) {
+  } else if (!plan.is_given(&RunPlan::first_node) && names_program(plan.target)) {
     const bool counts_from_one =
         is_named(fmt::format("n{}", plan.nodes), plan) || is_written_with_kit(plan.target);
     plan.first_node = counts_from_one ? 1 : 0;

@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <sys/file.h>
-#include <unistd.h>
 
 #include <cerrno>
 #include <cstdlib>
@@ -12,10 +11,14 @@
 
 #include "campaign/grade/kept_grades.hpp"
 #include "campaign/grade/lab_files.hpp"
+#include "checkers/strings.hpp"
+#include "harness/descriptor.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
+#include "runner/bundled.hpp"
 #include "runner/child_processes.hpp"
 #include "runner/packages.hpp"
+#include "runner/program_target.hpp"
 
 namespace faultrig {
 namespace {
@@ -53,61 +56,49 @@ std::string run_with_go(const fs::path& go_folder, const std::vector<std::string
   command.insert(command.end(), words.begin(), words.end());
   ChildProcesses processes;
   processes.start(0, command, output);
-  while (true) {
-    const auto ended = processes.wait(std::chrono::seconds(1));
-    if (!ended) continue;
-    if (ended->exit_code == 0) return read_file(output);
-    throw EnvironmentError("cannot prepare the simulation of goroutines with",
-                           (go_folder / "go").string(), 0,
-                           fmt::format("{}", fmt::join(last_lines(output, 5), "\n")));
-  }
+  if (processes.wait().exit_code == 0) return read_file(output);
+  throw EnvironmentError("cannot prepare the simulation of goroutines with",
+                         (go_folder / "go").string(), 0,
+                         fmt::format("{}", fmt::join(last_lines(output, 5), "\n")));
 }
 
 // Workers start together, and only one of them is to compile the library.
-class ToolboxLock {
- public:
-  explicit ToolboxLock(const fs::path& file)
-      : descriptor_(::open(file.c_str(), O_CREAT | O_RDWR | O_CLOEXEC, 0600)) {
-    if (descriptor_ < 0) throw EnvironmentError("cannot open", file.string(), errno);
-    while (::flock(descriptor_, LOCK_EX) != 0 && errno == EINTR) {
-    }
+Descriptor lock_toolbox(const fs::path& file) {
+  Descriptor lock(::open(file.c_str(), O_CREAT | O_RDWR | O_CLOEXEC, 0600));
+  if (!lock.is_open()) throw EnvironmentError("cannot open", file.string(), errno);
+  while (::flock(lock.get(), LOCK_EX) != 0 && errno == EINTR) {
   }
-  ~ToolboxLock() { ::close(descriptor_); }
-  ToolboxLock(const ToolboxLock&) = delete;
-  ToolboxLock& operator=(const ToolboxLock&) = delete;
+  return lock;
+}
 
- private:
-  int descriptor_;
-};
-
-void copy_kit(const std::string& kit, const fs::path& module, const GradingTools& tools) {
-  for (const fs::path& file : files_of_kit(kit, tools)) {
+void copy_kit(const std::string& kit, const fs::path& module) {
+  for (const fs::path& file : files_of_kit(kit)) {
     fs::create_directories((module / file).parent_path());
-    write_file(module / file, read_file(tools.shared / "kits" / kit / file));
+    write_file(module / file, read_file(share_folder() / "kits" / kit / file));
   }
 }
 
 // An autograder has the kit `mit` only if its lab needs it.
-bool has_mit_kit(const GradingTools& tools) { return fs::exists(tools.shared / "kits" / mit_kit); }
+bool has_mit_kit() { return fs::exists(share_folder() / "kits" / mit_kit); }
 
-fs::path cached_toolbox(const fs::path& goroot, const std::string& version, const fs::path& scratch,
-                        const GradingTools& tools) {
+fs::path cached_toolbox(const fs::path& goroot, const std::string& version,
+                        const fs::path& scratch) {
   std::uint64_t digest = digest_of(goroot.string() + version + toolbox_script);
   for (const char* tool : {"go-threads/faultrig/simulate", "mit/faultrig/mit/assemble"}) {
-    digest = digest_of(std::to_string(digest_of_work(tools.shared / "kits" / tool)), digest);
+    digest = digest_of(std::to_string(digest_of_work(share_folder() / "kits" / tool)), digest);
   }
   const fs::path place = fs::absolute(cache_folder()) / "go" / fmt::format("{:016x}", digest);
   if (fs::exists(place)) return place;
   fs::create_directories(place.parent_path());
-  const ToolboxLock lock(place.parent_path() / "lock");
+  const Descriptor lock = lock_toolbox(place.parent_path() / "lock");
   if (fs::exists(place)) return place;
   const fs::path unfinished = place.string() + ".new";
   fs::remove_all(unfinished);
-  copy_kit(goroutines_kit, unfinished / "kit", tools);
+  copy_kit(goroutines_kit, unfinished / "kit");
   write_file(unfinished / "kit/go.mod", "module lab\n\ngo 1.18\n");
   std::string programs = "./faultrig/simulate";
-  if (has_mit_kit(tools)) {
-    copy_kit(mit_kit, unfinished / "kit", tools);
+  if (has_mit_kit()) {
+    copy_kit(mit_kit, unfinished / "kit");
     programs += " ./faultrig/mit/assemble";
   }
   run_with_go(goroot / "bin", {"sh", "-c", toolbox_script, "sh", unfinished.string(), programs},
@@ -127,20 +118,17 @@ bool simulates_goroutines(const LabProgram& program, const Lab& lab) {
 
 fs::path find_go() {
   const char* const own = std::getenv("PATH");
-  std::istringstream folders(fmt::format("{}:{}", own == nullptr ? "" : own, confined_path));
-  for (std::string folder; std::getline(folders, folder, ':');) {
-    const fs::path go = fs::path(folder) / "go";
-    std::error_code ignored;
+  const std::string path = fmt::format("{}:{}", own == nullptr ? "" : own, confined_path);
+  for (const std::string_view folder : strings::words(path, ":")) {
     // A relative folder could be inside a submission.
-    if (go.is_absolute() && fs::is_regular_file(go, ignored) && ::access(go.c_str(), X_OK) == 0) {
-      return go;
-    }
+    if (!folder.starts_with('/')) continue;
+    if (fs::path go = find_in_path("go", std::string(folder).c_str()); !go.empty()) return go;
   }
   return {};
 }
 
-GoBuild prepare_go_build(const LabProgram& program, const fs::path& work, const fs::path& scratch,
-                         const GradingTools& tools) try {
+GoBuild prepare_go_build(const LabProgram& program, const fs::path& work,
+                         const fs::path& scratch) try {
   std::istringstream settings(run_with_go(find_go().parent_path(),
                                           {"sh", "-c", "cd / && go env GOROOT GOVERSION"},
                                           scratch / "go-env.txt"));
@@ -149,11 +137,9 @@ GoBuild prepare_go_build(const LabProgram& program, const fs::path& work, const 
   std::getline(settings, version);
   GoBuild build{goroot, work / toolbox_in_work, {"sh", "-c", build_script, goroot}};
   fs::remove_all(build.toolbox);
-  fs::copy(cached_toolbox(goroot, version, scratch, tools), build.toolbox,
-           fs::copy_options::recursive);
+  fs::copy(cached_toolbox(goroot, version, scratch), build.toolbox, fs::copy_options::recursive);
   if (program.kit == mit_kit) {
-    for (const char* kit : {goroutines_kit, mit_kit})
-      copy_kit(kit, build.toolbox / "module", tools);
+    for (const char* kit : {goroutines_kit, mit_kit}) copy_kit(kit, build.toolbox / "module");
     build.command.insert(build.command.end(), {"assemble", program.build.back()});
   } else {
     build.command.emplace_back("simulate");

@@ -13,6 +13,7 @@
 #include "campaign/grade/mistakes.hpp"
 #include "campaign/grade/patience.hpp"
 #include "campaign/grade/scratch_room.hpp"
+#include "checkers/strings.hpp"
 #include "experiment/exit_code.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
@@ -43,16 +44,10 @@ Grade blank_grade(const Lab& lab, const ClassWork& work, const ClassOptions& opt
   grade.lab = lab.name;
   grade.submission = work.name;
   grade.version = options.version;
-  std::vector<std::string> known;
+  for (const std::string& id : items) find_item(lab, id);  // throws for an unknown one
   for (const LabItem& item : lab.items) {
-    known.push_back(item.id);
-    const bool is_wanted =
-        items.empty() || std::find(items.begin(), items.end(), item.id) != items.end();
-    if (is_wanted) grade.items.push_back(waiting_item(item));
-  }
-  for (const std::string& id : items) {
-    if (std::find(known.begin(), known.end(), id) != known.end()) continue;
-    throw UsageError(fmt::format("the lab has no item `{}`", id), did_you_mean(id, known));
+    if (items.empty() || strings::is_among(item.id, items))
+      grade.items.push_back(waiting_item(item));
   }
   return grade;
 }
@@ -118,7 +113,7 @@ class ClassRun {
     fs::permissions(room / "private", fs::perms(0700));
     judged.file = room / "private" / "grade.json";
     write_file(judged.file, grade_json(judged.grade));
-    judged.started = options_.clock();
+    judged.started = machine_time();
     if (!lab_.tests) judged.group = options_.make_group(jobs_of_worker());
     start(number);
   }
@@ -126,7 +121,7 @@ class ClassRun {
   void start(std::size_t number) {
     const Judged& judged = judged_[number];
     const auto spent =
-        std::chrono::duration_cast<std::chrono::milliseconds>(options_.clock() - judged.started);
+        std::chrono::duration_cast<std::chrono::milliseconds>(machine_time() - judged.started);
     WorkerOrder order;
     order.work = fs::absolute(works_[number].work).string();
     order.file = judged.file.string();
@@ -198,7 +193,7 @@ class ClassRun {
     for (const std::size_t number : running_) {
       Judged& judged = judged_[number];
       if (judged.is_late ||
-          options_.clock() < judged.started + options_.time * slowdown() + beyond_its_time)
+          machine_time() < judged.started + options_.time * slowdown() + beyond_its_time)
         continue;
       judged.is_late = true;
       processes_.ask_to_end(number);

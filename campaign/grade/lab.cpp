@@ -10,6 +10,7 @@
 #include "campaign/grade/lab_plan.hpp"
 #include "campaign/seed_range.hpp"
 #include "checkers/history/file_ending.hpp"
+#include "checkers/strings.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/plan_fields.hpp"
 #include "harness/plan/toml_reader.hpp"
@@ -36,15 +37,6 @@ int usual_answers(Guarantee guarantee) {
       break;
   }
   return 0;
-}
-
-std::chrono::milliseconds read_time(const Options& options, const char* key, const char* usual) {
-  try {
-    return parse_duration(options.text(key, usual), key);
-  } catch (const UsageError& error) {
-    if (!error.file.empty()) throw;
-    throw options.error(key, error.message, error.hint);
-  }
 }
 
 std::string required(const Options& options, const char* key, const char* example) {
@@ -124,7 +116,7 @@ Guarantee read_guarantee(const Options& item, bool is_of_tests) {
 std::string read_visibility(const Options& item) {
   const std::vector<std::string> known = {"visible", "hidden", "after_due_date", "after_published"};
   std::string word = item.text("visibility", "visible");
-  if (std::find(known.begin(), known.end(), word) != known.end()) return word;
+  if (strings::is_among(word, known)) return word;
   throw item.error("visibility", fmt::format("`item.visibility` is \"{}\"", word),
                    did_you_mean(word, known));
 }
@@ -133,7 +125,7 @@ std::string read_visibility(const Options& item) {
 std::string text_of(const TomlTable& table, const std::vector<std::string>& left_out = {}) {
   std::string text = "{";
   for (const auto& [key, entry] : table.options.entries()) {
-    if (std::find(left_out.begin(), left_out.end(), key) != left_out.end()) continue;
+    if (strings::is_among(key, left_out)) continue;
     text += key + "=" + entry.value.to_string() + ";";
   }
   for (const auto& [name, inner] : table.tables) text += name + text_of(inner);
@@ -221,28 +213,24 @@ void check_needs(const std::vector<LabItem>& items, const TomlTable& root) {
   for (std::size_t i = 0; i < items.size(); ++i) {
     const Options& options = root.list("item")[i].options;
     for (const std::string& need : items[i].needs) {
-      if (std::find(above.begin(), above.end(), need) != above.end()) continue;
+      if (strings::is_among(need, above)) continue;
       throw options.error("needs", fmt::format("no earlier item is called `{}`", need),
                           above.empty() ? "" : did_you_mean(need, above));
     }
-    if (std::find(above.begin(), above.end(), items[i].id) != above.end()) {
+    if (strings::is_among(items[i].id, above)) {
       throw options.error("id", fmt::format("two items are called `{}`", items[i].id));
     }
     above.push_back(items[i].id);
   }
 }
 
-LabMistake read_mistake(const Options& options, const std::vector<LabItem>& items) {
+LabMistake read_mistake(const Options& options, const Lab& lab) {
   options.expect_only({"finding", "items", "says"});
   LabMistake mistake{required(options, "finding", "\"stale read\""), options.texts("items", {}),
                      required(options, "says", "\"A read must ask a majority.\"")};
-  std::vector<std::string> known;
-  for (const LabItem& item : items) known.push_back(item.id);
-  for (const std::string& id : mistake.items) {
-    if (std::find(known.begin(), known.end(), id) != known.end()) continue;
-    throw options.error("items", fmt::format("the lab has no item `{}`", id),
-                        did_you_mean(id, known));
-  }
+  options.place("items").blame([&] {
+    for (const std::string& id : mistake.items) find_item(lab, id);
+  });
   return mistake;
 }
 
@@ -273,7 +261,9 @@ void read_lab_head(const Options& head, Lab& lab) {
   lab.seeds = read_lab_seeds(head);
   lab.public_seeds = lab.seeds.size();
   lab.machine_seeds = static_cast<std::size_t>(head.integer("machine_seeds", 4, 1, 10'000));
-  lab.time_limit = read_time(head, "time_limit", "8m");
+  lab.time_limit = head.place("time_limit").blame([&] {
+    return parse_duration(head.text("time_limit", "8m"), "time_limit");
+  });
   lab.packages = head.texts("packages", {});
   lab.requests = head.texts("requests", {});
   lab.leader = head.text("leader", "");
@@ -321,6 +311,15 @@ std::string LabItem::told_of(std::uint64_t seed) const {
   return at >= tells.size() || tells[at].empty() ? "" : tells[at] + "\n\n";
 }
 
+const LabItem& find_item(const Lab& lab, const std::string& id) {
+  std::vector<std::string> known;
+  for (const LabItem& item : lab.items) {
+    if (item.id == id) return item;
+    known.push_back(item.id);
+  }
+  throw UsageError(fmt::format("the lab has no item `{}`", id), did_you_mean(id, known));
+}
+
 Lab read_lab(std::string_view toml, const std::string& folder, std::string_view hidden) {
   const std::string file = (std::filesystem::path(folder) / "lab.toml").string();
   TomlTable root = read_toml(toml, file);
@@ -353,7 +352,7 @@ Lab read_lab(std::string_view toml, const std::string& folder, std::string_view 
   check_needs(lab.items, root);
   add_needed(lab.items);
   for (const TomlTable& mistake : root.list("mistake")) {
-    lab.mistakes.push_back(read_mistake(mistake.plain(), lab.items));
+    lab.mistakes.push_back(read_mistake(mistake.plain(), lab));
   }
   if (lab.programs.empty() == !lab.tests.has_value() || lab.items.empty()) {
     throw UsageError(lab.items.empty()

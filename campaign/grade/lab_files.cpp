@@ -3,13 +3,13 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <algorithm>
 #include <filesystem>
 
 #include "campaign/grade/work_manifest.hpp"
 #include "checkers/history/file_ending.hpp"
 #include "checkers/models/catalog.hpp"
 #include "checkers/rules/rule.hpp"
+#include "checkers/strings.hpp"
 #include "experiment/rule_watch.hpp"
 #include "harness/errors.hpp"
 #include "harness/sim/settings.hpp"
@@ -23,16 +23,6 @@ namespace faultrig {
 namespace {
 
 namespace fs = std::filesystem;
-
-std::vector<std::string> names_of_labs(const fs::path& labs) {
-  std::vector<std::string> names;
-  std::error_code missing;
-  for (const auto& entry : fs::directory_iterator(labs, missing)) {
-    if (fs::exists(entry.path() / "lab.toml")) names.push_back(entry.path().filename());
-  }
-  std::sort(names.begin(), names.end());
-  return names;
-}
 
 // All that a plan says but the program, which a lab does not have.
 void understand_plan(const RunPlan& plan) {
@@ -50,7 +40,7 @@ void refuse_unplanted(const Lab& lab) {
   std::vector<std::string> known;
   for (const PlantedBug& bug : find_target(lab.tests->target).bugs) known.push_back(bug.name);
   for (const LabItem& item : lab.items) {
-    if (std::find(known.begin(), known.end(), item.bug) != known.end()) continue;
+    if (strings::is_among(item.bug, known)) continue;
     throw UsageError("item `" + item.id + "`: target `" + lab.tests->target +
                          "` has no planted bug `" + item.bug + "`",
                      did_you_mean(item.bug, known), (fs::path(lab.folder) / "lab.toml").string());
@@ -59,12 +49,12 @@ void refuse_unplanted(const Lab& lab) {
 
 }  // namespace
 
-Lab find_lab(const std::string& name_or_folder, const GradingTools& tools) {
+Lab find_lab(const std::string& name_or_folder) {
   fs::path folder = name_or_folder;
   if (!fs::exists(folder / "lab.toml")) {
-    const fs::path labs = tools.shared / "labs";
-    const std::vector<std::string> names = names_of_labs(labs);
-    if (std::find(names.begin(), names.end(), name_or_folder) == names.end()) {
+    const fs::path labs = share_folder() / "labs";
+    const std::vector<std::string> names = subfolders_with(labs, "lab.toml");
+    if (!strings::is_among(name_or_folder, names)) {
       throw UsageError("`" + name_or_folder + "` is not a lab: it has no lab.toml",
                        did_you_mean(name_or_folder, names));
     }
@@ -81,20 +71,16 @@ Lab find_lab(const std::string& name_or_folder, const GradingTools& tools) {
   }
   if (lab.tests) refuse_unplanted(lab);
   for (const LabProgram& program : lab.programs) {
-    if (!program.kit.empty()) files_of_kit(program.kit, tools);
+    if (!program.kit.empty()) files_of_kit(program.kit);
   }
   return lab;
 }
 
-std::vector<fs::path> files_of_kit(const std::string& kit, const GradingTools& tools) {
-  const fs::path kits = tools.shared / "kits";
+std::vector<fs::path> files_of_kit(const std::string& kit) {
+  const fs::path kits = share_folder() / "kits";
   if (!fs::exists(kits / kit)) {
-    std::vector<std::string> known;
-    std::error_code missing;
-    for (const auto& entry : fs::directory_iterator(kits, missing)) {
-      known.push_back(entry.path().filename());
-    }
-    throw UsageError("there is no kit for `" + kit + "`", did_you_mean(kit, known));
+    throw UsageError("there is no kit for `" + kit + "`",
+                     did_you_mean(kit, subfolders_with(kits, ".")));
   }
   std::vector<fs::path> files;
   for (const auto& entry : fs::recursive_directory_iterator(kits / kit)) {

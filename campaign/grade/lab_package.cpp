@@ -11,10 +11,12 @@
 
 #include "campaign/grade/lab_files.hpp"
 #include "checkers/history/file_ending.hpp"
+#include "checkers/strings.hpp"
 #include "harness/archives.hpp"
 #include "harness/lazy_library.hpp"
 #include "harness/plan/confined_command.hpp"
 #include "harness/store.hpp"
+#include "runner/bundled.hpp"
 
 namespace faultrig {
 namespace {
@@ -76,26 +78,27 @@ void add_grader(ArchiveBuilder& zip, const fs::path& bin) {
                0755);
 }
 
-void add_kits(ArchiveBuilder& zip, const Lab& lab, const GradingTools& tools) {
+void add_kits(ArchiveBuilder& zip, const Lab& lab) {
   std::set<std::string> kits;
   for (const LabProgram& program : lab.programs) {
     if (!program.kit.empty()) kits.insert(program.kit);
     if (program.kit == mit_kit) kits.insert(goroutines_kit);
   }
   for (const std::string& kit : kits) {
-    for (const fs::path& file : files_of_kit(kit, tools)) {
+    for (const fs::path& file : files_of_kit(kit)) {
       const fs::path place = fs::path("kits") / kit / file;
-      zip.add_file("faultrig/share/faultrig/" + place.string(), read_file(tools.shared / place));
+      zip.add_file("faultrig/share/faultrig/" + place.string(), read_file(share_folder() / place));
     }
   }
 }
 
 // So that the grader recognises one that is handed in as a solution.
-void add_examples(ArchiveBuilder& zip, const Lab& lab, const GradingTools& tools) {
+void add_examples(ArchiveBuilder& zip, const Lab& lab) {
   for (const LabProgram& program : lab.programs) {
     const fs::path example = fs::path("kits") / program.kit / program.file;
-    if (program.has_threads || !fs::is_regular_file(tools.shared / example)) continue;
-    zip.add_file("faultrig/share/faultrig/" + example.string(), read_file(tools.shared / example));
+    if (program.has_threads || !fs::is_regular_file(share_folder() / example)) continue;
+    zip.add_file("faultrig/share/faultrig/" + example.string(),
+                 read_file(share_folder() / example));
   }
 }
 
@@ -136,9 +139,8 @@ std::set<std::string> programs_for(const Lab& lab) {
 }
 
 bool has_package(const std::vector<std::string>& packages, std::string_view part) {
-  return std::ranges::any_of(packages, [&](const std::string& package) {
-    return package.find(part) != std::string::npos;
-  });
+  return std::ranges::any_of(packages,
+                             [&](const auto& one) { return strings::contains(one, part); });
 }
 
 // Those of the lab, and those of languages that it accepts and has no package for.
@@ -208,22 +210,20 @@ exec /autograder/source/faultrig/bin/faultrig grade /autograder/source/lab /auto
   --gradescope /autograder/results/results.json
 )sh";
 
-// What else lies in a folder that somebody works in, and may hold solutions or hidden seeds:
-// results and archives of before, and what version control keeps.
+// The solutions and hidden seeds, and what may hold copies of them: earlier results and archives,
+// and the files of version control.
 bool is_no_part_of_lab(const fs::path& name) {
-  const std::string top = name.begin()->string();
-  return top == "grades" || top == "runs" || name.extension() == ".zip" ||
+  constexpr std::string_view secret[] = {"hidden.toml", "solutions", "solutions.toml", "grades",
+                                         "runs"};
+  return strings::is_among(name.begin()->string(), secret) || name.extension() == ".zip" ||
          std::any_of(name.begin(), name.end(),
                      [](const fs::path& part) { return part.string().starts_with("."); });
 }
 
-void add_lab_files(ArchiveBuilder& zip, const Lab& lab, const std::string& where,
-                   const std::vector<std::string>& left_out) {
+void add_lab_files(ArchiveBuilder& zip, const Lab& lab, const std::string& where) {
   for (const auto& entry : fs::recursive_directory_iterator(lab.folder)) {
     const fs::path name = entry.path().lexically_relative(lab.folder);
-    const bool is_left_out =
-        std::find(left_out.begin(), left_out.end(), name.begin()->string()) != left_out.end();
-    if (entry.is_regular_file() && !is_left_out && !is_no_part_of_lab(name)) {
+    if (entry.is_regular_file() && !is_no_part_of_lab(name)) {
       zip.add_file(where + name.string(), read_file(entry.path()));
     }
   }
@@ -231,24 +231,24 @@ void add_lab_files(ArchiveBuilder& zip, const Lab& lab, const std::string& where
 
 }  // namespace
 
-std::string packed_for_gradescope(const Lab& lab, const GradingTools& tools) {
+std::string packed_for_gradescope(const Lab& lab) {
   ArchiveBuilder zip(ArchiveFormat::zip);
   zip.add_file("setup.sh", setup_script(lab), 0755);
   zip.add_file("run_autograder", gradescope_script, 0755);
-  add_lab_files(zip, lab, "lab/", {"hidden.toml", "solutions", "solutions.toml"});
+  add_lab_files(zip, lab, "lab/");
   if (const auto hidden = std::span(lab.seeds).subspan(lab.public_seeds); !hidden.empty()) {
     zip.add_file("lab/hidden.toml", fmt::format("seeds = [{}]\n", fmt::join(hidden, ", ")));
   }
-  add_grader(zip, tools.programs);
-  add_kits(zip, lab, tools);
-  add_examples(zip, lab, tools);
-  add_tested_target(zip, lab, tools.shared / "targets");
+  add_grader(zip, programs_folder());
+  add_kits(zip, lab);
+  add_examples(zip, lab);
+  add_tested_target(zip, lab, targets_folder());
   return zip.finish();
 }
 
 std::string packed_for_students(const Lab& lab) {
   ArchiveBuilder zip(ArchiveFormat::zip);
-  add_lab_files(zip, lab, lab.name + "/", {"hidden.toml", "solutions", "solutions.toml"});
+  add_lab_files(zip, lab, lab.name + "/");
   return zip.finish();
 }
 

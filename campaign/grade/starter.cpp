@@ -8,21 +8,15 @@
 #include <set>
 
 #include "campaign/grade/lab_files.hpp"
+#include "checkers/strings.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
+#include "runner/bundled.hpp"
 
 namespace faultrig {
 namespace {
 
 namespace fs = std::filesystem;
-
-std::string fill_in_marker(std::string text, std::string_view marker, const std::string& value) {
-  for (std::size_t at = text.find(marker); at != std::string::npos;
-       at = text.find(marker, at + value.size())) {
-    text.replace(at, marker.size(), value);
-  }
-  return text;
-}
 
 // The lines between @EACH@ and @END@ are repeated for each request.
 std::string starter_program(const std::string& form, const Lab& lab, const fs::path& file) {
@@ -31,29 +25,29 @@ std::string starter_program(const std::string& form, const Lab& lab, const fs::p
   const std::size_t inside = begin + begin_marker.size();
   std::string text = form.substr(0, begin);
   for (const std::string& request : lab.requests) {
-    text += fill_in_marker(form.substr(inside, end - inside), "@REQUEST@", request);
+    text += strings::replace_all(form.substr(inside, end - inside), "@REQUEST@", request);
   }
   text += form.substr(end + end_marker.size());
-  return fill_in_marker(fill_in_marker(text, "@LAB@", lab.name), "@CLASS@", file.stem());
+  return strings::replace_all(strings::replace_all(text, "@LAB@", lab.name), "@CLASS@",
+                              file.stem().string());
 }
 
 }  // namespace
 
-std::map<std::string, std::string> starter_files(const Lab& lab, const std::string& kit,
-                                                 const GradingTools& tools) {
+std::map<std::string, std::string> starter_files(const Lab& lab, const std::string& kit) {
   const auto program = std::ranges::find(lab.programs, kit, &LabProgram::kit);
-  const fs::path folder = tools.shared / "kits" / kit;
+  const fs::path folder = share_folder() / "kits" / kit;
   if (program == lab.programs.end()) {
     std::set<std::string> kits;
     for (const LabProgram& each : lab.programs) {
-      if (fs::exists(tools.shared / "kits" / each.kit / "target.toml")) kits.insert(each.kit);
+      if (fs::exists(share_folder() / "kits" / each.kit / "target.toml")) kits.insert(each.kit);
     }
     throw UsageError(fmt::format("the lab `{}` has no starter for `{}`", lab.name, kit),
                      kits.empty() ? "its task.md says what to submit"
                                   : fmt::format("it has one for {}", fmt::join(kits, ", ")));
   }
   std::map<std::string, std::string> files;
-  for (const fs::path& file : files_of_kit(kit, tools)) files[file] = read_file(folder / file);
+  for (const fs::path& file : files_of_kit(kit)) files[file] = read_file(folder / file);
   // A Go module is known by its go.mod, and its code is in another file.
   const bool is_module = program->file == "go.mod";
   if (is_module) files[program->file] = read_file(folder / program->file);

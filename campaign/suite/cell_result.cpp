@@ -3,18 +3,19 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <algorithm>
 #include <system_error>
 
 #include "campaign/campaign.hpp"
 #include "campaign/suite/assess.hpp"
 #include "checkers/history/shown_text.hpp"
+#include "checkers/strings.hpp"
 #include "experiment/exit_code.hpp"
 #include "experiment/run_folder.hpp"
 #include "harness/store.hpp"
 #include "harness/stored_value.hpp"
 #include "reports/story.hpp"
 #include "runner/bundled.hpp"
+#include "runner/subprocess_runner.hpp"
 
 namespace faultrig {
 namespace {
@@ -24,38 +25,11 @@ namespace fs = std::filesystem;
 constexpr std::size_t longest_story = 20'000;
 constexpr std::size_t longest_headline = 300;
 
-// The newest folder that a run made below `runs`; empty when there is none.
-fs::path run_in(const fs::path& runs) {
-  std::error_code none;
-  const fs::path name = fs::read_symlink(runs / "latest", none);
-  return none ? fs::path() : runs / name;
-}
-
 std::string shortened_text(const std::string& text, std::size_t most) {
   if (text.size() <= most) return text;
   std::size_t end = most;
   while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xC0) == 0x80) --end;
   return text.substr(0, end) + " ...";
-}
-
-// "A stale read: key 6, answered by n2": what follows the line of verdicts in a story of an earlier
-// release.
-std::string headline_of(const std::string& story) {
-  const std::size_t first = story.find('\n');
-  if (first == std::string::npos) return shortened_text(story, longest_headline);
-  // A sentence may go on over several lines.
-  std::string line;
-  for (std::size_t at = first + 1; at < story.size();) {
-    const std::size_t end = std::min(story.find('\n', at), story.size());
-    const std::string next = story.substr(at, end - at);
-    const std::size_t text = next.find_first_not_of(' ');
-    if (text == next.npos || (!line.empty() && next[text] == '-')) break;
-    line += line.empty() ? next : " " + next.substr(text);
-    at = end + 1;
-  }
-  const std::size_t begin = line.find_first_not_of(" -");
-  return begin == std::string::npos ? story.substr(0, first)
-                                    : shortened_text(line.substr(begin), longest_headline);
 }
 
 // By the files that a run writes first and last.
@@ -67,17 +41,13 @@ std::chrono::duration<double> time_taken(const fs::path& run) {
 }
 
 std::string image_of(const fs::path& run) {
-  const Value machine = run.empty() ? Value() : stored_value(run / "machine.json");
-  return machine.is_map() ? machine.string_or("image", "") : "";
+  return run.empty() ? "" : stored_value(run / "machine.json").string_or("image", "");
 }
 
 // Commands as somebody would type them: the program by the name it is known by.
-std::string with_known_program(std::string text) {
+std::string with_known_program(const std::string& text) {
   static const std::string program = (programs_folder() / "faultrig").string();
-  for (std::size_t at = text.find(program); at != text.npos; at = text.find(program, at + 1)) {
-    text.replace(at, program.size(), "faultrig");
-  }
-  return text;
+  return strings::replace_all(text, program, "faultrig");
 }
 
 CellResult begun_result(const PlannedCell& cell) {
@@ -90,7 +60,7 @@ CellResult begun_result(const PlannedCell& cell) {
 // Its log says what ended it.
 CellResult without_verdict(const PlannedCell& cell, const fs::path& runs) {
   CellResult result = begun_result(cell);
-  const auto lines = last_lines(runs / "output.txt", 20);
+  const auto lines = last_lines(runs / child_output_name, 20);
   std::string last = lines.empty() ? "" : lines.back();
   if (last.starts_with("faultrig: ")) last.erase(0, last.find(' ') + 1);
   result.headline = shortened_text(visible(last), longest_headline);
@@ -113,10 +83,9 @@ CellResult cell_result_with(const PlannedCell& cell, const RunResult& run,
   for (const Finding& finding : run.findings) result.findings.push_back(finding.name());
   result.repeat_with = with_known_program(run.repeat_with);
   if (!story.empty()) {
-    const std::string text = with_known_program(story);
     result.headline =
-        run.headline.empty() ? headline_of(text) : shortened_text(run.headline, longest_headline);
-    result.story = shortened_text(text, longest_story);
+        shortened_text(run.headline.empty() ? run.reason() : run.headline, longest_headline);
+    result.story = shortened_text(with_known_program(story), longest_story);
   }
   if (!run.environment_error.empty() && run.validity == Validity::unknown) {
     const std::string& error = run.environment_error;
@@ -156,9 +125,7 @@ CellResult blank_result(const Cell& cell) {
 
 CellResult cell_result_of(const PlannedCell& cell, const Trial& trial) {
   if (trial.result.validity == Validity::valid) return cell_result_with(cell, trial.result, "");
-  const JudgedRun& run = trial.run;
-  const Report report{&run.record, run.history.operations(), run.judgement.verdicts,
-                      run.judgement.validity, static_cast<int>(trial.result.exit_code)};
+  const Report report = report_of(trial.run, trial.result.exit_code);
   const Story told = tell(report);
   RunResult result = trial.result;
   result.headline = told.lead;
@@ -166,7 +133,7 @@ CellResult cell_result_of(const PlannedCell& cell, const Trial& trial) {
 }
 
 CellResult read_cell_run(const PlannedCell& cell, const fs::path& runs, const EndedRun& ended) {
-  const fs::path folder = run_in(runs);
+  const fs::path folder = latest_run(runs);
   std::optional<RunResult> run = result_in(folder);
   if (run) run->exit_code = static_cast<ExitCode>(ended.exit_code);
   if (run && run->stopped_by == StopCause::signal) ignore_goals(*run);
@@ -179,7 +146,7 @@ CellResult read_cell_run(const PlannedCell& cell, const fs::path& runs, const En
 }
 
 std::optional<CellResult> finished_before(const PlannedCell& cell, const fs::path& runs) {
-  const fs::path folder = run_in(runs);
+  const fs::path folder = latest_run(runs);
   const std::optional<RunResult> run = result_in(folder);
   // run.json is what a run writes last.
   if (!run || !fs::exists(folder / "run.json")) return std::nullopt;

@@ -13,6 +13,7 @@
 #include "harness/errors.hpp"
 #include "harness/formats.hpp"
 #include "harness/node/hashing.hpp"
+#include "harness/stored_value.hpp"
 #include "reports/suite_json.hpp"
 
 namespace faultrig {
@@ -52,30 +53,14 @@ bool go_together(const JournalHead& a, const JournalHead& b) {
          a.selection == b.selection;
 }
 
-// The lines of a journal; one that was cut off, as when we are killed, ends it.
+// Without a last line that was cut off.
 std::vector<Value> journal_lines(const fs::path& file) {
   std::vector<Value> lines;
   std::error_code none;
-  if (!fs::exists(file, none)) return lines;
-  const std::string text = read_file(file);
-  std::string_view left = text;
-  while (true) {
-    const std::size_t end = left.find('\n');
-    if (end == std::string_view::npos) return lines;
-    try {
-      lines.push_back(parse_json(left.substr(0, end)));
-    } catch (const JsonError&) {
-      // Cut off by a death, and another run went on behind it.
-    }
-    left.remove_prefix(end + 1);
-  }
-}
-
-void make_folder_of_cells(const fs::path& folder) {
-  std::error_code problem;
-  fs::create_directories(folder, problem);
-  if (problem)
-    throw EnvironmentError("could not create the folder", folder.string(), problem.value());
+  std::string text = fs::exists(file, none) ? read_file(file) : "";
+  text.resize(text.rfind('\n') + 1);
+  for_each_json_line(text, [&](const Value& line) { lines.push_back(line); });
+  return lines;
 }
 
 std::vector<fs::path> files_of_copies(const fs::path& suite) {
@@ -168,12 +153,12 @@ fs::path SuiteFolder::runs_of(const std::string& id) const {
 
 fs::path SuiteFolder::make_runs_of(const std::string& id) const {
   fs::path folder = runs_of(id);
-  make_folder_of_cells(folder);
+  make_folders(folder);
   return folder;
 }
 
 fs::path SuiteFolder::next_copy() {
-  make_folder_of_cells(path_ / cells_name);
+  make_folders(path_ / cells_name);
   return path_ / cells_name / fmt::format("{}{}", copy_prefix, ++copies_);
 }
 

@@ -13,6 +13,7 @@
 #include "harness/errors.hpp"
 #include "reports/suite_changes.hpp"
 #include "runner/error_exit.hpp"
+#include "runner/subprocess_runner.hpp"
 
 namespace faultrig {
 namespace {
@@ -29,8 +30,8 @@ unsigned cores_for(const PlannedCell& cell, unsigned all) {
 }  // namespace
 
 SuiteRun::SuiteRun(SuiteFolder& folder, const std::vector<PlannedCell>& cells,
-                   const SuiteRunOptions& options, SuiteObserver& observer)
-    : folder_(folder), cells_(cells), options_(options), observer_(observer) {
+                   const SuiteRunOptions& options)
+    : folder_(folder), cells_(cells), options_(options) {
   for (std::size_t i = 0; i < cells.size(); ++i) numbers_.emplace(cells[i].cell.id, i);
   if (options.deadline) worth_.emplace(cells);
   for (const auto& [id, result] : folder.finished()) {
@@ -49,7 +50,7 @@ void SuiteRun::run() {
       if (processes_.running() == 0) break;
       if (const auto ended = processes_.wait(longest_wait)) {
         Started started = std::move(started_.extract(ended->number).mapped());
-        started.took = options_.clock() - started.at;
+        started.took = machine_time() - started.at;
         // First of all the next one, so that no core waits for what we read and write.
         stop_if_asked();
         if (!is_stopping_) start_what_fits();
@@ -58,12 +59,12 @@ void SuiteRun::run() {
       for (auto& [number, started] : started_) {
         if (started.copy != nullptr) take_results_of(*started.copy);
       }
-      observer_.tick(processes_.running(), longest_running());
+      if (options_.progress) options_.progress(processes_.running(), longest_running());
     }
   } catch (...) {
     // Runs heal before they end, whatever has happened to us.
     stop_all();
-    while (processes_.running() > 0) processes_.wait(longest_wait);
+    while (processes_.running() > 0) processes_.wait();
     throw;
   }
 }
@@ -77,13 +78,13 @@ void SuiteRun::stop_all() {
 
 void SuiteRun::stop_if_asked() {
   if (is_stopping_) return;
-  const bool is_late = options_.deadline && options_.clock() >= *options_.deadline;
+  const bool is_late = options_.deadline && machine_time() >= *options_.deadline;
   if (is_late || options_.cancellation.is_requested()) stop_all();
 }
 
 bool SuiteRun::has_time_for(const PlannedCell& cell) const {
   if (!options_.deadline || cell.backend.is_simulated) return true;
-  return options_.clock() + cell.usual + to_start_and_heal <= *options_.deadline;
+  return machine_time() + cell.usual + to_start_and_heal <= *options_.deadline;
 }
 
 unsigned SuiteRun::free_cores() const {
@@ -152,16 +153,10 @@ bool SuiteRun::begin(std::size_t number) {
 
 void SuiteRun::start(std::size_t number) {
   const PlannedCell cell = next_try(number);
-  const std::filesystem::path runs = folder_.make_runs_of(cell.cell.id);
-  std::vector<std::string> command = *cell.command;
-  command.insert(command.end(), {"--seed", std::to_string(cell.seed), "--runs", runs.string()});
-  processes_.start(number, command, runs / "output.txt");
-  started_[number] = {cores_for(cell, options_.cores),
-                      !cell.backend.is_simulated,
-                      false,
-                      options_.clock(),
-                      {},
-                      nullptr};
+  start_run(processes_, number, *cell.command, cell.seed, folder_.make_runs_of(cell.cell.id));
+  started_[number] = {.cores = cores_for(cell, options_.cores),
+                      .is_live = !cell.backend.is_simulated,
+                      .at = machine_time()};
 }
 
 bool SuiteRun::is_simulated_here(std::size_t number) const {
@@ -191,7 +186,7 @@ std::size_t SuiteRun::gather_simulated(std::size_t number, std::size_t place) {
 }
 
 void SuiteRun::start_copy() {
-  const auto copy = std::make_shared<SimulatingCopy>(folder_.next_copy(), options_.clock);
+  const auto copy = std::make_shared<SimulatingCopy>(folder_.next_copy());
   const auto cell_of = [this](std::size_t number) {
     return SimulatingCopy::One{next_try(number), folder_.runs_of(cells_[number].cell.id)};
   };
@@ -204,7 +199,7 @@ void SuiteRun::start_copy() {
   const auto carry_out = [&] { return copy->carry_out(*simulated_, cell_of, is_enough); };
   processes_.start_copy(
       number, [&] { return with_exit_codes(carry_out); }, copy->output());
-  started_[number] = {1, false, false, options_.clock(), {}, copy};
+  started_[number] = {.cores = 1, .at = machine_time(), .copy = copy};
   ++copies_for_them_;
 }
 
@@ -247,7 +242,7 @@ void SuiteRun::take_copy(const ChildProcesses::Ended& ended, Started& started) {
     if (!started.is_stopped) {
       const auto runs = folder_.make_runs_of(cells_[last->number].cell.id);
       std::error_code ignored;
-      std::filesystem::rename(copy.output(), runs / "output.txt", ignored);
+      std::filesystem::rename(copy.output(), runs / child_output_name, ignored);
     }
     take_cell(last->number, {ended.exit_code, last->time}, started.is_stopped);
   }
@@ -324,12 +319,12 @@ void SuiteRun::keep(CellResult result, std::size_t number) {
   if (is_kept) ++examples_[problem_name(result)];
   if (is_good_news(result.standing) || !is_kept) result.story.clear();
   if (is_kept) {
-    const auto run = std::filesystem::read_symlink(runs / "latest", none);
-    const auto page = none ? runs / "output.txt" : runs / run / "report.html";
+    const auto run = latest_run(runs);
+    const auto page = run.empty() ? runs / child_output_name : run / "report.html";
     result.page = page.lexically_relative(folder_.path()).string();
   }
   folder_.add(result);
-  observer_.ended(result);
+  if (options_.on_result) options_.on_result(result);
   if (!is_kept) std::filesystem::remove_all(runs, none);
 }
 

@@ -16,6 +16,7 @@
 #include "checkers/history/json.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
+#include "harness/stored_value.hpp"
 #include "reports/suite_json.hpp"
 #include "runner/interruption.hpp"
 
@@ -76,15 +77,11 @@ void forget_output() {
 // Takes the whole lines out of `text`. One that is none was cut off by a full disk or a death.
 std::vector<CellResult> results_in(std::string& text, const fs::path& file) {
   std::vector<CellResult> results;
-  std::size_t begin = 0;
-  for (std::size_t end = 0; (end = text.find('\n', begin)) != std::string::npos; begin = end + 1) {
-    try {
-      const auto line = std::string_view(text).substr(begin, end - begin);
-      results.push_back(cell_result_from(parse_json(line), file.string()));
-    } catch (const JsonError&) {
-    }
-  }
-  text.erase(0, begin);
+  const std::size_t end = text.rfind('\n') + 1;
+  for_each_json_line(std::string_view(text).substr(0, end), [&](const Value& line) {
+    results.push_back(cell_result_from(line, file.string()));
+  });
+  text.erase(0, end);
   return results;
 }
 
@@ -119,10 +116,8 @@ std::vector<std::size_t> SimulatedCells::take_all() const {
   return left;
 }
 
-SimulatingCopy::SimulatingCopy(const fs::path& stem, MachineClock clock)
-    : results_(stem.string() + ".jsonl"),
-      output_(stem.string() + ".txt"),
-      clock_(std::move(clock)) {
+SimulatingCopy::SimulatingCopy(const fs::path& stem)
+    : results_(stem.string() + ".jsonl"), output_(stem.string() + ".txt") {
   write_file(results_, "");
 }
 
@@ -135,7 +130,7 @@ ExitCode SimulatingCopy::carry_out(const SimulatedCells& cells, const CellOf& ce
   while (::getppid() == suite) {
     const std::optional<std::size_t> number = cells.take();
     if (!number) break;
-    const std::chrono::nanoseconds begun = clock_();
+    const std::chrono::nanoseconds begun = machine_time();
     shared_->at = *number;
     shared_->since = begun.count();
     ++shared_->begun;
@@ -149,7 +144,7 @@ ExitCode SimulatingCopy::carry_out(const SimulatedCells& cells, const CellOf& ce
     if (worth != nullptr) worth->note(*number, behaviour);
     // If the suite was killed, --resume makes the whole run, which may show more.
     if (!result || (code == ExitCode::interrupted && ::getppid() != suite)) return code;
-    result->seconds = std::chrono::duration<double>(clock_() - begun).count();
+    result->seconds = std::chrono::duration<double>(machine_time() - begun).count();
     results.append(to_json(to_value(*result)));
   }
   return ExitCode::valid;
@@ -167,7 +162,7 @@ std::vector<CellResult> SimulatingCopy::new_results() {
 
 std::optional<SimulatingCopy::Unfinished> SimulatingCopy::unfinished() const {
   if (shared_->begun <= given_) return std::nullopt;
-  return Unfinished{shared_->at, clock_() - std::chrono::nanoseconds(shared_->since)};
+  return Unfinished{shared_->at, machine_time() - std::chrono::nanoseconds(shared_->since)};
 }
 
 void SimulatingCopy::remove_files() const {

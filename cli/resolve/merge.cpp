@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <algorithm>
 #include <filesystem>
 
 #include "checkers/history/whole.hpp"
+#include "checkers/strings.hpp"
 #include "cli/challenges.hpp"
 #include "cli/check_limit.hpp"
 #include "cli/maelstrom_words.hpp"
@@ -25,19 +25,13 @@
 namespace faultrig {
 namespace {
 
-// The words between separators, without the spaces around them.
-std::vector<std::string> split(std::string_view text, char separator) {
-  std::vector<std::string> parts;
-  while (!text.empty()) {
-    const auto at = std::min(text.find(separator), text.size());
-    const std::string_view part = text.substr(0, at);
-    const auto begin = part.find_first_not_of(' ');
-    if (begin != std::string_view::npos) {
-      parts.emplace_back(part.substr(begin, part.find_last_not_of(' ') + 1 - begin));
-    }
-    text.remove_prefix(std::min(at + 1, text.size()));
+// Without the spaces around them, and without empty ones.
+std::vector<std::string> items_of_list(std::string_view text) {
+  std::vector<std::string> items;
+  for (const std::string_view part : strings::split(text, ',')) {
+    if (const auto item = strings::trim(part, " "); !item.empty()) items.emplace_back(item);
   }
-  return parts;
+  return items;
 }
 
 std::uint64_t parse_seed(const std::string& text) {
@@ -56,9 +50,8 @@ Options& options_of_table(RunPlan& plan, const std::string& table) {
     }
     return plan.fault_options.emplace_back("--set", table);
   }
-  const auto& backends = backend_names();
   const std::string backend = stored_backend(table);
-  if (std::find(backends.begin(), backends.end(), backend) != backends.end()) {
+  if (strings::is_among(backend, backend_names())) {
     return plan.backend_options.try_emplace(backend, "--set", table).first->second;
   }
   throw UsageError(fmt::format("--set: unknown table `{}`", table),
@@ -104,9 +97,10 @@ void apply_fields(RunPlan& plan, const RunFlags& flags) {
 
 void apply_faults(RunPlan& plan, const std::string& faults) {
   said_by_flag(plan, "nemesis.faults");
+  plan.has_given_faults = true;
   plan.fault_script.clear();
   if (plan.nemesis_options.has("scripted")) plan.nemesis_options.set("scripted", false);
-  plan.faults = split(faults, ',');
+  plan.faults = items_of_list(faults);
   if (plan.faults.empty()) {
     throw UsageError(fmt::format("--faults `{}` does not contain any fault", faults),
                      "see `faultrig list faults`, or use --faults none to run without faults");
@@ -149,7 +143,7 @@ void apply_flags(RunPlan& plan, const RunFlags& flags) {
       leave_out_bugs(plan);
       continue;
     }
-    for (std::string& name : split(bug, ',')) plan.bugs.push_back(std::move(name));
+    for (std::string& name : items_of_list(bug)) plan.bugs.push_back(std::move(name));
   }
   for (const std::string& setting : flags.settings) apply_setting(plan, setting);
   if (!flags.hosts) return;
@@ -159,31 +153,13 @@ void apply_flags(RunPlan& plan, const RunFlags& flags) {
   options_of_table(plan, "ssh").set("hosts_file", std::filesystem::absolute(*flags.hosts).string());
 }
 
-std::string command_without_seed(const RunFlags& flags, const RunPlan& plan) {
-  std::string command = shell_word(flags.program) + " run";
-  const bool has_secret = !secrets_in("", flags.target).empty();
-  if (!flags.target.empty()) command += " " + shell_word(has_secret ? plan.target : flags.target);
-  if (!flags.plan.empty()) command += " --plan " + shell_word(flags.plan);
-  const auto add = [&](std::string_view flag, const std::optional<std::string>& value) {
-    if (value) command += fmt::format(" {} {}", flag, shell_word(*value));
-  };
-  for (const std::string& bug : flags.bugs) add("--bug", bug);
-  add("--faults", flags.faults);
-  for (const PlanField& field : plan_fields) {
-    const auto given = flags.fields.find(std::string(field.flag));
-    // What a plan expects of several runs is no part of one.
-    if (given == flags.fields.end() || field.table == "expect") continue;
-    if (type_of(field).empty()) {
-      command += fmt::format(" {}", field.flag);
-    } else {
-      add(field.flag, given->second);
-    }
+std::string command_without_seed(RunFlags flags, const RunPlan& plan) {
+  if (!secrets_in("", flags.target).empty()) flags.target = plan.target;
+  for (std::string& setting : flags.settings) setting = live::concealed_setting(setting, plan);
+  std::string command;
+  for (const std::string& word : command_of_run(flags)) {
+    command += (command.empty() ? "" : " ") + shell_word(word);
   }
-  add("--hosts", flags.hosts);
-  for (const std::string& setting : flags.settings) {
-    add("--set", live::concealed_setting(setting, plan));
-  }
-  add("--check-limit", flags.check_limit);
   return command;
 }
 
@@ -211,6 +187,28 @@ RunPlan merged_plan(const RunFlags& flags) {
   check_goals(plan);
   live::conceal_secrets(plan, traits_of(plan.backend).runs_in_vm ? cache_folder() / "secrets" : "");
   return plan;
+}
+
+std::vector<std::string> command_of_run(const RunFlags& flags) {
+  std::vector<std::string> command = {flags.program, "run"};
+  const auto add = [&](std::string_view flag, const std::optional<std::string>& value) {
+    if (value) command.insert(command.end(), {std::string(flag), *value});
+  };
+  if (!flags.target.empty()) command.push_back(flags.target);
+  if (!flags.plan.empty()) add("--plan", flags.plan);
+  for (const std::string& bug : flags.bugs) add("--bug", bug);
+  add("--faults", flags.faults);
+  for (const PlanField& field : plan_fields) {
+    const auto given = flags.fields.find(std::string(field.flag));
+    // What a plan expects of several runs is no part of one.
+    if (given == flags.fields.end() || field.table == "expect") continue;
+    command.emplace_back(field.flag);
+    if (!type_of(field).empty()) command.push_back(given->second);
+  }
+  add("--hosts", flags.hosts);
+  for (const std::string& setting : flags.settings) add("--set", setting);
+  add("--check-limit", flags.check_limit);
+  return command;
 }
 
 PlanSource source_of(const RunFlags& flags) {

@@ -1,16 +1,15 @@
 #include "runner/machine/machine_files.hpp"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <cctype>
 #include <filesystem>
 #include <map>
-#include <sstream>
 #include <string_view>
 
 #include "checkers/history/shown_text.hpp"
+#include "checkers/strings.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/manifest_words.hpp"
 #include "harness/plan/secret_references.hpp"
@@ -19,6 +18,7 @@
 #include "live/node_commands.hpp"
 #include "runner/bundled.hpp"
 #include "runner/packages.hpp"
+#include "runner/program_target.hpp"
 
 namespace faultrig {
 namespace {
@@ -91,24 +91,13 @@ std::vector<std::vector<std::string>> all_commands(const Experiment& experiment)
 // As the machine will find it; empty when it will not.
 fs::path program_named(const std::string& name) {
   if (name.find('/') != std::string::npos) return name;
-  std::istringstream folders(live::guest_path);
-  for (std::string folder; std::getline(folders, folder, ':');) {
-    const fs::path file = fs::path(folder) / name;
-    if (::access(file.c_str(), X_OK) == 0) return file;
-  }
-  return "";
+  return find_in_path(name, live::guest_path);
 }
 
 // The words of a shell's script that may name programs or files.
 std::vector<std::string> names_in(const std::string& script) {
-  constexpr std::string_view separators = " \t\n;|&()<>$\"'`=:,";
-  std::vector<std::string> names;
-  for (std::size_t at = 0; at < script.size();) {
-    const std::size_t end = std::min(script.find_first_of(separators, at), script.size());
-    if (end > at) names.push_back(script.substr(at, end - at));
-    at = end + 1;
-  }
-  return names;
+  const auto names = strings::words(script, " \t\n;|&()<>$\"'`=:,");
+  return {names.begin(), names.end()};
 }
 
 bool is_of_system(const fs::path& path) {
@@ -174,8 +163,7 @@ void refuse_what_machine_lacks(const std::vector<std::string>& command) {
   const std::string remedy = "remove that from the manifest, or use --backend local";
   std::vector<std::string> words;
   for (const std::string& word : command) {
-    std::istringstream parts(word);
-    for (std::string part; parts >> part;) words.push_back(std::move(part));
+    for (const std::string_view part : strings::words(word)) words.emplace_back(part);
   }
   for (std::size_t at = 0; at < words.size(); ++at) {
     if (asks_for_other_processor(words, at)) {

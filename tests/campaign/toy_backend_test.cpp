@@ -169,10 +169,6 @@ TEST_F(Toy, gets_shrinking) {
 
 struct ToySuite : Toy {
   SuiteFolder run_cells(const std::vector<std::uint64_t>& seeds) {
-    struct Silent final : SuiteObserver {
-      void ended(const CellResult&) override {}
-      void tick(std::size_t, const std::string&) override {}
-    } observer;
     std::vector<PlannedCell> cells;
     for (const std::uint64_t seed : seeds) {
       cells.push_back({.cell = {}, .seed = seed, .backend = runner->traits(), .runner = runner});
@@ -180,9 +176,8 @@ struct ToySuite : Toy {
     }
     SuiteFolder folder =
         SuiteFolder::create(scratch.path() / "suites", "toy", {}, live::lock_folder);
-    SuiteRunOptions options;
-    options.clock = [] { return std::chrono::steady_clock::now().time_since_epoch(); };
-    SuiteRun(folder, cells, options, observer).run();
+    const SuiteRunOptions options;
+    SuiteRun(folder, cells, options).run();
     return folder;
   }
 };

@@ -1,7 +1,6 @@
 // The runner of a suite, on cells whose runs are small scripts.
 #include <gtest/gtest.h>
 
-#include <chrono>
 #include <filesystem>
 
 #include "campaign/suite/run.hpp"
@@ -12,12 +11,6 @@ namespace faultrig {
 namespace {
 
 using end_to_end::ScratchFolder;
-
-struct Watcher final : SuiteObserver {
-  void ended(const CellResult& result) override { results.push_back(result); }
-  void tick(std::size_t, const std::string&) override {}
-  std::vector<CellResult> results;
-};
 
 // Each script is the run of a cell.
 std::vector<CellResult> results_of(const std::vector<std::string>& scripts) {
@@ -34,11 +27,11 @@ std::vector<CellResult> results_of(const std::vector<std::string>& scripts) {
   }
   SuiteRunOptions options;
   options.cores = 2;
-  options.clock = [] { return std::chrono::steady_clock::now().time_since_epoch(); };
-  Watcher watcher;
-  SuiteRun(folder, cells, options, watcher).run();
+  std::vector<CellResult> results;
+  options.on_result = [&](const CellResult& result) { results.push_back(result); };
+  SuiteRun(folder, cells, options).run();
   EXPECT_EQ(folder.finished().size(), scripts.size());
-  return watcher.results;
+  return results;
 }
 
 TEST(SuiteRun, a_run_that_crashes_costs_its_cell_alone) {
