@@ -72,8 +72,8 @@ SourcePlace place_to_blame(const SimulatedTarget& target, const NodeSettings& se
   return place_of(plan, "target");
 }
 
-// A bundled target that counts on the speed of clocks says so by an option (kit/clock_ratio.hpp).
-// One drifting clock may be fast and another slow.
+// A bundled target that relies on the speed of clocks, for leases or time intervals, has the option
+// `clock_ratio`. One drifting clock may be fast and another slow.
 void refuse_wild_clocks(const RunPlan& plan, const std::string& target,
                         const std::map<std::string, Value>& options) {
   const auto option = options.find("clock_ratio");

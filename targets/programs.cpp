@@ -2,7 +2,6 @@
 // `raft_kv` and the others are links to it. Most of a node is what all nodes share.
 #include <fmt/format.h>
 
-#include <array>
 #include <cstdio>
 #include <string>
 #include <string_view>
@@ -14,7 +13,6 @@ namespace faultrig {
 #define BUNDLED_TARGET(name)          \
   namespace name {                    \
   SimulatedTarget simulated_target(); \
-  host::Program program();            \
   }
 #include "bundled_targets.inc"
 #undef BUNDLED_TARGET
@@ -23,21 +21,19 @@ namespace {
 
 struct Bundled {
   SimulatedTarget (*target)();
-  host::Program (*program)();
+  host::Program program;
 };
 
 int run_by_name(int argc, char** argv) {
-#define BUNDLED_TARGET(name) Bundled{name::simulated_target, name::program},
-  const std::array known_targets = {
-#include "bundled_targets.inc"
+  const Bundled known_targets[] = {
+#include "bundled_programs.inc"
   };
-#undef BUNDLED_TARGET
   std::string_view name = argc > 0 ? argv[0] : "";
   name.remove_prefix(name.rfind('/') + 1);
   std::string known;
   for (const auto& [make_target, program] : known_targets) {
     const SimulatedTarget target = make_target();
-    if (target.name == name) return host::run_program(target, program(), argc, argv);
+    if (target.name == name) return host::run_program(target, program, argc, argv);
     known += (known.empty() ? "" : ", ") + target.name;
   }
   fmt::print(stderr, "`{}` is the name of no bundled node: start this program as one of {}\n", name,

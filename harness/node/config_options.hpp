@@ -1,10 +1,11 @@
-// Numbers that a reference system can be run with: one table from which come the flags of its
-// program, the options of its manifest and what is refused.
+// The integer options of a reference system, and their ranges. The build makes each system's table
+// from its manifest (cmake/manifest_tables.cmake).
 #pragma once
 
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <vector>
 
 #include "checkers/history/value.hpp"
@@ -17,7 +18,6 @@ struct ConfigOptionOf {
   std::int64_t Config::*member;
   std::int64_t low;
   std::int64_t high;
-  std::string help;
 };
 
 // Flags are spelled with dashes, the manifest's options with underscores.
@@ -31,9 +31,9 @@ std::int64_t checked_number(const std::string& name, const Value& value, std::in
 // `name` as the manifest has it; `known` are the names that the caller has looked for already.
 // Throws UsageError for an unknown name, with the nearest, and a value out of range.
 template <typename Config>
-void set_option(Config& config, const std::vector<ConfigOptionOf<Config>>& options,
-                std::string_view target, std::vector<std::string> known, const std::string& name,
-                const Value& value) {
+void set_option(std::type_identity_t<Config>& config,
+                const std::vector<ConfigOptionOf<Config>>& options, std::string_view target,
+                std::vector<std::string> known, const std::string& name, const Value& value) {
   for (const ConfigOptionOf<Config>& option : options) {
     known.push_back(manifest_name(option.name));
     if (known.back() != name) continue;

@@ -9,9 +9,9 @@
 #include <variant>
 #include <vector>
 
-#include "harness/node/config_options.hpp"
 #include "targets/accrual/arrivals.hpp"
 #include "targets/accrual/bugs.hpp"
+#include "targets/accrual/options.hpp"
 #include "targets/kit/cluster_node.hpp"
 #include "targets/kit/small_structs.hpp"
 
@@ -19,25 +19,6 @@ namespace faultrig::accrual {
 
 using Heartbeat = NumberMessage<"heartbeat">;
 using PeerMessage = std::variant<Heartbeat>;
-
-struct Config {
-  std::int64_t beat_ms = 100;
-  std::int64_t outage_ms = 500;
-  std::int64_t least_deviation_ms = 120;
-  std::int64_t threshold = 8;
-  std::int64_t window = 30;
-};
-inline const std::vector<ConfigOptionOf<Config>>& config_options() {
-  static const std::vector<ConfigOptionOf<Config>> options = {
-      {"beat-ms", &Config::beat_ms, 1, 60'000, "time between two heartbeats"},
-      {"outage-ms", &Config::outage_ms, 2, 600'000, "a longer gap says nothing of the network"},
-      {"least-deviation-ms", &Config::least_deviation_ms, 1, 60'000,
-       "that is assumed however regular the gaps are"},
-      {"threshold", &Config::threshold, 1, 100, "phi from which a node is a suspect"},
-      {"window", &Config::window, 2, 10'000, "gaps that are remembered of each node"},
-  };
-  return options;
-}
 
 class AccrualNode final : public ClusterNode<AccrualNode, PeerMessage, NoRecord, bool> {
  public:

@@ -4,8 +4,6 @@
 
 namespace faultrig::accrual {
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   SimulatedTarget target =
       simulated_target_of<AccrualNode>("accrual", config_options(), bugs_named);

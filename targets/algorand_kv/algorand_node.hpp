@@ -16,9 +16,9 @@
 #include <variant>
 #include <vector>
 
-#include "harness/node/config_options.hpp"
 #include "targets/algorand_kv/bugs.hpp"
 #include "targets/algorand_kv/lots.hpp"
+#include "targets/algorand_kv/options.hpp"
 #include "targets/kit/write_ahead_node.hpp"
 
 namespace faultrig::algorand_kv {
@@ -32,24 +32,6 @@ struct Cast {  // the record of a vote of its own
 };
 using PeerMessage = std::variant<HandedOn, Votes, Behind, Decisions>;
 using Record = std::variant<Cast, Votes, Decisions>;  // Votes: a quorum
-
-struct Config {
-  std::int64_t lambda_ms = 15;
-  std::int64_t again_ms = 100;
-  std::int64_t coins = 1'600;
-  std::int64_t silent = 0, equivocates = 0, boasts = 0;
-};
-inline const std::vector<ConfigOptionOf<Config>>& config_options() {
-  static const std::vector<ConfigOptionOf<Config>> options = {
-      {"lambda-ms", &Config::lambda_ms, 1, 60'000, "time in which a message is expected to arrive"},
-      {"again-ms", &Config::again_ms, 2, 600'000, "after which a node repeats what it has said"},
-      {"coins", &Config::coins, 1'600, 100'000, "of each node; a quarter of them wins a seat"},
-      {"silent", &Config::silent, 0, 1'000, "the node that neither proposes nor votes; 0: none"},
-      {"equivocates", &Config::equivocates, 0, 1'000, "the node that stands for two blocks"},
-      {"boasts", &Config::boasts, 0, 1'000, "the node that does so, and claims all seats"},
-  };
-  return options;
-}
 
 class AlgorandNode final : public WriteAheadNode<AlgorandNode, PeerMessage, Record> {
  public:

@@ -5,8 +5,6 @@
 
 namespace faultrig::algorand_kv {
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   SimulatedTarget target =
       simulated_target_of<AlgorandNode>("algorand_kv", config_options(), bugs_named);

@@ -24,9 +24,9 @@
 
 #include "harness/node/node.hpp"
 #include "targets/bank_2pc/bugs.hpp"
-#include "targets/bank_2pc/config.hpp"
 #include "targets/bank_2pc/ledger.hpp"
 #include "targets/bank_2pc/lock_table.hpp"
+#include "targets/bank_2pc/options.hpp"
 
 namespace faultrig::bank_2pc {
 
@@ -79,7 +79,7 @@ inline std::string name_of(const std::string& client, std::int64_t msg_id) {
 
 class BankNode final : public Node {
  public:
-  explicit BankNode(BankConfig config = {}, BugSet bugs = {}) : config_(config), bugs_(bugs) {}
+  explicit BankNode(Config config = {}, BugSet bugs = {}) : config_(config), bugs_(bugs) {}
 
   void step(const Clocks& clocks, const Input& input, Effects& effects) override;
   std::string describe() const override;
@@ -213,7 +213,7 @@ class BankNode final : public Node {
   // Whether this life is written down.
   bool is_open() const { return durable_ > 0; }
 
-  BankConfig config_;
+  Config config_;
   BugSet bugs_;
   Place self_ = 0;
   std::vector<NodeName> nodes_ = {""};

@@ -23,7 +23,7 @@ namespace faultrig::bank_2pc {
 
 class Invariants final : public ClusterObserver {
  public:
-  explicit Invariants(const BankConfig& config = {}) : total_(config.total) {}
+  explicit Invariants(const Config& config = {}) : total_(config.total) {}
 
   // The nodes must be BankNodes.
   void after_step(std::size_t stepped, std::span<const Node* const> nodes) override;

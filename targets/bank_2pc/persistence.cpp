@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "targets/bank_2pc/bank_node.hpp"
+#include "targets/kit/accounts.hpp"
 
 namespace faultrig::bank_2pc {
 namespace {
@@ -24,7 +25,7 @@ void BankNode::recover(const DiskImage& disk) {
   ledger_ = Ledger(static_cast<std::size_t>(config_.remembered_requests));
   for (Account account = 0; account < config_.accounts; ++account) {
     if (home_of(account) != self_) continue;
-    ledger_.apply(Balance{account, config_.initial_balance(account)});
+    ledger_.apply(Balance{account, Accounts::of(config_).first_balance(account)});
   }
   const auto file = disk.find(log_file_name);
   const auto torn = replay(file == disk.end() ? std::string_view() : file->second, ledger_);

@@ -9,8 +9,8 @@
 namespace faultrig::bank_2pc {
 
 // Taken by simulated_target_of in place of the general one, which knows the ranges alone.
-static BankConfig config_from(const NodeSettings& settings,
-                              const std::vector<ConfigOption>& options, std::string_view target) {
+static Config config_from(const NodeSettings& settings, const std::vector<ConfigOption>& options,
+                          std::string_view target) {
   const auto config = faultrig::config_from(settings, options, target);
   if (config.resend_ms <= config.request_ms) return config;
   throw UsageError(
@@ -31,15 +31,13 @@ std::vector<std::string> topics_of(std::string_view, const Value& body) {
 
 }  // namespace
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   auto target = simulated_target_of<BankNode>("bank_2pc", config_options(), bugs_named);
   // Many times what a participant in doubt needs to hear the decision.
   target.rest = std::chrono::seconds(2);
   target.check = [](const NodeSettings& settings, const Surroundings& around) {
-    const BankConfig config = config_from(settings, config_options(), "bank_2pc");
-    check_accounts({config.accounts, config.total}, settings, around);
+    const Config config = config_from(settings, config_options(), "bank_2pc");
+    check_accounts(Accounts::of(config), settings, around);
   };
   target.make_observer = [](const NodeSettings& settings) -> std::unique_ptr<ClusterObserver> {
     bugs_named(settings.bugs);  // refused here as well; what they are is no business of an observer

@@ -4,8 +4,6 @@
 
 namespace faultrig::bank_3pc {
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   SimulatedTarget target =
       simulated_target_of<ThreePhaseNode>("bank_3pc", config_options(), bugs_named);
@@ -16,7 +14,8 @@ SimulatedTarget simulated_target() {
   target.check = [check_order = target.check](const NodeSettings& settings,
                                               const Surroundings& around) {
     check_order(settings, around);
-    check_accounts(config_from(settings, config_options(), "bank_3pc"), settings, around);
+    check_accounts(Accounts::of(config_from(settings, config_options(), "bank_3pc")), settings,
+                   around);
   };
   return target;
 }

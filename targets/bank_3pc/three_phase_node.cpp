@@ -5,7 +5,7 @@
 namespace faultrig::bank_3pc {
 
 void ThreePhaseNode::on_start(const Start& start) {
-  balances_ = config_.first_balances(place(), cluster_size());
+  balances_ = Accounts::of(config_).first_balances(place(), cluster_size());
   chance_ = replay(start);
   last_number_ = chance_.between(1, std::int64_t{1} << 52);
   set_timer(tick, tick_ms);
@@ -13,7 +13,7 @@ void ThreePhaseNode::on_start(const Start& start) {
 
 void ThreePhaseNode::on_request(const Message& request) {
   if (request.body.string_or("type", "") == "read") return begin_read({request, now()});
-  const std::optional<MoneyOrder> order = config_.order_in(request.body);
+  const std::optional<MoneyOrder> order = Accounts::of(config_).order_in(request.body);
   if (!order) {
     return refuse(request, ErrorCode::not_supported, "only read, and transfer between accounts");
   }

@@ -16,27 +16,12 @@
 #include <set>
 #include <string>
 
-#include "harness/node/config_options.hpp"
 #include "targets/bank_3pc/bugs.hpp"
 #include "targets/bank_3pc/messages.hpp"
+#include "targets/bank_3pc/options.hpp"
 #include "targets/kit/write_ahead_node.hpp"
 
 namespace faultrig::bank_3pc {
-
-struct Config : Accounts {
-  std::int64_t vote_ms = 150;
-  std::int64_t doubt_ms = 250;
-};
-inline const std::vector<ConfigOptionOf<Config>>& config_options() {
-  static const std::vector<ConfigOptionOf<Config>> options = {
-      {"accounts", &Config::accounts, 2, 10'000, "number of accounts"},
-      {"total", &Config::total, 0, 1'000'000'000'000, "money in all accounts at the first start"},
-      {"vote-ms", &Config::vote_ms, 1, 60'000, "after which a missing vote is a no"},
-      {"doubt-ms", &Config::doubt_ms, 2, 600'000,
-       "after which a participant ends a transaction, up to twice that"},
-  };
-  return options;
-}
 
 class ThreePhaseNode final : public WriteAheadNode<ThreePhaseNode, PeerMessage, Record> {
  public:

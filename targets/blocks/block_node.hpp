@@ -9,28 +9,11 @@
 #include <set>
 #include <string>
 
-#include "harness/node/config_options.hpp"
 #include "targets/blocks/bugs.hpp"
 #include "targets/blocks/chain_view.hpp"
+#include "targets/blocks/options.hpp"
 
 namespace faultrig::blocks {
-
-struct Config {
-  std::int64_t block_ms = 50;
-  std::int64_t tick_ms = 10;
-  std::int64_t depth = 6;
-  std::int64_t attacker_percent = 0;
-};
-inline const std::vector<ConfigOptionOf<Config>>& config_options() {
-  static const std::vector<ConfigOptionOf<Config>> options = {
-      {"block-ms", &Config::block_ms, 1, 600'000, "mean time between two blocks of all nodes"},
-      {"tick-ms", &Config::tick_ms, 1, 60'000, "time between two throws of the dice"},
-      {"depth", &Config::depth, 1, 1'000, "blocks on top of one that count as deep"},
-      {"attacker-percent", &Config::attacker_percent, 0, 99,
-       "share of all work that the last node puts into a secret chain"},
-  };
-  return options;
-}
 
 class BlockNode final : public ClusterNode<BlockNode, PeerMessage, Record, bool> {
  public:

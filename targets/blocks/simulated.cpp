@@ -4,8 +4,6 @@
 
 namespace faultrig::blocks {
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   return simulated_target_of<BlockNode>("blocks", config_options(), bugs_named);
 }

@@ -19,8 +19,8 @@
 #include <variant>
 #include <vector>
 
-#include "harness/node/config_options.hpp"
 #include "targets/calvin/bugs.hpp"
+#include "targets/calvin/options.hpp"
 #include "targets/kit/accounts.hpp"
 #include "targets/kit/small_structs.hpp"
 #include "targets/kit/write_ahead_node.hpp"
@@ -57,20 +57,6 @@ using WantBatch = NumberMessage<"want_batch">;  // of this epoch
 using WantSeen = NumberMessage<"want_seen">;    // of this transaction
 using PeerMessage = std::variant<Batch, Seen, WantBatch, WantSeen>;
 using Record = std::variant<Batch, Seen>;
-
-struct Config : Accounts {
-  std::int64_t epoch_ms = 10;
-  std::int64_t resend_ms = 40;
-};
-inline const std::vector<ConfigOptionOf<Config>>& config_options() {
-  static const std::vector<ConfigOptionOf<Config>> options = {
-      {"accounts", &Config::accounts, 2, 10'000, "number of accounts"},
-      {"total", &Config::total, 0, 1'000'000'000'000, "money in all accounts at the first start"},
-      {"epoch-ms", &Config::epoch_ms, 1, 60'000, "for which requests are collected"},
-      {"resend-ms", &Config::resend_ms, 1, 60'000, "after which a node asks for what it lacks"},
-  };
-  return options;
-}
 
 class CalvinNode final : public WriteAheadNode<CalvinNode, PeerMessage, Record> {
  public:

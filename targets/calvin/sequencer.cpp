@@ -17,14 +17,15 @@ constexpr std::chrono::milliseconds patience(800), short_patience(100);
 }  // namespace
 
 void CalvinNode::on_start(const Start& start) {
-  balances_ = config_.first_balances(place(), cluster_size());
+  balances_ = Accounts::of(config_).first_balances(place(), cluster_size());
   last_number_ = replay(start).between(1, std::int64_t{1} << 52);
   set_timer(epoch_timer, config_.epoch_ms);
   set_timer(resend_timer, config_.resend_ms);
 }
 
 void CalvinNode::on_request(const Message& request) {
-  const Transaction transaction{++last_number_, place(), config_.order_in(request.body)};
+  const Transaction transaction{++last_number_, place(),
+                                Accounts::of(config_).order_in(request.body)};
   if (!transaction.order && request.body.string_or("type", "") != "read") {
     return refuse(request, ErrorCode::not_supported, "only read, and transfer between accounts");
   }

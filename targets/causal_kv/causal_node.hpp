@@ -20,8 +20,8 @@
 #include <vector>
 
 #include "targets/causal_kv/bugs.hpp"
-#include "targets/causal_kv/config.hpp"
 #include "targets/causal_kv/messages.hpp"
+#include "targets/causal_kv/options.hpp"
 #include "targets/causal_kv/store.hpp"
 #include "targets/causal_kv/write_log.hpp"
 #include "targets/kit/cluster_node.hpp"
@@ -41,7 +41,7 @@ struct Exchange {
 class CausalNode final
     : public ClusterNode<CausalNode, PeerMessage, SharedWrite, std::optional<Message>> {
  public:
-  explicit CausalNode(CausalConfig config = {}, BugSet bugs = {})
+  explicit CausalNode(Config config = {}, BugSet bugs = {})
       : ClusterNode(!bugs.has(Bug::bcast_ack_before_store), "causal.log"),
         config_(std::move(config)),
         bugs_(bugs) {}
@@ -93,7 +93,7 @@ class CausalNode final
   void handle(NodeIndex from, const Missing& message);
   MissingWrites missing_at(const VectorClock& clock) const;
 
-  CausalConfig config_;
+  Config config_;
   BugSet bugs_;
   std::vector<NodeName> nodes_;
 

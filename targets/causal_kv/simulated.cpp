@@ -22,8 +22,6 @@ std::vector<std::string> topics_of(std::string_view, const Value& body) {
 
 }  // namespace
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   SimulatedTarget target =
       simulated_target_of<CausalNode, Invariants>("causal_kv", config_options(), bugs_named);

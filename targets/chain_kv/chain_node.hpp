@@ -18,28 +18,12 @@
 #include <string>
 #include <vector>
 
-#include "harness/node/config_options.hpp"
 #include "targets/chain_kv/bugs.hpp"
 #include "targets/chain_kv/master.hpp"
+#include "targets/chain_kv/options.hpp"
 #include "targets/kit/registers.hpp"
 
 namespace faultrig::chain_kv {
-
-struct Config {
-  std::int64_t ping_ms = 20;
-  std::int64_t dead_ms = 120;
-  std::int64_t request_ms = 500;
-  std::int64_t craq = 0;
-};
-inline const std::vector<ConfigOptionOf<Config>>& config_options() {
-  static const std::vector<ConfigOptionOf<Config>> options = {
-      {"ping-ms", &Config::ping_ms, 1, 60'000, "time between two signs of life"},
-      {"dead-ms", &Config::dead_ms, 1, 600'000, "after which a silent server leaves the chain"},
-      {"request-ms", &Config::request_ms, 1, 600'000, "after which a client gets no answer"},
-      {"craq", &Config::craq, 0, 1, "1: every server of the chain answers reads of clean keys"},
-  };
-  return options;
-}
 
 // The life of a log in which a record was written: after it was emptied, older ones do not count.
 struct Written {

@@ -4,8 +4,6 @@
 
 namespace faultrig::chain_kv {
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   return simulated_target_of<ChainNode>("chain_kv", config_options(), bugs_named);
 }

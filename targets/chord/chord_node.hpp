@@ -20,27 +20,11 @@
 #include <string>
 #include <vector>
 
-#include "harness/node/config_options.hpp"
 #include "targets/chord/bugs.hpp"
 #include "targets/chord/messages.hpp"
+#include "targets/chord/options.hpp"
 
 namespace faultrig::chord {
-
-struct Config {
-  std::int64_t beat_ms = 20;
-  std::int64_t dead_ms = 80;
-  std::int64_t copies = 3;
-  std::int64_t request_ms = 900;
-};
-inline const std::vector<ConfigOptionOf<Config>>& config_options() {
-  static const std::vector<ConfigOptionOf<Config>> options = {
-      {"beat-ms", &Config::beat_ms, 1, 60'000, "time between two looks at the successor"},
-      {"dead-ms", &Config::dead_ms, 1, 600'000, "after which a silent node counts as dead"},
-      {"copies", &Config::copies, 1, 100, "nodes that have each value, and successors known"},
-      {"request-ms", &Config::request_ms, 1, 600'000, "after which a client gets no answer"},
-  };
-  return options;
-}
 
 class ChordNode final : public ClusterNode<ChordNode, PeerMessage, Store, Place> {
  public:

@@ -4,8 +4,6 @@
 
 namespace faultrig::chord {
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   SimulatedTarget target = simulated_target_of<ChordNode>("chord", config_options(), bugs_named);
   expect_order<Config>(target, config_options(),

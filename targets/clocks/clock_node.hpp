@@ -22,9 +22,8 @@
 #include <variant>
 #include <vector>
 
-#include "harness/node/config_options.hpp"
 #include "targets/clocks/bugs.hpp"
-#include "targets/kit/clock_ratio.hpp"
+#include "targets/clocks/options.hpp"
 #include "targets/kit/cluster_node.hpp"
 #include "targets/kit/handed_on.hpp"
 #include "targets/kit/true_time.hpp"
@@ -57,22 +56,6 @@ struct Back {
       std::tuple(field("number", &Back::number), field("stamp", &Back::stamp));
 };
 using PeerMessage = std::variant<Carry, Back, AskTime, TimeAnswer>;
-
-struct Config {
-  std::int64_t offset_ms = 500;
-  std::int64_t request_ms = 300;
-  std::int64_t sync_ms = 50;
-  std::int64_t clock_ratio = 2;
-};
-inline const std::vector<ConfigOptionOf<Config>>& config_options() {
-  static const std::vector<ConfigOptionOf<Config>> options = {
-      {"offset-ms", &Config::offset_ms, 1, 86'400'000, "most that a stamp may be ahead"},
-      {"request-ms", &Config::request_ms, 1, 60'000, "after which a client gets no answer"},
-      {"sync-ms", &Config::sync_ms, 1, 60'000, "after which the first node is asked for the time"},
-      clock_ratio_option<Config>(),
-  };
-  return options;
-}
 
 // What happens once a stamp is on the disk.
 struct Next {

@@ -4,8 +4,6 @@
 
 namespace faultrig::clocks {
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   return simulated_target_of<ClockNode>("clocks", config_options(), bugs_named);
 }

@@ -11,7 +11,7 @@ constexpr TimerId sync_timer = 1;
 
 }  // namespace
 
-CrdtNode::CrdtNode(CrdtConfig config, BugSet bugs)
+CrdtNode::CrdtNode(Config config, BugSet bugs)
     : ClusterNode(!bugs.has(Bug::crdt_ack_before_store)), config_(std::move(config)), bugs_(bugs) {}
 
 std::string CrdtNode::describe() const {

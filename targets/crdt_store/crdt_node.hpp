@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "targets/crdt_store/bugs.hpp"
-#include "targets/crdt_store/config.hpp"
 #include "targets/crdt_store/messages.hpp"
+#include "targets/crdt_store/options.hpp"
 
 namespace faultrig::crdt_store {
 
@@ -26,7 +26,7 @@ struct Waiting {  // for a record to be safe
 
 class CrdtNode final : public ClusterNode<CrdtNode, PeerMessage, LogRecord, Waiting> {
  public:
-  explicit CrdtNode(CrdtConfig config = {}, BugSet bugs = {});
+  explicit CrdtNode(Config config = {}, BugSet bugs = {});
   std::string describe() const override;
 
   // What clients are shown.
@@ -61,7 +61,7 @@ class CrdtNode final : public ClusterNode<CrdtNode, PeerMessage, LogRecord, Wait
   bool is_deliverable(const Operation& operation) const;
   void apply(const Operation& operation);
 
-  CrdtConfig config_;
+  Config config_;
   BugSet bugs_;
 
   Objects objects_;         // safe and shown

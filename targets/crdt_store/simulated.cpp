@@ -4,8 +4,6 @@
 
 namespace faultrig::crdt_store {
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   return simulated_target_of<CrdtNode, Invariants>("crdt_store", config_options(), bugs_named);
 }

@@ -4,8 +4,6 @@
 
 namespace faultrig::crdt_text {
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   return simulated_target_of<TextNode>("crdt_text", config_options(), bugs_named);
 }

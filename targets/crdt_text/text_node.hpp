@@ -9,7 +9,7 @@
 #include <variant>
 #include <vector>
 
-#include "harness/node/config_options.hpp"
+#include "targets/crdt_text/options.hpp"
 #include "targets/crdt_text/sequence.hpp"
 #include "targets/kit/write_ahead_node.hpp"
 
@@ -27,16 +27,6 @@ struct Edits {
 };
 using PeerMessage = std::variant<Have, Edits>;
 using Record = std::variant<Edit>;
-
-struct Config {
-  std::int64_t sync_ms = 50;
-};
-inline const std::vector<ConfigOptionOf<Config>>& config_options() {
-  static const std::vector<ConfigOptionOf<Config>> options = {
-      {"sync-ms", &Config::sync_ms, 1, 600'000, "time between two questions for missed edits"},
-  };
-  return options;
-}
 
 class TextNode final : public WriteAheadNode<TextNode, PeerMessage, Record> {
  public:

@@ -53,8 +53,6 @@ static std::vector<std::string> topics_of(std::string_view, const Value& body) {
   return topics;
 }
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   auto target = simulated_target_of<DynamoNode>("dynamo", config_options(), bugs_named);
   target.check = check;

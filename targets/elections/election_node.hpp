@@ -19,8 +19,8 @@
 #include <variant>
 #include <vector>
 
-#include "harness/node/config_options.hpp"
 #include "targets/elections/bugs.hpp"
+#include "targets/elections/options.hpp"
 #include "targets/kit/cluster_node.hpp"
 #include "targets/kit/small_structs.hpp"
 
@@ -43,23 +43,6 @@ struct Round {                         // the list on its way
 };
 using Passed = NumberMessage<"passed">;  // the list has come
 using PeerMessage = std::variant<Lead, Elect, Here, Round, Passed>;
-
-struct Config {
-  std::int64_t ring = 0;
-  std::int64_t beat_ms = 30;
-  std::int64_t answer_ms = 60;
-  std::int64_t dead_ms = 150;
-};
-inline const std::vector<ConfigOptionOf<Config>>& config_options() {
-  static const std::vector<ConfigOptionOf<Config>> options = {
-      {"ring", &Config::ring, 0, 1,
-       "1 chooses by a list that goes round, 0 by asking higher nodes"},
-      {"beat-ms", &Config::beat_ms, 1, 60'000, "time between two signs of life of the leader"},
-      {"answer-ms", &Config::answer_ms, 1, 60'000, "after which a node counts as dead"},
-      {"dead-ms", &Config::dead_ms, 1, 60'000, "after which a silent leader counts as dead"},
-  };
-  return options;
-}
 
 class ElectionNode final : public ClusterNode<ElectionNode, PeerMessage, NoRecord, bool> {
  public:

@@ -4,8 +4,6 @@
 
 namespace faultrig::elections {
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   SimulatedTarget target =
       simulated_target_of<ElectionNode>("elections", config_options(), bugs_named);

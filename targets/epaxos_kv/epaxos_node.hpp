@@ -16,26 +16,13 @@
 #include <set>
 #include <string>
 
-#include "harness/node/config_options.hpp"
 #include "targets/epaxos_kv/bugs.hpp"
 #include "targets/epaxos_kv/execution.hpp"
+#include "targets/epaxos_kv/options.hpp"
 #include "targets/kit/registers.hpp"
 #include "targets/kit/write_ahead_node.hpp"
 
 namespace faultrig::epaxos_kv {
-
-struct Config {
-  std::int64_t tick_ms = 20;
-  std::int64_t recover_ms = 150;
-};
-inline const std::vector<ConfigOptionOf<Config>>& config_options() {
-  static const std::vector<ConfigOptionOf<Config>> options = {
-      {"tick-ms", &Config::tick_ms, 1, 60'000, "longest wait for the fast path"},
-      {"recover-ms", &Config::recover_ms, 2, 600'000,
-       "after which a node takes over an instance, up to three times that"},
-  };
-  return options;
-}
 
 class EpaxosNode final : public WriteAheadNode<EpaxosNode, PeerMessage, Record> {
  public:

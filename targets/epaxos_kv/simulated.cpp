@@ -4,8 +4,6 @@
 
 namespace faultrig::epaxos_kv {
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   SimulatedTarget target =
       simulated_target_of<EpaxosNode>("epaxos_kv", config_options(), bugs_named);

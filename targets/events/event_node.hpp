@@ -16,23 +16,11 @@
 #include <string>
 #include <vector>
 
-#include "harness/node/config_options.hpp"
 #include "targets/events/bugs.hpp"
 #include "targets/events/messages.hpp"
+#include "targets/events/options.hpp"
 
 namespace faultrig::events {
-
-struct Config {
-  std::int64_t tick_ms = 20;
-  std::int64_t request_ms = 400;
-};
-inline const std::vector<ConfigOptionOf<Config>>& config_options() {
-  static const std::vector<ConfigOptionOf<Config>> options = {
-      {"tick-ms", &Config::tick_ms, 1, 60'000, "time between two looks for new events"},
-      {"request-ms", &Config::request_ms, 1, 60'000, "after which a client gets no answer"},
-  };
-  return options;
-}
 
 class EventNode final : public ClusterNode<EventNode, PeerMessage, Record, Place> {
  public:

@@ -4,8 +4,6 @@
 
 namespace faultrig::events {
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   return simulated_target_of<EventNode>("events", config_options(), bugs_named);
 }

@@ -20,29 +20,12 @@
 #include <string>
 #include <utility>
 
-#include "harness/node/config_options.hpp"
 #include "targets/file_cache/bugs.hpp"
 #include "targets/file_cache/messages.hpp"
-#include "targets/kit/clock_ratio.hpp"
+#include "targets/file_cache/options.hpp"
 #include "targets/kit/registers.hpp"
 
 namespace faultrig::file_cache {
-
-struct Config {
-  std::int64_t lease_ms = 400;
-  std::int64_t tick_ms = 20;
-  std::int64_t request_ms = 900;
-  std::int64_t clock_ratio = 2;
-};
-inline const std::vector<ConfigOptionOf<Config>>& config_options() {
-  static const std::vector<ConfigOptionOf<Config>> options = {
-      {"lease-ms", &Config::lease_ms, 2, 600'000, "for which a copy may be kept"},
-      {"tick-ms", &Config::tick_ms, 1, 60'000, "after which a recall goes out again"},
-      {"request-ms", &Config::request_ms, 1, 600'000, "after which a client gets no answer"},
-      clock_ratio_option<Config>(),
-  };
-  return options;
-}
 
 class CacheNode final : public ClusterNode<CacheNode, PeerMessage, Written, Place> {
  public:

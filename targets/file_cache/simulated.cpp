@@ -4,8 +4,6 @@
 
 namespace faultrig::file_cache {
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   return simulated_target_of<CacheNode>("file_cache", config_options(), bugs_named);
 }

@@ -15,7 +15,7 @@ std::uint64_t position(std::uint64_t salt, std::int64_t owner, std::int64_t numb
                  static_cast<std::uint64_t>(number));
 }
 
-std::vector<Point> ring_of(const RingShape& shape, const std::vector<Server>& servers, BugSet bugs,
+std::vector<Point> ring_of(const Config& shape, const std::vector<Server>& servers, BugSet bugs,
                            std::uint64_t salt) {
   std::vector<Point> ring;
   Server rank = 0;
@@ -31,7 +31,7 @@ std::vector<Point> ring_of(const RingShape& shape, const std::vector<Server>& se
 
 }  // namespace
 
-Placement place_keys(const RingShape& shape, const std::vector<Server>& servers, BugSet bugs,
+Placement place_keys(const Config& shape, const std::vector<Server>& servers, BugSet bugs,
                      std::uint64_t life) {
   const std::uint64_t salt = bugs.has(Bug::hashring_unstable_hash) ? life : 1;
   const std::vector<Point> ring = ring_of(shape, servers, bugs, salt);

@@ -11,17 +11,12 @@
 #include <vector>
 
 #include "targets/hash_ring/bugs.hpp"
+#include "targets/hash_ring/options.hpp"
 
 namespace faultrig::hash_ring {
 
 using Server = std::int64_t;  // from 1
 inline constexpr Server no_server = 0;
-
-struct RingShape {
-  std::int64_t keys = 60;
-  std::int64_t points = 8;  // of each server
-  std::int64_t load_percent = 125;
-};
 
 struct Placement {
   std::vector<Server> owners, spares;  // by key; no spare where there is one server
@@ -29,7 +24,7 @@ struct Placement {
 };
 
 // `servers` rise, and there is one at least. Only a planted bug looks at `life`.
-Placement place_keys(const RingShape& shape, const std::vector<Server>& servers, BugSet bugs,
+Placement place_keys(const Config& shape, const std::vector<Server>& servers, BugSet bugs,
                      std::uint64_t life);
 
 }  // namespace faultrig::hash_ring

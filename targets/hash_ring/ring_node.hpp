@@ -7,7 +7,7 @@
 #include <variant>
 #include <vector>
 
-#include "harness/node/config_options.hpp"
+#include "targets/hash_ring/options.hpp"
 #include "targets/hash_ring/placement.hpp"
 #include "targets/kit/cluster_node.hpp"
 #include "targets/kit/small_structs.hpp"
@@ -16,21 +16,6 @@ namespace faultrig::hash_ring {
 
 using Heartbeat = NumberMessage<"heartbeat">;
 using PeerMessage = std::variant<Heartbeat>;
-
-struct Config : RingShape {
-  std::int64_t beat_ms = 50;
-  std::int64_t dead_ms = 200;
-};
-inline const std::vector<ConfigOptionOf<Config>>& config_options() {
-  static const std::vector<ConfigOptionOf<Config>> options = {
-      {"keys", &Config::keys, 1, 10'000, "keys to be shared out"},
-      {"points", &Config::points, 1, 1'000, "of each node on the ring"},
-      {"load-percent", &Config::load_percent, 1, 100'000, "of the mean load that a node may have"},
-      {"beat-ms", &Config::beat_ms, 1, 60'000, "time between two signs of life"},
-      {"dead-ms", &Config::dead_ms, 2, 600'000, "after which a silent node leaves the ring"},
-  };
-  return options;
-}
 
 class RingNode final : public ClusterNode<RingNode, PeerMessage, NoRecord, bool> {
  public:

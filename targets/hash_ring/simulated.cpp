@@ -14,8 +14,6 @@ void check_room(const Config& config) {
 
 }  // namespace
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   SimulatedTarget target = simulated_target_of<RingNode>("hash_ring", config_options(), bugs_named);
   expect_order<Config>(target, config_options(),

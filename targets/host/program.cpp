@@ -5,6 +5,8 @@
 #include <cstdio>
 
 #include "harness/errors.hpp"
+#include "harness/node/planted_bugs.hpp"
+#include "targets/host/flags.hpp"
 #include "targets/host/host.hpp"
 
 namespace faultrig::host {
@@ -16,13 +18,15 @@ std::vector<Flag> flags_of(const Program& program) {
       {"peers", "NAME=ADDRESS:PORT,...", "all nodes, this one included", true},
       {"data", "DIR", "folder for what must survive; made when missing", true},
       {"trace", "FILE", "append trace lines to this file", false},
-      {"seed", "N", fmt::format("seed of {} (0)", program.seed_help), false},
+      {"seed", "N", "seed of the node's random choices (0)", false},
       {"bugs", "NAME,...", "planted bugs to switch on", false},
   };
-  flags.insert(flags.end(), program.words.begin(), program.words.end());
+  for (const auto& [name, help] : program.words) {
+    flags.push_back({std::string(name), "WORD", std::string(help), false});
+  }
   for (const Number& number : program.numbers) {
-    flags.push_back(
-        {number.name, "N", fmt::format("{} ({})", number.help, number.standard), false});
+    flags.push_back({std::string(number.name), "N",
+                     fmt::format("{} ({})", number.help, number.standard), false});
   }
   return flags;
 }
@@ -30,24 +34,25 @@ std::vector<Flag> flags_of(const Program& program) {
 NodeSettings settings_from(const Program& program, const Flags& flags) {
   NodeSettings settings;
   settings.bugs = bug_names_in(flags.text("bugs"));
-  for (const Flag& word : program.words) {
-    if (word.name == "workload") {
-      settings.workload = flags.text(word.name);
-    } else if (flags.has(word.name)) {
-      settings.options[manifest_name(word.name)] = Value(flags.text(word.name));
-    }
+  settings.workload = flags.text("workload");
+  for (const auto& word : program.words) {
+    const std::string name(word.first);
+    if (name == "workload" || !flags.has(name)) continue;
+    settings.options[manifest_name(name)] = Value(flags.text(name));
   }
   for (const Number& number : program.numbers) {
-    if (!flags.has(number.name)) continue;
-    settings.options[manifest_name(number.name)] =
-        Value(flags.integer(number.name, number.standard, number.low, number.high));
+    const std::string name(number.name);
+    if (!flags.has(name)) continue;
+    settings.options[manifest_name(name)] =
+        Value(flags.integer(name, number.standard, number.low, number.high));
   }
   return settings;
 }
 
 void print_help(const std::string& program_name, const Program& program) {
   fmt::print(
-      "usage: {} --node NAME --peers NAME=ADDRESS:PORT,... --data DIR [flags]\n\n{}\n\n{}\n"
+      "usage: {} --node NAME --peers NAME=ADDRESS:PORT,... --data DIR [flags]\n\n"
+      "{}. This program is one node.\n\n{}\n"
       "planted bugs:\n",
       program_name, program.summary, help_of(flags_of(program)));
   for (const auto& [name, summary] : program.bugs) fmt::print("  {:<34} {}\n", name, summary);

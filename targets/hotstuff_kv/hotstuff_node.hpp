@@ -16,29 +16,13 @@
 #include <set>
 #include <string>
 
-#include "harness/node/config_options.hpp"
 #include "targets/hotstuff_kv/blocks.hpp"
 #include "targets/hotstuff_kv/bugs.hpp"
+#include "targets/hotstuff_kv/options.hpp"
 #include "targets/kit/registers.hpp"
 #include "targets/kit/write_ahead_node.hpp"
 
 namespace faultrig::hotstuff_kv {
-
-struct Config {
-  std::int64_t tick_ms = 20;
-  std::int64_t view_ms = 120;
-  std::int64_t silent = 0, equivocates = 0, forks = 0;
-};
-inline const std::vector<ConfigOptionOf<Config>>& config_options() {
-  static const std::vector<ConfigOptionOf<Config>> options = {
-      {"tick-ms", &Config::tick_ms, 1, 60'000, "time between two empty blocks"},
-      {"view-ms", &Config::view_ms, 2, 600'000, "after which a node wishes for another leader"},
-      {"silent", &Config::silent, 0, 1'000, "the node that neither proposes nor votes; 0: none"},
-      {"equivocates", &Config::equivocates, 0, 1'000, "the node that proposes two blocks a view"},
-      {"forks", &Config::forks, 0, 1'000, "the node that builds on old blocks"},
-  };
-  return options;
-}
 
 class HotstuffNode final : public WriteAheadNode<HotstuffNode, PeerMessage, Record> {
  public:

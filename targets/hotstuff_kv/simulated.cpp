@@ -5,8 +5,6 @@
 
 namespace faultrig::hotstuff_kv {
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   SimulatedTarget target =
       simulated_target_of<HotstuffNode>("hotstuff_kv", config_options(), bugs_named);

@@ -15,8 +15,8 @@
 #include <variant>
 #include <vector>
 
-#include "harness/node/config_options.hpp"
 #include "targets/indexed_kv/bugs.hpp"
+#include "targets/indexed_kv/options.hpp"
 #include "targets/kit/handed_on.hpp"
 #include "targets/kit/write_ahead_node.hpp"
 
@@ -45,18 +45,6 @@ struct Entered {
 };
 using PeerMessage = std::variant<HandedOn, HandedBack, Entry, Entered>;
 using Record = std::variant<Row, Entry, Entered>;
-
-struct Config {
-  std::int64_t resend_ms = 50;
-  std::int64_t request_ms = 500;
-};
-inline const std::vector<ConfigOptionOf<Config>>& config_options() {
-  static const std::vector<ConfigOptionOf<Config>> options = {
-      {"resend-ms", &Config::resend_ms, 1, 60'000, "after which the index is told again"},
-      {"request-ms", &Config::request_ms, 1, 60'000, "after which a client gets no answer"},
-  };
-  return options;
-}
 
 class IndexNode final : public WriteAheadNode<IndexNode, PeerMessage, Record> {
  public:

@@ -4,8 +4,6 @@
 
 namespace faultrig::indexed_kv {
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   return simulated_target_of<IndexNode>("indexed_kv", config_options(), bugs_named);
 }

@@ -18,8 +18,8 @@
 #include <variant>
 #include <vector>
 
-#include "harness/node/config_options.hpp"
 #include "targets/kademlia/bugs.hpp"
+#include "targets/kademlia/options.hpp"
 #include "targets/kademlia/routing_table.hpp"
 #include "targets/kit/small_structs.hpp"
 #include "targets/kit/write_ahead_node.hpp"
@@ -54,23 +54,6 @@ struct Store {  // also its record
 using Stored = NumberMessage<"stored">;
 using PeerMessage = std::variant<Ping, Pong, Find, Found, Store, Stored>;
 using Record = std::variant<Store>;
-
-struct Config {
-  std::int64_t k = 3;
-  std::int64_t alpha = 2;
-  std::int64_t answer_ms = 150;
-  std::int64_t republish_ms = 800;
-};
-inline const std::vector<ConfigOptionOf<Config>>& config_options() {
-  static const std::vector<ConfigOptionOf<Config>> options = {
-      {"k", &Config::k, 1, 100, "contacts in a bucket, and copies of a value"},
-      {"alpha", &Config::alpha, 1, 100, "nodes that a lookup asks at a time"},
-      {"answer-ms", &Config::answer_ms, 1, 60'000, "after which a lookup goes on without a node"},
-      {"republish-ms", &Config::republish_ms, 1, 86'400'000,
-       "after which a value is stored anew, up to half as long again"},
-  };
-  return options;
-}
 
 class KademliaNode final : public WriteAheadNode<KademliaNode, PeerMessage, Record> {
  public:

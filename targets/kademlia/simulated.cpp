@@ -20,8 +20,6 @@ class BucketWatch final : public StepWatch {
 
 }  // namespace
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   SimulatedTarget target =
       simulated_target_of<KademliaNode, BucketWatch>("kademlia", config_options(), bugs_named);

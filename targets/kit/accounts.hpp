@@ -30,11 +30,20 @@ struct Accounts {
   std::int64_t accounts = 8;
   std::int64_t total = 100;
 
+  // From the options of a system that has `accounts` and `total`.
+  template <typename Config>
+  static Accounts of(const Config& config) {
+    return {config.accounts, config.total};
+  }
+  // Spread evenly; the first accounts have one more if the total does not divide.
+  std::int64_t first_balance(std::int64_t account) const {
+    return total / accounts + (account < total % accounts ? 1 : 0);
+  }
   // The first balances on that node. Account i lies on node i modulo the number of nodes.
   AccountBalances first_balances(Place place, Place nodes) const {
     AccountBalances balances;
     for (std::int64_t account = place; account < accounts; account += nodes) {
-      balances[account] = total / accounts + (account < total % accounts ? 1 : 0);
+      balances[account] = first_balance(account);
     }
     return balances;
   }

@@ -15,18 +15,6 @@ Value::Map refused(std::string why) {
 
 }  // namespace
 
-const std::vector<ConfigOptionOf<LockConfig>>& config_options() {
-  static const std::vector<ConfigOptionOf<LockConfig>> options = {
-      {"election-ms", &LockConfig::election_ms, 10, 600'000,
-       "time without a leader after which a node asks for promises, up to twice that"},
-      {"heartbeat-ms", &LockConfig::heartbeat_ms, 1, 600'000, "time between two heartbeats"},
-      {"lease-ms", &LockConfig::lease_ms, 1, 86'400'000, "time after which a lock is free again"},
-      {"checks-tokens", &LockConfig::checks_tokens, 0, 1,
-       "0: what locks guard does not ask for tokens"},
-  };
-  return options;
-}
-
 paxos::Faults Locks::faults(Bugs bugs) {
   paxos::Faults faults;
   faults.learns_from_one = bugs.has(Bug::lock_async_failover);

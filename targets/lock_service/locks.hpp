@@ -7,18 +7,11 @@
 #include <tuple>
 #include <vector>
 
-#include "harness/node/config_options.hpp"
 #include "targets/kit/paxos/node.hpp"
 #include "targets/lock_service/bugs.hpp"
+#include "targets/lock_service/options.hpp"
 
 namespace faultrig::lock_service {
-
-struct LockConfig : paxos::Config {
-  std::int64_t lease_ms = 100;     // after which a lock is free again, whatever its holder thinks
-  std::int64_t checks_tokens = 1;  // 0: what is guarded takes writes of anybody
-};
-
-const std::vector<ConfigOptionOf<LockConfig>>& config_options();
 
 struct Lock {
   std::int64_t holder = 0;  // its token; 0: free
@@ -36,7 +29,7 @@ struct Guarded {
 };
 
 struct Locks {
-  using Config = LockConfig;
+  using Config = lock_service::Config;
   using Bugs = BugSet;
 
   Locks(const Config& config, Bugs bugs) : config_(config), bugs_(bugs) {}

@@ -4,8 +4,6 @@
 
 namespace faultrig::lock_service {
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   return simulated_target_of<paxos::PaxosNode<Locks>, paxos::PaxosObserver<Locks>>(
       "lock_service", config_options(), bugs_named);

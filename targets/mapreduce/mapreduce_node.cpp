@@ -26,7 +26,7 @@ TaskId id_of(const PeerMessage& work) {
 
 }  // namespace
 
-MapReduceNode::MapReduceNode(MapReduceConfig config, BugSet bugs) : config_(config), bugs_(bugs) {}
+MapReduceNode::MapReduceNode(Config config, BugSet bugs) : config_(config), bugs_(bugs) {}
 
 std::string MapReduceNode::describe() const {
   return fmt::format("jobs={} tasks={}", jobs_.size(), tasks_.size());

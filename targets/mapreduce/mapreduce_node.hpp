@@ -16,8 +16,8 @@
 #include <vector>
 
 #include "targets/mapreduce/bugs.hpp"
-#include "targets/mapreduce/config.hpp"
 #include "targets/mapreduce/messages.hpp"
+#include "targets/mapreduce/options.hpp"
 
 namespace faultrig::mapreduce {
 
@@ -27,7 +27,7 @@ struct Nothing {  // goes to a disk: jobs are not worth one
 
 class MapReduceNode final : public ClusterNode<MapReduceNode, PeerMessage, Nothing, Nothing> {
  public:
-  explicit MapReduceNode(MapReduceConfig config = {}, BugSet bugs = {});
+  explicit MapReduceNode(Config config = {}, BugSet bugs = {});
   std::string describe() const override;
   // Results that were counted for a task that had one already.
   std::int64_t counted_twice() const { return counted_twice_; }
@@ -70,7 +70,7 @@ class MapReduceNode final : public ClusterNode<MapReduceNode, PeerMessage, Nothi
   std::size_t partition_of(const std::string& word) const;
   void tell(Place to, PeerMessage message);
 
-  MapReduceConfig config_;
+  Config config_;
   BugSet bugs_;
   std::map<std::int64_t, Message> requests_;  // of clients of this node
   std::int64_t last_request_ = 0;

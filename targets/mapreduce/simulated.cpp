@@ -27,13 +27,11 @@ class TaskWatch final : public ClusterObserver {
 
 }  // namespace
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   SimulatedTarget target =
       simulated_target_of<MapReduceNode, TaskWatch>("mapreduce", config_options(), bugs_named);
   target.check = [](const NodeSettings& settings, const Surroundings&) {
-    const MapReduceConfig config = config_from(settings, config_options(), "mapreduce");
+    const Config config = config_from(settings, config_options(), "mapreduce");
     if (config.task_ms > config.work_ms) return;
     throw UsageError(
         fmt::format("task_ms = {} is not above work_ms = {}", config.task_ms, config.work_ms),

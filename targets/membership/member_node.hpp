@@ -19,11 +19,11 @@
 #include <variant>
 #include <vector>
 
-#include "harness/node/config_options.hpp"
 #include "targets/kit/cluster_node.hpp"
 #include "targets/kit/field_forms.hpp"
 #include "targets/kit/small_structs.hpp"
 #include "targets/membership/bugs.hpp"
+#include "targets/membership/options.hpp"
 
 namespace faultrig::membership {
 
@@ -60,20 +60,6 @@ struct TryFor {  // ping that node for me
       std::tuple(field("probe", &TryFor::probe), field("target", &TryFor::target));
 };
 using PeerMessage = std::variant<Ping, Pong, TryFor>;
-
-struct Config {
-  std::int64_t period_ms = 100;
-  std::int64_t answer_ms = 30;
-  std::int64_t suspect_ms = 1'000;
-};
-inline const std::vector<ConfigOptionOf<Config>>& config_options() {
-  static const std::vector<ConfigOptionOf<Config>> options = {
-      {"period-ms", &Config::period_ms, 2, 60'000, "time between two pings"},
-      {"answer-ms", &Config::answer_ms, 1, 60'000, "after which others are asked to ping"},
-      {"suspect-ms", &Config::suspect_ms, 1, 600'000, "time for a suspect to object"},
-  };
-  return options;
-}
 
 class MemberNode final : public ClusterNode<MemberNode, PeerMessage, NoRecord, bool> {
  public:

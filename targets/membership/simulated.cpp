@@ -22,8 +22,6 @@ class ProbeWatch final : public StepWatch {
 
 }  // namespace
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   SimulatedTarget target =
       simulated_target_of<MemberNode, ProbeWatch>("membership", config_options(), bugs_named);

@@ -15,17 +15,6 @@ bool are_offsets(const Value* value) {
 
 }  // namespace
 
-const std::vector<ConfigOptionOf<QueueConfig>>& config_options() {
-  static const std::vector<ConfigOptionOf<QueueConfig>> options = {
-      {"election-ms", &QueueConfig::election_ms, 10, 600'000,
-       "time without a leader after which a node asks for promises, up to twice that"},
-      {"heartbeat-ms", &QueueConfig::heartbeat_ms, 1, 600'000, "time between two heartbeats"},
-      {"partitions", &QueueConfig::partitions, 1, 1'000, "partitions of the queue"},
-      {"poll-limit", &QueueConfig::poll_limit, 1, 100'000, "messages of a log in one answer"},
-  };
-  return options;
-}
-
 Queues::Queues(const Config& config, Bugs bugs)
     : partitions(static_cast<std::size_t>(config.partitions)),
       bugs_(bugs),

@@ -7,18 +7,11 @@
 #include <tuple>
 #include <vector>
 
-#include "harness/node/config_options.hpp"
 #include "targets/kit/paxos/node.hpp"
 #include "targets/message_queue/bugs.hpp"
+#include "targets/message_queue/options.hpp"
 
 namespace faultrig::message_queue {
-
-struct QueueConfig : paxos::Config {
-  std::int64_t partitions = 4;   // of the queue
-  std::int64_t poll_limit = 50;  // messages of a log in one answer
-};
-
-const std::vector<ConfigOptionOf<QueueConfig>>& config_options();
 
 struct Partition {
   std::vector<Value> messages;
@@ -28,7 +21,7 @@ struct Partition {
 };
 
 struct Queues {
-  using Config = QueueConfig;
+  using Config = message_queue::Config;
   using Bugs = BugSet;
 
   Queues(const Config& config, Bugs bugs);

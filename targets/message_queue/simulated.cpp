@@ -4,8 +4,6 @@
 
 namespace faultrig::message_queue {
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   return simulated_target_of<paxos::PaxosNode<Queues>, paxos::PaxosObserver<Queues>>(
       "message_queue", config_options(), bugs_named);

@@ -19,27 +19,11 @@
 #include <set>
 #include <string>
 
-#include "harness/node/config_options.hpp"
 #include "targets/mutex/bugs.hpp"
 #include "targets/mutex/messages.hpp"
+#include "targets/mutex/options.hpp"
 
 namespace faultrig::mutex {
-
-struct Config {
-  std::int64_t resend_ms = 50;
-  std::int64_t patience_ms = 300;
-  std::int64_t lamport = 0, token = 0;
-};
-inline const std::vector<ConfigOptionOf<Config>>& config_options() {
-  static const std::vector<ConfigOptionOf<Config>> options = {
-      {"resend-ms", &Config::resend_ms, 1, 60'000, "after which a node is asked again"},
-      {"patience-ms", &Config::patience_ms, 1, 60'000,
-       "after which a client is told that it is held"},
-      {"lamport", &Config::lamport, 0, 1, "1: every node keeps a queue of all requests"},
-      {"token", &Config::token, 0, 1, "1: whoever has the token of a lock may take it"},
-  };
-  return options;
-}
 
 // What waits for a record to be safe: a message to a node, or an answer to a client.
 struct Waiting {

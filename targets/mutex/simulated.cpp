@@ -5,8 +5,6 @@
 
 namespace faultrig::mutex {
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   SimulatedTarget target = simulated_target_of<MutexNode>("mutex", config_options(), bugs_named);
   target.check = [](const NodeSettings& settings, const Surroundings&) {

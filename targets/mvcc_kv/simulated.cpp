@@ -22,8 +22,6 @@ static MvccConfig config_from(const NodeSettings& settings,
   return config;
 }
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   auto target = simulated_target_of<MvccNode, Invariants>("mvcc_kv", config_options(), bugs_named);
   return target;

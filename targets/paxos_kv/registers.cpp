@@ -4,19 +4,6 @@
 
 namespace faultrig::paxos_kv {
 
-const std::vector<ConfigOptionOf<paxos::Config>>& config_options() {
-  static const std::vector<ConfigOptionOf<paxos::Config>> options = {
-      {"election-ms", &paxos::Config::election_ms, 10, 600'000,
-       "time without a leader after which a node asks for promises, up to twice that"},
-      {"heartbeat-ms", &paxos::Config::heartbeat_ms, 1, 600'000, "time between two heartbeats"},
-      {"first-quorum", &paxos::Config::first_quorum, 0, 100,
-       "nodes that must promise a ballot; 0 is a majority"},
-      {"second-quorum", &paxos::Config::second_quorum, 0, 100,
-       "nodes that must accept a command; 0 is a majority"},
-  };
-  return options;
-}
-
 paxos::Faults Registers::faults(Bugs bugs) {
   paxos::Faults faults;
   faults.accepts_below_promise = bugs.has(Bug::paxos_accept_below_promise);

@@ -6,16 +6,14 @@
 #include <tuple>
 #include <vector>
 
-#include "harness/node/config_options.hpp"
 #include "targets/kit/paxos/node.hpp"
 #include "targets/paxos_kv/bugs.hpp"
+#include "targets/paxos_kv/options.hpp"
 
 namespace faultrig::paxos_kv {
 
-const std::vector<ConfigOptionOf<paxos::Config>>& config_options();
-
 struct Registers {
-  using Config = paxos::Config;
+  using Config = paxos_kv::Config;
   using Bugs = BugSet;
 
   Registers(const Config&, Bugs) {}

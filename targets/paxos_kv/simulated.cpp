@@ -7,8 +7,6 @@
 
 namespace faultrig::paxos_kv {
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   SimulatedTarget target =
       simulated_target_of<paxos::PaxosNode<Registers>, paxos::PaxosObserver<Registers>>(

@@ -11,13 +11,16 @@
 // (for clients), server.cpp. Sources: MIT 6.824 (2015), lab 2; Alsberg and Day (1976).
 #pragma once
 
+#include <fmt/format.h>
+
 #include <deque>
 #include <map>
 #include <string>
 
+#include "harness/errors.hpp"
 #include "targets/pb_kv/bugs.hpp"
-#include "targets/pb_kv/config.hpp"
 #include "targets/pb_kv/messages.hpp"
+#include "targets/pb_kv/options.hpp"
 
 namespace faultrig::pb_kv {
 
@@ -33,9 +36,12 @@ struct Written {                // an operation on its way to the disk
 class PbNode final : public ClusterNode<PbNode, PeerMessage, Record, Written> {
  public:
   // Throws UsageError when the values contradict each other.
-  explicit PbNode(PbConfig config = {}, BugSet bugs = {})
+  explicit PbNode(Config config = {}, BugSet bugs = {})
       : ClusterNode(true, operations_file), config_(config), bugs_(bugs) {
-    config_.check();
+    if (config.dead_ms > config.ping_ms) return;
+    throw UsageError(
+        fmt::format("--dead-ms {} is not above --ping-ms {}", config.dead_ms, config.ping_ms),
+        "a server must be heard several times before it can be missed");
   }
   std::string describe() const override;
 
@@ -86,7 +92,7 @@ class PbNode final : public ClusterNode<PbNode, PeerMessage, Record, Written> {
   void handle(Place from, const Append& message);
   void handle(Place from, const Have& message);
 
-  PbConfig config_;
+  Config config_;
   BugSet bugs_;
   std::int64_t life_ = 0;
   View view_;

@@ -3,13 +3,11 @@
 
 namespace faultrig::pb_kv {
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   SimulatedTarget target =
       simulated_target_of<PbNode, Invariants>("pb_kv", config_options(), bugs_named);
   target.check = [](const NodeSettings& settings, const Surroundings&) {
-    config_from(settings, config_options(), "pb_kv").check();
+    const PbNode refuses_contradictions(config_from(settings, config_options(), "pb_kv"));
   };
   return target;
 }

@@ -18,32 +18,12 @@
 #include <string>
 #include <vector>
 
-#include "harness/node/config_options.hpp"
 #include "targets/kit/registers.hpp"
 #include "targets/pbft_kv/bugs.hpp"
+#include "targets/pbft_kv/options.hpp"
 #include "targets/pbft_kv/proofs.hpp"
 
 namespace faultrig::pbft_kv {
-
-struct Config {
-  std::int64_t tick_ms = 40;
-  std::int64_t view_ms = 300;
-  std::int64_t silent = 0;  // numbers of nodes, from 1; 0: none is
-  std::int64_t equivocates = 0;
-  std::int64_t forges = 0;
-};
-inline const std::vector<ConfigOptionOf<Config>>& config_options() {
-  static const std::vector<ConfigOptionOf<Config>> options = {
-      {"tick-ms", &Config::tick_ms, 1, 60'000, "time between two looks at what is missing"},
-      {"view-ms", &Config::view_ms, 1, 600'000, "after which a request takes another primary"},
-      {"silent", &Config::silent, 0, 1'000, "number of a node that says nothing; 0: none"},
-      {"equivocates", &Config::equivocates, 0, 1'000,
-       "number of a node that tells each other node something else; 0: none"},
-      {"forges", &Config::forges, 0, 1'000,
-       "number of a node that answers clients falsely; 0: none"},
-  };
-  return options;
-}
 
 class PbftNode final
     : public ClusterNode<PbftNode, PeerMessage, Record, std::optional<PeerMessage>> {

@@ -33,8 +33,6 @@ class HonestWatch final : public StepWatch {
 
 }  // namespace
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   SimulatedTarget target =
       simulated_target_of<PbftNode, HonestWatch>("pbft_kv", config_options(), bugs_named);

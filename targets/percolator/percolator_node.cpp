@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "targets/kit/accounts.hpp"
+
 namespace faultrig::percolator {
 namespace {
 
@@ -20,7 +22,7 @@ std::string PercolatorNode::describe() const {
 
 void PercolatorNode::on_start(const Start& start) {
   for (Account account = place(); account < config_.accounts; account += cluster_size()) {
-    store_.open(account, config_.first_balance(account));
+    store_.open(account, Accounts::of(config_).first_balance(account));
   }
   Random chance = recover(start, [this](const Record& record) { apply(record); });
   // What was reserved may have been given out.

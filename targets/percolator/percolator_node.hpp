@@ -17,31 +17,11 @@
 #include <string>
 #include <vector>
 
-#include "harness/node/config_options.hpp"
 #include "targets/percolator/bugs.hpp"
+#include "targets/percolator/options.hpp"
 #include "targets/percolator/store.hpp"
 
 namespace faultrig::percolator {
-
-struct Config {
-  std::int64_t accounts = 8;
-  std::int64_t total = 100;
-  std::int64_t lock_ms = 60;
-  std::int64_t request_ms = 500;
-
-  std::int64_t first_balance(Account account) const {
-    return total / accounts + (account < total % accounts ? 1 : 0);
-  }
-};
-inline const std::vector<ConfigOptionOf<Config>>& config_options() {
-  static const std::vector<ConfigOptionOf<Config>> options = {
-      {"accounts", &Config::accounts, 1, 10'000, "number of accounts, named 0, 1, 2 ..."},
-      {"total", &Config::total, 0, 1'000'000'000'000, "money in the bank at the first start"},
-      {"lock-ms", &Config::lock_ms, 1, 600'000, "after which a lock counts as left behind"},
-      {"request-ms", &Config::request_ms, 1, 600'000, "after which a transaction is given up"},
-  };
-  return options;
-}
 
 // Told to a node once a record is safe.
 struct Waiting {

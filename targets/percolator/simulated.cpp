@@ -4,8 +4,6 @@
 
 namespace faultrig::percolator {
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   return simulated_target_of<PercolatorNode>("percolator", config_options(), bugs_named);
 }

@@ -1,14 +1,13 @@
-// The knobs of a raft_kv node, each with its flag name, range and a line of help, so that the
-// program's flags, its --help and the manifest's options come from one table.
+// The options of a raft_kv node: the numbers from its manifest, and those that are words.
 #pragma once
 
-#include <cstdint>
 #include <string>
 #include <vector>
 
 #include "harness/node/simulated_target.hpp"
 #include "targets/kit/read_subject.hpp"
 #include "targets/kit/sessions.hpp"
+#include "targets/raft_kv/options.hpp"
 
 namespace faultrig::raft_kv {
 
@@ -19,23 +18,7 @@ enum class ReadMode {
 };
 inline const std::vector<std::string> read_modes = {"readindex", "lease"};
 
-struct RaftConfig {
-  std::int64_t heartbeat_ms = 50;
-  // An election timeout is drawn uniformly from [min, max] each time (paper, section 5.2).
-  std::int64_t election_min_ms = 150;
-  std::int64_t election_max_ms = 300;
-  // A leader that heard from no majority for this long steps down (dissertation, section 6.2).
-  std::int64_t check_quorum_ms = 600;
-  // Limits of one append_entries message.
-  std::int64_t append_entries = 512;
-  std::int64_t append_bytes = std::int64_t{512} * 1024;
-  // A snapshot is taken when this many applied entries follow the last one.
-  std::int64_t snapshot_entries = 5000;
-  // A leader refuses new writes while this many of its entries are not committed.
-  std::int64_t uncommitted_entries = 10000;
-  // What the sessions remember (targets/kit/sessions.hpp): replies in all, and clients.
-  std::int64_t session_replies = 4096;
-  std::int64_t session_clients = 10000;
+struct RaftConfig : Config {
   ReadMode reads = ReadMode::readindex;
   // What a read without a key and without `of` is about; `key`: it is refused.
   ReadSubject keyless_reads = ReadSubject::key;
@@ -45,9 +28,6 @@ struct RaftConfig {
             answers_repeats};
   }
 };
-
-using ConfigOption = ConfigOptionOf<RaftConfig>;
-const std::vector<ConfigOption>& config_options();
 
 // Taken by simulated_target_of in place of the general one, which knows only numbers and their
 // ranges. Throws UsageError also for what contradicts each other.

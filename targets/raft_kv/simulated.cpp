@@ -33,8 +33,6 @@ std::vector<std::string> topics_of(std::string_view type, const Value& body) {
 
 }  // namespace
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   auto target = simulated_target_of<RaftNode>("raft_kv", config_options(), bugs_named);
   target.make_observer = [](const NodeSettings& settings) -> std::unique_ptr<ClusterObserver> {

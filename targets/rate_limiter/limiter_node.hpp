@@ -14,26 +14,12 @@
 #include <string>
 #include <variant>
 
-#include "harness/node/config_options.hpp"
 #include "targets/kit/cluster_node.hpp"
 #include "targets/kit/handed_on.hpp"
 #include "targets/rate_limiter/bugs.hpp"
+#include "targets/rate_limiter/options.hpp"
 
 namespace faultrig::rate_limiter {
-
-struct Config {
-  std::int64_t rate = 20;
-  std::int64_t burst = 10;
-  std::int64_t request_ms = 300;
-};
-inline const std::vector<ConfigOptionOf<Config>>& config_options() {
-  static const std::vector<ConfigOptionOf<Config>> options = {
-      {"rate", &Config::rate, 1, 1'000'000, "tokens a second"},
-      {"burst", &Config::burst, 1, 1'000'000, "most tokens at a time"},
-      {"request-ms", &Config::request_ms, 1, 60'000, "after which a client gets no answer"},
-  };
-  return options;
-}
 
 struct Bucket {
   std::int64_t tokens = 0;

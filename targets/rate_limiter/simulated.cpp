@@ -4,8 +4,6 @@
 
 namespace faultrig::rate_limiter {
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   return simulated_target_of<LimiterNode>("rate_limiter", config_options(), bugs_named);
 }

@@ -16,10 +16,10 @@
 #include <variant>
 #include <vector>
 
-#include "harness/node/config_options.hpp"
 #include "targets/kit/cluster_node.hpp"
 #include "targets/kit/small_structs.hpp"
 #include "targets/registry/bugs.hpp"
+#include "targets/registry/options.hpp"
 
 namespace faultrig::registry {
 
@@ -35,22 +35,6 @@ struct Listing {
 using Call = NumberMessage<"call">;
 using Served = NumberMessage<"served">;
 using PeerMessage = std::variant<Renew, Look, Listing, Call, Served>;
-
-struct Config {
-  std::int64_t renew_ms = 50;
-  std::int64_t ttl_ms = 250;
-  std::int64_t try_ms = 60;
-  std::int64_t request_ms = 900;
-};
-inline const std::vector<ConfigOptionOf<Config>>& config_options() {
-  static const std::vector<ConfigOptionOf<Config>> options = {
-      {"renew-ms", &Config::renew_ms, 1, 60'000, "time between two signs of life, and two looks"},
-      {"ttl-ms", &Config::ttl_ms, 1, 600'000, "after which a silent instance is forgotten"},
-      {"try-ms", &Config::try_ms, 1, 60'000, "after which a call goes to another instance"},
-      {"request-ms", &Config::request_ms, 1, 60'000, "after which a client gets no answer"},
-  };
-  return options;
-}
 
 class ServiceNode final : public ClusterNode<ServiceNode, PeerMessage, NoRecord, bool> {
  public:

@@ -4,8 +4,6 @@
 
 namespace faultrig::registry {
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   SimulatedTarget target =
       simulated_target_of<ServiceNode>("registry", config_options(), bugs_named);

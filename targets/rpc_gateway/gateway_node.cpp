@@ -16,7 +16,7 @@ NodeTime milliseconds(std::int64_t count) { return std::chrono::milliseconds(cou
 
 }  // namespace
 
-GatewayNode::GatewayNode(GatewayConfig config, BugSet bugs)
+GatewayNode::GatewayNode(Config config, BugSet bugs)
     : ClusterNode(!bugs.has(Bug::rpc_ack_before_store)),
       config_(config),
       bugs_(bugs),

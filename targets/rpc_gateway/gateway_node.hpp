@@ -17,14 +17,14 @@
 #include "targets/kit/cluster_node.hpp"
 #include "targets/rpc_gateway/breaker.hpp"
 #include "targets/rpc_gateway/bugs.hpp"
-#include "targets/rpc_gateway/config.hpp"
 #include "targets/rpc_gateway/messages.hpp"
+#include "targets/rpc_gateway/options.hpp"
 
 namespace faultrig::rpc_gateway {
 
 class GatewayNode final : public ClusterNode<GatewayNode, PeerMessage, Call, Place> {
  public:
-  explicit GatewayNode(GatewayConfig config = {}, BugSet bugs = {});
+  explicit GatewayNode(Config config = {}, BugSet bugs = {});
   std::string describe() const override;
 
   std::int64_t balance() const { return balance_; }
@@ -59,7 +59,7 @@ class GatewayNode final : public ClusterNode<GatewayNode, PeerMessage, Call, Pla
   CallId key_of(const Call& call) const;
   void reply(Place to, const CallId& id, std::int64_t balance, bool is_refused = false);
 
-  GatewayConfig config_;
+  Config config_;
   BugSet bugs_;
   Random chance_{0};
   std::int64_t life_ = 0;

@@ -39,8 +39,6 @@ class LedgerWatch final : public ClusterObserver {
 
 }  // namespace
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   return simulated_target_of<GatewayNode, LedgerWatch>("rpc_gateway", config_options(), bugs_named);
 }

@@ -16,10 +16,10 @@
 #include <variant>
 #include <vector>
 
-#include "harness/node/config_options.hpp"
 #include "targets/kit/small_structs.hpp"
 #include "targets/kit/write_ahead_node.hpp"
 #include "targets/saga/bugs.hpp"
+#include "targets/saga/options.hpp"
 
 namespace faultrig::saga {
 
@@ -68,18 +68,6 @@ struct Progress {
   bool is_sound() const { return std::ssize(seats) == steps; }
 };
 using Record = std::variant<Reserve, Cancel, Progress>;
-
-struct Config {
-  std::int64_t resend_ms = 40;
-  std::int64_t step_ms = 200;
-};
-inline const std::vector<ConfigOptionOf<Config>>& config_options() {
-  static const std::vector<ConfigOptionOf<Config>> options = {
-      {"resend-ms", &Config::resend_ms, 1, 60'000, "after which a service is asked again"},
-      {"step-ms", &Config::step_ms, 2, 600'000, "after which a step has failed"},
-  };
-  return options;
-}
 
 class SagaNode final : public WriteAheadNode<SagaNode, PeerMessage, Record> {
  public:

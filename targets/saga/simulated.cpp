@@ -4,8 +4,6 @@
 
 namespace faultrig::saga {
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   SimulatedTarget target = simulated_target_of<SagaNode>("saga", config_options(), bugs_named);
   expect_order<Config>(target, config_options(),

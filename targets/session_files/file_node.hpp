@@ -18,10 +18,10 @@
 #include <variant>
 #include <vector>
 
-#include "harness/node/config_options.hpp"
 #include "targets/kit/handed_on.hpp"
 #include "targets/kit/write_ahead_node.hpp"
 #include "targets/session_files/bugs.hpp"
+#include "targets/session_files/options.hpp"
 
 namespace faultrig::session_files {
 
@@ -65,16 +65,6 @@ struct Flushed {
 };
 using PeerMessage = std::variant<Check, Checked, Flush, Flushed>;
 using Record = std::variant<Flush>;
-
-struct Config {
-  std::int64_t request_ms = 400;
-};
-inline const std::vector<ConfigOptionOf<Config>>& config_options() {
-  static const std::vector<ConfigOptionOf<Config>> options = {
-      {"request-ms", &Config::request_ms, 1, 600'000, "after which the server counts as away"},
-  };
-  return options;
-}
 
 class FileNode final : public WriteAheadNode<FileNode, PeerMessage, Record> {
  public:

@@ -4,8 +4,6 @@
 
 namespace faultrig::session_files {
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   return simulated_target_of<FileNode>("session_files", config_options(), bugs_named);
 }

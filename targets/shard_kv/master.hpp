@@ -8,8 +8,9 @@
 #include <tuple>
 #include <vector>
 
+#include "targets/kit/paxos/node.hpp"
 #include "targets/shard_kv/bugs.hpp"
-#include "targets/shard_kv/config.hpp"
+#include "targets/shard_kv/options.hpp"
 
 namespace faultrig::shard_kv {
 
@@ -21,7 +22,7 @@ struct Assignment {
 };
 
 struct Master {
-  using Config = ShardConfig;
+  using Config = shard_kv::Config;
   using Bugs = BugSet;
 
   Master(const Config& config, Bugs)

@@ -23,7 +23,7 @@ DiskImage files_of(const DiskImage& disk, std::int64_t part) {
   return files;
 }
 
-paxos::PaxosNode<Shards> group_member(const ShardConfig& config, BugSet bugs, std::int64_t group) {
+paxos::PaxosNode<Shards> group_member(const Config& config, BugSet bugs, std::int64_t group) {
   Shards shards(config, bugs);
   for (std::int64_t shard = group; shard < config.shards; shard += config.groups) shards.own(shard);
   return paxos::PaxosNode<Shards>(config, bugs, std::move(shards));
@@ -31,7 +31,7 @@ paxos::PaxosNode<Shards> group_member(const ShardConfig& config, BugSet bugs, st
 
 }  // namespace
 
-ShardNode::ShardNode(ShardConfig config, BugSet bugs)
+ShardNode::ShardNode(Config config, BugSet bugs)
     : config_(config), bugs_(bugs), master_(config, bugs), data_(config, bugs) {}
 
 std::string ShardNode::describe() const {

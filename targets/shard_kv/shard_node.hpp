@@ -35,7 +35,7 @@ using GroupMessage = std::variant<Transfer, Installed>;
 
 class ShardNode final : public Node {
  public:
-  explicit ShardNode(ShardConfig config = {}, BugSet bugs = {});
+  explicit ShardNode(Config config = {}, BugSet bugs = {});
 
   void step(const Clocks& clocks, const Input& input, Effects& effects) override;
   std::string describe() const override;
@@ -60,7 +60,7 @@ class ShardNode final : public Node {
   void handle(const NodeName& from, const Installed& message);
   void tell(const NodeName& to, GroupMessage message);
 
-  ShardConfig config_;
+  Config config_;
   BugSet bugs_;
   paxos::PaxosNode<Master> master_;
   paxos::PaxosNode<Shards> data_;

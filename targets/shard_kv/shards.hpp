@@ -11,8 +11,9 @@
 #include <string>
 #include <tuple>
 
+#include "targets/kit/paxos/node.hpp"
 #include "targets/shard_kv/bugs.hpp"
-#include "targets/shard_kv/config.hpp"
+#include "targets/shard_kv/options.hpp"
 
 namespace faultrig::shard_kv {
 
@@ -28,7 +29,7 @@ struct Shard {
 };
 
 struct Shards {
-  using Config = ShardConfig;
+  using Config = shard_kv::Config;
   using Bugs = BugSet;
 
   Shards(const Config& config, Bugs bugs) : config_(config), bugs_(bugs) {}

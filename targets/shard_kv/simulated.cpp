@@ -70,13 +70,11 @@ class GroupWatch final : public ClusterObserver {
 
 }  // namespace
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   SimulatedTarget target =
       simulated_target_of<ShardNode, GroupWatch>("shard_kv", config_options(), bugs_named);
   target.check = [](const NodeSettings& settings, const Surroundings& around) {
-    const ShardConfig config = config_from(settings, config_options(), "shard_kv");
+    const Config config = config_from(settings, config_options(), "shard_kv");
     if (config.groups <= static_cast<std::int64_t>(around.nodes)) return;
     throw UsageError(
         fmt::format("{} groups of {} nodes: some have none", config.groups, around.nodes),

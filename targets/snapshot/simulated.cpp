@@ -4,8 +4,6 @@
 
 namespace faultrig::snapshot {
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   return simulated_target_of<SnapshotNode>("snapshot", config_options(), bugs_named);
 }

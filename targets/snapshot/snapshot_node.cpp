@@ -4,6 +4,8 @@
 
 #include <numeric>
 
+#include "targets/kit/accounts.hpp"
+
 namespace faultrig::snapshot {
 namespace {
 
@@ -24,7 +26,7 @@ std::string SnapshotNode::describe() const {
 
 void SnapshotNode::on_start(const Start& start) {
   for (std::int64_t account = place(); account < config_.accounts; account += cluster_size()) {
-    balances_[account] = config_.first_balance(account);
+    balances_[account] = Accounts::of(config_).first_balance(account);
   }
   Random chance = recover(start, [this](const Record& record) {
     apply(record);

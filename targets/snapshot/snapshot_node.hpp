@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "targets/snapshot/bugs.hpp"
-#include "targets/snapshot/config.hpp"
 #include "targets/snapshot/links.hpp"
+#include "targets/snapshot/options.hpp"
 
 namespace faultrig::snapshot {
 

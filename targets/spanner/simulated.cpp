@@ -4,8 +4,6 @@
 
 namespace faultrig::spanner {
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   return simulated_target_of<SpannerNode>("spanner", config_options(), bugs_named);
 }

@@ -17,29 +17,12 @@
 #include <string>
 #include <vector>
 
-#include "harness/node/config_options.hpp"
-#include "targets/kit/clock_ratio.hpp"
 #include "targets/kit/true_time.hpp"
 #include "targets/spanner/bugs.hpp"
 #include "targets/spanner/messages.hpp"
+#include "targets/spanner/options.hpp"
 
 namespace faultrig::spanner {
-
-struct Config {
-  std::int64_t tick_ms = 5;
-  std::int64_t sync_ms = 10;
-  std::int64_t request_ms = 600;
-  std::int64_t clock_ratio = 2;
-};
-inline const std::vector<ConfigOptionOf<Config>>& config_options() {
-  static const std::vector<ConfigOptionOf<Config>> options = {
-      {"tick-ms", &Config::tick_ms, 1, 60'000, "time between two looks at who waits"},
-      {"sync-ms", &Config::sync_ms, 1, 60'000, "after which the first node is asked for the time"},
-      {"request-ms", &Config::request_ms, 1, 600'000, "after which a transaction is given up"},
-      clock_ratio_option<Config>(),
-  };
-  return options;
-}
 
 struct Waiting {  // for a record to be safe
   std::optional<PeerMessage> message;

@@ -4,8 +4,6 @@
 
 namespace faultrig::synod {
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   return simulated_target_of<SynodNode>("synod", config_options(), bugs_named);
 }

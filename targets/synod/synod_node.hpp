@@ -15,9 +15,9 @@
 #include <variant>
 #include <vector>
 
-#include "harness/node/config_options.hpp"
 #include "targets/kit/write_ahead_node.hpp"
 #include "targets/synod/bugs.hpp"
+#include "targets/synod/options.hpp"
 
 namespace faultrig::synod {
 
@@ -61,16 +61,6 @@ struct Reject {
 };
 using PeerMessage = std::variant<Prepare, Promise, Accept, Accepted, Reject>;
 using Record = std::variant<Prepare, Accept>;
-
-struct Config {
-  std::int64_t ballot_ms = 200;
-};
-inline const std::vector<ConfigOptionOf<Config>>& config_options() {
-  static const std::vector<ConfigOptionOf<Config>> options = {
-      {"ballot-ms", &Config::ballot_ms, 1, 60'000, "after which a ballot is given up"},
-  };
-  return options;
-}
 
 class SynodNode final : public WriteAheadNode<SynodNode, PeerMessage, Record> {
  public:

@@ -5,8 +5,6 @@
 
 namespace faultrig::tablets {
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   SimulatedTarget target = simulated_target_of<TabletNode>("tablets", config_options(), bugs_named);
   expect_order<Config>(target, config_options(),

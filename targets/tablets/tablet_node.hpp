@@ -17,31 +17,12 @@
 #include <string>
 #include <vector>
 
-#include "harness/node/config_options.hpp"
-#include "targets/kit/clock_ratio.hpp"
 #include "targets/kit/registers.hpp"
 #include "targets/tablets/bugs.hpp"
 #include "targets/tablets/messages.hpp"
+#include "targets/tablets/options.hpp"
 
 namespace faultrig::tablets {
-
-struct Config {
-  std::int64_t beat_ms = 20;
-  std::int64_t lease_ms = 240;
-  std::int64_t change_ms = 300;
-  std::int64_t most_tablets = 8;
-  std::int64_t clock_ratio = 2;
-};
-inline const std::vector<ConfigOptionOf<Config>>& config_options() {
-  static const std::vector<ConfigOptionOf<Config>> options = {
-      {"beat-ms", &Config::beat_ms, 1, 60'000, "time between two signs of life"},
-      {"lease-ms", &Config::lease_ms, 2, 600'000, "after which a silent server loses its tablets"},
-      {"change-ms", &Config::change_ms, 1, 600'000, "time between two splits or moves"},
-      {"most-tablets", &Config::most_tablets, 1, 1'000, "up to which tablets split"},
-      clock_ratio_option<Config>(),
-  };
-  return options;
-}
 
 class TabletNode final : public ClusterNode<TabletNode, PeerMessage, Record, Place> {
  public:

@@ -39,8 +39,6 @@ class LockWatch final : public ClusterObserver {
 
 }  // namespace
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   SimulatedTarget target =
       simulated_target_of<TendermintNode, LockWatch>("tendermint_kv", config_options(), bugs_named);

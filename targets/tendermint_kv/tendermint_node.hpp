@@ -15,10 +15,10 @@
 #include <string>
 #include <variant>
 
-#include "harness/node/config_options.hpp"
 #include "targets/kit/ledger.hpp"
 #include "targets/kit/write_ahead_node.hpp"
 #include "targets/tendermint_kv/bugs.hpp"
+#include "targets/tendermint_kv/options.hpp"
 
 namespace faultrig::tendermint_kv {
 
@@ -44,24 +44,6 @@ struct Vote {  // also its record
 };
 using PeerMessage = std::variant<HandedOn, Proposal, Vote, Behind, Decisions>;
 using Record = std::variant<Proposal, Vote, Votes, Decisions>;  // Votes: the newest proof
-
-struct Config {
-  std::int64_t pause_ms = 20;
-  std::int64_t step_ms = 60;
-  std::int64_t again_ms = 100;
-  std::int64_t silent = 0, equivocates = 0, forks = 0;
-};
-inline const std::vector<ConfigOptionOf<Config>>& config_options() {
-  static const std::vector<ConfigOptionOf<Config>> options = {
-      {"pause-ms", &Config::pause_ms, 1, 60'000, "time after a decision in which requests gather"},
-      {"step-ms", &Config::step_ms, 1, 60'000, "patience with a step of the first round"},
-      {"again-ms", &Config::again_ms, 2, 600'000, "after which a node repeats what it has said"},
-      {"silent", &Config::silent, 0, 1'000, "the node that neither proposes nor votes; 0: none"},
-      {"equivocates", &Config::equivocates, 0, 1'000, "the node that proposes two blocks a round"},
-      {"forks", &Config::forks, 0, 1'000, "the node that proposes against the locks"},
-  };
-  return options;
-}
 
 class TendermintNode final : public WriteAheadNode<TendermintNode, PeerMessage, Record> {
  public:

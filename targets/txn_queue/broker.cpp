@@ -11,18 +11,6 @@ constexpr std::int64_t most_read = 5'000;  // offsets in one answer
 
 }  // namespace
 
-const std::vector<ConfigOptionOf<BrokerConfig>>& config_options() {
-  static const std::vector<ConfigOptionOf<BrokerConfig>> options = {
-      {"election-ms", &BrokerConfig::election_ms, 10, 600'000,
-       "time without a leader after which a node asks for promises, up to twice that"},
-      {"heartbeat-ms", &BrokerConfig::heartbeat_ms, 1, 600'000, "time between two heartbeats"},
-      {"partitions", &BrokerConfig::partitions, 1, 1'000, "partitions of the input"},
-      {"session-ms", &BrokerConfig::session_ms, 1, 600'000,
-       "after which a silent consumer leaves the group"},
-  };
-  return options;
-}
-
 Broker::Broker(const Config& config, Bugs bugs)
     : inputs(static_cast<std::size_t>(config.partitions)),
       bugs_(bugs),

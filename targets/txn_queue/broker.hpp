@@ -15,18 +15,11 @@
 #include <tuple>
 #include <vector>
 
-#include "harness/node/config_options.hpp"
 #include "targets/kit/paxos/node.hpp"
 #include "targets/txn_queue/bugs.hpp"
+#include "targets/txn_queue/options.hpp"
 
 namespace faultrig::txn_queue {
-
-struct BrokerConfig : paxos::Config {
-  std::int64_t partitions = 4;
-  std::int64_t session_ms = 1'000;
-};
-
-const std::vector<ConfigOptionOf<BrokerConfig>>& config_options();
 
 struct Input {  // one partition
   std::vector<Value> messages;
@@ -51,7 +44,7 @@ struct Member {
 };
 
 struct Broker {
-  using Config = BrokerConfig;
+  using Config = txn_queue::Config;
   using Bugs = BugSet;
 
   Broker(const Config& config, Bugs bugs);

@@ -5,16 +5,13 @@
 
 namespace faultrig::txn_queue {
 
-SimulatedTarget simulated_target();
-
 SimulatedTarget simulated_target() {
   SimulatedTarget target =
       simulated_target_of<paxos::PaxosNode<Broker>, paxos::PaxosObserver<Broker>>(
           "txn_queue", config_options(), bugs_named);
-  expect_order<BrokerConfig>(
-      target, config_options(),
-      {"heartbeat_ms", &BrokerConfig::heartbeat_ms, "election_ms", &BrokerConfig::election_ms,
-       "a leader that is there would count as dead"});
+  expect_order<Config>(target, config_options(),
+                       {"heartbeat_ms", &Config::heartbeat_ms, "election_ms", &Config::election_ms,
+                        "a leader that is there would count as dead"});
   return target;
 }
 

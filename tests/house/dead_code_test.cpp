@@ -24,8 +24,8 @@ struct Exception {
 };
 constexpr Exception exceptions[] = {
     {"lazy", "only the macro FAULTRIG_LAZY names it"},
-    {"BugSetOf", "the tables that cmake/bug_table.cmake makes use it"},
-    {"numbered", "the tables that cmake/bug_table.cmake makes use it"},
+    {"BugSetOf", "the tables that cmake/manifest_tables.cmake makes use it"},
+    {"numbered", "the tables that cmake/manifest_tables.cmake makes use it"},
     {"clone", "a search over runs copies nodes"},
     {"is_transparent", "hash tables of the standard library ask for it"},
     // Tests look into these through them.

@@ -90,14 +90,13 @@ bool may_include(const Room& room, const std::string& path) {
   return false;
 }
 
-// A bundled target sees what a node needs and itself, and its program the host.
+// A bundled target sees what a node needs and itself.
 std::optional<Room> room_of_target(const std::string& path) {
   if (!path.starts_with("targets/") || path.find('/', 8) == std::string::npos) return std::nullopt;
   Room room{path.substr(0, path.find('/', 8) + 1),
             {"checkers/history/", "harness/node/", "harness/random.hpp", "harness/errors.hpp",
              "targets/kit/"}};
   room.allowed.push_back(room.prefix);
-  if (path.ends_with("/program.cpp")) room.allowed.emplace_back("targets/host/");
   return room;
 }
 

@@ -12,7 +12,7 @@
 // Machine is the replicated state, a value with fields (fields.hpp):
 //
 //   struct Machine {
-//     using Config = ...;  // derived from paxos::Config
+//     using Config = ...;  // with election_ms and heartbeat_ms; the quorums are optional
 //     using Bugs = ...;
 //     Machine(const Config& config, Bugs bugs);
 //     static Faults faults(Bugs bugs);                     // planted in the protocol
@@ -32,13 +32,6 @@
 #include "targets/kit/paxos/messages.hpp"
 
 namespace faultrig::paxos {
-
-struct Config {
-  std::int64_t election_ms = 150;  // without a leader, up to twice that
-  std::int64_t heartbeat_ms = 30;
-  std::int64_t first_quorum = 0;   // for promises; 0: a majority
-  std::int64_t second_quorum = 0;  // for commands
-};
 
 // Where a person gets it wrong.
 struct Faults {
@@ -90,7 +83,12 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
   static constexpr std::size_t most_waiting = 1'000, most_sent = 200;
   static constexpr Ballot certain{largest_field, 0};
 
-  std::size_t quorum(std::int64_t chosen) const {
+  // Phase 1 collects promises, and phase 2 votes. The default for both is a majority.
+  std::size_t quorum(int phase) const {
+    std::int64_t chosen = 0;
+    if constexpr (requires { config_.first_quorum; }) {
+      chosen = phase == 1 ? config_.first_quorum : config_.second_quorum;
+    }
     return static_cast<std::size_t>(chosen > 0 ? chosen : this->cluster_size() / 2 + 1);
   }
   void await_leader() {
@@ -200,7 +198,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
       const bool is_higher = known->second.ballot < accept.ballot && !faults_.adopts_any_value;
       if (!is_new && is_higher) known->second = accept;
     }
-    if (promises_.size() >= quorum(config_.first_quorum)) lead();
+    if (promises_.size() >= quorum(1)) lead();
   }
   void lead() {
     leads_ = true;
@@ -253,7 +251,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     std::multiset<Place>& votes = votes_[message.slot];
     if (votes.contains(from) && !faults_.counts_votes_twice) return;
     votes.insert(from);
-    if (votes.size() < (faults_.learns_from_one ? 1 : quorum(config_.second_quorum))) return;
+    if (votes.size() < (faults_.learns_from_one ? 1 : quorum(2))) return;
     votes_.erase(message.slot);
     learn(message.slot, accepted_.at(message.slot).command);
     this->send_to_all(Chosen{ballot_, message.slot});

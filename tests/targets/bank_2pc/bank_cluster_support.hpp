@@ -11,7 +11,7 @@ class BankCluster final : public ScriptedCluster {
  public:
   struct Settings {
     int nodes = 3;
-    BankConfig config;
+    Config config;
     BugSet bugs;
     std::uint64_t seed = 1;
   };

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "targets/kit/accounts.hpp"
 #include "tests/targets/bank_2pc/peer_messages_support.hpp"
 #include "tests/targets/written_out_support.hpp"
 
@@ -45,7 +46,7 @@ Input transfer(int from, int to, int amount, int id = 1) {
 }
 
 // n1 of two, its start on the disk. Even accounts lie on it.
-BankNode started(BankConfig config = {}) {
+BankNode started(Config config = {}) {
   BankNode node(config);
   step(node, 0, Start{"n1", {"n1", "n2"}, {}, Random(1)});
   step(node, 1, Persisted{1});
@@ -114,7 +115,7 @@ TEST(BankNode, WritesInBatches) {
 }
 
 TEST(BankNode, LivesOnWithAFileThatIsRewrittenAllTheTime) {
-  BankConfig config;
+  Config config;
   config.snapshot_records = 10;
   BankNode node = started(config);
   DiskImage disk;
@@ -137,7 +138,7 @@ TEST(BankNode, LivesOnWithAFileThatIsRewrittenAllTheTime) {
   }
   Ledger ledger;
   for (const Account account : {0, 2, 4, 6}) {
-    ledger.apply(Balance{account, config.initial_balance(account)});
+    ledger.apply(Balance{account, Accounts::of(config).first_balance(account)});
   }
   EXPECT_FALSE(replay(disk.at(log_file_name), ledger));
   EXPECT_EQ(ledger.balances(), node.ledger().balances());

@@ -9,7 +9,7 @@
 namespace faultrig::causal_kv {
 namespace {
 
-TestCluster cluster_of(int nodes, CausalConfig config = {}) {
+TestCluster cluster_of(int nodes, Config config = {}) {
   return TestCluster({.nodes = nodes, .config = config, .bugs = {}, .seed = 1});
 }
 
@@ -84,7 +84,7 @@ TEST(CausalNode, ASessionThatMovesIsServedOnlyWhereItsPastIs) {
 }
 
 TEST(CausalNode, ABufferThatIsFullDropsWhatAnExchangeBringsAgain) {
-  CausalConfig config;
+  Config config;
   config.buffered_writes = 2;
   TestCluster cluster = cluster_of(2, config);
   for (int value = 1; value <= 6; ++value) {

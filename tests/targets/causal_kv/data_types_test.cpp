@@ -11,7 +11,7 @@ namespace faultrig::causal_kv {
 namespace {
 
 TestCluster cluster_for(const char* workload) {
-  CausalConfig config;
+  Config config;
   config.workload = workload;
   return TestCluster({.nodes = 3, .config = config, .bugs = {}, .seed = 1});
 }

@@ -12,7 +12,7 @@ class TestCluster final : public ScriptedCluster {
  public:
   struct Settings {
     int nodes = 3;
-    CausalConfig config;
+    Config config;
     BugSet bugs;
     std::uint64_t seed = 1;
   };

@@ -7,7 +7,7 @@ namespace faultrig::crdt_store {
 namespace {
 
 TEST(ByOperation, a_write_beside_a_deletion_brings_no_key_back) {
-  CrdtConfig config;
+  Config config;
   config.by_operation = 1;
   ScriptedCluster cluster(
       2, 1, [&] { return std::make_unique<CrdtNode>(config); }, std::make_unique<Invariants>(),

@@ -15,7 +15,7 @@ Value::Map write(std::int64_t value) { return {{"type", "write"}, {"key", 1}, {"
 // A ballot that others have heard of must not be used again for other commands, whatever the power
 // does: two promises are enough here, and may come before the proposer's own disk has the ballot.
 TEST(PaxosNode, uses_no_ballot_again_after_a_power_failure) {
-  paxos::Config config;
+  paxos_kv::Config config;
   config.first_quorum = 2;
   config.second_quorum = 4;
   ScriptedCluster cluster(
@@ -58,7 +58,7 @@ TEST(PaxosObserver, says_when_it_is_one_node_that_has_executed_two_commands) {
   BugSet bugs;
   bugs.add(Bug::paxos_no_persist_promise);
   ScriptedCluster cluster(
-      1, 1, [&] { return std::make_unique<Member>(paxos::Config{}, bugs); },
+      1, 1, [&] { return std::make_unique<Member>(paxos_kv::Config{}, bugs); },
       std::make_unique<paxos::PaxosObserver<Registers>>(), "log");
   cluster.set_prompt_disks(false);
   cluster.fire("n1", election);

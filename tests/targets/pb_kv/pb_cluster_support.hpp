@@ -12,7 +12,7 @@ class PbCluster final : public ScriptedCluster {
  public:
   struct Settings {
     int nodes = 3;
-    PbConfig config = {};
+    Config config = {};
     BugSet bugs = {};
     std::uint64_t seed = 1;
   };

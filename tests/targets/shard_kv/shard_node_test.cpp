@@ -9,7 +9,7 @@ namespace faultrig::shard_kv {
 namespace {
 
 TEST(ShardMaster, groups_leave_their_shards_to_the_others_and_get_their_share_back) {
-  ShardConfig config;
+  Config config;
   config.groups = 3;
   config.shards = 9;
   Master master(config, {});
