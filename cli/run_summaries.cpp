@@ -7,7 +7,6 @@
 
 #include "cli/listed_runs.hpp"
 #include "experiment/run_folder.hpp"
-#include "experiment/stored_record.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/plan.hpp"
 #include "harness/plan/toml_reader.hpp"

@@ -1,7 +1,8 @@
-// How the program ends: the one table of exit codes, and what leads to which.
+// How the program ends: what leads to which exit code (harness/errors.hpp).
 #pragma once
 
 #include "checkers/verdict.hpp"
+#include "harness/errors.hpp"
 #include "harness/run/run_record.hpp"
 
 #include <span>
@@ -9,17 +10,6 @@
 namespace faultrig {
 
 struct JudgedRun;
-
-enum class ExitCode : int {
-  valid = 0,
-  anomaly = 1,           // always wins
-  unknown = 2,           // the budget ended, or nothing was tested
-  environment = 3,       // the machine refused something
-  nothing_selected = 4,  // no file, no run, no plan matched
-  interrupted = 130,     // after healing
-  usage = 254,
-  internal = 255,  // our bug
-};
 
 ExitCode exit_code_of(Validity validity);
 // For a run: an anomaly wins over a machine that refused, which wins over an interruption.

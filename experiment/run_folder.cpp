@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 #include <algorithm>
-#include <cmath>
 #include <map>
 #include <string>
 #include <string_view>
@@ -10,31 +9,23 @@
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/json.hpp"
 #include "checkers/history/jsonl.hpp"
-#include "checkers/history/whole.hpp"
-#include "experiment/stored_record.hpp"
 #include "harness/errors.hpp"
 #include "harness/formats.hpp"
 #include "harness/store.hpp"
+#include "harness/stored_fields.hpp"
 #include "workloads/lua/scripted_judge.hpp"
 
 namespace faultrig {
+
+static void list_fields(StoredFields& fields, Figure& figure) {
+  fields("part", figure.part);
+  fields("whole", figure.whole);
+  fields("samples", figure.samples);
+}
+
 namespace {
 
 namespace fs = std::filesystem;
-
-const Value::List& list_field(const Value& map, std::string_view name) {
-  static const Value::List none;
-  const Value* field = map.find(name);
-  return field != nullptr && field->is_list() ? field->as_list() : none;
-}
-
-std::vector<std::string> text_list(const Value& map, std::string_view name) {
-  std::vector<std::string> texts;
-  for (const Value& text : list_field(map, name)) {
-    if (text.is_string()) texts.push_back(text.as_string());
-  }
-  return texts;
-}
 
 // A line when a fault begins and another when it ends; the later one tells more.
 std::vector<FaultRecord> faults_in_file(const fs::path& path) {
@@ -58,45 +49,10 @@ std::vector<FaultRecord> faults_in_file(const fs::path& path) {
   return all;
 }
 
-Validity validity_from(std::string_view word) {
-  return word == "valid"     ? Validity::valid
-         : word == "invalid" ? Validity::invalid
-                             : Validity::unknown;
-}
-
-Verdict stored_verdict(const Value& value) {
-  Verdict verdict;
-  verdict.checker = value.string_or("name", "");
-  verdict.validity = validity_from(value.string_or("validity", ""));
-  verdict.procedure = value.string_or("procedure", "");
-  verdict.reasons = text_list(value, "reasons");
-  if (const Value* why = value.find("why_unknown")) verdict.why = why_unknown_from(*why);
-  if (verdict.reasons.empty() && verdict.validity != Validity::valid) {
-    verdict.reasons.push_back("the run found this; see its story.txt for the explanation");
-  }
-  return verdict;
-}
-
 // These checkers knew more during the run than its history shows.
 bool looks_beyond_history(const std::string& checker) {
   return checker == checks::activity || checker == checks::convergence ||
          checker == checks::workload;
-}
-
-const Value& member_of(const Value& map, std::string_view name) {
-  static const Value nil;
-  const Value* const found = map.find(name);
-  return found == nullptr ? nil : *found;
-}
-
-const Value::Map& map_field(const Value& map, std::string_view name) {
-  static const Value::Map none;
-  const Value& field = member_of(map, name);
-  return field.is_map() ? field.as_map() : none;
-}
-
-std::uint64_t count_field(const Value& map, std::string_view name) {
-  return static_cast<std::uint64_t>(std::max<std::int64_t>(0, map.integer_or(name, 0)));
 }
 
 // run.json has only the names of the findings, and that of the first release has none.
@@ -106,7 +62,9 @@ std::vector<Finding> stored_findings(const Value& record, const std::vector<Verd
     if (verdict.validity == Validity::invalid) failed.push_back({verdict.checker});
   }
   std::vector<Finding> findings;
-  for (const std::string& name : text_list(record, "findings")) {
+  std::vector<std::string> names;
+  from_stored(record.field_or_nil("findings"), names);
+  for (const std::string& name : names) {
     const auto own = std::ranges::find_if(failed, [&](const Finding& one) {
       return name == one.check || name.starts_with(one.check + ": ");
     });
@@ -119,53 +77,23 @@ std::vector<Finding> stored_findings(const Value& record, const std::vector<Verd
   return findings.empty() ? failed : findings;
 }
 
-Figure stored_figure(const Value& stored) {
-  const auto real = [](const Value& number) {
-    return number.kind() == Value::Kind::real ? number.as_real() : std::nan("");
-  };
-  Figure figure{real(member_of(stored, "part")), real(member_of(stored, "whole")), {}};
-  for (const Value& sample : list_field(stored, "samples")) figure.samples.push_back(real(sample));
-  return figure;
-}
-
 void read_record(const Value& record, RunResult& result) {
-  result.digest = member_of(record, "simulation").string_or("digest", "");
+  result.digest = record.field_or_nil("simulation").string_or("digest", "");
   result.version = record.string_or("version", "");
   result.repeat_with = record.string_or("repeat_with", "");
   result.interrupted = record.string_or("interrupted", "");
   result.stopped_by = stop_cause_in(record);
-  for (const auto& [kind, service] : map_field(member_of(record, "service"), "kinds")) {
-    if (member_of(service, "updates") != Value(true)) continue;
-    result.updates_under_faults += count_field(service, "under_faults");
-  }
-  for (const auto& [name, figure] : map_field(record, "figures")) {
-    result.figures[name] = stored_figure(figure);
-  }
+  result.updates_under_faults =
+      updates_under_faults(service_record_from(record.field_or_nil("service")));
+  from_stored(record.field_or_nil("figures"), result.figures);
 }
 
 void read_verdict(const Value& verdict, const Value& record, RunResult& result) {
-  result.seed = whole<std::uint64_t>(verdict.string_or("seed", ""));
-  result.validity = validity_from(verdict.string_or("validity", ""));
-  result.exit_code =
-      static_cast<ExitCode>(verdict.integer_or("exit_code", static_cast<int>(ExitCode::internal)));
-  result.verdicts.clear();
-  for (const Value& one : list_field(verdict, "checkers")) {
-    result.verdicts.push_back(stored_verdict(one));
-  }
+  static_cast<VerdictSummary&>(result) = verdict_summary_from(verdict);
+  if (result.repeat_with.empty()) result.repeat_with = record.string_or("repeat_with", "");
   if (result.validity == Validity::invalid) {
     result.findings = stored_findings(record, result.verdicts);
   }
-  result.headline = verdict.string_or("headline", "");
-  for (const auto& [kind, counts] : map_field(verdict, "operations")) {
-    result.operations[kind] = {count_field(counts, "ok"), count_field(counts, "fail"),
-                               count_field(counts, "info")};
-  }
-  result.faults = count_field(member_of(verdict, "faults"), "struck");
-  result.effective_faults = count_field(member_of(verdict, "faults"), "took_effect");
-  result.workload = verdict.string_or("workload", "");
-  result.bugs = text_list(verdict, "bugs");
-  result.repeat_with = verdict.string_or("repeat_with", result.repeat_with);
-  result.environment_error = verdict.string_or("environment_error", "");
 }
 
 // Nil if the file is missing or cannot be used; `stored` then has the error, if there is one.
@@ -221,7 +149,7 @@ StoredResult read_run_result(const fs::path& folder) {
   if (stored.state == StoredResult::State::newer_format || !fs::exists(file)) return stored;
   stored.state = StoredResult::State::damaged;
   const Value verdict = read_json_of_run(file, verdict_format, stored);
-  if (verdict.string_or("validity", "").empty() && list_field(verdict, "checkers").empty())
+  if (verdict.string_or("validity", "").empty() && verdict.list_or_empty("checkers").empty())
     return stored;
   stored.state = StoredResult::State::judged;
   read_verdict(verdict, stored.record, stored.result);
@@ -279,13 +207,7 @@ Value stored_form_of(const JudgedRun& run) {
   fields.emplace_back("findings", Value(Value::List(findings.begin(), findings.end())));
   if (run.service) fields.emplace_back("service", to_value(*run.service));
   // Limits hold for the sum over many runs, some of which may only have left their folders.
-  Value::Map figures;
-  for (const auto& [name, figure] : run.figures) {
-    const Value samples(Value::List(figure.samples.begin(), figure.samples.end()));
-    figures.emplace_back(
-        name, Value::map({{"part", figure.part}, {"whole", figure.whole}, {"samples", samples}}));
-  }
-  if (!run.limits.empty()) fields.emplace_back("figures", Value(std::move(figures)));
+  if (!run.limits.empty()) fields.emplace_back("figures", to_stored(run.figures));
   return Value(std::move(fields));
 }
 

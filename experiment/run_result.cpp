@@ -42,30 +42,14 @@ void RunResult::ignore(std::string_view check) {
 RunResult result_of(const JudgedRun& run) {
   const RunRecord& record = run.record;
   RunResult result;
-  result.seed = record.plan.seed;
-  result.validity = run.judgement.validity;
-  result.exit_code = exit_code_of(run);
-  for (const Verdict& one : run.judgement.verdicts) {
-    result.verdicts.push_back(
-        {one.checker, one.validity, one.procedure, one.reasons, {}, {}, {}, one.why});
-  }
+  static_cast<VerdictSummary&>(result) =
+      verdict_summary({&record, run.history.operations(), run.judgement.verdicts,
+                       run.judgement.validity, static_cast<int>(exit_code_of(run))});
   if (result.validity == Validity::invalid) result.findings = findings_of(run);
-  result.operations = count_outcomes(run.history.operations());
-  result.faults = record.faults.size();
-  result.effective_faults =
-      static_cast<std::uint64_t>(std::ranges::count_if(record.faults, &FaultRecord::took_effect));
-  if (run.service) {
-    for (const auto& [kind, service] : run.service->kinds) {
-      if (service.updates) result.updates_under_faults += service.under_faults;
-    }
-  }
+  if (run.service) result.updates_under_faults = updates_under_faults(*run.service);
   result.figures = run.figures;
-  result.workload = record.plan.workload;
-  result.bugs = record.plan.bugs;
   if (record.simulation) result.digest = record.simulation->digest;
   result.version = record.version;
-  result.repeat_with = record.repeat_with;
-  result.environment_error = record.environment_error;
   result.interrupted = record.interrupted;
   result.stopped_by = record.stopped_by;
   return result;

@@ -3,39 +3,24 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
-#include <optional>
 #include <string>
 #include <vector>
 
 #include "experiment/exit_code.hpp"
 #include "experiment/findings.hpp"
 #include "experiment/judged_run.hpp"
-#include "reports/text.hpp"
+#include "reports/verdict_summary.hpp"
 
 namespace faultrig {
 
-struct RunResult {
-  std::optional<std::uint64_t> seed;
-  Validity validity = Validity::unknown;
-  ExitCode exit_code = ExitCode::internal;
-  std::vector<Verdict> verdicts;  // without their evidence and statistics
-  std::vector<Finding> findings;  // empty unless the run is invalid
-  std::string headline;           // only of a result that was read from a folder
-
-  std::map<std::string, OutcomeCounts> operations;  // by kind
-  std::uint64_t faults = 0;
-  std::uint64_t effective_faults = 0;
+struct RunResult : VerdictSummary {
+  std::vector<Finding> findings;           // empty unless the run is invalid
   std::uint64_t updates_under_faults = 0;  // that succeeded
   Figures figures;                         // that a Lua workload measured
 
   // These are copied from the record of the run.
-  std::string workload;
-  std::vector<std::string> bugs;
   std::string digest;  // empty unless the run was simulated
   std::string version;
-  std::string repeat_with;
-  std::string environment_error;
   std::string interrupted;
   StopCause stopped_by = StopCause::other;
 

@@ -1,5 +1,5 @@
-// The two exceptions that end a run. Neither ever stands for what the tested system did: that is
-// data (an Outcome, a NodeStatus, a FaultRecord).
+// The exit codes, and the two exceptions that end a run. Neither exception ever stands for what the
+// tested system did: that is data (an Outcome, a NodeStatus, a FaultRecord).
 #pragma once
 
 #include <stdexcept>
@@ -7,6 +7,17 @@
 #include <vector>
 
 namespace faultrig {
+
+enum class ExitCode : int {
+  valid = 0,
+  anomaly = 1,           // always wins
+  unknown = 2,           // the budget ended, or nothing was tested
+  environment = 3,       // the machine refused something
+  nothing_selected = 4,  // no file, no run, no plan matched
+  interrupted = 130,     // after healing
+  usage = 254,
+  internal = 255,  // our bug
+};
 
 // What the user asked for cannot be understood or done: exit 254.
 // what() is "plan.toml:7:3: unknown key `durration_ms`; did you mean `duration_ms`?"

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "checkers/history/json.hpp"
+#include "harness/stored_fields.hpp"
 
 namespace faultrig {
 namespace {
@@ -16,63 +17,47 @@ Value transcript_entry_at(std::string_view text, std::size_t offset) {
   }
 }
 
-Value::List list_field(const Value& map, std::string_view name) {
-  const Value* list = map.find(name);
-  return list != nullptr && list->is_list() ? list->as_list() : Value::List();
-}
-
-std::vector<std::string> strings_field(const Value& map, std::string_view name) {
-  std::vector<std::string> strings;
-  for (const Value& item : list_field(map, name)) {
-    if (item.is_string()) strings.push_back(item.as_string());
-  }
-  return strings;
-}
-
-SqlSetup sql_setup_from(const Value& stored) {
-  SqlSetup setup;
-  setup.protocol = stored.string_or("protocol", "");
-  setup.server = stored.string_or("server", "");
-  setup.isolation = stored.string_or("isolation", "");
-  setup.schema = strings_field(stored, "schema");
-  setup.forms = strings_field(stored, "forms");
-  for (const Value& entry : list_field(stored, "dropped")) {
-    setup.dropped[entry.string_or("form", "")] = entry.string_or("error", "");
-  }
-  setup.schema_changes = stored.integer_or("schema_changes", 0);
-  return setup;
-}
-
 }  // namespace
 
-std::string transcript_line(std::int64_t event, const std::vector<SentRequest>& requests) {
-  Value::List sent;
-  for (const SentRequest& each : requests) {
-    Value::Map fields = {{"at", each.sent.count()}, {"request", each.request}};
-    if (each.answered) fields.emplace_back("end", each.answered->count());
-    if (!each.response.empty()) fields.emplace_back("response", each.response);
-    if (each.step > 0) fields.emplace_back("step", each.step);
-    if (!each.form.empty()) fields.emplace_back("form", each.form);
-    if (each.by_index) fields.emplace_back("by_index", true);
-    sent.emplace_back(std::move(fields));
-  }
-  return Value::map({{"event", event}, {"sent", Value(std::move(sent))}}).to_string();
+static void list_fields(StoredFields& fields, SentRequest& each) {
+  fields("at", each.sent);
+  fields("request", each.request);
+  fields.unless_empty("end", each.answered);
+  fields.unless_empty("response", each.response);
+  fields.unless_empty("step", each.step);
+  fields.unless_empty("form", each.form);
+  fields.unless_empty("by_index", each.by_index);
+  if (!fields.is_reading()) return;
+  each.sent = std::max(each.sent, Time{});
+  if (each.answered < each.sent) each.answered.reset();
 }
 
-std::string transcript_line(const SqlSetup& setup) {
+static void list_fields(StoredFields& fields, SqlSetup& setup) {
+  fields("protocol", setup.protocol);
+  fields("server", setup.server);
+  fields("isolation", setup.isolation);
+  fields("schema", setup.schema);
+  fields("forms", setup.forms);
+  fields("schema_changes", setup.schema_changes);
+  if (fields.is_reading()) {
+    for (const Value& entry : fields.stored().list_or_empty("dropped")) {
+      setup.dropped[entry.string_or("form", "")] = entry.string_or("error", "");
+    }
+    return;
+  }
   Value::List dropped;
   for (const auto& [form, error] : setup.dropped) {
     dropped.push_back(Value::map({{"form", form}, {"error", error}}));
   }
-  const Value stored =
-      Value::map({{"protocol", setup.protocol},
-                  {"server", setup.server},
-                  {"isolation", setup.isolation},
-                  {"schema", Value::List(setup.schema.begin(), setup.schema.end())},
-                  {"forms", Value::List(setup.forms.begin(), setup.forms.end())},
-                  {"dropped", std::move(dropped)},
-                  {"schema_changes", setup.schema_changes}});
-  return Value::map({{"sql", stored}}).to_string();
+  fields.write_only("dropped", dropped);
+}
+
+std::string transcript_line(std::int64_t event, const std::vector<SentRequest>& requests) {
+  return Value::map({{"event", event}, {"sent", to_stored(requests)}}).to_string();
+}
+
+std::string transcript_line(const SqlSetup& setup) {
+  return Value::map({{"sql", to_stored(setup)}}).to_string();
 }
 
 Transcript::Transcript(std::string text) : text_(std::move(text)) {
@@ -87,7 +72,7 @@ Transcript::Transcript(std::string text) : text_(std::move(text)) {
       continue;
     }
     const Value entry = transcript_entry_at(text_, offset);
-    if (const Value* setup = entry.find("sql")) sql_ = sql_setup_from(*setup);
+    if (const Value* setup = entry.find("sql")) from_stored(*setup, sql_ = {});
   }
 }
 
@@ -95,16 +80,7 @@ std::vector<SentRequest> Transcript::requests_of(std::int64_t event) const {
   const auto offset = offsets_.find(event);
   if (offset == offsets_.end()) return {};
   std::vector<SentRequest> requests;
-  for (const Value& stored : list_field(transcript_entry_at(text_, offset->second), "sent")) {
-    SentRequest& each = requests.emplace_back();
-    each.sent = Time(std::max<std::int64_t>(0, stored.integer_or("at", 0)));
-    if (const Time end(stored.integer_or("end", -1)); end >= each.sent) each.answered = end;
-    each.request = stored.string_or("request", "");
-    each.response = stored.string_or("response", "");
-    each.step = static_cast<std::size_t>(stored.integer_or("step", 0));
-    each.form = stored.string_or("form", "");
-    each.by_index = stored.find("by_index") != nullptr;
-  }
+  from_stored(transcript_entry_at(text_, offset->second).field_or_nil("sent"), requests);
   return requests;
 }
 

@@ -7,8 +7,10 @@
 #include <cmath>
 
 #include "checkers/history/json.hpp"
+#include "checkers/strings.hpp"
 #include "harness/errors.hpp"
 #include "harness/formats.hpp"
+#include "harness/stored_fields.hpp"
 #include "reports/words.hpp"
 
 namespace faultrig {
@@ -16,71 +18,6 @@ namespace {
 
 constexpr std::int64_t grade_format = 1;
 constexpr std::array item_standing_words = {"waiting", "earned", "lost", "unjudged"};
-
-Value words_value(const std::vector<std::string>& words) {
-  return Value(Value::List(words.begin(), words.end()));
-}
-
-std::vector<std::string> words_in(const Value& value, std::string_view name) {
-  std::vector<std::string> words;
-  const Value* list = value.find(name);
-  if (list == nullptr || !list->is_list()) return words;
-  for (const Value& word : list->as_list()) {
-    if (word.is_string()) words.push_back(word.as_string());
-  }
-  return words;
-}
-
-Value item_value(const ItemGrade& item) {
-  return Value::map({{"id", item.id},
-                     {"title", item.title},
-                     {"guarantee", item.guarantee},
-                     {"visibility", item.visibility},
-                     {"points", item.points()},
-                     {"most", item.most},
-                     {"standing", to_string(item.standing)},
-                     {"reason", item.reason},
-                     {"finding", item.finding},
-                     {"mistake", item.mistake},
-                     {"story", item.story},
-                     {"repeat_with", item.repeat_with},
-                     {"hint", item.hint},
-                     {"asked", item.asked},
-                     {"seeds", item.seeds},
-                     {"unknown", item.unknown},
-                     {"basis", item.basis},
-                     {"for_staff", words_value(item.for_staff)}});
-}
-
-std::uint64_t count_of(const Value& value, std::string_view name) {
-  return static_cast<std::uint64_t>(std::max<std::int64_t>(0, value.integer_or(name, 0)));
-}
-
-ItemGrade item_from(const Value& value, const std::string& file) {
-  ItemGrade item;
-  const std::string standing = value.string_or("standing", "");
-  const auto word = std::find(item_standing_words.begin(), item_standing_words.end(), standing);
-  if (word == item_standing_words.end())
-    throw UsageError("this is not a valid item grade", "", file);
-  item.standing = static_cast<ItemStanding>(word - item_standing_words.begin());
-  item.id = value.string_or("id", "");
-  item.title = value.string_or("title", item.id);
-  item.guarantee = value.string_or("guarantee", "");
-  item.visibility = value.string_or("visibility", "visible");
-  item.most = static_cast<int>(value.integer_or("most", 0));
-  item.reason = value.string_or("reason", "");
-  item.finding = value.string_or("finding", "");
-  item.mistake = value.string_or("mistake", "");
-  item.story = value.string_or("story", "");
-  item.repeat_with = value.string_or("repeat_with", "");
-  item.hint = value.string_or("hint", "");
-  item.basis = value.string_or("basis", "");
-  item.asked = count_of(value, "asked");
-  item.seeds = count_of(value, "seeds");
-  item.unknown = count_of(value, "unknown");
-  item.for_staff = words_in(value, "for_staff");
-  return item;
-}
 
 // In percent, of the items that were earned: a lost one needs no more seeds.
 int share_of_seeds(const Grade& grade) {
@@ -94,6 +31,52 @@ int share_of_seeds(const Grade& grade) {
 }
 
 }  // namespace
+
+static void list_fields(StoredFields& fields, ItemGrade& item) {
+  fields("id", item.id);
+  if (fields.is_reading()) {
+    item.title = item.id;
+    item.visibility = "visible";
+    const std::string standing = fields.stored().string_or("standing", "");
+    const auto word = std::find(item_standing_words.begin(), item_standing_words.end(), standing);
+    item.standing = static_cast<ItemStanding>(word - item_standing_words.begin());
+  } else {
+    fields.write_only("standing", to_string(item.standing));
+  }
+  fields("title", item.title);
+  fields("guarantee", item.guarantee);
+  fields("visibility", item.visibility);
+  fields.write_only("points", item.points());
+  fields("most", item.most);
+  fields("reason", item.reason);
+  fields("finding", item.finding);
+  fields("mistake", item.mistake);
+  fields("story", item.story);
+  fields("repeat_with", item.repeat_with);
+  fields("hint", item.hint);
+  fields("asked", item.asked);
+  fields("seeds", item.seeds);
+  fields("unknown", item.unknown);
+  fields("basis", item.basis);
+  fields("for_staff", item.for_staff);
+}
+
+static void list_fields(StoredFields& fields, Grade& grade) {
+  fields.write_only("format", grade_format);
+  fields("lab", grade.lab);
+  fields("submission", grade.submission);
+  fields("version", grade.version);
+  fields("refusal", grade.refusal);
+  fields.write_only("points", grade.points());
+  fields.write_only("most", grade.most());
+  fields.write_only("not_judged", grade.not_judged());
+  fields("complete", grade.is_complete);
+  fields("for_staff", grade.for_staff);
+  fields("items", grade.items);
+  std::int64_t milliseconds = std::llround(grade.seconds * 1000);
+  fields("milliseconds", milliseconds);
+  if (fields.is_reading()) grade.seconds = static_cast<double>(milliseconds) / 1000;
+}
 
 std::string_view to_string(ItemStanding standing) {
   return item_standing_words.at(static_cast<std::size_t>(standing));
@@ -155,23 +138,7 @@ std::vector<std::string> for_staff_of(const Grade& grade) {
   return all;
 }
 
-std::string grade_json(const Grade& grade) {
-  Value::List items;
-  for (const ItemGrade& item : grade.items) items.push_back(item_value(item));
-  return to_json(Value::map({{"format", grade_format},
-                             {"lab", grade.lab},
-                             {"submission", grade.submission},
-                             {"version", grade.version},
-                             {"refusal", grade.refusal},
-                             {"points", grade.points()},
-                             {"most", grade.most()},
-                             {"not_judged", grade.not_judged()},
-                             {"complete", grade.is_complete},
-                             {"milliseconds", std::llround(grade.seconds * 1000)},
-                             {"for_staff", words_value(grade.for_staff)},
-                             {"items", Value(std::move(items))}})) +
-         "\n";
-}
+std::string grade_json(const Grade& grade) { return to_json(to_stored(grade)) + "\n"; }
 
 Grade read_grade_json(std::string_view text, const std::string& file) {
   Value value;
@@ -186,16 +153,12 @@ Grade read_grade_json(std::string_view text, const std::string& file) {
     throw UsageError("this is not a valid grade file",
                      "use a grade.json file written by `faultrig grade`", file);
   }
+  for (const Value& item : items->as_list()) {
+    if (strings::is_among(item.string_or("standing", ""), item_standing_words)) continue;
+    throw UsageError("this is not a valid item grade", "", file);
+  }
   Grade grade;
-  grade.lab = value.string_or("lab", "");
-  grade.submission = value.string_or("submission", "");
-  grade.version = value.string_or("version", "");
-  grade.refusal = value.string_or("refusal", "");
-  grade.seconds = static_cast<double>(value.integer_or("milliseconds", 0)) / 1000;
-  const Value* complete = value.find("complete");
-  grade.is_complete = complete != nullptr && *complete == Value(true);
-  grade.for_staff = words_in(value, "for_staff");
-  for (const Value& item : items->as_list()) grade.items.push_back(item_from(item, file));
+  from_stored(value, grade);
   return grade;
 }
 

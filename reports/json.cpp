@@ -3,27 +3,23 @@
 #include <algorithm>
 
 #include "checkers/history/json.hpp"
+#include "checkers/history/whole.hpp"
 #include "harness/formats.hpp"
 #include "harness/run/service.hpp"
+#include "harness/stored_fields.hpp"
 #include "reports/evidence_words.hpp"
 #include "reports/fault_activity.hpp"
 #include "reports/messages.hpp"
 #include "reports/story.hpp"
 #include "reports/text.hpp"
 #include "reports/transaction_story.hpp"
+#include "reports/verdict_summary.hpp"
 
 namespace faultrig {
+
+static Value to_stored(const Operation& operation) { return to_value(operation); }
+
 namespace {
-
-Value texts(const std::vector<std::string>& lines) {
-  return Value(Value::List(lines.begin(), lines.end()));
-}
-
-Value operations_value(const std::vector<Operation>& operations) {
-  Value::List list;
-  for (const Operation& operation : operations) list.push_back(to_value(operation));
-  return Value(std::move(list));
-}
 
 Value evidence_of(const NotLinearizable& evidence) {
   Value::List refused;
@@ -34,7 +30,7 @@ Value evidence_of(const NotLinearizable& evidence) {
   Value::Map fields{{"kind", "not-linearizable"},
                     {"model", evidence.model},
                     {"initial", evidence.initial},
-                    {"core", operations_value(evidence.core)},
+                    {"core", to_stored(evidence.core)},
                     {"core_is_minimal", evidence.core_is_minimal},
                     {"core_is_projected", evidence.core_is_projected},
                     {"drawing", drawn_core(evidence)},
@@ -46,10 +42,6 @@ Value evidence_of(const NotLinearizable& evidence) {
   return Value(std::move(fields));
 }
 
-Value indices(const std::vector<std::size_t>& numbers) {
-  return Value(Value::List(numbers.begin(), numbers.end()));
-}
-
 // Links and cycle count from 0, in `operations` and in `links`.
 Value evidence_of(const NotCausal& evidence) {
   Value::List links;
@@ -59,16 +51,16 @@ Value evidence_of(const NotCausal& evidence) {
                       {"reason", to_string(link.reason)},
                       {"words", reason_words(evidence, link)}};
     if (link.read) fields.emplace_back("read", *link.read);
-    if (!link.premise.empty()) fields.emplace_back("premise", indices(link.premise));
+    if (!link.premise.empty()) fields.emplace_back("premise", to_stored(link.premise));
     links.emplace_back(std::move(fields));
   }
   return Value::map({{"kind", "not-causal"},
                      {"promise", evidence.promise},
                      {"pattern", evidence.pattern},
                      {"initial", evidence.initial},
-                     {"operations", operations_value(evidence.operations)},
+                     {"operations", to_stored(evidence.operations)},
                      {"links", Value(std::move(links))},
-                     {"cycle", indices(evidence.cycle)},
+                     {"cycle", to_stored(evidence.cycle)},
                      {"drawing", drawn_contradiction(evidence)}});
 }
 
@@ -101,7 +93,7 @@ Value anomaly_value(const NotIsolated::Anomaly& anomaly) {
                      {"title", anomaly_title(anomaly)},
                      {"forbidden_from", anomaly.forbidden},
                      {"count", anomaly.count},
-                     {"operations", operations_value(anomaly.operations)},
+                     {"operations", to_stored(anomaly.operations)},
                      {"circle", Value(std::move(circle))},
                      {"words", anomaly.circle.empty() ? Value(anomaly_words(anomaly)) : Value()}});
 }
@@ -113,8 +105,8 @@ Value evidence_of(const NotIsolated& evidence) {
   }
   return Value::map({{"kind", "not-isolated"},
                      {"level", evidence.level},
-                     {"broken", texts(evidence.broken)},
-                     {"kept", texts(evidence.kept)},
+                     {"broken", to_stored(evidence.broken)},
+                     {"kept", to_stored(evidence.kept)},
                      {"anomalies", Value(std::move(anomalies))}});
 }
 
@@ -132,85 +124,37 @@ Value evidence_of(const BrokenBank& evidence) {
 }
 
 Value evidence_of(const BrokenProperties& evidence) {
-  Value::Map counts;
-  for (const auto& [property, count] : evidence.counts) counts.emplace_back(property, count);
   Value::List findings;
   for (const BrokenProperties::Finding& finding : evidence.findings) {
     Value::Map fields{{"property", finding.property},
                       {"words", finding.words},
-                      {"operations", operations_value(finding.operations)}};
+                      {"operations", to_stored(finding.operations)}};
     if (finding.key) fields.emplace_back("key", *finding.key);
     findings.emplace_back(std::move(fields));
   }
   return Value::map({{"kind", "broken-properties"},
-                     {"counts", Value(std::move(counts))},
+                     {"counts", to_stored(evidence.counts)},
                      {"findings", Value(std::move(findings))},
                      {"drawing", drawn_finding(evidence)},
                      {"reads_are_projected", evidence.reads_are_projected}});
 }
 
 Value evidence_of(const Inactivity& evidence) {
-  return Value::map({{"kind", "inactivity"}, {"gaps", texts(evidence.gaps)}});
+  return Value::map({{"kind", "inactivity"}, {"gaps", to_stored(evidence.gaps)}});
 }
 
 // What proves nothing wrong: a verdict without evidence, and an order, which `--order` writes.
 Value evidence_of(const std::monostate&) { return {}; }
 Value evidence_of(const Linearization&) { return {}; }
 
-Value checker_value(const Verdict& verdict) {
-  Value::Map statistics;
-  for (const auto& [name, figure] : verdict.statistics) statistics.emplace_back(name, figure);
-  Value::Map fields = {{"name", Value(verdict.checker)},
-                       {"validity", Value(to_string(verdict.validity))},
-                       {"procedure", Value(verdict.procedure)},
-                       {"reasons", texts(verdict.reasons)},
-                       {"statistics", Value(std::move(statistics))},
-                       {"evidence", to_value(verdict.evidence)}};
-  if (verdict.validity == Validity::unknown) {
-    fields.emplace_back("why_unknown", to_value(why_unknown(verdict)));
-  }
-  return fields;
-}
-
-Value time_value(const std::optional<Time>& time) { return time ? Value(time->count()) : Value(); }
-
 // Successes within the window of each fault, by its id and kind of operation.
 Value meanwhile(const RunRecord& record, std::span<const Operation> operations) {
   const FaultActivity activity = fault_activity(operations, record.faults);
   Value::Map faults;
   for (std::size_t i = 0; i < record.faults.size(); ++i) {
-    Value::Map counts;
-    for (const auto& [kind, count] : activity.during[i]) counts.emplace_back(kind, count);
-    faults.emplace_back(std::to_string(record.faults[i].id), Value(std::move(counts)));
+    faults.emplace_back(std::to_string(record.faults[i].id), to_stored(activity.during[i]));
   }
   return Value(std::move(faults));
-}
-
-void add_run(const RunRecord& record, std::span<const Operation> operations, Value::Map& fields) {
-  const auto bit = std::count_if(record.faults.begin(), record.faults.end(),
-                                 [](const FaultRecord& fault) { return fault.took_effect; });
-  fields.emplace_back("faults", Value::map({{"struck", Value(record.faults.size())},
-                                            {"took_effect", Value(bit)},
-                                            {"ok_meanwhile", meanwhile(record, operations)}}));
-  fields.emplace_back("recovery", Value::map({{"healed_ns", time_value(record.healed)},
-                                              {"connected_ns", time_value(record.connected)},
-                                              {"recovered_ns", time_value(record.recovered)}}));
-  if (record.crashes) {
-    fields.emplace_back("crashes", to_value(*record.crashes));
-    fields.emplace_back("tracebacks", to_value(record.tracebacks));
-  }
-  if (record.assertions) fields.emplace_back("assertions", to_value(*record.assertions));
-  fields.emplace_back("target", record.plan.target);
-  fields.emplace_back("workload", record.plan.workload);
-  fields.emplace_back("bugs", texts(record.plan.bugs));
-  // As text: a seed uses all 64 bits, which many JSON readers cannot hold in a number.
-  fields.emplace_back("seed",
-                      record.plan.seed ? Value(std::to_string(*record.plan.seed)) : Value());
-  fields.emplace_back("repeat_with", record.repeat_with);
-  fields.emplace_back("folder", record.folder);
-  fields.emplace_back("interrupted", record.interrupted);
-  fields.emplace_back("saw_enough", record.saw_enough);
-  fields.emplace_back("environment_error", record.environment_error);
 }
 
 void indent(std::string& out, const Value& value, std::size_t depth) {
@@ -272,31 +216,131 @@ std::string indented_json(const Value& value) {
   return out + "\n";
 }
 
+static Value to_stored(ExitCode code) { return static_cast<int>(code); }
+static bool from_stored(const Value& value, ExitCode& code) {
+  if (value.is_integer()) code = static_cast<ExitCode>(value.as_integer());
+  return value.is_integer();
+}
+
+static Value to_stored(Validity validity) { return to_string(validity); }
+static bool from_stored(const Value& value, Validity& validity) {
+  for (const Validity each : {Validity::valid, Validity::invalid}) {
+    if (value == Value(to_string(each))) validity = each;
+  }
+  return true;
+}
+
+static void list_fields(StoredFields& fields, OutcomeCounts& counts) {
+  fields("ok", counts.ok);
+  fields("fail", counts.fail);
+  fields("info", counts.info);
+}
+
+static void list_fields(StoredFields& fields, Verdict& verdict) {
+  fields("name", verdict.checker);
+  fields("validity", verdict.validity);
+  fields("procedure", verdict.procedure);
+  fields("reasons", verdict.reasons);
+  fields.write_only("statistics", verdict.statistics);
+  fields.write_only("evidence", to_value(verdict.evidence));
+  if (fields.is_reading()) {
+    if (const Value* why = fields.stored().find("why_unknown"))
+      verdict.why = why_unknown_from(*why);
+    if (!verdict.reasons.empty() || verdict.validity == Validity::valid) return;
+    verdict.reasons.emplace_back("the run found this; see its story.txt for the explanation");
+  } else if (verdict.validity == Validity::unknown) {
+    fields.write_only("why_unknown", to_value(why_unknown(verdict)));
+  }
+}
+
+// All fields of verdict.json. `report` is null while reading.
+static void list_verdict_file(StoredFields& fields, VerdictSummary& summary, const Report* report) {
+  fields("validity", summary.validity);
+  fields("exit_code", summary.exit_code);
+  fields("operations", summary.operations);
+  if (report == nullptr) {
+    fields("checkers", summary.verdicts);
+    fields("headline", summary.headline);
+  } else {
+    const Story story = tell(*report);
+    fields.write_only("format", verdict_format);
+    fields.write_only("checkers", report->verdicts);
+    fields.write_only("headline", story.lead);
+    fields.write_only("story", to_value(story));
+    fields.write_only("answered_operations",
+                      std::ranges::count_if(report->operations, is_answered));
+    const Value messages = messages_value(*report);
+    if (!messages.is_nil()) fields.write_only("messages", messages);
+    if (report->record == nullptr) return;
+  }
+
+  fields("workload", summary.workload);
+  fields("bugs", summary.bugs);
+  fields("repeat_with", summary.repeat_with);
+  fields("environment_error", summary.environment_error);
+  fields.group("faults", [&](StoredFields& faults) {
+    faults("struck", summary.faults);
+    faults("took_effect", summary.effective_faults);
+    if (report) faults.write_only("ok_meanwhile", meanwhile(*report->record, report->operations));
+  });
+  // As text: a seed uses all 64 bits, which many JSON readers cannot hold in a number.
+  std::optional<std::string> seed;
+  if (summary.seed) seed = std::to_string(*summary.seed);
+  fields("seed", seed);
+  if (seed) summary.seed = whole<std::uint64_t>(*seed);
+  if (report == nullptr) return;
+
+  const RunRecord& record = *report->record;
+  fields.write_only("target", record.plan.target);
+  fields.write_only("folder", record.folder);
+  fields.write_only("interrupted", record.interrupted);
+  fields.write_only("saw_enough", record.saw_enough);
+  fields.group("recovery", [&](StoredFields& recovery) {
+    recovery.write_only("healed_ns", record.healed);
+    recovery.write_only("connected_ns", record.connected);
+    recovery.write_only("recovered_ns", record.recovered);
+  });
+  if (record.crashes) {
+    fields.write_only("crashes", to_value(*record.crashes));
+    fields.write_only("tracebacks", to_value(record.tracebacks));
+  }
+  if (record.assertions) fields.write_only("assertions", to_value(*record.assertions));
+}
+
+VerdictSummary verdict_summary(const Report& report) {
+  VerdictSummary summary;
+  summary.validity = report.validity;
+  summary.exit_code = static_cast<ExitCode>(report.exit_code);
+  for (const Verdict& one : report.verdicts) {
+    summary.verdicts.push_back(
+        {one.checker, one.validity, one.procedure, one.reasons, {}, {}, {}, one.why});
+  }
+  summary.operations = count_outcomes(report.operations);
+  if (report.record == nullptr) return summary;
+  const RunRecord& record = *report.record;
+  summary.seed = record.plan.seed;
+  summary.faults = record.faults.size();
+  summary.effective_faults =
+      static_cast<std::uint64_t>(std::ranges::count_if(record.faults, &FaultRecord::took_effect));
+  summary.workload = record.plan.workload;
+  summary.bugs = record.plan.bugs;
+  summary.repeat_with = record.repeat_with;
+  summary.environment_error = record.environment_error;
+  return summary;
+}
+
+VerdictSummary verdict_summary_from(const Value& stored) {
+  VerdictSummary summary;
+  StoredFields fields(stored);
+  list_verdict_file(fields, summary, nullptr);
+  return summary;
+}
+
 std::string verdict_json(const Report& report) {
-  Value::List checkers;
-  for (const Verdict& verdict : report.verdicts) checkers.push_back(checker_value(verdict));
-  const auto answered =
-      std::count_if(report.operations.begin(), report.operations.end(), is_answered);
-  Value::Map operations;
-  for (const auto& [kind, counts] : count_outcomes(report.operations)) {
-    operations.emplace_back(kind, Value::map({{"ok", Value(counts.ok)},
-                                              {"fail", Value(counts.fail)},
-                                              {"info", Value(counts.info)}}));
-  }
-  const Story told = tell(report);
-  Value::Map fields{{"format", verdict_format},
-                    {"validity", std::string(to_string(report.validity))},
-                    {"headline", told.lead},
-                    {"exit_code", report.exit_code},
-                    {"checkers", Value(std::move(checkers))},
-                    {"story", to_value(told)},
-                    {"operations", Value(std::move(operations))},
-                    {"answered_operations", answered}};
-  if (Value messages = messages_value(report); !messages.is_nil()) {
-    fields.emplace_back("messages", std::move(messages));
-  }
-  if (report.record != nullptr) add_run(*report.record, report.operations, fields);
-  return indented_json(Value(std::move(fields)));
+  VerdictSummary summary = verdict_summary(report);
+  StoredFields fields;
+  list_verdict_file(fields, summary, &report);
+  return indented_json(fields.take_written());
 }
 
 }  // namespace faultrig

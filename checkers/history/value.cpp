@@ -275,6 +275,18 @@ std::int64_t Value::integer_or(std::string_view key, std::int64_t fallback) cons
   return field != nullptr && field->is_integer() ? field->as_integer() : fallback;
 }
 
+const Value& Value::field_or_nil(std::string_view key) const {
+  static const Value nil;
+  const Value* field = find(key);
+  return field != nullptr ? *field : nil;
+}
+
+const Value::List& Value::list_or_empty(std::string_view key) const {
+  static const List empty;
+  const Value* field = find(key);
+  return field != nullptr && field->is_list() ? field->as_list() : empty;
+}
+
 std::string Value::string_or(std::string_view key, std::string_view fallback) const {
   const Value* field = find(key);
   return field != nullptr && field->is_string() ? field->as_string() : std::string(fallback);

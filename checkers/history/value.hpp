@@ -133,6 +133,9 @@ class Value {
   // The field as an integer or string; the fallback when it is absent or of another kind.
   std::int64_t integer_or(std::string_view key, std::int64_t fallback) const;
   std::string string_or(std::string_view key, std::string_view fallback) const;
+  // The field; nil or empty when it is absent or of another kind.
+  const Value& field_or_nil(std::string_view key) const;
+  const List& list_or_empty(std::string_view key) const;
 
   // JSON text in one line, without control characters: `[1,"a",null]`. Equal values have one
   // spelling, but for numbers of two kinds (2 and 2.0).

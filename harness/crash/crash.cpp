@@ -19,20 +19,6 @@ bool is_hex_id(std::string_view word, bool is_beside_dash) {
          (is_beside_dash && digits.size() >= 4);
 }
 
-Value string_list(const std::vector<std::string>& strings) {
-  return Value::List(strings.begin(), strings.end());
-}
-
-std::vector<std::string> strings_at(const Value& map, std::string_view name) {
-  std::vector<std::string> strings;
-  const Value* list = map.find(name);
-  if (list == nullptr || !list->is_list()) return strings;
-  for (const Value& item : list->as_list()) {
-    if (item.is_string()) strings.push_back(item.as_string());
-  }
-  return strings;
-}
-
 }  // namespace
 
 std::string crash_identity(std::string_view message) {
@@ -72,48 +58,6 @@ void CrashList::add(Crash crash) {
     const auto later = std::ranges::upper_bound(distinct, crash.at, {}, &Crash::at);
     distinct.insert(later, std::move(crash));
   }
-}
-
-Value to_value(const CrashList& list) {
-  Value::List crashes;
-  for (const Crash& crash : list.distinct) {
-    crashes.push_back(Value::map({{"identity", crash.identity},
-                                  {"message", crash.message},
-                                  {"stack", string_list(crash.stack)},
-                                  {"log", string_list(crash.log)},
-                                  {"exit", crash.exit},
-                                  {"node", crash.node},
-                                  {"at_ns", crash.at.count()},
-                                  {"count", crash.count},
-                                  {"nodes", string_list(crash.nodes)}}));
-  }
-  return crashes;
-}
-
-Value to_value(const AssertionsRecord& record) {
-  return Value::map({{"known", record.known},
-                     {"failed", to_value(record.failed)},
-                     {"not_covered", string_list(record.not_covered)},
-                     {"unread", string_list(record.unread)}});
-}
-
-CrashList crash_list_from(const Value& stored) {
-  CrashList list;
-  if (!stored.is_list()) return list;
-  for (const Value& crash : stored.as_list()) {
-    list.distinct.push_back({crash.string_or("identity", ""), crash.string_or("message", ""),
-                             strings_at(crash, "stack"), strings_at(crash, "log"),
-                             crash.string_or("exit", ""), crash.string_or("node", ""),
-                             Time(crash.integer_or("at_ns", 0)), crash.integer_or("count", 1),
-                             strings_at(crash, "nodes")});
-  }
-  return list;
-}
-
-AssertionsRecord assertions_from(const Value& stored) {
-  const Value* failed = stored.find("failed");
-  return {stored.integer_or("known", 0), failed == nullptr ? CrashList() : crash_list_from(*failed),
-          strings_at(stored, "not_covered"), strings_at(stored, "unread")};
 }
 
 }  // namespace faultrig

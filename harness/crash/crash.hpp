@@ -46,10 +46,4 @@ struct AssertionsRecord {
 // The message with every number, address and hexadecimal id replaced by '#'.
 std::string crash_identity(std::string_view message);
 
-Value to_value(const CrashList& list);
-Value to_value(const AssertionsRecord& record);
-// Fields that are missing or have the wrong type are left empty.
-CrashList crash_list_from(const Value& stored);
-AssertionsRecord assertions_from(const Value& stored);
-
 }  // namespace faultrig

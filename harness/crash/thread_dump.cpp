@@ -202,32 +202,4 @@ std::vector<ThreadGroup> read_thread_dump(std::string_view dump) {
   return groups;
 }
 
-Value to_value(const std::vector<ThreadGroup>& groups) {
-  Value::List all;
-  for (const ThreadGroup& group : groups) {
-    all.push_back(Value::map({{"count", group.count},
-                              {"name", group.name},
-                              {"state", group.state},
-                              {"blocked", Value(group.is_blocked)},
-                              {"frames", Value::List(group.frames.begin(), group.frames.end())}}));
-  }
-  return Value(std::move(all));
-}
-
-std::vector<ThreadGroup> thread_groups_from(const Value& stored) {
-  std::vector<ThreadGroup> groups;
-  if (!stored.is_list()) return groups;
-  for (const Value& group : stored.as_list()) {
-    const Value* const blocked = group.find("blocked");
-    const Value* const frames = group.find("frames");
-    if (frames == nullptr || !frames->is_list()) continue;
-    groups.push_back({group.integer_or("count", 1), group.string_or("name", ""),
-                      group.string_or("state", ""), blocked != nullptr && *blocked == Value(true)});
-    for (const Value& frame : frames->as_list()) {
-      if (frame.is_string()) groups.back().frames.push_back(frame.as_string());
-    }
-  }
-  return groups;
-}
-
 }  // namespace faultrig

@@ -13,8 +13,6 @@
 #include <string_view>
 #include <vector>
 
-#include "checkers/history/value.hpp"
-
 namespace faultrig {
 
 struct ThreadGroup {
@@ -31,8 +29,5 @@ struct ThreadGroup {
 // The likely cause of a deadlock comes first, then the threads that wait for it, then running ones.
 // Threads without a frame of the program itself are left out, unless there are no others.
 std::vector<ThreadGroup> read_thread_dump(std::string_view dump);
-
-Value to_value(const std::vector<ThreadGroup>& groups);
-std::vector<ThreadGroup> thread_groups_from(const Value& stored);
 
 }  // namespace faultrig

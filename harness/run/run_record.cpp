@@ -1,15 +1,11 @@
 #include "harness/run/run_record.hpp"
 
 #include "harness/formats.hpp"
+#include "harness/node/runner_wire.hpp"
+#include "harness/stored_fields.hpp"
 
 namespace faultrig {
 namespace {
-
-Value texts_value(const std::vector<std::string>& texts) {
-  return Value(Value::List(texts.begin(), texts.end()));
-}
-
-Value time_value(const std::optional<Time>& time) { return time ? Value(time->count()) : Value(); }
 
 // Beyond 2^63 - 1 as text: JSON readers differ there.
 Value seed_value(const std::optional<std::uint64_t>& seed) {
@@ -18,127 +14,238 @@ Value seed_value(const std::optional<std::uint64_t>& seed) {
                                                         : Value(std::to_string(*seed));
 }
 
-Value to_value(const NodeRecord& node) {
-  Value::Map fields = {{"name", node.name},
-                       {"address", node.address},
-                       {"log_file", node.log_file},
-                       {"log_tail", texts_value(node.log_tail)},
-                       {"deaths", texts_value(node.deaths)},
-                       {"down_at_end", node.down_at_end}};
-  if (!node.version.empty()) fields.emplace_back("version", node.version);
-  if (!node.threads.empty()) fields.emplace_back("threads", to_value(node.threads));
-  if (!node.service.empty()) fields.emplace_back("service", node.service);
-  if (!node.end_causes.empty()) {
-    Value::List causes;
-    for (const EndCause cause : node.end_causes) causes.emplace_back(to_string(cause));
-    fields.emplace_back("end_causes", std::move(causes));
-  }
-  return Value(std::move(fields));
-}
-
-Value to_value(const Connectivity& connectivity) {
-  Value::List broken;
-  for (const Connectivity::Broken& pair : connectivity.broken) {
-    broken.push_back(Value::map({{"from", pair.from}, {"to", pair.to}, {"why", pair.why}}));
-  }
-  return Value::map({{"pairs", connectivity.pairs},
-                     {"broken", Value(std::move(broken))},
-                     {"whole", Value(connectivity.whole())}});
-}
-
-Value to_value(const BrokenInvariant& broken) {
-  Value::List events;
-  for (const BrokenInvariant::LoggedEvent& event : broken.events) {
-    events.push_back(
-        Value::map({{"node", event.node}, {"at", event.at.count()}, {"words", event.words}}));
-  }
-  return Value::map({{"property", broken.property},
-                     {"headline", broken.headline},
-                     {"events", Value(std::move(events))},
-                     {"what", broken.what},
-                     {"circumstances", texts_value(broken.circumstances)},
-                     {"at", broken.at.count()},
-                     {"node", broken.node},
-                     {"step", broken.step},
-                     {"about_answer", Value(broken.is_about_answer)}});
-}
-
-Value to_value(const std::optional<ProgressRecord>& progress) {
-  if (!progress) return Value();
-  return Value::map({{"core", texts_value(progress->core)},
-                     {"begun", progress->begun.count()},
-                     {"within_ms", progress->within.count()},
-                     {"reached", time_value(progress->reached)}});
-}
-
-Value to_value(const std::optional<ConvergenceRecord>& convergence) {
-  if (!convergence) return Value();
-  return Value::map({{"begun", convergence->begun.count()},
-                     {"within_ms", convergence->within.count()},
-                     {"reached", time_value(convergence->reached)},
-                     {"disagreement", convergence->disagreement},
-                     {"behind", convergence->behind}});
-}
-
-Value to_value(const std::optional<FinalReadsRecord>& reads) {
-  if (!reads) return Value();
-  return Value::map({{"begun", reads->begun.count()}, {"unchanged_ns", reads->unchanged.count()}});
-}
-
-Value to_value(const std::optional<SimulationRecord>& simulation) {
-  if (!simulation) return Value();
-  return Value::map({{"digest", simulation->digest},
-                     {"steps", simulation->steps},
-                     {"events", simulation->events}});
-}
-
-Value to_value(const std::optional<RulesRecord>& rules) {
-  if (!rules) return Value();
-  return Value::map({{"names", texts_value(rules->names)},
-                     {"not_judged", texts_value(rules->not_judged)},
-                     {"lacking_events", texts_value(rules->lacking_events)}});
-}
-
-Value to_value(const std::optional<TraceRecord>& traces) {
-  if (!traces) return Value();
-  return Value::map({{"lines", traces->lines}, {"with_gaps", texts_value(traces->with_gaps)}});
-}
-
-Value to_value(const std::optional<MessageCounts>& messages) {
-  if (!messages) return Value();
-  return Value::map({{"nodes", messages->nodes},
-                     {"services", messages->services},
-                     {"clients", messages->clients}});
-}
-
-Value to_value(const std::optional<DroppedRecord>& dropped) {
-  if (!dropped) return Value();
-  return Value::map({{"until", dropped->until.count()},
-                     {"operations", dropped->operations},
-                     {"doubts", texts_value(dropped->doubts)}});
-}
-
-Value to_value(const CpuUse& cpu) {
-  return Value::map({{"elapsed_ns", cpu.elapsed.count()},
-                     {"used_ns", cpu.used.count()},
-                     {"max_wait_ns", cpu.max_wait.count()},
-                     {"mean_wait_ns", cpu.mean_wait.count()}});
-}
-
-Value to_value(const std::optional<RunCosts>& costs) {
-  if (!costs) return Value();
-  return Value::map({{"first_operation_ns", time_value(costs->first_operation)},
-                     {"operations", costs->operations},
-                     {"judging_ns", costs->judging.count()},
-                     {"reporting_ns", costs->reporting.count()}});
-}
-
 const char* name_of(StopCause cause) {
   if (cause == StopCause::other) return "";
   return cause == StopCause::signal ? "signal" : "flood";
 }
 
+// "... c7 ..."
+bool names_a_client(const std::string& what) {
+  for (std::size_t at = what.find(" c"); at != std::string::npos; at = what.find(" c", at + 1)) {
+    if (what[at + 2] >= '0' && what[at + 2] <= '9') return true;
+  }
+  return false;
+}
+
 }  // namespace
+
+static Value to_stored(EndCause cause) { return to_string(cause); }
+static bool from_stored(const Value& value, EndCause& cause) {
+  if (value.is_string()) cause = end_cause_called(value.as_string());
+  return value.is_string();
+}
+
+static Value to_stored(const FaultRecord& fault) { return to_value(fault); }
+
+static void list_fields(StoredFields& fields, Crash& crash) {
+  fields("identity", crash.identity);
+  fields("message", crash.message);
+  fields("stack", crash.stack);
+  fields("log", crash.log);
+  fields("exit", crash.exit);
+  fields("node", crash.node);
+  fields("at_ns", crash.at);
+  fields("count", crash.count);
+  fields("nodes", crash.nodes);
+}
+
+static Value to_stored(const CrashList& list) { return to_stored(list.distinct); }
+static bool from_stored(const Value& value, CrashList& list) {
+  return from_stored(value, list.distinct);
+}
+
+static void list_fields(StoredFields& fields, AssertionsRecord& assertions) {
+  fields("known", assertions.known);
+  fields("failed", assertions.failed);
+  fields("not_covered", assertions.not_covered);
+  fields("unread", assertions.unread);
+}
+
+static void list_fields(StoredFields& fields, ThreadGroup& group) {
+  fields("count", group.count);
+  fields("name", group.name);
+  fields("state", group.state);
+  fields("blocked", group.is_blocked);
+  fields("frames", group.frames);
+}
+
+static void list_fields(StoredFields& fields, NodeRecord& node) {
+  fields("name", node.name);
+  fields("address", node.address);
+  fields("log_file", node.log_file);
+  fields("log_tail", node.log_tail);
+  fields("deaths", node.deaths);
+  fields("down_at_end", node.down_at_end);
+  fields.unless_empty("version", node.version);
+  fields.unless_empty("threads", node.threads);
+  fields.unless_empty("service", node.service);
+  fields.unless_empty("end_causes", node.end_causes);
+  if (!fields.is_reading()) return;
+  // Before 0.4 only the text said why a node ended. This cause decides a verdict.
+  for (const std::string& death : node.deaths) {
+    if (death.find(answers_differ) != death.npos) note_end(node, EndCause::differing_answers);
+  }
+}
+
+static void list_fields(StoredFields& fields, Connectivity::Broken& pair) {
+  fields("from", pair.from);
+  fields("to", pair.to);
+  fields("why", pair.why);
+}
+
+static void list_fields(StoredFields& fields, Connectivity& connectivity) {
+  fields("pairs", connectivity.pairs);
+  fields("broken", connectivity.broken);
+  fields.write_only("whole", connectivity.whole());
+}
+
+static void list_fields(StoredFields& fields, BrokenInvariant::LoggedEvent& event) {
+  fields("node", event.node);
+  fields("at", event.at);
+  fields("words", event.words);
+}
+
+static void list_fields(StoredFields& fields, BrokenInvariant& broken) {
+  fields("property", broken.property);
+  fields("headline", broken.headline);
+  fields("events", broken.events);
+  fields("what", broken.what);
+  fields("circumstances", broken.circumstances);
+  fields("at", broken.at);
+  fields("node", broken.node);
+  fields("step", broken.step);
+  // Before 0.4 only the text showed that a violation was about an answer.
+  if (fields.is_reading()) broken.is_about_answer = names_a_client(broken.what);
+  fields("about_answer", broken.is_about_answer);
+}
+
+static void list_fields(StoredFields& fields, ProgressRecord& progress) {
+  fields("core", progress.core);
+  fields("begun", progress.begun);
+  fields("within_ms", progress.within);
+  fields("reached", progress.reached);
+}
+
+static void list_fields(StoredFields& fields, ConvergenceRecord& convergence) {
+  fields("begun", convergence.begun);
+  fields("within_ms", convergence.within);
+  fields("reached", convergence.reached);
+  fields("disagreement", convergence.disagreement);
+  fields("behind", convergence.behind);
+}
+
+static void list_fields(StoredFields& fields, FinalReadsRecord& reads) {
+  fields("begun", reads.begun);
+  fields("unchanged_ns", reads.unchanged);
+}
+
+static void list_fields(StoredFields& fields, CrashSite& site) {
+  fields("site", site.name);
+  fields("seen", site.seen);
+  fields("hits", site.hits);
+}
+
+static void list_fields(StoredFields& fields, ClockReading& reading) {
+  fields("at", reading.at);
+  fields("offsets", reading.offsets);
+}
+
+static void list_fields(StoredFields& fields, SimulationRecord& simulation) {
+  fields("digest", simulation.digest);
+  fields("steps", simulation.steps);
+  fields("events", simulation.events);
+}
+
+static void list_fields(StoredFields& fields, RulesRecord& rules) {
+  fields("names", rules.names);
+  fields("not_judged", rules.not_judged);
+  fields("lacking_events", rules.lacking_events);
+}
+
+static void list_fields(StoredFields& fields, TraceRecord& traces) {
+  fields("lines", traces.lines);
+  fields("with_gaps", traces.with_gaps);
+}
+
+static void list_fields(StoredFields& fields, MessageCounts& messages) {
+  fields("nodes", messages.nodes);
+  fields("services", messages.services);
+  fields("clients", messages.clients);
+}
+
+static void list_fields(StoredFields& fields, DroppedRecord& dropped) {
+  fields("until", dropped.until);
+  fields("operations", dropped.operations);
+  fields("doubts", dropped.doubts);
+}
+
+static void list_fields(StoredFields& fields, CpuUse& cpu) {
+  fields("elapsed_ns", cpu.elapsed);
+  fields("used_ns", cpu.used);
+  fields("max_wait_ns", cpu.max_wait);
+  fields("mean_wait_ns", cpu.mean_wait);
+}
+
+static void list_fields(StoredFields& fields, RunCosts& costs) {
+  fields("first_operation_ns", costs.first_operation);
+  fields("operations", costs.operations);
+  fields("judging_ns", costs.judging);
+  fields("reporting_ns", costs.reporting);
+}
+
+static void list_fields(StoredFields& fields, RunRecord& record) {
+  fields.write_only("format", run_format);
+  fields.write_only("name", record.plan.name);
+  fields.write_only("target", record.plan.target);
+  fields.write_only("workload", record.plan.workload);
+  fields.write_only("backend", record.plan.backend);
+  fields.write_only("seed", seed_value(record.plan.seed));
+  fields.write_only("folder", record.folder);
+  fields.write_only("faults", record.faults);
+  fields.write_only("traces", record.traces);
+  fields.write_only("connectivity", record.connectivity);
+  fields.write_only("costs", record.costs);
+  fields("target_summary", record.target_summary);
+  fields("started_at", record.started_at);
+  fields("version", record.version);
+  fields("repeat_with", record.repeat_with);
+  fields("ready", record.ready);
+  fields("main_ended", record.main_ended);
+  fields("healed", record.healed);
+  fields("connected", record.connected);
+  fields("recovered", record.recovered);
+  fields("ended", record.ended);
+  fields("progress", record.progress);
+  fields("convergence", record.convergence);
+  fields("final_reads", record.final_reads);
+  fields("crash_sites", record.crash_sites);
+  fields("clocks", record.clocks);
+  fields("broken_invariants", record.broken_invariants);
+  fields("simulation", record.simulation);
+  fields("rules", record.rules);
+  fields("messages", record.messages);
+  fields("dropped", record.dropped);
+  fields("crashes", record.crashes);
+  fields("tracebacks", record.tracebacks);
+  fields("assertions", record.assertions);
+  fields("nodes", record.nodes);
+  fields("hints", record.hints);
+  fields("warnings", record.warnings);
+  fields("interrupted", record.interrupted);
+  fields("saw_enough", record.saw_enough);
+  fields("environment_error", record.environment_error);
+  fields("unready", record.unready);
+  fields.unless_empty("cpu", record.cpu);
+  fields.unless_empty("slowed_down", record.slowed_down);
+  fields.unless_empty("varied_options", record.varied_options);
+  fields.unless_empty("unasked_services", record.unasked_services);
+  fields.write_only("stopped_by", name_of(record.stopped_by));
+  if (!fields.is_reading()) return;
+  record.stopped_by = stop_cause_in(fields.stored());
+  // `faultrig branch` adds these sentences to the file later, and to its hints as well.
+  fields("told_later", record.decided_by);
+  for (const std::string& sentence : record.decided_by) std::erase(record.hints, sentence);
+}
 
 StopCause stop_cause_in(const Value& stored) {
   // Before 0.4 only the words were stored.
@@ -155,77 +262,15 @@ void note_end(NodeRecord& node, EndCause cause) {
   if (cause != EndCause::unknown) node.end_causes.insert(cause);
 }
 
-Value offsets_value(const ClockReading& reading) {
-  Value::Map offsets;
-  for (const auto& [node, offset] : reading.offsets) offsets.emplace_back(node, offset.count());
-  return Value(std::move(offsets));
-}
+Value offsets_value(const ClockReading& reading) { return to_stored(reading.offsets); }
+Value to_value(const CrashList& list) { return to_stored(list); }
+Value to_value(const AssertionsRecord& assertions) { return to_stored(assertions); }
+Value to_value(const RunRecord& record) { return to_stored(record); }
 
-Value to_value(const RunRecord& record) {
-  Value::List faults;
-  for (const FaultRecord& fault : record.faults) faults.push_back(to_value(fault));
-  Value::List crash_sites;
-  for (const CrashSite& site : record.crash_sites) {
-    crash_sites.push_back(
-        Value::map({{"site", site.name}, {"seen", Value(site.seen)}, {"hits", Value(site.hits)}}));
-  }
-  Value::List clocks;
-  for (const ClockReading& reading : record.clocks) {
-    clocks.push_back(Value::map({{"at", reading.at.count()}, {"offsets", offsets_value(reading)}}));
-  }
-  Value::List broken;
-  for (const BrokenInvariant& one : record.broken_invariants) broken.push_back(to_value(one));
-  Value::List nodes;
-  for (const NodeRecord& node : record.nodes) nodes.push_back(to_value(node));
-  Value::Map fields = {{"format", run_format},
-                       {"name", record.plan.name},
-                       {"target", record.plan.target},
-                       {"workload", record.plan.workload},
-                       {"backend", record.plan.backend},
-                       {"seed", seed_value(record.plan.seed)},
-                       {"target_summary", record.target_summary},
-                       {"folder", record.folder},
-                       {"started_at", record.started_at},
-                       {"version", record.version},
-                       {"repeat_with", record.repeat_with},
-                       {"ready", time_value(record.ready)},
-                       {"main_ended", time_value(record.main_ended)},
-                       {"healed", time_value(record.healed)},
-                       {"connected", time_value(record.connected)},
-                       {"recovered", time_value(record.recovered)},
-                       {"ended", time_value(record.ended)},
-                       {"progress", to_value(record.progress)},
-                       {"convergence", to_value(record.convergence)},
-                       {"final_reads", to_value(record.final_reads)},
-                       {"faults", Value(std::move(faults))},
-                       {"crash_sites", Value(std::move(crash_sites))},
-                       {"clocks", Value(std::move(clocks))},
-                       {"broken_invariants", Value(std::move(broken))},
-                       {"simulation", to_value(record.simulation)},
-                       {"traces", to_value(record.traces)},
-                       {"rules", to_value(record.rules)},
-                       {"messages", to_value(record.messages)},
-                       {"dropped", to_value(record.dropped)},
-                       {"crashes", record.crashes ? to_value(*record.crashes) : Value()},
-                       {"tracebacks", to_value(record.tracebacks)},
-                       {"assertions", record.assertions ? to_value(*record.assertions) : Value()},
-                       {"nodes", Value(std::move(nodes))},
-                       {"connectivity", to_value(record.connectivity)},
-                       {"hints", texts_value(record.hints)},
-                       {"warnings", texts_value(record.warnings)},
-                       {"interrupted", record.interrupted},
-                       {"stopped_by", name_of(record.stopped_by)},
-                       {"saw_enough", record.saw_enough},
-                       {"environment_error", record.environment_error},
-                       {"unready", record.unready},
-                       {"costs", to_value(record.costs)}};
-  if (record.cpu) fields.emplace_back("cpu", to_value(*record.cpu));
-  if (record.slowed_down) fields.emplace_back("slowed_down", time_value(record.slowed_down));
-  if (!record.varied_options.empty())
-    fields.emplace_back("varied_options", texts_value(record.varied_options));
-  if (!record.unasked_services.empty())
-    fields.emplace_back("unasked_services", texts_value(record.unasked_services));
-  return Value(std::move(fields));
+RunRecord run_record_from(const Value& stored) {
+  RunRecord record;
+  from_stored(stored, record);
+  return record;
 }
 
 }  // namespace faultrig

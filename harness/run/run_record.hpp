@@ -209,6 +209,11 @@ Value offsets_value(const ClockReading& reading);
 
 // As one JSON object, without the plan (it has a file of its own).
 Value to_value(const RunRecord& record);
+Value to_value(const CrashList& list);
+Value to_value(const AssertionsRecord& assertions);
+// As far as reports need it: without the plan, faults, traces, connectivity and costs. Fields that
+// are missing or damaged stay empty.
+RunRecord run_record_from(const Value& stored);
 // What stopped the run whose record was stored as this, by whatever release.
 StopCause stop_cause_in(const Value& stored);
 

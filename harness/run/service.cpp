@@ -5,6 +5,7 @@
 
 #include "checkers/history/known_names.hpp"
 #include "harness/run/refusal.hpp"
+#include "harness/stored_fields.hpp"
 
 namespace faultrig {
 namespace {
@@ -95,24 +96,38 @@ bool has_updates(const ServiceRecord& service) {
                      [](const auto& kind) { return kind.second.updates; });
 }
 
-Value to_value(const ServiceRecord& service) {
-  Value::Map kinds;
-  for (const auto& [name, kind] : service.kinds) {
-    kinds.emplace_back(name,
-                       Value::map({{"updates", Value(kind.updates)},
-                                   {"ok", kind.ok},
-                                   {"after_first_fault", kind.after_first_fault},
-                                   {"declined_after_first_fault", kind.declined_after_first_fault},
-                                   {"under_faults", kind.under_faults}}));
-  }
-  Value::Map nodes;
-  for (const auto& [name, node] : service.nodes) {
-    nodes.emplace_back(name, Value::map({{"asked", node.asked}, {"answered", node.answered}}));
-  }
-  return Value::map({{"seconds", service.seconds},
-                     {"served_seconds", service.served_seconds},
-                     {"kinds", Value(std::move(kinds))},
-                     {"nodes", Value(std::move(nodes))}});
+static void list_fields(StoredFields& fields, KindService& kind) {
+  fields("updates", kind.updates);
+  fields("ok", kind.ok);
+  fields("after_first_fault", kind.after_first_fault);
+  fields("declined_after_first_fault", kind.declined_after_first_fault);
+  fields("under_faults", kind.under_faults);
+}
+
+static void list_fields(StoredFields& fields, NodeService& node) {
+  fields("asked", node.asked);
+  fields("answered", node.answered);
+}
+
+static void list_fields(StoredFields& fields, ServiceRecord& service) {
+  fields("seconds", service.seconds);
+  fields("served_seconds", service.served_seconds);
+  fields("kinds", service.kinds);
+  fields("nodes", service.nodes);
+}
+
+Value to_value(const ServiceRecord& service) { return to_stored(service); }
+
+ServiceRecord service_record_from(const Value& stored) {
+  ServiceRecord service;
+  from_stored(stored, service);
+  return service;
+}
+
+std::uint64_t updates_under_faults(const ServiceRecord& service) {
+  std::uint64_t sum = 0;
+  for (const auto& [name, kind] : service.kinds) sum += kind.updates ? kind.under_faults : 0;
+  return sum;
 }
 
 }  // namespace faultrig

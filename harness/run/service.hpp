@@ -69,7 +69,9 @@ inline constexpr std::string_view seconds_with_answer = "seconds with an answer"
 bool is_answered(const Operation& operation);
 bool may_change_something(const Operation& operation, const ClientCodec& codec);
 bool has_updates(const ServiceRecord& service);
+std::uint64_t updates_under_faults(const ServiceRecord& service);  // that succeeded
 
 Value to_value(const ServiceRecord& service);
+ServiceRecord service_record_from(const Value& stored);
 
 }  // namespace faultrig

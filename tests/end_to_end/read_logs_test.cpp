@@ -1,11 +1,11 @@
 #include "runner/read_logs.hpp"
+#include "harness/run/run_record.hpp"
 
 #include <gtest/gtest.h>
 
 #include <fstream>
 #include <set>
 
-#include "experiment/stored_record.hpp"
 #include "harness/node/runner_wire.hpp"
 #include "runner/captured_messages.hpp"
 

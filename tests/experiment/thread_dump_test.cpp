@@ -1,4 +1,5 @@
 #include "harness/crash/thread_dump.hpp"
+#include "harness/run/run_record.hpp"
 
 #include <gtest/gtest.h>
 
@@ -20,7 +21,9 @@ TEST(ThreadDump, the_goroutine_that_holds_up_the_others_comes_first) {
       {1, "", "chan send", true, {"raft.(*Node).Append (raft.go:379)"}},
       {2, "", "waiting for a lock", true, {"raft.(*Node).Submit (raft.go:40)"}}};
   EXPECT_EQ(groups, expected);
-  EXPECT_EQ(thread_groups_from(to_value(groups)), groups);
+  RunRecord record;
+  record.nodes.emplace_back().threads = groups;
+  EXPECT_EQ(run_record_from(to_value(record)).nodes.at(0).threads, groups);
 }
 
 TEST(ThreadDump, a_deadlock_of_the_jvm_is_not_counted_twice) {

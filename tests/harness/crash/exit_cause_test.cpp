@@ -1,5 +1,6 @@
 // The logs here have the shape of what each runtime really prints.
 #include "harness/crash/exit_cause.hpp"
+#include "harness/run/run_record.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
@@ -398,7 +399,8 @@ TEST(CrashList, is_bounded_and_survives_being_stored) {
   EXPECT_EQ(list.distinct.size(), CrashList::max_distinct);
   EXPECT_EQ(list.omitted, 12);
   EXPECT_EQ(list.distinct[0].nodes, (std::vector<std::string>{"n1", "n2"}));
-  EXPECT_EQ(to_value(crash_list_from(to_value(list))), to_value(list));
+  const RunRecord read = run_record_from(Value::map({{"tracebacks", to_value(list)}}));
+  EXPECT_EQ(to_value(read.tracebacks), to_value(list));
 }
 
 }  // namespace
