@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <tuple>
+
 #include "harness/plan/manifest.hpp"
 #include "harness/plan/plan.hpp"
 
@@ -36,6 +38,17 @@ TEST(Spellings, a_manifest_takes_the_usual_names_and_keeps_the_names_of_its_opti
   EXPECT_EQ(manifest.promises, std::vector<std::string>{"causal"});
   EXPECT_EQ(manifest.lacks, std::vector<std::string>{"cas"});
   EXPECT_TRUE(manifest.options.has("consistency"));
+}
+
+TEST(Spellings, a_lab_may_use_either_name_of_a_key) {
+  for (const auto& [table, usual, old] : {std::tuple("lab", "vm_seeds", "machine_seeds"),
+                                          std::tuple("schedule.seven", "description", "tells"),
+                                          std::tuple("mistake", "feedback", "says"),
+                                          std::tuple("item.check", "consistency", "promise")}) {
+    EXPECT_EQ(stored_key(table, usual), old);
+    EXPECT_EQ(stored_key(table, old), old);
+    EXPECT_EQ(shown_key(table, old), usual);
+  }
 }
 
 TEST(Spellings, a_plan_may_say_none_for_no_faults) {
