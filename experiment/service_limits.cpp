@@ -8,17 +8,12 @@
 #include <optional>
 
 #include "checkers/built_in_checks.hpp"
+#include "checkers/strings.hpp"
 #include "harness/errors.hpp"
 #include "harness/run/service.hpp"
 
 namespace faultrig {
 namespace {
-
-std::string_view trimmed(std::string_view text) {
-  const auto begin = text.find_first_not_of(' ');
-  if (begin == std::string_view::npos) return {};
-  return text.substr(begin, text.find_last_not_of(' ') + 1 - begin);
-}
 
 [[noreturn]] void refuse(std::string_view limit) {
   throw UsageError(fmt::format("`{}` is not a valid limit", limit),
@@ -31,7 +26,7 @@ std::pair<double, std::string_view> amount_in(std::string_view text, std::string
   const char* const last = text.end();
   const auto [end, error] = std::from_chars(text.begin(), last, number);
   if (error != std::errc() || !std::isfinite(number) || number < 0) refuse(limit);
-  return {number, trimmed({end, static_cast<std::size_t>(last - end)})};
+  return {number, strings::trim({end, static_cast<std::size_t>(last - end)}, " ")};
 }
 
 // p99, p99.9, max.
@@ -70,9 +65,9 @@ ServiceLimit read_service_limit(std::string_view text) {
   const std::size_t sign = text.find_first_of("<>");
   if (sign == std::string_view::npos) refuse(text);
   limit.is_below = text[sign] == '<';
-  std::string_view name = trimmed(text.substr(0, sign));
+  std::string_view name = strings::trim(text.substr(0, sign), " ");
   if (const std::size_t space = name.rfind(' '); space != std::string_view::npos) {
-    limit.kind = trimmed(name.substr(0, space));
+    limit.kind = strings::trim(name.substr(0, space), " ");
     name = name.substr(space + 1);
   }
   if (const std::optional<double> quantile = quantile_of(name)) {
@@ -84,7 +79,7 @@ ServiceLimit read_service_limit(std::string_view text) {
   } else {
     refuse(text);
   }
-  read_amount(trimmed(text.substr(sign + 1)), limit);
+  read_amount(strings::trim(text.substr(sign + 1), " "), limit);
   return limit;
 }
 
@@ -154,7 +149,7 @@ std::vector<ServiceLimit> read_service_limits(std::string_view text) {
   std::vector<ServiceLimit> limits;
   while (!text.empty()) {
     const std::size_t end = std::min(text.find_first_of(",;"), text.size());
-    const std::string_view part = trimmed(text.substr(0, end));
+    const std::string_view part = strings::trim(text.substr(0, end), " ");
     if (!part.empty()) limits.push_back(read_service_limit(part));
     text.remove_prefix(std::min(end + 1, text.size()));
   }

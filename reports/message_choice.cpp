@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "checkers/history/shown_text.hpp"
+#include "checkers/strings.hpp"
 #include "reports/words.hpp"
 
 namespace faultrig {
@@ -93,11 +94,6 @@ std::string words_of(std::string_view type, const Value& body,
   return fmt::format("{}", fmt::join(parts, ", "));
 }
 
-std::string in_lower_case(std::string text) {
-  for (char& c : text) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return text;
-}
-
 // The numbers, booleans and strings of a body at any depth, without the kits' own fields.
 void collect_fields(const Value& body, Value::Map& fields) {
   if (!body.is_map()) return;
@@ -114,7 +110,7 @@ void collect_fields(const Value& body, Value::Map& fields) {
 class FieldChooser {
  public:
   FieldChooser(const MessageLog& log, const MessageSubject& subject)
-      : log_(log), subject_(subject), words_(in_lower_case(subject.words)) {}
+      : log_(log), subject_(subject), words_(strings::lower_case(subject.words)) {}
 
   MessageChoice choose() const {
     std::vector<std::pair<std::string, std::vector<ChosenMessage>>> kinds;
@@ -154,7 +150,7 @@ class FieldChooser {
     collect_fields(body, fields);
     return std::ranges::any_of(fields, [&](const auto& field) {
       return field.second.is_integer() &&
-             says(words_, in_lower_case(field.first) + " " + field.second.to_string());
+             says(words_, strings::lower_case(field.first) + " " + field.second.to_string());
     });
   }
 
@@ -173,7 +169,7 @@ class FieldChooser {
     collect_fields(body, fields);
     std::ranges::stable_partition(fields, [&](const auto& field) {
       return field.second.kind() == Value::Kind::boolean ||
-             says(words_, in_lower_case(field.first));
+             says(words_, strings::lower_case(field.first));
     });
     std::string text = type_words(type);
     for (const auto& [name, field] : std::span(fields).first(std::min(fields.size(), max_fields))) {

@@ -8,6 +8,7 @@
 #include <set>
 
 #include "checkers/history/shown_text.hpp"
+#include "checkers/strings.hpp"
 #include "reports/escape.hpp"
 #include "reports/page_frame.hpp"
 
@@ -42,13 +43,6 @@ std::string text(std::string_view words) { return escape_markup(shown(words, lon
 std::string head(std::string_view title) { return page_head(title, runs_style, ""); }
 constexpr std::string_view foot = "</main></body></html>\n";
 
-std::string lower(std::string_view words) {
-  std::string all(words);
-  std::ranges::transform(all, all.begin(),
-                         [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  return all;
-}
-
 // Everything that a search may look for.
 std::string all_words(const RunSummary& run) {
   std::string all = fmt::format("{} {} {} {} {} {} seed {} {} {}", run.folder, run.state,
@@ -56,17 +50,13 @@ std::string all_words(const RunSummary& run) {
                                 run.started_at, fmt::join(run.bugs, " "));
   for (const auto& [kind, count] : run.faults) all += " " + kind;
   for (const auto& [checker, verdict] : run.checks) all += " " + checker;
-  return lower(all);
+  return strings::lower_case(all);
 }
 
 bool has_all(const std::string& all, const std::string& wanted) {
-  const std::string words = lower(wanted);
-  for (std::size_t from = 0; from < words.size();) {
-    const std::size_t end = std::min(words.find(' ', from), words.size());
-    if (all.find(words.substr(from, end - from)) == std::string::npos) return false;
-    from = end + 1;
-  }
-  return true;
+  const std::string words = strings::lower_case(wanted);
+  return std::ranges::all_of(strings::words(words, " "),
+                             [&](std::string_view word) { return strings::contains(all, word); });
 }
 
 std::string choice(std::string_view name, std::string_view any, const std::set<std::string>& values,

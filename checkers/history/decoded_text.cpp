@@ -107,25 +107,6 @@ std::string unpacked(std::string_view content, const std::string& source, std::s
   }
 }
 
-void append_character(std::uint32_t code, std::string& text) {
-  const auto more = [&](int shift) { text += static_cast<char>(0x80 | ((code >> shift) & 0x3F)); };
-  if (code < 0x80) {
-    text += static_cast<char>(code);
-  } else if (code < 0x800) {
-    text += static_cast<char>(0xC0 | (code >> 6));
-    more(0);
-  } else if (code < 0x10000) {
-    text += static_cast<char>(0xE0 | (code >> 12));
-    more(6);
-    more(0);
-  } else {
-    text += static_cast<char>(0xF0 | (code >> 18));
-    more(12);
-    more(6);
-    more(0);
-  }
-}
-
 struct Encoding {
   std::size_t unit = 1;  // bytes
   bool is_big_endian = false;
@@ -171,12 +152,31 @@ std::string as_utf8(std::string_view content, const Encoding& encoding) {
       }
     }
     const bool is_character = code < 0xD800 || (code >= 0xE000 && code < 0x110000);
-    append_character(is_character ? code : no_character, text);
+    append_utf8(is_character ? code : no_character, text);
   }
   return text;
 }
 
 }  // namespace
+
+void append_utf8(std::uint32_t code, std::string& text) {
+  const auto tail = [&](int shift) { text += static_cast<char>(0x80 | ((code >> shift) & 0x3F)); };
+  if (code < 0x80) {
+    text += static_cast<char>(code);
+  } else if (code < 0x800) {
+    text += static_cast<char>(0xC0 | (code >> 6));
+    tail(0);
+  } else if (code < 0x10000) {
+    text += static_cast<char>(0xE0 | (code >> 12));
+    tail(6);
+    tail(0);
+  } else {
+    text += static_cast<char>(0xF0 | (code >> 18));
+    tail(12);
+    tail(6);
+    tail(0);
+  }
+}
 
 std::string_view decoded_text(std::string_view content, std::string& storage,
                               const std::string& source, std::size_t most_bytes,

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -25,5 +26,7 @@ struct HistoryTooLarge : std::runtime_error {
 std::string_view decoded_text(std::string_view content, std::string& storage,
                               const std::string& source, std::size_t most_bytes,
                               std::vector<std::string>& warnings);
+
+void append_utf8(std::uint32_t code, std::string& text);
 
 }  // namespace faultrig

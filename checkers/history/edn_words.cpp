@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <utility>
 
+#include "checkers/history/decoded_text.hpp"
 #include "checkers/history/numbers/number.hpp"
 #include "checkers/history/numbers/ratio.hpp"
 
@@ -19,25 +20,6 @@ constexpr std::array<std::pair<std::string_view, char>, 6> character_names = {
      {"return", '\r'},
      {"formfeed", '\f'},
      {"backspace", '\b'}}};
-
-void append_utf8(std::uint32_t code, std::string& text) {
-  const auto tail = [&](int shift) { text += static_cast<char>(0x80 | ((code >> shift) & 0x3F)); };
-  if (code < 0x80) {
-    text += static_cast<char>(code);
-  } else if (code < 0x800) {
-    text += static_cast<char>(0xC0 | (code >> 6));
-    tail(0);
-  } else if (code < 0x10000) {
-    text += static_cast<char>(0xE0 | (code >> 12));
-    tail(6);
-    tail(0);
-  } else {
-    text += static_cast<char>(0xF0 | (code >> 18));
-    tail(12);
-    tail(6);
-    tail(0);
-  }
-}
 
 std::optional<std::uint32_t> code_in(std::string_view digits, int base) {
   std::uint32_t code = 0;

@@ -9,6 +9,7 @@
 
 #include "checkers/history/history.hpp"
 #include "checkers/history/loose_fields.hpp"
+#include "checkers/strings.hpp"
 
 namespace faultrig {
 namespace {
@@ -17,21 +18,12 @@ constexpr std::array<std::string_view, 9> writing = {
     "write", "put", "set", "add", "insert", "enqueue", "push", "append", "broadcast"};
 constexpr std::array<std::string_view, 4> locking = {"acquire", "lock", "release", "unlock"};
 
-template <typename Words>
-bool is_one_of(const Words& words, std::string_view word) {
-  return std::find(words.begin(), words.end(), word) != words.end();
-}
-
 // try_acquire, tryLock, try-lock ... as acquire and lock; anything else as it is.
 std::string without_try(const std::string& f) {
-  std::string plain;
-  for (const char c : f) {
-    if (c == '_' || c == '-') continue;
-    plain += c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  }
+  std::string plain = loosely_spelled(f);
   if (!plain.starts_with("try")) return f;
   plain.erase(0, 3);
-  return is_one_of(locking, plain) ? plain : f;
+  return strings::is_among(plain, locking) ? plain : f;
 }
 
 // What the completions of one kind of write say, where no invocation says anything.
@@ -47,7 +39,7 @@ bool tells_a_value(const Event& completion) {
 void settle_silent_writes(std::vector<ForeignEvent>& events, const std::string& source) {
   std::unordered_map<std::string, SilentWrites> kinds;
   for (const ForeignEvent& told : events) {
-    if (!is_one_of(writing, told.event.f)) continue;
+    if (!strings::is_among(told.event.f, writing)) continue;
     SilentWrites& kind = kinds[told.event.f];
     if (told.event.type == EventType::invoke) {
       kind.is_silent = kind.is_silent && told.event.value.is_nil();
@@ -84,25 +76,25 @@ bool is_transaction(const Value& value) {
     std::string_view word = one.as_list()[0].as_string();
     if (word.starts_with(':')) word.remove_prefix(1);
     const bool may_be_short = word == "r" || word == "read" || word == "delete";
-    return is_one_of(kinds, word) && (one.as_list().size() == 3 || may_be_short);
+    return strings::is_among(word, kinds) && (one.as_list().size() == 3 || may_be_short);
   };
   return std::all_of(value.as_list().begin(), value.as_list().end(), is_step);
 }
 
-bool is_blind_write(std::string_view f) { return is_one_of(writing, f); }
+bool is_blind_write(std::string_view f) { return strings::is_among(f, writing); }
 
 bool needs_a_value(std::string_view f) {
   constexpr std::array<std::string_view, 15> others = {
       "store", "save", "update",  "upsert",  "sadd",   "rpush", "lpush", "offer",
       "enq",   "send", "publish", "produce", "assign", "hset",  "w"};
-  return is_blind_write(f) || is_one_of(others, loosely_spelled(f));
+  return is_blind_write(f) || strings::is_among(loosely_spelled(f), others);
 }
 
 bool may_need_an_amount(std::string_view f) {
   constexpr std::array<std::string_view, 14> names = {
       "inc",  "incr",   "increment", "incrby", "up",      "dec",     "decr",
       "down", "decrby", "decrement", "plus",   "acquire", "release", "add"};
-  return is_one_of(names, loosely_spelled(f));
+  return strings::is_among(loosely_spelled(f), names);
 }
 
 bool asks_for_a_value(std::string_view f) {
@@ -113,7 +105,7 @@ bool asks_for_a_value(std::string_view f) {
       "peek",     "scan", "readall", "getall", "dequeue",  "deq",   "pop",      "poll",   "take",
       "receive",  "recv", "consume", "drain",  "generate", "next",  "size",     "count",  "balance",
       "retrieve", "lpop", "rpop",    "hget",   "list",     "pull",  "finalread"};
-  return is_one_of(names, loosely_spelled(f));
+  return strings::is_among(loosely_spelled(f), names);
 }
 
 bool changes_nothing(std::string_view f) {
@@ -123,8 +115,8 @@ bool changes_nothing(std::string_view f) {
   constexpr std::array<std::string_view, 11> asking = {
       "contains", "has", "includes", "exists",  "ismember", "sismember",
       "member",   "len", "length",   "isempty", "ping"};
-  if (is_one_of(asking, loosely_spelled(f))) return true;
-  return asks_for_a_value(f) && !is_one_of(taking, f);
+  if (strings::is_among(loosely_spelled(f), asking)) return true;
+  return asks_for_a_value(f) && !strings::is_among(f, taking);
 }
 
 // "No" is an answer that nothing was done; it claims nothing more, since most locks may say it for
@@ -134,7 +126,7 @@ void settle_lock(Event& event) {
   if (may_try) event.f = without_try(event.f);
   const bool said_no = event.type == EventType::ok && event.value.kind() == Value::Kind::boolean &&
                        !event.value.as_boolean();
-  if (said_no && is_one_of(locking, event.f)) event.type = EventType::fail;
+  if (said_no && strings::is_among(event.f, locking)) event.type = EventType::fail;
 }
 
 void settle_words(std::vector<ForeignEvent>& events, const std::string& source) {

@@ -19,6 +19,7 @@
 #include "checkers/history/loose_json.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "checkers/history/text_lines.hpp"
+#include "checkers/strings.hpp"
 
 namespace faultrig {
 namespace {
@@ -40,15 +41,10 @@ constexpr std::array<std::string_view, 16> other_names = {
     "key",  "time",   "timestamp", "index", "error",  "node",  "input",    "output",
     "call", "return", "start",     "end",   "result", "begin", "response", "finish"};
 
-template <typename Names>
-bool is_among(const Names& names, std::string_view name) {
-  return std::find(names.begin(), names.end(), name) != names.end();
-}
-
 bool is_known(std::string_view name) {
-  return is_among(names_of_process, name) || is_among(names_of_type, name) ||
-         is_among(names_of_f, name) || is_among(names_of_value, name) ||
-         is_among(other_names, name);
+  return strings::is_among(name, names_of_process) || strings::is_among(name, names_of_type) ||
+         strings::is_among(name, names_of_f) || strings::is_among(name, names_of_value) ||
+         strings::is_among(name, other_names);
 }
 
 // A cell in quotes may hold separators, and two quotes for one.
@@ -138,15 +134,13 @@ std::optional<Header> header_in(std::string_view line) {
 }
 
 std::string lower_word(std::string_view cell) {
-  std::string word(cell.substr(cell.starts_with(':') ? 1 : 0));
-  for (char& c : word) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  return word;
+  return strings::lower_case(cell.substr(cell.starts_with(':') ? 1 : 0));
 }
 
 Value value_of_cell(const std::string& cell) {
   constexpr std::array<std::string_view, 8> nils = {"",     "nil", "null", "None",
                                                     "NULL", "NaN", "nan",  "N/A"};
-  if (is_among(nils, cell)) return {};
+  if (strings::is_among(cell, nils)) return {};
   if (cell == "TRUE") return Value(true);
   if (cell == "FALSE") return Value(false);
   try {
@@ -267,7 +261,7 @@ class TableReader {
     for (std::size_t i = 0; i < header_.names.size(); ++i) {
       const auto word_in = [&](const auto& row) { return lower_word(row.second[i]); };
       const bool fits =
-          is_among(names_of_type, header_.names[i]) &&
+          strings::is_among(header_.names[i], names_of_type) &&
           std::all_of(rows_.begin(), rows_.end(),
                       [&](const auto& row) { return event_type_from(word_in(row)).has_value(); }) &&
           std::any_of(rows_.begin(), rows_.end(),

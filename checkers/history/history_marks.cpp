@@ -6,17 +6,12 @@
 
 #include "checkers/history/shown_text.hpp"
 #include "checkers/history/text_lines.hpp"
+#include "checkers/strings.hpp"
 
 namespace faultrig {
 namespace {
 
 constexpr std::size_t longest_title = 120;
-
-std::string lower_case(std::string_view text) {
-  std::string lower(text);
-  for (char& c : lower) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  return lower;
-}
 
 // Speaks of one run among several, and is no sentence that mentions one.
 bool is_title_of_run(std::string_view line) {
@@ -26,7 +21,7 @@ bool is_title_of_run(std::string_view line) {
   constexpr std::array<std::string_view, 8> which = {"first", "second", "third",  "another",
                                                      "next",  "last",   "fourth", "other"};
   if (line.size() > longest_title) return false;
-  const std::string lower = lower_case(line);
+  const std::string lower = strings::lower_case(line);
   bool names_run = false, is_numbered = false, tells_which = false;
   int words = 0;
   for (std::size_t at = 0; at < lower.size();) {

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "checkers/history/text_lines.hpp"
+#include "checkers/strings.hpp"
 
 namespace faultrig {
 namespace {
@@ -24,11 +25,6 @@ constexpr std::array<std::string_view, 27> beside_it = {
     "more",    "lines",   "line",    "events", "event", "operations", "ops",  "records", "rows",
     "entries", "output",  "history", "here",   "out",   "and",        "some", "many",    "other",
     "others",  "further", "the",     "rest",   "of",    "middle",     "part", "etc",     "several"};
-
-template <typename Words>
-bool is_word_in(const Words& words, std::string_view word) {
-  return std::find(words.begin(), words.end(), word) != words.end();
-}
 
 // Only dots and signs, or only words about leaving out.
 bool stands_for_others(std::string_view line) {
@@ -48,8 +44,8 @@ bool stands_for_others(std::string_view line) {
     for (; at < line.size() && is_ascii_letter(line[at]); ++at) {
       word += static_cast<char>(line[at] | 0x20);
     }
-    const bool says = is_word_in(leaving_out, word);
-    if (!says && !is_word_in(beside_it, word)) return false;
+    const bool says = strings::is_among(word, leaving_out);
+    if (!says && !strings::is_among(word, beside_it)) return false;
     has_word = true;
     says_it = says_it || says;
   }

@@ -6,11 +6,10 @@
 #include "checkers/history/session_histories.hpp"
 #include "checkers/history/text_lines.hpp"
 #include "checkers/history/timeline.hpp"
+#include "checkers/strings.hpp"
 
 namespace faultrig {
 namespace {
-
-std::string_view first_line_of(std::string_view text) { return text.substr(0, text.find('\n')); }
 
 // #{...}, #_, #jepsen.history.Op{...} and the like, where # begins no comment.
 bool is_tagged(std::string_view text) {
@@ -27,7 +26,7 @@ std::string_view without_comments(std::string_view text) {
     if (begin == std::string_view::npos) return {};
     text.remove_prefix(begin);
     const bool is_comment = text[0] == ';' || (text[0] == '#' && !is_tagged(text)) ||
-                            first_line_of(text).find("@object") != text.npos;
+                            strings::first_line(text).find("@object") != text.npos;
     if (!is_comment) return text;
     const std::size_t end = text.find('\n');
     if (end == std::string_view::npos) return {};
@@ -61,7 +60,7 @@ std::optional<HistoryFormat> format_of_maps(std::string_view text) {
 
 std::optional<HistoryFormat> recognise_format(std::string_view whole) {
   const std::string_view text = without_comments(whole);
-  const std::string_view line = first_line_of(text);
+  const std::string_view line = strings::first_line(text);
   if (text.empty()) return std::nullopt;
   if (is_named_row(line) || line.starts_with("check ") ||
       (line.starts_with('p') && line.find('|') != line.npos)) {

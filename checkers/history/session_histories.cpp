@@ -225,12 +225,6 @@ History read_bracketed(std::string_view text, SessionsRead& read) {
   return read.finish(false);
 }
 
-const Value& field_of(const Value& map, std::string_view name) {
-  static const Value nothing;
-  const Value* const field = map.find(name);
-  return field == nullptr ? nothing : *field;
-}
-
 bool is_false(const Value& value) {
   return value.kind() == Value::Kind::boolean && !value.as_boolean();
 }
@@ -238,26 +232,26 @@ bool is_false(const Value& value) {
 // {"Write": {"variable": 0, "version": 1}}; nil for what is no event.
 Value told_access(const Value& event) {
   for (const auto& [word, kind] : {std::pair("Read", "r"), std::pair("Write", "w")}) {
-    const Value& inside = field_of(event, word);
+    const Value& inside = event.field_or_nil(word);
     if (inside.is_map()) {
-      return Value::list({kind, field_of(inside, "variable"), field_of(inside, "version")});
+      return Value::list({kind, inside.field_or_nil("variable"), inside.field_or_nil("version")});
     }
   }
-  const Value& is_write = field_of(event, "write");
+  const Value& is_write = event.field_or_nil("write");
   if (is_write.kind() != Value::Kind::boolean) return {};
-  return Value::list(
-      {is_write.as_boolean() ? "w" : "r", field_of(event, "variable"), field_of(event, "value")});
+  return Value::list({is_write.as_boolean() ? "w" : "r", event.field_or_nil("variable"),
+                      event.field_or_nil("value")});
 }
 
 SessionTransaction told_transaction(const Value& told, std::int64_t place, const SessionsRead& read,
                                     bool& is_old) {
-  const Value& events = field_of(told, "events");
+  const Value& events = told.field_or_nil("events");
   if (!events.is_list()) {
     read.refuse(1, fmt::format("transaction {} is not a map with `events`", place));
   }
   SessionTransaction transaction{{}, place, false};
   transaction.has_failed =
-      is_false(field_of(told, "committed")) || is_false(field_of(told, "success"));
+      is_false(told.field_or_nil("committed")) || is_false(told.field_or_nil("success"));
   for (const Value& event : events.as_list()) {
     Value access = told_access(event);
     if (access.is_nil()) {
@@ -265,7 +259,7 @@ SessionTransaction told_transaction(const Value& told, std::int64_t place, const
                                  shown(event.to_string(), 80), place));
     }
     is_old = is_old || event.find("write") != nullptr;
-    const bool reads_nothing = is_false(field_of(event, "success"));
+    const bool reads_nothing = is_false(event.field_or_nil("success"));
     if (!reads_nothing || transaction.has_failed) transaction.accesses.push_back(std::move(access));
   }
   return transaction;
@@ -279,7 +273,7 @@ History read_json_sessions(std::string_view text, SessionsRead& read) {
     const auto end = text.begin() + static_cast<std::ptrdiff_t>(std::min(error.byte, text.size()));
     read.refuse(1 + std::count(text.begin(), end, '\n'), fmt::format("not JSON: {}", error.what()));
   }
-  const Value& sessions = all.is_map() ? field_of(all, "data") : all;
+  const Value& sessions = all.is_map() ? all.field_or_nil("data") : all;
   if (!sessions.is_list()) read.refuse(1, "`data` is not a list of sessions");
   bool is_old = false;
   std::int64_t number = 0, place = 0;

@@ -10,6 +10,7 @@
 #include "checkers/history/json.hpp"
 #include "checkers/history/micro_operation.hpp"
 #include "checkers/history/timeline.hpp"
+#include "checkers/strings.hpp"
 
 namespace faultrig {
 namespace {
@@ -21,12 +22,6 @@ struct DrawnBar {
   std::size_t end;
   std::int64_t line;
 };
-
-std::string_view trimmed(std::string_view text) {
-  const std::size_t first = text.find_first_not_of(" \t\r\n");
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(" \t\r\n") - first + 1);
-}
 
 // Where `what` occurs outside JSON strings, from `at` on.
 std::size_t find_outside_strings(std::string_view text, std::string_view what, std::size_t at = 0) {
@@ -65,7 +60,7 @@ class TimelineReader {
       const std::string_view line = text.substr(0, end);
       text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
       ++line_;
-      const std::string_view words = trimmed(line);
+      const std::string_view words = strings::trim(line);
       if (words.starts_with('#') || words.empty()) continue;
       if (words == "----") {
         below = true;
@@ -89,7 +84,7 @@ class TimelineReader {
 
   // `linearizable model=register initial=0`
   void read_header(std::string_view words) {
-    while (!(words = trimmed(words)).empty()) {
+    while (!(words = strings::trim(words)).empty()) {
       const std::size_t end = std::min(words.find(' '), words.size());
       const std::string_view word = words.substr(0, end);
       words.remove_prefix(end);
@@ -175,7 +170,7 @@ class TimelineReader {
     std::string_view label = line.substr(begin + 1, end - begin - 1);
     label.remove_prefix(std::min(label.find_first_not_of('-'), label.size()));
     label = label.substr(0, label.find_last_not_of('-') + 1);
-    label = trimmed(label);
+    label = strings::trim(label);
     if (label.empty())
       refuse(fmt::format("column {}: this bar has no label", column_at(line, begin)));
     const std::size_t column = columns_of(line.substr(0, begin));
@@ -194,7 +189,7 @@ class TimelineReader {
   }
 
   Value value_of(std::string_view text) const {
-    text = trimmed(text);
+    text = strings::trim(text);
     if (text == "nil") return {};
     try {
       return parse_json(text);
@@ -208,7 +203,7 @@ class TimelineReader {
       const std::size_t close = find_outside_strings(label, "] ");
       if (close == std::string_view::npos) refuse("write a key as [7], followed by a space");
       invocation.key = value_of(label.substr(1, close - 1));
-      label = trimmed(label.substr(close + 1));
+      label = strings::trim(label.substr(close + 1));
     }
     const std::size_t result = find_outside_strings(label, " => ");
     const bool has_output = result != std::string_view::npos;
@@ -218,7 +213,7 @@ class TimelineReader {
     }
     const std::size_t space = std::min(label.find(' '), label.size());
     invocation.f = label.substr(0, space);
-    const std::string_view argument = trimmed(label.substr(space));
+    const std::string_view argument = strings::trim(label.substr(space));
     if (argument.empty()) return;
     const std::size_t arrow = find_outside_strings(argument, "->");
     if (invocation.f == "cas" && arrow != std::string_view::npos) {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "checkers/history/micro_operation.hpp"
+#include "checkers/strings.hpp"
 #include "checkers/transactions/access_text.hpp"
 
 namespace faultrig {
@@ -26,11 +27,6 @@ constexpr std::string_view only_changing[] = {
 // What is taken out was put in by somebody else.
 constexpr std::string_view only_telling[] = {"read", "get",   "contains", "dequeue",
                                              "pop",  "drain", "poll",     "list_committed_offsets"};
-
-template <std::size_t size>
-bool is_one_of(const std::string_view (&names)[size], std::string_view f) {
-  return std::find(std::begin(names), std::end(names), f) != std::end(names);
-}
 
 // How much an answer shows of what was written.
 enum class Trace { none, some, perhaps };
@@ -162,8 +158,8 @@ bool has_hidden_trace(std::span<const Operation> operations) {
 }  // namespace
 
 OperationRole role_of(std::string_view f) {
-  if (is_one_of(only_changing, f)) return {true, false};
-  if (is_one_of(only_telling, f)) return {false, true};
+  if (strings::is_among(f, only_changing)) return {true, false};
+  if (strings::is_among(f, only_telling)) return {false, true};
   return {};
 }
 

@@ -7,19 +7,15 @@
 #include <tuple>
 
 #include "checkers/models/table.hpp"
+#include "checkers/strings.hpp"
 
 namespace faultrig {
 
 namespace {
 
 std::vector<std::string> words_in(std::string_view text) {
-  std::vector<std::string> words;
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find(' '), text.size());
-    words.emplace_back(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
-  return words;
+  const std::vector<std::string_view> words = strings::words(text);
+  return {words.begin(), words.end()};
 }
 
 // Calls `visit` with every row, of whatever type.

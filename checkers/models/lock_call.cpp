@@ -2,25 +2,13 @@
 
 #include <string>
 
+#include "checkers/history/loose_fields.hpp"
 #include "checkers/models/model.hpp"
 
 namespace faultrig {
-namespace {
-
-// One spelling for try_lock, try-lock and tryLock.
-std::string plain(std::string_view name) {
-  std::string letters;
-  for (const char c : name) {
-    const bool is_capital = c >= 'A' && c <= 'Z';
-    if (c != '_' && c != '-') letters += is_capital ? static_cast<char>(c - 'A' + 'a') : c;
-  }
-  return letters;
-}
-
-}  // namespace
 
 LockCall lock_call_of(const Operation& operation, std::string_view model) {
-  const std::string name = plain(operation.f);
+  const std::string name = loosely_spelled(operation.f);
   const bool is_acquire =
       name == "acquire" || name == "lock" || name == "tryacquire" || name == "trylock";
   if (!is_acquire && name != "release" && name != "unlock") {

@@ -7,6 +7,8 @@
 #include <optional>
 #include <utility>
 
+#include "checkers/strings.hpp"
+
 namespace faultrig {
 namespace {
 
@@ -195,13 +197,10 @@ Rule read_rule(std::string_view whole) {
 
 std::vector<std::string> split_rules(std::string_view texts) {
   std::vector<std::string> parts;
-  for (std::size_t begin = 0; begin <= texts.size();) {
-    const std::size_t end = std::min(texts.find(';', begin), texts.size());
-    const std::size_t first = texts.find_first_not_of(' ', begin);
-    if (first < end) {
-      parts.emplace_back(texts.substr(first, texts.find_last_not_of(' ', end - 1) + 1 - first));
+  for (const std::string_view part : strings::split(texts, ';')) {
+    if (const std::string_view rule = strings::trim(part, " "); !rule.empty()) {
+      parts.emplace_back(rule);
     }
-    begin = end + 1;
   }
   return parts;
 }

@@ -8,6 +8,7 @@
 #include <memory>
 #include <utility>
 
+#include "checkers/strings.hpp"
 #include "harness/plain_log_line.hpp"
 
 namespace faultrig {
@@ -87,11 +88,7 @@ constexpr Marker markers[] = {
 
 bool has(std::string_view text, std::string_view part) { return text.find(part) != npos; }
 
-std::string_view stripped(std::string_view text) {
-  const std::size_t first = text.find_first_not_of(" \t\r");
-  if (first == npos) return {};
-  return text.substr(first, text.find_last_not_of(" \t\r") + 1 - first);
-}
+std::string_view stripped(std::string_view text) { return strings::trim(text, " \t\r"); }
 
 bool is_indented(std::string_view line) { return line.starts_with(' ') || line.starts_with('\t'); }
 

@@ -91,8 +91,8 @@ Config config_from(const NodeSettings& settings, const std::vector<ConfigOptionO
   return config;
 }
 
-// A target whose nodes are made of a Config and a BugSet, watched over by an Observer that needs to
-// know nothing of either; `void`: by nobody.
+// A target whose nodes are made from a Config and a BugSet. Its Observer, unless that is `void`,
+// gets the Config if it takes one, but never learns which bugs are on.
 template <typename TheNode, typename Observer = void, typename Config, typename BugSet>
 SimulatedTarget simulated_target_of(std::string name,
                                     const std::vector<ConfigOptionOf<Config>>& options,
@@ -106,9 +106,14 @@ SimulatedTarget simulated_target_of(std::string name,
     config_from(settings, options, name);
   };
   if constexpr (!std::is_void_v<Observer>) {
-    target.make_observer = [bugs_named](const NodeSettings& settings) {
+    target.make_observer = [name, &options, bugs_named](const NodeSettings& settings) {
       bugs_named(settings.bugs);  // refused here as well
-      return std::unique_ptr<ClusterObserver>(std::make_unique<Observer>());
+      if constexpr (std::is_constructible_v<Observer,
+                                            decltype(config_from(settings, options, name))>) {
+        return std::make_unique<Observer>(config_from(settings, options, name));
+      } else {
+        return std::make_unique<Observer>();
+      }
     };
   }
   target.name = std::move(name);

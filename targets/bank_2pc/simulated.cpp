@@ -32,16 +32,12 @@ std::vector<std::string> topics_of(std::string_view, const Value& body) {
 }  // namespace
 
 SimulatedTarget simulated_target() {
-  auto target = simulated_target_of<BankNode>("bank_2pc", config_options(), bugs_named);
+  auto target = simulated_target_of<BankNode, Invariants>("bank_2pc", config_options(), bugs_named);
   // Many times what a participant in doubt needs to hear the decision.
   target.rest = std::chrono::seconds(2);
   target.check = [](const NodeSettings& settings, const Surroundings& around) {
     const Config config = config_from(settings, config_options(), "bank_2pc");
     check_accounts(Accounts::of(config), settings, around);
-  };
-  target.make_observer = [](const NodeSettings& settings) -> std::unique_ptr<ClusterObserver> {
-    bugs_named(settings.bugs);  // refused here as well; what they are is no business of an observer
-    return std::make_unique<Invariants>(config_from(settings, config_options(), "bank_2pc"));
   };
   target.topics = topics_of;
   return target;

@@ -150,9 +150,4 @@ void ChainNode::on_safe(const Record& record, const Written& written) {
   answer_waiters();
 }
 
-void ChainNode::tell(Place to, PeerMessage message) {
-  if (to != place()) return send(to, std::move(message));
-  std::visit([this](const auto& content) { handle(place(), content); }, message);
-}
-
 }  // namespace faultrig::chain_kv

@@ -64,7 +64,6 @@ class ChainNode final : public ClusterNode<ChainNode, PeerMessage, Record, Writt
   void handle(Place from, const Check& check);
   void handle(Place from, const Complete& complete);
   void change_view(View view);
-  void tell(Place to, PeerMessage message);  // also itself
 
   // server.cpp
   void handle(Place from, const Updates& updates);

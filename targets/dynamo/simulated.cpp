@@ -54,14 +54,9 @@ static std::vector<std::string> topics_of(std::string_view, const Value& body) {
 }
 
 SimulatedTarget simulated_target() {
-  auto target = simulated_target_of<DynamoNode>("dynamo", config_options(), bugs_named);
+  auto target = simulated_target_of<DynamoNode, Invariants>("dynamo", config_options(), bugs_named);
   target.check = check;
   target.topics = topics_of;
-  target.make_observer = [](const NodeSettings& settings) -> std::unique_ptr<ClusterObserver> {
-    bugs_named(settings.bugs);  // refused here as well; what they are is no
-                                // business of an observer
-    return std::make_unique<Invariants>(config_from(settings, config_options(), "dynamo"));
-  };
   return target;
 }
 

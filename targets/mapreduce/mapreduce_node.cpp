@@ -63,12 +63,6 @@ void MapReduceNode::handle(Place, const Finished& message) {
   requests_.erase(waiting);
 }
 
-// A node is no exception: what it says to itself is handled in the same way.
-void MapReduceNode::tell(Place to, PeerMessage message) {
-  if (to != place()) return send(to, std::move(message));
-  std::visit([&](const auto& content) { handle(to, content); }, message);
-}
-
 // A worker that is asked again for what it has not begun does it once.
 void MapReduceNode::take(Task task) {
   const auto is_it = [&](const Task& known) { return id_of(known.work) == id_of(task.work); };

@@ -68,7 +68,6 @@ class MapReduceNode final : public ClusterNode<MapReduceNode, PeerMessage, Nothi
   void take(Task task);
   void work();
   std::size_t partition_of(const std::string& word) const;
-  void tell(Place to, PeerMessage message);
 
   Config config_;
   BugSet bugs_;

@@ -91,11 +91,6 @@ void PbNode::on_timer(TimerId) {
   set_timer(tick_timer, config_.ping_ms);
 }
 
-void PbNode::tell(Place to, PeerMessage message) {
-  if (to != place()) return send(to, std::move(message));
-  std::visit([&](const auto& content) { handle(to, content); }, message);
-}
-
 void PbNode::remember_views() {
   if (service_.state() == written_) return;
   written_ = service_.state();

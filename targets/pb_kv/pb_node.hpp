@@ -74,8 +74,6 @@ class PbNode final : public ClusterNode<PbNode, PeerMessage, Record, Written> {
   void handle(Place from, const Ping& message);
   void handle(Place from, const Viewed& message);
   void remember_views();
-  // What a node tells itself does not go over the network.
-  void tell(Place to, PeerMessage message);
 
   // requests.cpp
   void on_request(const Message& message);

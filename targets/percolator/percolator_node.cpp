@@ -95,11 +95,6 @@ void PercolatorNode::on_safe(const Record& record, const Waiting& waiting) {
   }
 }
 
-void PercolatorNode::tell(Place to, PeerMessage message) {
-  if (to != place()) return send(to, std::move(message));
-  std::visit([this](const auto& content) { handle(place(), content); }, message);
-}
-
 // What a crash could take back is not told.
 void PercolatorNode::tell_when_safe(Place to, PeerMessage message) {
   if (safe_ == written_) return tell(to, std::move(message));

@@ -83,7 +83,6 @@ class PercolatorNode final : public ClusterNode<PercolatorNode, PeerMessage, Rec
   void ask_for_fates();
   void apply(const Record& record);
   void write(Record record, Waiting waiting = {});
-  void tell(Place to, PeerMessage message);  // also itself
   void tell_when_safe(Place to, PeerMessage message);
   Place home_of(Account account) const { return account % cluster_size(); }
 

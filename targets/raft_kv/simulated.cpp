@@ -34,11 +34,7 @@ std::vector<std::string> topics_of(std::string_view type, const Value& body) {
 }  // namespace
 
 SimulatedTarget simulated_target() {
-  auto target = simulated_target_of<RaftNode>("raft_kv", config_options(), bugs_named);
-  target.make_observer = [](const NodeSettings& settings) -> std::unique_ptr<ClusterObserver> {
-    bugs_named(settings.bugs);  // refused here as well; what they are is no business of an observer
-    return std::make_unique<Invariants>(config_from(settings, config_options(), "raft_kv"));
-  };
+  auto target = simulated_target_of<RaftNode, Invariants>("raft_kv", config_options(), bugs_named);
   target.topics = topics_of;
   return target;
 }

@@ -158,9 +158,4 @@ void SnapshotNode::on_timer(TimerId) {
   give_up_late_ones();
 }
 
-void SnapshotNode::tell(Place to, PeerMessage message) {
-  if (to != place()) return send(to, std::move(message));
-  std::visit([this](const auto& content) { handle(place(), content); }, message);
-}
-
 }  // namespace faultrig::snapshot

@@ -77,7 +77,6 @@ class SnapshotNode final : public ClusterNode<SnapshotNode, PeerMessage, Record,
     return bugs_.has(Bug::snap_mixes_snapshots) ? "" : snapshot;
   }
   void apply(const Record& record);
-  void tell(Place to, PeerMessage message);  // also itself
   void post(Place to, Letter letter, std::int64_t from_account, const Ask& ask, Place asked_by);
   Place home_of(std::int64_t account) const { return account % cluster_size(); }
 

@@ -55,12 +55,6 @@ Value fault_value(const FaultRecord& fault) {
   return Value(std::move(fields));
 }
 
-const Value::List& items_of(const Value& map, std::string_view name) {
-  static const Value::List none;
-  const Value* const field = map.find(name);
-  return field != nullptr && field->is_list() ? field->as_list() : none;
-}
-
 double number_of(const Value& value) {
   return value.kind() == Value::Kind::integer ? static_cast<double>(value.as_integer())
                                               : value.as_real();
@@ -68,10 +62,10 @@ double number_of(const Value& value) {
 
 void take_accusations(const Value& said, std::span<const Operation> operations,
                       PropertyFindings& findings) {
-  for (const Value& one : items_of(said, "accusations")) {
+  for (const Value& one : said.list_or_empty("accusations")) {
     findings.add(one.string_or("name", ""), std::nullopt, [&] {
       std::vector<Operation> shown;
-      for (const Value& number : items_of(one, "operations")) {
+      for (const Value& number : one.list_or_empty("operations")) {
         const std::int64_t place = number.is_integer() ? number.as_integer() : 0;
         if (place > 0 && place <= std::ssize(operations)) shown.push_back(operations[place - 1]);
       }
@@ -89,7 +83,9 @@ Figures figures_in(const Value& said) {
     Figure& figure = figures[name];
     figure.part = number_of(*one.find("part"));
     figure.whole = number_of(*one.find("whole"));
-    for (const Value& value : items_of(one, "samples")) figure.samples.push_back(number_of(value));
+    for (const Value& value : one.list_or_empty("samples")) {
+      figure.samples.push_back(number_of(value));
+    }
   }
   return figures;
 }
@@ -130,7 +126,7 @@ Verdict ScriptedJudge::check(const History& history, const CheckBudget& budget) 
     const std::array<Value, 1> arguments = {Value(std::move(run))};
     const Value said = script->call("faultrig_judge", arguments);
     take_accusations(said, operations, findings);
-    for (const Value& doubt : items_of(said, "doubts")) {
+    for (const Value& doubt : said.list_or_empty("doubts")) {
       findings.leave_open(doubt.is_string() ? doubt.as_string() : doubt.to_string());
     }
     figures_ = figures_in(said);

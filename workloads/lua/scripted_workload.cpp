@@ -26,11 +26,6 @@ struct AboutScript {
   bool judges = false;
 };
 
-bool says(const Value& about, std::string_view name) {
-  const Value* const field = about.find(name);
-  return field != nullptr && *field == Value(true);
-}
-
 Duration read_quiet(const Value* quiet, const ScriptFile& file) {
   if (quiet == nullptr) return {};
   const double seconds = !quiet->is_number()   ? -1
@@ -44,13 +39,13 @@ Duration read_quiet(const Value* quiet, const ScriptFile& file) {
 
 AboutScript read_about(ScriptFile file) {
   const Value said = open_script(file, workload_words)->call("faultrig_about", {});
-  if (!says(said, "asks")) {
+  if (said.field_or_nil("asks") != Value(true)) {
     throw ScriptError(
         file.name, 0,
         "it has no function `request(client)`, which generates the clients' requests");
   }
   AboutScript about;
-  about.judges = says(said, "judges");
+  about.judges = said.field_or_nil("judges") == Value(true);
   if (const Value* reads = said.find("reads"); reads != nullptr && reads->is_list()) {
     for (const Value& type : reads->as_list()) {
       if (type.is_string()) about.reads.push_back(type.as_string());

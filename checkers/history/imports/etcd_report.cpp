@@ -10,18 +10,6 @@
 namespace faultrig {
 namespace {
 
-const Value& member(const Value& map, std::string_view name) {
-  static const Value nil;
-  const Value* found = map.find(name);
-  return found == nullptr ? nil : *found;
-}
-
-const Value::List& members(const Value& map, std::string_view name) {
-  static const Value::List empty;
-  const Value& found = member(map, name);
-  return found.is_list() ? found.as_list() : empty;
-}
-
 // Go writes every field, and one that was not set has the zero of its type.
 bool is_go_zero(const Value& value) {
   if (value.is_map()) {
@@ -34,7 +22,7 @@ bool is_go_zero(const Value& value) {
 }
 
 void copy_if_set(const Value& from, std::string_view name, const char* as, Value::Map& to) {
-  if (const Value& value = member(from, name); !is_go_zero(value)) to.emplace_back(as, value);
+  if (const Value& value = from.field_or_nil(name); !is_go_zero(value)) to.emplace_back(as, value);
 }
 
 // Reports keep only the 32-bit FNV-1a hash of long values, but not inside transactions.
@@ -52,15 +40,15 @@ Value etcd_value(const Value& value_or_hash) {
 }
 
 Value::Map etcd_stored_value(const Value& stored) {
-  Value::Map fields = {{"revision", member(stored, "ModRevision")},
-                       {"value", etcd_value(member(stored, "Value"))}};
+  Value::Map fields = {{"revision", stored.field_or_nil("ModRevision")},
+                       {"value", etcd_value(stored.field_or_nil("Value"))}};
   copy_if_set(stored, "Version", "version", fields);
   return fields;
 }
 
 Value::Map etcd_range_result(const Value& result) {
   Value::List found;
-  for (const Value& stored : members(result, "KVs")) {
+  for (const Value& stored : result.list_or_empty("KVs")) {
     Value::Map fields = etcd_stored_value(stored);
     fields.emplace_back("key", stored.string_or("Key", ""));
     found.emplace_back(std::move(fields));
@@ -73,8 +61,9 @@ Value::Map etcd_range_result(const Value& result) {
 // The first key after all keys with this prefix; empty if there is none.
 std::string end_of_prefix(std::string prefix) {
   while (!prefix.empty() && prefix.back() == '\xff') prefix.pop_back();
-  if (!prefix.empty())
+  if (!prefix.empty()) {
     prefix.back() = static_cast<char>(static_cast<unsigned char>(prefix.back()) + 1);
+  }
   return prefix;
 }
 
@@ -89,16 +78,17 @@ class EtcdTranslator {
     const std::string refusal = output.string_or("ClientError", "");
     Value::Map result;
     if (type == "range") {
-      set("range", range(member(input, "Range")));
-      result = etcd_range_result(member(output, "Range"));
+      set("range", range(input.field_or_nil("Range")));
+      result = etcd_range_result(output.field_or_nil("Range"));
     } else if (type == "txn") {
-      result = transaction(member(input, "Txn"), member(output, "Txn"));
+      result = transaction(input.field_or_nil("Txn"), output.field_or_nil("Txn"));
     } else if (type == "leaseGrant" || type == "leaseRevoke") {
       const bool grants = type == "leaseGrant";
-      const Value& lease = member(input, grants ? "LeaseGrant" : "LeaseRevoke");
-      set(grants ? "grant" : "revoke", Value::map({{"lease", member(lease, "LeaseID")}}));
+      const Value& lease = input.field_or_nil(grants ? "LeaseGrant" : "LeaseRevoke");
+      set(grants ? "grant" : "revoke", Value::map({{"lease", lease.field_or_nil("LeaseID")}}));
     } else if (type == "compact") {
-      set("compact", Value::map({{"revision", member(member(input, "Compact"), "Revision")}}));
+      set("compact",
+          Value::map({{"revision", input.field_or_nil("Compact").field_or_nil("Revision")}}));
     } else {
       set("defragment", {});
       if (type != "defragment") skip("requests of type " + shown(type, 40), true);
@@ -108,10 +98,10 @@ class EtcdTranslator {
         type == "compact" && (is_compacted || refusal.find("future") != refusal.npos);
     if (is_refusal_known) result.emplace_back("error", is_compacted ? "compacted" : "future");
     if (type != "compact" && operation_.f != "defragment") {
-      result.emplace_back("revision", member(output, "Revision"));
+      result.emplace_back("revision", output.field_or_nil("Revision"));
     }
-    const bool is_partial =
-        !is_go_zero(member(output, "Persisted")) || !is_go_zero(member(output, "PartialResponse"));
+    const bool is_partial = !is_go_zero(output.field_or_nil("Persisted")) ||
+                            !is_go_zero(output.field_or_nil("PartialResponse"));
     if (is_partial) skip("partial responses", false);
     if (!refusal.empty() && !is_refusal_known) skip("refusals of requests", false);
     if (const std::string error = output.string_or("Error", refusal); !error.empty()) {
@@ -127,18 +117,20 @@ class EtcdTranslator {
   }
 
   Operation watch(const Value& record) {
-    const Value& request = member(record, "Request");
+    const Value& request = record.field_or_nil("Request");
     operation_.f = "watch";
     expect_only(request, {"Key", "Revision", "WithPrefix", "WithProgressNotify", "WithPrevKV"});
     const std::string key = request.string_or("Key", "");
     Value::Map input = {{"key", key}};
-    if (member(request, "WithPrefix") == Value(true)) input.emplace_back("end", end_of_prefix(key));
+    if (request.field_or_nil("WithPrefix") == Value(true)) {
+      input.emplace_back("end", end_of_prefix(key));
+    }
     copy_if_set(request, "Revision", "revision", input);
     operation_.input = Value(std::move(input));
-    const Value::List& responses = members(record, "Responses");
+    const Value::List& responses = record.list_or_empty("Responses");
     // Old reports lack IsCreate, and new ones leave it out where it is false.
     const bool has_creations = std::ranges::any_of(responses, [](const Value& response) {
-      return std::ranges::any_of(members(response, "Events"), [](const Value& event) {
+      return std::ranges::any_of(response.list_or_empty("Events"), [](const Value& event) {
         return event.find("IsCreate") != nullptr;
       });
     });
@@ -147,12 +139,12 @@ class EtcdTranslator {
       operation_.invoke_time =
           std::max(operation_.invoke_time, Time(response.integer_or("Time", 0)));
       Value::List events;
-      for (const Value& event : members(response, "Events")) {
+      for (const Value& event : response.list_or_empty("Events")) {
         events.push_back(watch_event(event, has_creations));
       }
       Value::Map fields;
       if (!events.empty()) fields.emplace_back("events", Value(std::move(events)));
-      if (member(response, "IsProgressNotify") == Value(true)) {
+      if (response.field_or_nil("IsProgressNotify") == Value(true)) {
         copy_if_set(response, "Revision", "progress", fields);
       }
       if (!fields.empty()) translated.emplace_back(std::move(fields));
@@ -199,9 +191,11 @@ class EtcdTranslator {
   Value step(const Value& step) {
     expect_only(step, {"Type", "Range", "Put", "Delete"});
     const std::string type = step.string_or("Type", "");
-    if (type.starts_with("range")) return Value::map({{"range", range(member(step, "Range"))}});
+    if (type.starts_with("range")) {
+      return Value::map({{"range", range(step.field_or_nil("Range"))}});
+    }
     if (type.starts_with("delete")) {
-      const Value& options = member(step, "Delete");
+      const Value& options = step.field_or_nil("Delete");
       expect_only(options, {"Key"});
       return Value::map({{"delete", Value::map({{"key", options.string_or("Key", "")}})}});
     }
@@ -209,10 +203,10 @@ class EtcdTranslator {
       skip("steps of type " + shown(type, 40), true);
       is_skipped_ = true;
     }
-    const Value& options = member(step, "Put");
+    const Value& options = step.field_or_nil("Put");
     expect_only(options, {"Key", "Value", "LeaseID"});
     Value::Map fields = {{"key", options.string_or("Key", "")},
-                         {"value", etcd_value(member(options, "Value"))}};
+                         {"value", etcd_value(options.field_or_nil("Value"))}};
     copy_if_set(options, "LeaseID", "lease", fields);
     return Value::map({{"put", Value(std::move(fields))}});
   }
@@ -227,7 +221,7 @@ class EtcdTranslator {
   Value::Map transaction(const Value& request, const Value& response) {
     expect_only(request, {"Conditions", "OperationsOnSuccess", "OperationsOnFailure"});
     Value::List conditions, on_success, on_failure, results;
-    for (const Value& condition : members(request, "Conditions")) {
+    for (const Value& condition : request.list_or_empty("Conditions")) {
       expect_only(condition, {"Key", "ExpectedRevision", "ExpectedVersion"});
       const std::int64_t version = condition.integer_or("ExpectedVersion", 0);
       conditions.push_back(Value::map(
@@ -235,13 +229,15 @@ class EtcdTranslator {
            version > 0 ? Value::Field("version", version)
                        : Value::Field("revision", condition.integer_or("ExpectedRevision", 0))}));
     }
-    for (const Value& one : members(request, "OperationsOnSuccess"))
+    for (const Value& one : request.list_or_empty("OperationsOnSuccess")) {
       on_success.push_back(step(one));
-    for (const Value& one : members(request, "OperationsOnFailure"))
+    }
+    for (const Value& one : request.list_or_empty("OperationsOnFailure")) {
       on_failure.push_back(step(one));
-    const bool succeeded = member(response, "Failure") != Value(true);
+    }
+    const bool succeeded = response.field_or_nil("Failure") != Value(true);
     const Value::List& steps = succeeded ? on_success : on_failure;
-    for (const Value& result : members(response, "Results")) {
+    for (const Value& result : response.list_or_empty("Results")) {
       const std::size_t i = results.size();
       results.emplace_back(i < steps.size() ? step_result(steps[i], result) : Value::Map());
     }
@@ -259,12 +255,14 @@ class EtcdTranslator {
 
   static Value watch_event(const Value& event, bool has_creations) {
     Value::Map fields = {{"key", event.string_or("Key", "")},
-                         {"revision", member(event, "Revision")}};
+                         {"revision", event.field_or_nil("Revision")}};
     if (!event.string_or("Type", "").starts_with("delete")) {
-      fields.emplace_back("value", etcd_value(member(event, "Value")));
-      if (has_creations) fields.emplace_back("created", member(event, "IsCreate") == Value(true));
+      fields.emplace_back("value", etcd_value(event.field_or_nil("Value")));
+      if (has_creations) {
+        fields.emplace_back("created", event.field_or_nil("IsCreate") == Value(true));
+      }
     }
-    if (const Value& previous = member(event, "PrevValue"); !is_go_zero(previous)) {
+    if (const Value& previous = event.field_or_nil("PrevValue"); !is_go_zero(previous)) {
       fields.emplace_back("previous", Value(etcd_stored_value(previous)));
     }
     return Value(std::move(fields));
@@ -288,7 +286,7 @@ Operation translate_etcd_watch(const Value& record, std::int64_t line, SkippedIn
 }
 
 bool is_etcd_watch(const Value& record) {
-  const Value& request = member(record, "Request");
+  const Value& request = record.field_or_nil("Request");
   return request.find("WithPrefix") != nullptr ||
          (request.is_map() && record.find("Responses") != nullptr);
 }
