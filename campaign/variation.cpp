@@ -28,6 +28,11 @@ std::string group_name_of(const FaultDescription& fault) {
   return is_apart ? fault.name : fault.family_name();
 }
 
+void set_rate(RunPlan& plan, int rate) {
+  plan.rate = rate;
+  plan.given.emplace_back(&RunPlan::rate);
+}
+
 Options& family_options(RunPlan& plan, const std::string& family) {
   const std::string table = "nemesis." + family;
   const auto found = std::ranges::find(plan.fault_options, table, &Options::table);
@@ -178,7 +183,7 @@ RunPlan PlanVariation::smoke_test(std::uint64_t seed) const {
   plan.fault_script.clear();
   plan.has_given_faults = true;
   plan.duration = std::min(plan.duration, length);
-  if (!has_own_load() && is_open(&RunPlan::rate)) plan.rate = 100;
+  if (!has_own_load() && is_open(&RunPlan::rate)) set_rate(plan, 100);
   const TargetManifest& manifest = default_.manifest;
   for (const VariedOption& option : manifest.varied) {
     const Value& value = manifest.options.entries().at(option.name).value;
@@ -203,7 +208,7 @@ std::optional<RunPlan> PlanVariation::sync_test(std::uint64_t seed) const {
 RunPlan PlanVariation::speed_test(std::uint64_t seed, int speed, bool has_stalls) const {
   RunPlan plan = smoke_test(seed);
   plan.duration *= std::min(speed, 4);
-  if (speed > 1 && !has_own_load() && is_open(&RunPlan::rate)) plan.rate = light_rate;
+  if (speed > 1 && !has_own_load() && is_open(&RunPlan::rate)) set_rate(plan, light_rate);
   if (speed > 1) own_backend_options(plan).set("speed", speed);
   if (!has_stalls) return plan;
   Options& step = plan.fault_script.emplace_back("", "nemesis.script");
@@ -233,7 +238,7 @@ RunPlan PlanVariation::with_everything_varied(std::uint64_t seed) {
   if (varies_faults_ && !isolation.empty() && plans_++ % 3 == 0) {
     const std::string& name = plans_ % 9 == 7 ? isolation.back() : isolation.front();
     try_change(plan, [&](RunPlan& changed) { set_workload(changed, name); });
-    if (!has_own_load() && is_open(&RunPlan::rate)) plan.rate = 300;
+    if (!has_own_load() && is_open(&RunPlan::rate)) set_rate(plan, 300);
     plan.has_given_faults = true;
     return resolved(std::move(plan));
   }
@@ -276,7 +281,7 @@ void PlanVariation::vary_load(RunPlan& plan, Random random) const {
   if (has_own_load()) return;
   // Requests take most of the CPU, but snapshots and full queues need many of them.
   if (is_open(&RunPlan::rate)) {
-    plan.rate = random.pick(std::vector{20, 30, 30, 50, 50, 100, 100, 250});
+    set_rate(plan, random.pick(std::vector{20, 30, 30, 50, 50, 100, 100, 250}));
   }
   if (is_open(&RunPlan::clients)) {
     const int clients = random.pick(std::vector{6, 10, 10, 20});

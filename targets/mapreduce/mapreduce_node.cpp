@@ -26,7 +26,7 @@ TaskId id_of(const PeerMessage& work) {
 
 }  // namespace
 
-MapReduceNode::MapReduceNode(MapReduceConfig config, BugSet bugs) : config_(config), bugs_(bugs) {}
+MapReduceNode::MapReduceNode(Config config, BugSet bugs) : config_(config), bugs_(bugs) {}
 
 std::string MapReduceNode::describe() const {
   return fmt::format("jobs={} tasks={}", jobs_.size(), tasks_.size());
@@ -61,12 +61,6 @@ void MapReduceNode::handle(Place, const Finished& message) {
          {{"type", "count_ok"},
           {"counts", Value(Value::Map(message.counts.begin(), message.counts.end()))}});
   requests_.erase(waiting);
-}
-
-// A node is no exception: what it says to itself is handled in the same way.
-void MapReduceNode::tell(Place to, PeerMessage message) {
-  if (to != place()) return send(to, std::move(message));
-  std::visit([&](const auto& content) { handle(to, content); }, message);
 }
 
 // A worker that is asked again for what it has not begun does it once.

@@ -4,6 +4,8 @@
 
 #include <numeric>
 
+#include "targets/kit/accounts.hpp"
+
 namespace faultrig::snapshot {
 namespace {
 
@@ -24,7 +26,7 @@ std::string SnapshotNode::describe() const {
 
 void SnapshotNode::on_start(const Start& start) {
   for (std::int64_t account = place(); account < config_.accounts; account += cluster_size()) {
-    balances_[account] = config_.first_balance(account);
+    balances_[account] = Accounts::of(config_).first_balance(account);
   }
   Random chance = recover(start, [this](const Record& record) {
     apply(record);
@@ -154,11 +156,6 @@ void SnapshotNode::on_timer(TimerId) {
     for (std::size_t i = 0; i < letters.size() && i < most_resent; ++i) send(to, letters[i]);
   }
   give_up_late_ones();
-}
-
-void SnapshotNode::tell(Place to, PeerMessage message) {
-  if (to != place()) return send(to, std::move(message));
-  std::visit([this](const auto& content) { handle(place(), content); }, message);
 }
 
 }  // namespace faultrig::snapshot
