@@ -10,6 +10,7 @@
 
 #include "checkers/models/catalog.hpp"
 #include "checkers/rules/rule.hpp"
+#include "cli/maelstrom_words.hpp"
 #include "cli/resolve/merge.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/stdio_command.hpp"
@@ -67,7 +68,9 @@ RunFlags flags_of(const Cell& cell, const std::string& suite_file) {
 
 // What all seeds of a combination have in common. Throws UsageError.
 PlannedCell plan_combination(const RunFlags& flags) {
-  Experiment experiment = resolve_experiment(flags, 1);
+  RunFlags understood = flags;  // as a child process would read them
+  understand_maelstrom(understood);
+  Experiment experiment = resolve_experiment(understood, 1);
   PlannedCell planned;
   planned.backend = traits_of(experiment.plan.backend);
   std::vector<std::string> command = command_of_run(flags);
