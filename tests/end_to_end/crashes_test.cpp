@@ -4,6 +4,7 @@
 
 #include "checkers/history/json.hpp"
 #include "harness/store.hpp"
+#include "live/clock/node_clock.hpp"
 #include "tests/end_to_end/program_support.hpp"
 
 namespace faultrig::end_to_end {
@@ -14,7 +15,7 @@ class FailingServer : public testing::Test {
   static constexpr const char* one_kill =
       "[[nemesis.script]]\nat_ms = 1500\nfault = 'kill-one'\ntargets = ['n1']\nfor_ms = 5000\n";
 
-  // A run of two seconds. `manifest` and `plan` are added to the two files.
+  // `manifest` and `plan` are added to the two files.
   void run_server(const char* mode, const std::string& manifest = "", const std::string& plan = "",
                   int nodes = 1) {
     std::filesystem::copy(
@@ -29,8 +30,8 @@ class FailingServer : public testing::Test {
     scratch_.write(
         "plan.toml",
         fmt::format(
-            "[run]\nnodes = {}\nclients = 3\nrate = 60\nduration_ms = 2000\nsettle_ms = 1000\n{}",
-            nodes, plan));
+            "[run]\nnodes = {}\nclients = 3\nrate = 60\nduration_ms = {}\nsettle_ms = 1000\n{}",
+            nodes, duration_ms_, plan));
     result_ = faultrig({"run", "./target.toml", "--plan", "plan.toml", "--junit", "junit.xml"},
                        scratch_.path());
   }
@@ -57,6 +58,7 @@ class FailingServer : public testing::Test {
     EXPECT_NE(output.find(text), std::string::npos) << text << "\n" << result_.output;
   }
 
+  int duration_ms_ = 2'000;
   ScratchFolder scratch_;
   Result result_;
 };
@@ -151,6 +153,22 @@ TEST_F(FailingServer, a_cluster_that_serves_nobody_fails_recovery_unless_it_need
   expect_outcome(1, "The cluster served no request in the 3.000 s after the last fault was healed");
   run_server("stuck", "recovery = { within = '3s', needs_operator = true }", one_kill);
   expect_outcome(2, "needs an operator");
+}
+
+TEST_F(FailingServer, a_healthy_majority_must_serve_and_is_blamed_only_at_normal_speed) {
+  const std::string promise = "options.tick_ms = 100\nprogress = { unit = 'tick_ms', within = 10 }";
+  const std::string plan =
+      "timeout_ms = 500\n[[nemesis.script]]\nat_ms = 1000\nfault = 'kill-one'\ntargets = ['n3']\n"
+      "for_ms = 19000\n";
+  duration_ms_ = 20'000;
+  run_server("needs-all", promise, plan, 3);
+  EXPECT_EQ(validity_of_check("progress"), "invalid") << result_.output;
+  if (!live::clocks_cannot().empty()) return;
+  run_server("needs-all", promise, plan + "[local]\nspeed = 2\n", 3);
+  EXPECT_EQ(validity_of_check("progress"), "invalid") << result_.output;
+  const Value record = parse_json(file("runs/latest/run.json"));
+  ASSERT_NE(record.find("slowed_down"), nullptr);
+  EXPECT_GE(record.find("progress")->integer_or("begun", 0), record.integer_or("slowed_down", 0));
 }
 
 TEST_F(FailingServer, a_slow_system_is_waited_for) {
