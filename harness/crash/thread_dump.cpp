@@ -79,9 +79,9 @@ class DumpReader {
     }
     if (thread.runtime == Runtime::native && line.starts_with("faultrig: at ")) {
       const std::string_view frame = line.substr(13);
-      thread.add(std::string(frame),
-                 frame.starts_with("_start+") ||
-                     has_any_of(frame, {"libc.so", "libpthread", "libstdc++", "unknown address"}));
+      thread.add(std::string(frame), frame.starts_with("_start+") ||
+                                         has_any_of(frame, {"libc.so", "libpthread", "libstdc++",
+                                                            "linux-vdso", "unknown address"}));
     }
   }
 
