@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/expected_text.hpp"
+
 namespace faultrig {
 namespace {
 
@@ -48,9 +50,7 @@ TEST(SeedRanges, of_a_file_are_numbers_texts_or_a_list_of_both) {
     read_seed_ranges(options, "seeds", 10);
     FAIL() << "it is no range";
   } catch (const UsageError& error) {
-    EXPECT_EQ(std::string(error.what()),
-              "suite.toml:4:9: seeds `3..1` is not a valid seed or range of seeds; write seeds = "
-              "\"1..10\" or seeds = [3, 7]");
+    EXPECT_TEXT(std::string(error.what()));
   }
 }
 

@@ -9,6 +9,7 @@
 #include "harness/run/readiness.hpp"
 #include "harness/store.hpp"
 #include "tests/clients/client_support.hpp"
+#include "tests/expected_text.hpp"
 #include "tests/live/live_support.hpp"
 
 namespace faultrig::live {
@@ -64,8 +65,7 @@ TEST_F(CommandClient, is_given_only_nodes_that_are_asked_and_follows_its_client)
 TEST_F(CommandClient, that_ends_or_talks_rubbish_is_told_of_and_started_again) {
   EXPECT_EQ(client("read line; exit 1").told(ask_anything), "broken");
   AskingClient rubbish = client("while read line; do echo hello; done");
-  EXPECT_EQ(rubbish.told(ask_anything),
-            "strange: expected a response as one JSON line with a body, got hello");
+  EXPECT_TEXT(rubbish.told(ask_anything));
   EXPECT_TRUE(rubbish.told(ask_anything).starts_with("strange"));
 }
 
@@ -75,7 +75,7 @@ TEST_F(CommandClient, that_ends_is_told_of_with_its_last_words) {
   const auto* failure = std::get_if<RpcFailure>(&result);
   ASSERT_NE(failure, nullptr);
   EXPECT_EQ(failure->failure, TransportFailure::broken) << "it may have asked before";
-  EXPECT_EQ(failure->detail, "n1: the client program ended; log ends with: out of ideas");
+  EXPECT_TEXT(failure->detail);
 }
 
 TEST_F(CommandClient, that_is_late_goes_on_and_its_late_answer_is_nobodys) {
@@ -111,7 +111,7 @@ TEST_F(CommandClient, that_never_gets_to_answer_ends_the_run_with_its_reasons) {
     dying.told(ask_anything);
     FAIL() << "it goes on for ever";
   } catch (const UnreadyTarget& error) {
-    EXPECT_EQ(error.object, "the client program /bin/sh ended 6 times and never answered");
+    EXPECT_TEXT(error.object);
     ASSERT_TRUE(error.last_lines);
     EXPECT_EQ(error.last_lines->lines, (std::vector<std::string>{"line 2", "IndexError"}));
   }

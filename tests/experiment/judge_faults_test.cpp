@@ -6,6 +6,7 @@
 #include <functional>
 
 #include "harness/faults/fault_catalog.hpp"
+#include "tests/expected_text.hpp"
 
 namespace faultrig {
 namespace {
@@ -67,8 +68,7 @@ TEST(JudgeFaults, a_family_that_never_took_effect_is_unknown) {
 TEST(JudgeFaults, a_family_that_never_struck_is_unknown) {
   RunRecord record = finished_run();
   record.plan.faults = {"pause-leader"};
-  EXPECT_EQ(first_gap(record),
-            "faults of family pause were requested, but the run ended before any was injected");
+  EXPECT_TEXT(first_gap(record));
   record.plan.faults = {"jam"};
   EXPECT_TRUE(first_gap(record).starts_with("faults of family packet"));
 }
@@ -104,8 +104,7 @@ TEST(JudgeFaults, a_swarm_is_unknown_only_when_no_fault_at_all_took_effect) {
   for (FaultRecord& fault : record.faults) fault.took_effect = false;
   EXPECT_TRUE(first_gap(record).starts_with("no fault took effect: 3 injected, the last was"));
   record.faults.clear();
-  EXPECT_EQ(first_gap(record),
-            "a swarm of faults was requested, but the run ended before any was injected");
+  EXPECT_TEXT(first_gap(record));
 }
 
 TEST(JudgeFaults, without_faults_there_is_nothing_to_prove) {
@@ -142,19 +141,17 @@ TEST(JudgeFaults, every_way_of_not_finishing_is_unknown) {
     return first_gap(record);
   };
   EXPECT_EQ(gap([](RunRecord& r) { r.ready.reset(); }), "the target never became ready");
-  EXPECT_EQ(gap([](RunRecord& r) { r.main_ended.reset(); }),
-            "the run ended before its main phase was complete");
+  EXPECT_TEXT(gap([](RunRecord& r) { r.main_ended.reset(); }));
   EXPECT_EQ(gap([](RunRecord& r) { r.interrupted = "SIGINT"; }), "the run was cut short: SIGINT");
   EXPECT_EQ(gap([](RunRecord& r) { r.environment_error = "disk full"; }),
             "environment error: disk full");
   EXPECT_EQ(gap([](RunRecord& r) { r.recovered.reset(); }),
             "no operation succeeded after healing, within 20.000 s");
-  EXPECT_EQ(gap([](RunRecord& r) {
-              r.connected.reset();
-              r.connectivity.broken = {{"n1", "n2", "timed out"}};
-            }),
-            "connectivity was never fully restored after healing: 1 of 70 pairs failed, for "
-            "example n1 -> n2: timed out");
+  EXPECT_TEXT(gap([](RunRecord& r) {
+                r.connected.reset();
+                r.connectivity.broken = {{"n1", "n2", "timed out"}};
+              }),
+              2);
 }
 
 // A run that was cut short claims nothing of what it did not get to.
@@ -167,17 +164,12 @@ TEST(JudgeFaults, what_was_not_measured_is_not_claimed) {
     spoil(record);
     return judge_faults(record).reasons;
   };
-  EXPECT_EQ(gaps([](RunRecord& r) { r.interrupted = "interrupted by SIGINT"; }),
-            (std::vector<std::string>{"the run was cut short: interrupted by SIGINT",
-                                      "recovery was not measured: the run was interrupted"}));
-  EXPECT_EQ(gaps([](RunRecord& r) { r.environment_error = "disk full"; }),
-            (std::vector<std::string>{
-                "environment error: disk full",
-                "recovery was not measured: an environment error ended the run before that"}));
-  EXPECT_EQ(gaps([](RunRecord& r) {
-              for (NodeRecord& node : r.nodes) node.down_at_end = "exit 1";
-            }).front(),
-            "recovery was not measured: no node ran after healing");
+  EXPECT_TEXT(gaps([](RunRecord& r) { r.interrupted = "interrupted by SIGINT"; }));
+  EXPECT_TEXT(gaps([](RunRecord& r) { r.environment_error = "disk full"; }), 2);
+  EXPECT_TEXT(gaps([](RunRecord& r) {
+                for (NodeRecord& node : r.nodes) node.down_at_end = "exit 1";
+              }).front(),
+              3);
   EXPECT_EQ(gaps([](RunRecord&) {}).size(), 2u);
 }
 
@@ -186,8 +178,7 @@ TEST(JudgeFaults, a_node_that_died_and_stays_dead_is_unknown_one_that_runs_again
   record.nodes[1].deaths = {"exit 1 at 1.0 s", "exit 1 at 3.2 s"};
   EXPECT_EQ(judge_faults(record).validity, Validity::valid);
   record.nodes[1].down_at_end = "exit 1";
-  EXPECT_EQ(first_gap(record),
-            "node n2 exited unexpectedly (exit 1 at 3.2 s) and was not running at the end");
+  EXPECT_TEXT(first_gap(record));
   record.nodes[1].deaths.clear();
   record.nodes[1].down_at_end = "stopped";
   EXPECT_EQ(first_gap(record), "node n2 was not running at the end (stopped)");

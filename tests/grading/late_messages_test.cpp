@@ -6,6 +6,7 @@
 #include <chrono>
 
 #include "checkers/history/json.hpp"
+#include "tests/expected_text.hpp"
 
 namespace faultrig {
 namespace {
@@ -24,9 +25,7 @@ TEST(LateMessages, are_those_between_nodes_that_newer_ones_overtook) {
   deliver("n1", "n2", 110, 810);  // says the same
   deliver("n3", "n2", 490, 520);  // overtaken by very little
   deliver("n3", "n2", 500, 510);
-  EXPECT_EQ(late_messages(log), std::vector<std::string>{
-                                    "A late message: at 0.800 s, after newer messages, n2 received "
-                                    "append (Term 2), which n1 had sent at 0.100 s."});
+  EXPECT_TEXT(late_messages(log));
 }
 
 }  // namespace

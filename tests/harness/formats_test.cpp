@@ -8,6 +8,7 @@
 #include "harness/plan/plan.hpp"
 #include "harness/run/history_recorder.hpp"
 #include "harness/run/run_record.hpp"
+#include "tests/expected_text.hpp"
 
 namespace faultrig {
 namespace {
@@ -38,17 +39,13 @@ TEST(formats, a_plan_of_a_newer_format_is_refused_and_one_without_is_not) {
                            "# faultrig plan, format x\n", "[check]\n# faultrig plan, format 9\n"}) {
     EXPECT_EQ(refused(head), "") << head;
   }
-  EXPECT_EQ(refused("# mine\n# faultrig plan, format 9\n"),
-            "plan.toml:2:1: format 9 is newer than this faultrig supports (1); use the faultrig "
-            "that wrote it, or a newer one");
+  EXPECT_TEXT(refused("# mine\n# faultrig plan, format 9\n"));
 }
 
 TEST(formats, an_object_of_a_newer_format_is_refused_and_one_without_is_not) {
   refuse_newer(parse_json("{}"), 1, "run.json");
   refuse_newer(parse_json(R"({"format":1})"), 1, "run.json");
-  EXPECT_EQ(refusal_of([] { refuse_newer(parse_json(R"({"format":2})"), 1, "run.json"); }),
-            "run.json: format 2 is newer than this faultrig supports (1); use the faultrig that "
-            "wrote it, or a newer one");
+  EXPECT_TEXT(refusal_of([] { refuse_newer(parse_json(R"({"format":2})"), 1, "run.json"); }));
   EXPECT_EQ(to_value(RunRecord()).integer_or("format", 0), run_format);
 }
 

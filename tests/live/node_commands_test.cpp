@@ -8,6 +8,7 @@
 
 #include "harness/errors.hpp"
 #include "live/runner/node_life.hpp"
+#include "tests/expected_text.hpp"
 #include "tests/live/live_support.hpp"
 
 namespace faultrig::live {
@@ -155,9 +156,7 @@ TEST_F(NodeCommandsTest, says_what_is_wrong_with_the_program) {
   };
   EXPECT_EQ(error_for("sh"), "");
   EXPECT_EQ(error_for("/bin/sh"), "");
-  EXPECT_EQ(error_for("/no/such"),
-            "cannot run /no/such, the program of target system (node n1): No such file or "
-            "directory; build it, or correct `command` in /opt/system/target.toml");
+  EXPECT_TEXT(error_for("/no/such"));
   EXPECT_NE(error_for("no-such-program-anywhere").find("in PATH"), std::string::npos);
   EXPECT_NE(error_for("./relative").find("{manifest}/NAME"), std::string::npos);
   EXPECT_NE(error_for(folder.path().string()).find("Is a directory"), std::string::npos);

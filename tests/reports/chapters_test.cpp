@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/expected_text.hpp"
 #include "tests/reports/run_support.hpp"
 
 namespace faultrig {
@@ -12,7 +13,7 @@ TEST(Chapters, EachStepPointsAtItsOperations) {
   const std::vector<Chapter> chapters = tell(run.report()).chapters;
   ASSERT_EQ(chapters.size(), 1u);
   const Chapter& chapter = chapters.front();
-  EXPECT_EQ(chapter.headline, "A stale read: key 17, answered by n2");
+  EXPECT_TEXT(chapter.headline);
   ASSERT_EQ(chapter.steps.size(), 4u);
   for (std::size_t i = 0; i < 3; ++i) {
     EXPECT_EQ(chapter.steps[i].operations, std::vector{run.operations[i].invoked_at}) << i;
@@ -54,8 +55,7 @@ TEST(Chapters, TheVerdictOfTheHeadlineComesFirst) {
   EXPECT_EQ(chapters[0].checker, "linearizable");
   EXPECT_EQ(chapters[1].checker, "invariants");
   EXPECT_EQ(chapters[2].checker, "activity");
-  EXPECT_EQ(chapters[1].steps.front().text,
-            "election-safety is broken at 3.000 s: n1 and n2 lead term 4");
+  EXPECT_TEXT(chapters[1].steps.front().text);
 }
 
 TEST(Chapters, ALossIsToldByWhoWasShownTheElement) {
@@ -94,7 +94,7 @@ TEST(Chapters, NodesThatNeverAgreedAreToldWithTheirTimes) {
                                              std::nullopt, "n1 has 4, and n2 has 5"};
   run.verdicts = {{"convergence", Validity::invalid, "", {"the nodes did not agree"}, {}, {}}};
   const Chapter chapter = tell(run.report()).chapters.at(0);
-  EXPECT_EQ(chapter.headline, "The nodes still disagreed 3.000 s after everything was healed");
+  EXPECT_TEXT(chapter.headline);
   EXPECT_EQ(chapter.when, "at 9.000 s");
   ASSERT_EQ(chapter.steps.size(), 2u);
   EXPECT_EQ(chapter.steps[1].text, "9.000 s: n1 has 4, and n2 has 5.");

@@ -9,6 +9,7 @@
 #include "reports/first_screen.hpp"
 #include "reports/story_card.hpp"
 #include "reports/words.hpp"
+#include "tests/expected_text.hpp"
 #include "tests/reports/run_support.hpp"
 
 namespace faultrig {
@@ -63,7 +64,7 @@ TEST(FaultsInForce, the_one_that_overlaps_a_cited_operation_leads_in_every_repor
   run.violate("duplicated", run.operations, false);
   const Report report = run.report();
   const Story told = tell(report);
-  EXPECT_EQ(told.chapters.at(0).when, "between 1.100 s and the final reads at 12.000 s");
+  EXPECT_TEXT(told.chapters.at(0).when);
   const std::string screen = first_screen(report, told, {});
   expect_part(screen, "active fault #1 partition-one");
   expect_part(screen, "... and 8 more\n");

@@ -4,6 +4,7 @@
 
 #include "reports/drawing.hpp"
 #include "reports/unanswered.hpp"
+#include "tests/expected_text.hpp"
 #include "tests/reports/run_support.hpp"
 
 namespace faultrig {
@@ -38,14 +39,7 @@ TEST(OperationWords, NoTimesAreInventedAndPlacesAreThoseOfTheFile) {
 }
 
 TEST(OperationWords, DrawingsNumberNamedProcessesAnew) {
-  EXPECT_EQ(drawn_case("check linearizable model=register", without_times()),
-            "check linearizable model=register\n"
-            "# p0: process worker-a\n"
-            "# p1: process 5\n"
-            "p0  |--[17] write 1--|\n"
-            "p1                       |--[17] read nil--|\n"
-            "----\n"
-            "invalid\n");
+  EXPECT_TEXT(drawn_case("check linearizable model=register", without_times()));
 }
 
 // A long answer must not make a page that is many times as long.
@@ -67,12 +61,9 @@ TEST(NothingSucceeded, SaysWhatTheRequestsMet) {
   }
   EXPECT_EQ(nothing_succeeded(operations), "No request was answered: 250 timed out");
   operations[0].error = "not-sent: connection refused";
-  EXPECT_EQ(nothing_succeeded(operations),
-            "No request was answered: 249 timed out and 1 could not be sent");
+  EXPECT_TEXT(nothing_succeeded(operations));
   operations[0].error = "temporarily-unavailable: no leader";
-  EXPECT_EQ(nothing_succeeded(operations),
-            "None of 250 operations succeeded: 249 x timed-out: no answer within 1000 ms and 1 x "
-            "temporarily-unavailable: no leader");
+  EXPECT_TEXT(nothing_succeeded(operations), 2);
   operations[0].outcome = Outcome::ok;
   EXPECT_EQ(nothing_succeeded(operations), "");
 }

@@ -8,6 +8,7 @@
 #include "checkers/history/timeline.hpp"
 #include "reports/page_drawings.hpp"
 #include "reports/story.hpp"
+#include "tests/expected_text.hpp"
 
 namespace faultrig {
 namespace {
@@ -38,17 +39,14 @@ TEST(PageCausal, AnAnswerWithoutItsQuestion) {
       "p1                  |-[1] read 1-||-[2] write 2-|\n"
       "p2                                                 |-[2] read 2-||-[1] read nil-|\n");
   const Chapter& story = page.story;
-  EXPECT_EQ(story.headline, "A client saw write 2 but not the earlier write 1");
+  EXPECT_TEXT(story.headline);
   ASSERT_EQ(story.steps.size(), story.operations.size());
   for (std::size_t i = 0; i < story.steps.size(); ++i) {
     EXPECT_EQ(story.steps[i].operations, std::vector{story.operations[i].invoked_at}) << i;
   }
   EXPECT_TRUE(story.steps.back().text.starts_with("Process 2 read nothing from key 1"));
   ASSERT_EQ(story.certain.size(), 1u);
-  EXPECT_EQ(
-      story.certain[0].text,
-      "Step 1 came before step 5: 2 read what 1 wrote; process 1 did 2, then 3; 4 read what 3 "
-      "wrote; process 2 did 4, then 5. So that read must return 1 or a later value, not nothing.");
+  EXPECT_TEXT(story.certain[0].text, 2);
   EXPECT_EQ(story.impossible, story.operations.back().invoked_at);
   EXPECT_EQ(page.missed(), 1u);
   const std::string drawn = drawings_of(page.report, story).front();
@@ -65,8 +63,7 @@ TEST(PageCausal, TwoWritesInOppositeOrders) {
   EXPECT_TRUE(page.story.headline.starts_with("Two clients saw writes ")) << page.story.headline;
   EXPECT_TRUE(page.story.headline.ends_with(" in opposite orders"));
   ASSERT_EQ(page.story.certain.size(), 3u);
-  EXPECT_EQ(page.story.certain[2].text,
-            "Each would have to replace the other, which no order allows.");
+  EXPECT_TEXT(page.story.certain[2].text);
   EXPECT_EQ(page.missed(), 2u);
 }
 

@@ -5,6 +5,7 @@
 
 #include "checkers/history/any_history.hpp"
 #include "checkers/transactions/isolation_evidence.hpp"
+#include "tests/expected_text.hpp"
 
 namespace faultrig {
 namespace {
@@ -29,9 +30,8 @@ TEST(TransactionStory, OnlyTwoReadersMakeALongFork) {
     return isolation_headline(
         isolation_violation(IsolationLevel::snapshot_isolation, transactions));
   };
-  EXPECT_EQ(
-      headline({"[:append 1 1]", "[:append 2 1]", "[:r 1 [1]] [:r 2 []]", "[:r 1 []] [:r 2 [1]]"}),
-      "A long fork (G-nonadjacent): two readers saw two writes in opposite orders");
+  EXPECT_TEXT(
+      headline({"[:append 1 1]", "[:append 2 1]", "[:r 1 [1]] [:r 2 []]", "[:r 1 []] [:r 2 [1]]"}));
   EXPECT_EQ(
       headline({"[:r 1 []] [:append 4 2]", "[:append 1 1] [:append 2 1]", "[:append 2 2] [:r 3 []]",
                 "[:append 3 1] [:append 4 1]", "[:r 1 [1]] [:r 2 [1 2]] [:r 3 [1]] [:r 4 [1 2]]"}),
@@ -43,8 +43,7 @@ TEST(TransactionStory, NamesTheWriteThatWasSeenBeforeAnotherWasMissed) {
       isolation_violation(IsolationLevel::monotonic_atomic_view,
                           {"[:append 1 7] [:append 2 9]", "[:append 1 8] [:r 1 [7 8]] [:r 2 []]"});
   ASSERT_EQ(evidence.anomalies.size(), 1U);
-  EXPECT_EQ(anomaly_words(evidence.anomalies.front()),
-            "T2 saw T1's 7 in key 1, and read key 2 without its 9.");
+  EXPECT_TEXT(anomaly_words(evidence.anomalies.front()));
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/expected_text.hpp"
 #include "tests/reports/run_support.hpp"
 
 namespace faultrig {
@@ -24,9 +25,9 @@ Operation transaction(std::int64_t process, Value::List actions) {
 
 TEST(TransactionWords, SayWhatWasDoneAndCutListsInTheMiddle) {
   Operation operation = transaction(1, {micro("r", 0, numbers_up_to(8)), micro("append", 1, 7)});
-  EXPECT_EQ(transaction_words(operation), "read key 0 -> [1,(5 more),7,8], append 7 to key 1");
+  EXPECT_TEXT(transaction_words(operation));
   operation.outcome = Outcome::fail;
-  EXPECT_EQ(transaction_words(operation), "read key 0, append 7 to key 1 (failed)");
+  EXPECT_TEXT(transaction_words(operation), 2);
   operation = make_operation(1, "write", 5, 5, Outcome::ok, 1, 2, "n1");
   EXPECT_EQ(transaction_words(operation), "write 5");
 }

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/expected_text.hpp"
 #include "tests/reports/run_support.hpp"
 
 namespace faultrig {
@@ -22,9 +23,7 @@ TEST(DominantFailure, is_named_if_most_requests_share_it_apart_from_numbers) {
   operations.resize(20, failed_with("write", "temporarily-unavailable: MOVED 381 a:6379"));
   EXPECT_EQ(dominant_failure(operations), "");
   operations.push_back(failed_with("write", "temporarily-unavailable: MOVED 7 a:6380"));
-  EXPECT_EQ(
-      dominant_failure(operations),
-      "11 of 21 requests failed for the same reason: temporarily-unavailable: MOVED 381 a:6379");
+  EXPECT_TEXT(dominant_failure(operations));
   operations.resize(100, failed_with("cas", "precondition-failed: the value is 3"));
   EXPECT_EQ(dominant_failure(operations), "");
 }

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/expected_text.hpp"
 #include "tests/reports/run_support.hpp"
 
 namespace faultrig {
@@ -49,8 +50,7 @@ TEST(WayOn, requests_that_time_out_without_a_fault_are_told) {
   EXPECT_EQ(remarks_on_valid(run.report()), run.record.hints) << "there were faults";
   run.record.faults.clear();
   ASSERT_EQ(remarks_on_valid(run.report()).size(), 2u);
-  EXPECT_EQ(remarks_on_valid(run.report()).front(),
-            "1 of 2 requests `read` timed out, although no fault was injected");
+  EXPECT_TEXT(remarks_on_valid(run.report()).front());
 }
 
 }  // namespace

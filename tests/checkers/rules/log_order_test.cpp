@@ -6,6 +6,7 @@
 #include <random>
 
 #include "checkers/rules/rule_judge.hpp"
+#include "tests/expected_text.hpp"
 
 namespace faultrig {
 namespace {
@@ -116,9 +117,7 @@ TEST(LogOrder, deadlines_and_growth_agree_with_their_definitions) {
 
 TEST(SkippedEvents, make_a_rule_unknown_and_are_named) {
   const NodeEvent good = logged(1, "n1", "led", {{"term", 1}});
-  EXPECT_EQ(live_verdict("led: one node per term", {good, logged(2, "n2", "led", {{"trm", 1}})}),
-            "rule `led: one node per term` was not checked completely: it skipped 1 event: `led` "
-            "at 0.002 s (n2) has no field `term`");
+  EXPECT_TEXT(live_verdict("led: one node per term", {good, logged(2, "n2", "led", {{"trm", 1}})}));
   EXPECT_NE(live_verdict("led: term grows", {good, logged(2, "n1", "led", {{"term", "none"}})})
                 .find("has none as `term`, which is not a number"),
             std::string::npos);

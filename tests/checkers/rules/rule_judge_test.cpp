@@ -5,6 +5,8 @@
 
 #include <optional>
 
+#include "tests/expected_text.hpp"
+
 namespace faultrig {
 namespace {
 
@@ -74,9 +76,7 @@ TEST(RuleJudge, a_majority_must_have_said_it_before) {
   const NodeEvent first = event(1, "n1", "appended", {{"index", 1}});
   const NodeEvent second = event(3, "n2", "appended", {{"index", 1}});
   const NodeEvent commit = event(2, "n1", "committed", {{"index", 1}});
-  EXPECT_EQ(broken_by(rule, simulated, {first, commit, second}),
-            "committed with index 1 at 0.002 s (n1), when only n1 had logged `appended`, and 2 of "
-            "3 should have");
+  EXPECT_TEXT(broken_by(rule, simulated, {first, commit, second}));
   EXPECT_EQ(broken_by(rule, live, {first, commit, second}), "") << "it may have come in time";
   EXPECT_NE(broken_by(rule, live, {first, commit}), "");
   EXPECT_EQ(broken_by(rule, simulated, {first, second, commit}), "");
@@ -98,9 +98,7 @@ TEST(RuleJudge, half_of_the_others_make_a_majority_with_the_one_that_speaks) {
   const NodeEvent counted = event(2, "n1", "counted", {{"index", 1}});
   for (const auto& hearing : {simulated, live}) {
     EXPECT_EQ(broken_by(rule, hearing, {appended("n2"), counted}), "");
-    EXPECT_EQ(broken_by(rule, hearing, {appended("n1"), counted}),
-              "counted with index 1 at 0.002 s (n1), when only n1 had logged `appended`, and 1 of "
-              "the others should have");
+    EXPECT_TEXT(broken_by(rule, hearing, {appended("n1"), counted}));
   }
 }
 
@@ -112,9 +110,7 @@ TEST(RuleJudge, all_whom_the_event_names_must_have_spoken) {
   };
   for (const auto& hearing : {simulated, live}) {
     EXPECT_EQ(broken_by(rule, hearing, {agreed("n1"), agreed("n2"), decided({"n1", "n2"})}), "");
-    EXPECT_EQ(
-        broken_by(rule, hearing, {agreed("n1"), decided({"n1", "n2"})}),
-        "decided with id 7 at 0.002 s (n3), when only n1 had logged `agreed`, and n2 should have");
+    EXPECT_TEXT(broken_by(rule, hearing, {agreed("n1"), decided({"n1", "n2"})}));
     EXPECT_EQ(broken_by(rule, hearing, {agreed("n1"), event(2, "n3", "decided", {{"id", 7}})}), "")
         << "it names nobody";
   }
@@ -151,8 +147,7 @@ TEST(RuleJudge, nothing_passes_what_others_have_reached) {
   };
   const auto written = [](int at, int end) { return event(at, "n2", "written", {{"end", end}}); };
   EXPECT_EQ(broken_by(rule, simulated, {written(1, 5), read(2, 5), written(3, 7)}), "");
-  EXPECT_EQ(broken_by(rule, simulated, {written(1, 5), read(2, 6), written(3, 7)}),
-            "read at 0.002 s (n1): offset 6, when the highest end of `written` was 5 (n2)");
+  EXPECT_TEXT(broken_by(rule, simulated, {written(1, 5), read(2, 6), written(3, 7)}));
   EXPECT_EQ(broken_by(rule, simulated, {written(1, 5), read(2, 6), written(2, 7)}), "")
       << "in one moment";
   EXPECT_EQ(broken_by(rule, live, {written(1, 5), read(2, 6), written(3, 7)}), "")
@@ -228,9 +223,7 @@ TEST(RuleJudge, a_leader_has_what_was_committed_in_lower_terms) {
   const std::vector<NodeEvent> events = {elected(1, "n1", 1, 0), committed(5, "n1", 1, 4),
                                          elected(9, "n2", 3, 3)};
   for (const auto& hearing : {simulated, live}) {
-    EXPECT_EQ(broken_by(complete_leaders, hearing, events),
-              "became_leader with term 3 at 0.009 s (n2): last 3, and committed with term 1 at "
-              "0.005 s (n1): index 4");
+    EXPECT_TEXT(broken_by(complete_leaders, hearing, events));
   }
   EXPECT_EQ(broken_by(complete_leaders, live, {events[0], events[2], events[1]}),
             broken_by(complete_leaders, live, events))
@@ -277,10 +270,7 @@ TEST(RuleJudge, nobody_is_accused_where_no_node_ever_logs_the_other_event) {
 TEST(RuleJudge, where_a_pattern_finds_nothing_is_told) {
   RuleJudge::Hearing hearing = live;
   hearing.patterns = {{"elected", "target.toml:12"}};
-  EXPECT_EQ(judge_of("elected: one node per term", hearing, {}).not_judged(),
-            std::vector<std::string>{
-                "rule `elected: one node per term` was not tried: no node logged `elected`; the "
-                "pattern of `elected` (target.toml:12) matches no line of their logs"});
+  EXPECT_TEXT(judge_of("elected: one node per term", hearing, {}).not_judged());
 }
 
 // The stupid twin: all pairs of events.

@@ -7,6 +7,7 @@
 #include "harness/generators/pace.hpp"
 #include "harness/generators/phases.hpp"
 #include "harness/generators/workers.hpp"
+#include "tests/expected_text.hpp"
 #include "tests/harness/run/run_support.hpp"
 
 namespace faultrig {
@@ -78,9 +79,7 @@ TEST(Run, a_network_that_stays_broken_is_a_warning) {
   EXPECT_FALSE(record.connected);
   EXPECT_FALSE(record.connectivity.whole());
   ASSERT_EQ(record.warnings.size(), 1u);
-  EXPECT_EQ(record.warnings[0],
-            "the network was not fully connected 1500 ms after healing: 1 of 3 links, starting "
-            "with c1 -> n3: connection refused");
+  EXPECT_TEXT(record.warnings[0]);
   EXPECT_TRUE(record.recovered);  // the final reads are tried all the same
 }
 
