@@ -144,16 +144,6 @@ bool is_go_signal(std::string_view line) {
          line.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ") == line.find(": ") && has(line, ": ");
 }
 
-// Replaces a mangled C++ name at the start of a frame.
-std::string demangled(std::string_view frame) {
-  if (!frame.starts_with("_Z")) return std::string(frame);
-  const std::string name(frame.substr(0, frame.find_first_of(" +")));
-  int status = 0;
-  const std::unique_ptr<char, void (*)(void*)> plain(
-      abi::__cxa_demangle(name.c_str(), nullptr, nullptr, &status), std::free);
-  return plain ? plain.get() + std::string(frame.substr(name.size())) : std::string(frame);
-}
-
 // Rewrites "/bin/kv(apply+0x1c)" of backtrace_symbols(3) as "apply+0x1c (kv)", like our own frames.
 std::string glibc_frame(std::string_view frame) {
   const std::size_t open = frame.rfind('(');
@@ -196,6 +186,20 @@ bool is_runtime_frame(std::string_view frame) {
 }
 
 }  // namespace
+
+std::string demangled(std::string_view frame) {
+  if (!frame.starts_with("_Z")) return std::string(frame);
+  const std::string name(frame.substr(0, frame.find_first_of(" +")));
+  int status = 0;
+  const std::unique_ptr<char, void (*)(void*)> plain(
+      abi::__cxa_demangle(name.c_str(), nullptr, nullptr, &status), std::free);
+  return plain ? plain.get() + std::string(frame.substr(name.size())) : std::string(frame);
+}
+
+bool is_cpp_library_frame(std::string_view frame) {
+  if (has(frame, "Ul")) return false;  // one of the program's lambdas may be inlined into it
+  return frame.starts_with("_ZSt") || frame.starts_with("_ZNSt") || frame.starts_with("_ZNKSt");
+}
 
 bool contains_any(std::string_view text, std::initializer_list<std::string_view> parts) {
   return std::ranges::any_of(parts, [&](std::string_view part) { return has(text, part); });
@@ -286,6 +290,7 @@ void CrashScanner::add_frame(std::string_view frame) {
   std::vector<std::string>& stack = reports_.back().stack;
   // The way from assert() or `throw` to the signal is the same in every program.
   if (stack.empty() && contains_any(frame, {"libc.so.6", "libstdc++.so.6"})) return;
+  if (is_cpp_library_frame(frame)) return;
   if (stack.size() < max_frames && !is_runtime_frame(frame)) stack.push_back(demangled(frame));
 }
 

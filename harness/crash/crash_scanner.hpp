@@ -112,6 +112,10 @@ class CrashScanner {
 
 // Whether the text names a full or failing disk, in the words of any of these runtimes.
 bool mentions_disk_error(std::string_view text);
+// Replaces a mangled C++ name at the start of a frame.
+std::string demangled(std::string_view frame);
+// Whether a frame has the mangled name of a function in namespace std.
+bool is_cpp_library_frame(std::string_view frame);
 bool contains_any(std::string_view text, std::initializer_list<std::string_view> parts);
 
 }  // namespace faultrig

@@ -8,6 +8,8 @@
 #include <tuple>
 #include <utility>
 
+#include "harness/crash/crash_scanner.hpp"
+
 namespace faultrig {
 namespace {
 
@@ -30,11 +32,6 @@ struct DumpedThread {
     if (frames.size() < max_thread_frames) frames.push_back(std::move(frame));
   }
 };
-
-bool has_any_of(std::string_view text, std::initializer_list<std::string_view> parts) {
-  return std::ranges::any_of(
-      parts, [&](std::string_view part) { return text.find(part) != std::string_view::npos; });
-}
 
 bool begins_with_any_of(std::string_view text, std::initializer_list<std::string_view> parts) {
   return std::ranges::any_of(parts, [&](std::string_view part) { return text.starts_with(part); });
@@ -72,15 +69,15 @@ class DumpReader {
     if (thread.runtime == Runtime::python && line.starts_with("  File \"")) {
       const std::string_view file = text_before(line.substr(8), "\"");
       const bool is_library =
-          has_any_of(file, {"/lib/python", "<frozen"}) && !has_any_of(file, {"-packages/"});
+          contains_any(file, {"/lib/python", "<frozen"}) && !contains_any(file, {"-packages/"});
       thread.add(fmt::format("{} ({}:{})", text_after(text_after(line, "\", line "), " in "),
                              last_path_part(file), text_before(text_after(line, "\", line "), " ")),
                  is_library);
     }
     if (thread.runtime == Runtime::native && line.starts_with("faultrig: at ")) {
       const std::string_view frame = line.substr(13);
-      thread.add(std::string(frame), frame.starts_with("_start+") ||
-                                         has_any_of(frame, {"libc.so", "libpthread", "libstdc++",
+      thread.add(demangled(frame), frame.starts_with("_start+") || is_cpp_library_frame(frame) ||
+                                       contains_any(frame, {"libc.so", "libpthread", "libstdc++",
                                                             "linux-vdso", "unknown address"}));
     }
   }
@@ -94,7 +91,7 @@ class DumpReader {
     if (line.starts_with("goroutine ") && line.ends_with("]:")) {
       threads_.push_back({Runtime::go, "", std::string(text_before(text_after(line, "["), ",]"))});
       go_function_.clear();
-    } else if (line.starts_with('"') && has_any_of(line, {" nid="})) {
+    } else if (line.starts_with('"') && contains_any(line, {" nid="})) {
       threads_.push_back({Runtime::jvm, std::string(text_before(line.substr(1), "\""))});
     } else if (begins_with_any_of(line, {"Thread 0x", "Current thread 0x"})) {
       threads_.push_back({Runtime::python});
@@ -148,13 +145,13 @@ class DumpReader {
 std::pair<Urgency, std::string> urgency_and_state(const DumpedThread& thread) {
   const std::string& state = thread.state;
   if (state.starts_with("chan send")) return {Urgency::blocking, state};
-  if (has_any_of(thread.innermost, {"BlockingQueue.put(", "put (queue.py"})) {
+  if (contains_any(thread.innermost, {"BlockingQueue.put(", "put (queue.py"})) {
     return {Urgency::blocking, "waiting for room in a queue"};
   }
   const bool wants_lock =
       state.starts_with("BLOCKED") ||
-      has_any_of(thread.innermost, {"Mutex).Lock ", "Mutex).RLock ", "Lock.lock(",
-                                    "pthread_mutex_lock", "pthread_rwlock_", "lll_lock_wait"});
+      contains_any(thread.innermost, {"Mutex).Lock ", "Mutex).RLock ", "Lock.lock(",
+                                      "pthread_mutex_lock", "pthread_rwlock_", "lll_lock_wait"});
   if (wants_lock) {
     return {thread.holds_lock ? Urgency::blocking : Urgency::blocked, "waiting for a lock"};
   }
@@ -166,7 +163,7 @@ std::pair<Urgency, std::string> urgency_and_state(const DumpedThread& thread) {
   if (thread.runtime != DumpedThread::Runtime::native) return {Urgency::waiting, state};
   std::string call;
   for (const std::string& frame : thread.library_frames) {
-    if (frame.ends_with(')') && has_any_of(thread.innermost, {frame}))
+    if (frame.ends_with(')') && contains_any(thread.innermost, {frame}))
       call = text_before(frame, "+");
   }
   return {Urgency::waiting, call.empty() ? "" : "in " + call};

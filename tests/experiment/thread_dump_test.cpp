@@ -36,6 +36,14 @@ TEST(ThreadDump, a_deadlock_of_the_jvm_is_not_counted_twice) {
             expected);
 }
 
+TEST(ThreadDump, a_native_stack_has_plain_names_and_only_the_frames_of_the_program) {
+  const std::vector<ThreadGroup> groups = read_thread_dump(
+      "faultrig: thread kv\nfaultrig: at linux-vdso.so.1+0xc3d\n"
+      "faultrig: at _ZNSt5mutex4lockEv+0x1 (kv)\nfaultrig: at _ZN2kv6commitEv+0x12 (kv)\n");
+  ASSERT_EQ(groups.size(), 1U);
+  EXPECT_EQ(groups.front().frames, std::vector<std::string>{"kv::commit()+0x12 (kv)"});
+}
+
 TEST(ThreadDump, threads_without_stacks_have_their_states) {
   const std::vector<ThreadGroup> expected = {{1, "kv", "running"},
                                              {2, "io 1", "sleeping in futex_wait"}};
