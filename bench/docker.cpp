@@ -90,27 +90,27 @@ void measure_cut(live::LiveCluster& cluster) {
     for (const NodeName& node : cluster.nodes())
       if (node != "n1") links.insert(links.end(), {{"n1", node}, {node, "n1"}});
     times.push_back(milliseconds_of([&] {
-      for (const auto& [from, to] : links) cluster.set_link(from, to, cut);
+      for (const auto& [from, to] : links) cluster.links().set_link(from, to, cut);
     }));
     const auto forwarded = [&] {
       std::uint64_t sum = 0;
-      for (const auto& [from, to] : links) sum += cluster.counters(from, to).forwarded;
+      for (const auto& [from, to] : links) sum += cluster.links().counters(from, to).forwarded;
       return sum;
     };
     const auto lost = [&] {
       std::uint64_t sum = 0;
-      for (const auto& [from, to] : links) sum += cluster.counters(from, to).dropped_by_cut;
+      for (const auto& [from, to] : links) sum += cluster.links().counters(from, to).dropped_by_cut;
       return sum;
     };
     const std::uint64_t forwarded_before = forwarded(), lost_before = lost();
     if (!docker::await([&] { return lost() > lost_before; })) std::abort();
     dropped += lost() - lost_before;
     passed += forwarded() - forwarded_before;
-    cluster.heal_links();
+    cluster.links().heal_links();
   }
   print("one node cut off (8 links), in force", times);
   // On a bridge only those are counted that met a fault.
-  const bool counts_passed = cluster.counters("n1", "n2").forwarded > 0;
+  const bool counts_passed = cluster.links().counters("n1", "n2").forwarded > 0;
   fmt::print("{:<44} {} dropped, {} passed\n", "  packets on those links from then on", dropped,
              counts_passed ? std::to_string(passed) : "?");
 }

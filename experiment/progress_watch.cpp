@@ -89,7 +89,7 @@ void ProgressWatch::look(Time now) {
   majority_ = majority;
   if (has_changed || majority.empty() || latencies_.empty()) return restart_wait(now);
   if (!measured_since_ && now >= began_ + unmeasured_wait) {
-    cluster_->longest_cpu_wait();
+    cluster_->diagnostics().longest_cpu_wait();
     measured_since_ = now;
   }
   // Every node must have failed several requests, the last of them sent after the time was up.
@@ -98,8 +98,8 @@ void ProgressWatch::look(Time now) {
     return count >= min_unserved_requests && sent >= began_ + within_;
   };
   if (!measured_since_ || !std::ranges::all_of(majority, has_failed)) return;
-  const std::string starvation =
-      starvation_during(now - *measured_since_, cluster_->longest_cpu_wait(), stalled_);
+  const std::string starvation = starvation_during(
+      now - *measured_since_, cluster_->diagnostics().longest_cpu_wait(), stalled_);
   if (starvation.empty()) {
     violation_ = ProgressRecord{majority, began_, within_, std::nullopt};
   } else {
@@ -118,7 +118,8 @@ void ProgressWatch::note_outages(Time now) {
   for (const NodeName& node : cluster_->nodes()) {
     note(nodes_[node], cluster_->status(node).state != NodeState::running, ready_);
     for (const NodeName& other : cluster_->nodes()) {
-      if (other != node) note(links_[{node, other}], !cluster_->link(node, other).is_clear(), {});
+      if (other != node)
+        note(links_[{node, other}], !cluster_->links().link(node, other).is_clear(), {});
     }
   }
 }
@@ -129,7 +130,7 @@ std::vector<NodeName> ProgressWatch::healthy_majority(Time now) const {
     return !outage.began && now >= outage.recovered;
   };
   const auto is_cut = [&](const NodeName& from, const NodeName& to) {
-    return cluster_->link(from, to).block != LinkRule::Block::none;
+    return cluster_->links().link(from, to).block != LinkRule::Block::none;
   };
   const std::vector<NodeName>& all = cluster_->nodes();
   for (const NodeName& first : all) {

@@ -115,12 +115,12 @@ NodeStatus StatusWatch::status(const NodeName& node) {
 // A node may clear its state as soon as it learns that it has been removed.
 void StatusWatch::tell_members(const NodeName& node, MemberChange change) {
   (change == MemberChange::add ? joining_ : leaving_).insert(node);
-  ForwardingCluster::tell_members(node, change);
+  inner().members().tell_members(node, change);
 }
 
 int StatusWatch::begin_removal(const NodeName& node, const NodeName& other) {
   leaving_.insert(other);
-  return ForwardingCluster::begin_removal(node, other);
+  return inner().members().begin_removal(node, other);
 }
 
 void StatusWatch::note_in(RunRecord& record) {

@@ -14,7 +14,7 @@
 
 namespace faultrig {
 
-class StatusWatch final : public ForwardingCluster, public RunObserver {
+class StatusWatch final : public ForwardingCluster, public MemberControl, public RunObserver {
  public:
   // All must outlive this.
   StatusWatch(Cluster& cluster, Driver& driver, LogWatch& logs, const TargetManifest& manifest,
@@ -24,9 +24,17 @@ class StatusWatch final : public ForwardingCluster, public RunObserver {
   void follow(RunParts& parts, RunCallbacks& callbacks) override;
   void note_in(RunRecord& record) override;
 
+  ClusterControls controls() override {
+    ClusterControls all = inner().controls();
+    all.members = this;
+    return all;
+  }
   void start(const NodeName& node) override;
   NodeStatus status(const NodeName& node) override;
   void tell_members(const NodeName& node, MemberChange change) override;
+  std::optional<std::string> members_answer(const NodeName& node) override {
+    return inner().members().members_answer(node);
+  }
   int begin_removal(const NodeName& node, const NodeName& other) override;
 
  private:

@@ -8,77 +8,14 @@
 #include "harness/random.hpp"
 
 namespace faultrig {
-namespace {
 
-[[noreturn]] void refuse(const Cluster& cluster, const char* action, const NodeName& node,
-                         Capability capability) {
-  throw EnvironmentError(action, node, 0, cluster.cannot(capability));
+void Cluster::unsupported(Capability capability) const {
+  throw EnvironmentError(fmt::format("the {} backend does not support", backend()),
+                         std::string(to_string(capability)), 0, cannot(capability));
 }
 
-}  // namespace
-
-PowerLoss Cluster::power_off(const NodeName& node) {
-  refuse(*this, "cannot cut the power of node", node, Capability::power);
-}
-
-void Cluster::set_clock(const NodeName& node, const ClockSetting&) {
-  refuse(*this, "cannot set the clock of node", node, Capability::clock);
-}
-
-std::chrono::nanoseconds Cluster::clock_offset(const NodeName& node) {
-  refuse(*this, "cannot measure the clock of node", node, Capability::clock);
-}
-
-void Cluster::set_disk(const NodeName& node, const DiskRule&) {
-  refuse(*this, "cannot inject a disk fault on node", node, Capability::disk);
-}
-
-DiskCounters Cluster::disk_counters(const NodeName& node) {
-  refuse(*this, "cannot inspect the disk of node", node, Capability::disk);
-}
-
-void Cluster::set_crash_points(const NodeName& node, const CrashPointRule&) {
-  refuse(*this, "cannot set crash points on node", node, Capability::crash_points);
-}
-
-CrashPointStatus Cluster::crash_points(const NodeName& node) {
-  refuse(*this, "cannot read the crash points of node", node, Capability::crash_points);
-}
-
-void Cluster::set_stalls(const NodeName& node, const StallRule&) {
-  refuse(*this, "cannot stall the threads of node", node, Capability::stall);
-}
-
-std::uint64_t Cluster::stall_count(const NodeName& node) {
-  refuse(*this, "cannot count the stalls of node", node, Capability::stall);
-}
-
-DamagedFiles Cluster::damage_files(const NodeName& node, const FileDamage&) {
-  refuse(*this, "cannot damage the files of node", node, Capability::disk);
-}
-
-void Cluster::tell_members(const NodeName& node, MemberChange) {
-  refuse(*this, "cannot change the cluster membership of node", node, Capability::members);
-}
-
-std::optional<std::string> Cluster::members_answer(const NodeName& node) {
-  refuse(*this, "cannot query the cluster membership of node", node, Capability::members);
-}
-
-bool Cluster::terminate(const NodeName& node) {
-  refuse(*this, "cannot send SIGTERM to node", node, Capability::terminate);
-}
-
-void Cluster::upgrade(const NodeName& node) {
-  refuse(*this, "cannot upgrade node", node, Capability::upgrade);
-}
-
-int Cluster::begin_action(const NodeName& node, const std::string&, const NodeName&) {
-  refuse(*this, "cannot run an operator action on node", node, Capability::operator_actions);
-}
-
-int Cluster::begin_removal(const NodeName& node, const NodeName&) {
-  refuse(*this, "cannot send a membership change from node", node, Capability::removal_at_leader);
+int MemberControl::begin_removal(const NodeName& node, const NodeName&) {
+  throw EnvironmentError("cannot send a membership change from node", node, 0);
 }
 
 std::string_view to_string(Capability capability) {
@@ -149,8 +86,8 @@ void cut_off_all_but(const std::vector<NodeName>& core, Cluster& cluster) {
     if (std::ranges::count(core, node) > 0) continue;
     for (const std::string& other : ends) {
       if (other == node) continue;
-      cluster.set_link(node, other, cut);
-      cluster.set_link(other, node, cut);
+      cluster.links().set_link(node, other, cut);
+      cluster.links().set_link(other, node, cut);
     }
   }
 }

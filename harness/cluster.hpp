@@ -1,10 +1,12 @@
-// The port through which a run acts on the system under test, whatever it runs on. Mechanism only:
-// which fault, where and when is decided in nemesis/.
+// How a run acts on the system under test, whatever it runs on. Which fault is injected, where and
+// when is decided in nemesis/.
 //
-// Endpoints are the nodes ("n1" ... "n5") and the client machines ("c1" ... ), and every ordered
-// pair of them is a link with its own rule. Calls return when the change is in force; they block
-// for milliseconds at most. They throw EnvironmentError when the machine refuses, never for what
-// the tested system does (a node that dies is a NodeStatus).
+// Every backend is a Cluster, which starts and stops nodes. For each further kind of fault that it
+// supports it implements one small interface, and lists it in ClusterControls.
+//
+// Calls return when the change is in force, and block for milliseconds at most. They throw
+// EnvironmentError when the host refuses, never for what the tested system does (a node that dies
+// is a NodeStatus).
 #pragma once
 
 #include <chrono>
@@ -43,6 +45,8 @@ enum class Capability {
   members       // nodes that join and leave the system
 };
 std::string_view to_string(Capability capability);
+// The first five, which LinkControl provides.
+inline bool needs_links(Capability capability) { return capability <= Capability::client_links; }
 
 enum class NodeState { stopped, running, paused, exited };
 std::string_view to_string(NodeState state);
@@ -150,6 +154,116 @@ struct Connectivity {
   bool whole() const { return pairs > 0 && broken.empty(); }
 };
 
+// Endpoints are the nodes ("n1" ... "n5") and the client hosts ("c1" ...). Every ordered pair of
+// them is a link with its own rule.
+class LinkControl {
+ public:
+  virtual ~LinkControl() = default;
+  virtual void set_link(const std::string& from, const std::string& to, const LinkRule& rule) = 0;
+  virtual LinkRule link(const std::string& from, const std::string& to) const = 0;
+  virtual LinkCounters counters(const std::string& from, const std::string& to) const = 0;
+  // How long ago the link lost each reply (LinkRule::reply_loss) since the last call, oldest first.
+  virtual std::vector<std::chrono::nanoseconds> take_lost_replies(const std::string& /*from*/,
+                                                                  const std::string& /*to*/) {
+    return {};
+  }
+  // Clears every rule and releases what was jammed.
+  virtual void heal_links() = 0;
+};
+
+class ClockControl {
+ public:
+  virtual ~ClockControl() = default;
+  // A ClockSetting of zeros sets the clocks right. The monotonic clock never goes back.
+  virtual void set_clock(const NodeName& node, const ClockSetting& setting) = 0;
+  // How far the node's wall clock is from the true time now, as measured.
+  virtual std::chrono::nanoseconds clock_offset(const NodeName& node) = 0;
+  // Makes fast clocks run at normal speed for the rest of the run. False if they do already.
+  virtual bool slow_down() { return false; }
+};
+
+class DiskControl {
+ public:
+  virtual ~DiskControl() = default;
+  virtual void set_disk(const NodeName& node, const DiskRule& rule) = 0;
+  virtual DiskCounters disk_counters(const NodeName& node) = 0;
+  // The node notices when it reads the files again.
+  virtual DamagedFiles damage_files(const NodeName& node, const FileDamage& damage) = 0;
+};
+
+class CrashPointControl {
+ public:
+  virtual ~CrashPointControl() = default;
+  // Also lets a stalled disk continue.
+  virtual void set_crash_points(const NodeName& node, const CrashPointRule& rule) = 0;
+  virtual CrashPointStatus crash_points(const NodeName& node) = 0;
+};
+
+class StallControl {
+ public:
+  virtual ~StallControl() = default;
+  virtual void set_stalls(const NodeName& node, const StallRule& rule) = 0;
+  // How many stalls the node's threads have begun so far.
+  virtual std::uint64_t stall_count(const NodeName& node) = 0;
+};
+
+class MemberControl {
+ public:
+  virtual ~MemberControl() = default;
+  // Begins to tell the system, in the way of its manifest, that the node joins or leaves it, and
+  // goes on until it has agreed. Before an `add` the node, which must not run, loses all files,
+  // unless the manifest says otherwise.
+  virtual void tell_members(const NodeName& node, MemberChange change) = 0;
+  // What the system said when it agreed; nothing while it has not. Goes on with it, so ask often.
+  virtual std::optional<std::string> members_answer(const NodeName& node) = 0;
+  // Whether a node that waits to be added may be started already.
+  virtual bool may_start_joining(const NodeName& /*node*/) { return false; }
+  // Asks `node` once, from its own network, to remove `other`, and returns the id of that action
+  // (ActionControl). Requires Capability::removal_at_leader.
+  virtual int begin_removal(const NodeName& node, const NodeName& other);
+};
+
+class ActionControl {
+ public:
+  virtual ~ActionControl() = default;
+  virtual std::vector<OperatorAction> operator_actions() const = 0;
+  // Runs a command or sends a request once, from the network of `node`, and returns an id at once.
+  // `other` is the action's {other}.
+  virtual int begin_action(const NodeName& node, const std::string& name,
+                           const NodeName& other) = 0;
+  // Nothing while it runs.
+  virtual std::optional<ActionResult> action_result(int id) = 0;
+  virtual void cancel_action(int id) = 0;
+};
+
+// What a backend knows that helps to explain a run. Each default means that it cannot tell.
+class ClusterDiagnostics {
+ public:
+  virtual ~ClusterDiagnostics() = default;
+  // What keeps a running node from being reached, and what to do about it, as a clause.
+  virtual std::string why_unreachable(const NodeName& /*node*/) { return ""; }
+  // Why the running nodes do not agree as the target promises; empty when they do.
+  virtual std::optional<std::string> disagreement() const { return std::nullopt; }
+  // While they do not agree: a node that lacks what another has.
+  virtual NodeName behind() const { return ""; }
+  // The longest time that one thread has waited for a processor since the last call.
+  virtual std::chrono::nanoseconds longest_cpu_wait() { return {}; }
+  // What a reader has to know about how the faults were injected, in sentences. Ask at the end.
+  virtual std::vector<std::string> remarks() { return {}; }
+};
+
+// The interfaces of a cluster, which live as long as it does. All but the first two may be null.
+struct ClusterControls {
+  LinkControl* links;
+  ClusterDiagnostics* diagnostics;
+  ClockControl* clocks = nullptr;
+  DiskControl* disks = nullptr;
+  CrashPointControl* crash_sites = nullptr;
+  StallControl* stalls = nullptr;
+  MemberControl* members = nullptr;
+  ActionControl* actions = nullptr;
+};
+
 class Cluster {
  public:
   virtual ~Cluster() = default;
@@ -159,6 +273,19 @@ class Cluster {
   virtual const std::vector<std::string>& client_machines() const = 0;
   // Why this backend cannot do it and what would make it possible; empty when it can.
   virtual std::string cannot(Capability capability) const = 0;
+
+  virtual ClusterControls controls() = 0;
+  LinkControl& links() { return *controls().links; }
+  ClusterDiagnostics& diagnostics() { return *controls().diagnostics; }
+  // If the backend lacks one of these, an EnvironmentError says what `cannot` says.
+  ClockControl& clocks() { return required(controls().clocks, Capability::clock); }
+  DiskControl& disks() { return required(controls().disks, Capability::disk); }
+  CrashPointControl& crash_sites() {
+    return required(controls().crash_sites, Capability::crash_points);
+  }
+  StallControl& stalls() { return required(controls().stalls, Capability::stall); }
+  MemberControl& members() { return required(controls().members, Capability::members); }
+  ActionControl& actions() { return required(controls().actions, Capability::operator_actions); }
 
   // Starts the program of a stopped, killed or exited node with its disk as it is. Where its
   // machine has yet to boot after a power failure, it is started then: see await_started.
@@ -174,97 +301,33 @@ class Cluster {
   virtual NodeStatus status(const NodeName& node) = 0;
   // The run is over. A node that ran before it goes on running; all others are killed.
   virtual void release(const NodeName& node) { kill(node); }
-
-  // What not every backend can do; those that cannot refuse with an EnvironmentError that says what
-  // `cannot` says.
-  //
-  // As kill, but what was not synced may be lost, in whole or in part.
-  virtual PowerLoss power_off(const NodeName& node);
-  // A ClockSetting of zeros sets the clocks right. The monotonic clock never goes back.
-  virtual void set_clock(const NodeName& node, const ClockSetting& setting);
-  // How far the node's wall clock is from the true time now, as measured.
-  virtual std::chrono::nanoseconds clock_offset(const NodeName& node);
-  virtual void set_disk(const NodeName& node, const DiskRule& rule);
-  virtual DiskCounters disk_counters(const NodeName& node);
-  // Also lets a stalled disk continue.
-  virtual void set_crash_points(const NodeName& node, const CrashPointRule& rule);
-  virtual CrashPointStatus crash_points(const NodeName& node);
-  virtual void set_stalls(const NodeName& node, const StallRule& rule);
-  // How many stalls the node's threads have begun so far.
-  virtual std::uint64_t stall_count(const NodeName& node);
-  // The node notices when it reads the files again.
-  virtual DamagedFiles damage_files(const NodeName& node, const FileDamage& damage);
-
-  // Begins to tell the system, in the way of its manifest, that the node joins or leaves it, and
-  // goes on until it has agreed. Before an `add` the node, which must not run, loses all files,
-  // unless the manifest says otherwise.
-  virtual void tell_members(const NodeName& node, MemberChange change);
-  // What the system said when it agreed; nothing while it has not. Goes on with it, so ask often.
-  virtual std::optional<std::string> members_answer(const NodeName& node);
-  // Whether a node that waits to be added may be started already.
-  virtual bool may_start_joining(const NodeName& /*node*/) { return false; }
-
   // Kills the node after its programs have printed the stacks of their threads, and returns that
   // text (harness/crash/thread_dump.hpp). Does nothing and returns "" if the backend cannot.
   virtual std::string kill_with_stacks(const NodeName& /*node*/) { return ""; }
-
+  // As kill, but what was not synced may be lost, in whole or in part.
+  virtual PowerLoss power_off(const NodeName& /*node*/) { unsupported(Capability::power); }
   // Sends SIGTERM to the node's program and does not wait. Returns false if it was not running.
-  virtual bool terminate(const NodeName& node);
+  virtual bool terminate(const NodeName& /*node*/) { unsupported(Capability::terminate); }
   // From its next start on, the node runs the build of the manifest's [upgrade].
-  virtual void upgrade(const NodeName& node);
+  virtual void upgrade(const NodeName& /*node*/) { unsupported(Capability::upgrade); }
   // The build that the node runs at its next start; empty unless the run can upgrade nodes.
   virtual std::string version(const NodeName& /*node*/) const { return ""; }
 
-  virtual std::vector<OperatorAction> operator_actions() const { return {}; }
-  // These two run a command or send a request once, from the network of `node`, and return an id at
-  // once. `other` is the action's {other}, or the member that `node` is asked to remove.
-  virtual int begin_action(const NodeName& node, const std::string& name, const NodeName& other);
-  virtual int begin_removal(const NodeName& node, const NodeName& other);
-  // Nothing while it runs.
-  virtual std::optional<ActionResult> action_result(int /*id*/) { return std::nullopt; }
-  virtual void cancel_action(int /*id*/) {}
-
-  virtual void set_link(const std::string& from, const std::string& to, const LinkRule& rule) = 0;
-  virtual LinkRule link(const std::string& from, const std::string& to) const = 0;
-  virtual LinkCounters counters(const std::string& from, const std::string& to) const = 0;
-  // How long ago the link lost each reply (LinkRule::reply_loss) since the last call, oldest first.
-  virtual std::vector<std::chrono::nanoseconds> take_lost_replies(const std::string& /*from*/,
-                                                                  const std::string& /*to*/) {
-    return {};
-  }
-  // Clears every rule and releases what was jammed.
-  virtual void heal_links() = 0;
-
   // Opens a connection over every ordered pair of running nodes and from every client machine to
-  // every running node, all at once, and waits for them `patience` at most.
-  virtual Connectivity probe(std::chrono::milliseconds patience) = 0;
-
-  // What keeps a running node from being reached, by the sockets it has, and what to do about it,
-  // as a clause; empty where nobody can tell.
-  virtual std::string why_unreachable(const NodeName& node) {
-    static_cast<void>(node);
-    return "";
-  }
-
-  // Why the nodes that run do not agree, by what the target promises for when nothing disturbs
-  // them; empty when they do. Nothing where nobody can see into the nodes.
-  virtual std::optional<std::string> disagreement() const { return std::nullopt; }
-  // While they do not agree: a node that lacks what another has; empty where nobody can tell.
-  virtual NodeName behind() const { return ""; }
-
-  // The longest time that one thread has waited for a processor since the last call; zero where the
-  // backend cannot tell.
-  virtual std::chrono::nanoseconds longest_cpu_wait() { return {}; }
-
-  // Makes fast clocks run at normal speed for the rest of the run. False if they do already.
-  virtual bool slow_down() { return false; }
-
-  // What a reader of the run has to know of how its faults were done, in sentences; asked for at
-  // the end.
-  virtual std::vector<std::string> remarks() { return {}; }
-
+  // every running node, all at once, and waits for them until the timeout.
+  virtual Connectivity probe(std::chrono::milliseconds timeout) = 0;
   // Trace lines written since the last call, in the order of each node's file.
   virtual std::vector<TraceEvent> new_trace() = 0;
+
+ protected:
+  [[noreturn]] void unsupported(Capability capability) const;
+
+ private:
+  template <typename Control>
+  Control& required(Control* control, Capability capability) const {
+    if (control == nullptr) unsupported(capability);
+    return *control;
+  }
 };
 
 // What is broken, in words: how many links, and the first of them.

@@ -6,7 +6,7 @@
 
 namespace faultrig::live {
 
-class LiveCluster : public Cluster, public ClientNetwork {
+class LiveCluster : public Cluster, public ClusterDiagnostics, public ClientNetwork {
  public:
   // The name that the node's platform knows it by, such as "pod db-0"; empty if there is none.
   virtual std::string platform_name(const NodeName& /*node*/) { return ""; }

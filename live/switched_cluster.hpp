@@ -26,11 +26,26 @@ namespace faultrig::live {
 // Why no such cluster can do it and what would make it possible; empty when they can.
 std::string switched_cannot(Capability capability);
 
-class SwitchedCluster : public LiveCluster {
+class SwitchedCluster : public LiveCluster,
+                        public LinkControl,
+                        public ClockControl,
+                        public DiskControl,
+                        public CrashPointControl,
+                        public StallControl,
+                        public MemberControl {
  public:
   std::string cannot(Capability capability) const override { return switched_cannot(capability); }
   const std::vector<NodeName>& nodes() const override { return nodes_; }
   const std::vector<std::string>& client_machines() const override { return clients_; }
+  ClusterControls controls() override {
+    return {.links = this,
+            .diagnostics = this,
+            .clocks = this,
+            .disks = this,
+            .crash_sites = this,
+            .stalls = this,
+            .members = this};
+  }
 
   void set_link(const std::string& from, const std::string& to, const LinkRule& rule) override {
     switch_.set_rule(machine(from).port, machine(to).port, rule);
@@ -106,8 +121,8 @@ class SwitchedCluster : public LiveCluster {
   const std::map<std::string, Ipv4>& addresses() const { return addresses_; }
   const NetworkNamespace& space_of(const std::string& name) const { return machine(name).space; }
   // Filled by the backend, only where the plan has faults of them.
-  NodeClocks& clocks() { return clocks_; }
-  NodeDisks& disks() { return disks_; }
+  NodeClocks& node_clocks() { return clocks_; }
+  NodeDisks& node_disks() { return disks_; }
   // What the node writes: its trace is read, its log kept within bounds.
   void follow(const NodePlace& place);
   // The name itself; UsageError when there is no such node.

@@ -8,7 +8,7 @@ namespace faultrig {
 
 FaultOrder OperatorActions::aim(const FaultDescription&, const FaultOrder& order,
                                 FaultRecord& record) {
-  const std::vector<OperatorAction> actions = cluster_.operator_actions();
+  const std::vector<OperatorAction> actions = cluster_.actions().operator_actions();
   const auto named = std::ranges::find(actions, order.action, &OperatorAction::name);
   const OperatorAction& action = named != actions.end() ? *named : aim_.random().pick(actions);
   std::vector<std::string> words = order.targets;
@@ -29,7 +29,8 @@ void OperatorActions::strike(FaultRecord& record, Time) {
       return other == node || presence_.outside.contains(other);
     });
     const NodeName& other = others.empty() ? node : aim_.random().pick(others);
-    const int id = cluster_.begin_action(node, record.order.string_or("action", ""), other);
+    const int id =
+        cluster_.actions().begin_action(node, record.order.string_or("action", ""), other);
     running_[id] = {record.id, node};
   }
 }
@@ -42,12 +43,12 @@ std::vector<int> OperatorActions::tend(std::vector<FaultRecord>& records) {
   std::vector<int> changed;
   for (auto entry = running_.begin(); entry != running_.end();) {
     const auto& [id, action] = *entry;
-    const std::optional<ActionResult> result = cluster_.action_result(id);
+    const std::optional<ActionResult> result = cluster_.actions().action_result(id);
     if (!result && !action.is_cancelled) {
       ++entry;
       continue;
     }
-    if (!result) cluster_.cancel_action(id);
+    if (!result) cluster_.actions().cancel_action(id);
     FaultRecord& record = records.at(static_cast<std::size_t>(action.record) - 1);
     record.evidence.push_back(
         {action.node, result ? describe(*result) : "cancelled when the faults ended"});

@@ -39,7 +39,7 @@ std::vector<FaultEvidence> StruckClocks::read(const Strike& strike, FaultRecord&
     bool moved = false;
     const int looks = strike.push.period.count() > 0 ? most_looks : 1;
     for (int look = 0; look < looks && !moved; ++look) {
-      seen = cluster_.clock_offset(node);
+      seen = cluster_.clocks().clock_offset(node);
       const std::chrono::nanoseconds share = seen - others;
       // Half of it will do: no clock is read at the very instant it is set.
       moved = own.count() > 0 ? share * 2 >= own : own.count() < 0 && share * 2 <= own;
@@ -109,7 +109,7 @@ void StruckClocks::set_clock(const std::string& node, Time now, Refusals& refuse
     const bool is_skewed = std::ranges::any_of(
         strikes_, [&](const auto& entry) { return entry.second.nodes.contains(node); });
     skewed_.insert(node);  // also when the call is refused half-way
-    cluster_.set_clock(node, wanted(node, now));
+    cluster_.clocks().set_clock(node, wanted(node, now));
     if (!is_skewed) skewed_.erase(node);
   });
 }

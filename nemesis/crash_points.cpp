@@ -85,7 +85,7 @@ bool CrashPoints::wants(const Trap& trap, const std::string& site) const {
 }
 
 std::string CrashPoints::poll(const std::string& node) {
-  CrashPointStatus status = cluster_.crash_points(node);
+  CrashPointStatus status = cluster_.crash_sites().crash_points(node);
   seen_[node] = std::move(status.seen);
   return status.reached;
 }
@@ -148,7 +148,7 @@ void CrashPoints::update_rule(const std::string& node) {
     if (takes_new_sites && !wanted.contains(site)) rule.sites.insert(site);
   }
   armed_.insert(node);
-  cluster_.set_crash_points(node, rule);
+  cluster_.crash_sites().set_crash_points(node, rule);
   if (!takes_new_sites && wanted.empty()) armed_.erase(node);
 }
 

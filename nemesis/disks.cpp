@@ -51,7 +51,7 @@ Damage StruckDisks::damage_of(const FaultRecord& record) const {
 
 void StruckDisks::strike(FaultRecord& record, Time) {
   Strike& strike = strikes_.at(record.id);
-  for (auto& [node, before] : strike.before) before = cluster_.disk_counters(node);
+  for (auto& [node, before] : strike.before) before = cluster_.disks().disk_counters(node);
   Refusals refused;
   for (const auto& entry : strike.before) set_disk(entry.first, refused);
   if (!refused.empty()) throw EnvironmentError(refused.front());
@@ -60,7 +60,7 @@ void StruckDisks::strike(FaultRecord& record, Time) {
 void StruckDisks::prove(FaultRecord& record, Time) {
   const Strike& strike = strikes_.at(record.id);
   for (const auto& [node, before] : strike.before) {
-    const std::uint64_t count = strike.disturbed(cluster_.disk_counters(node), before);
+    const std::uint64_t count = strike.disturbed(cluster_.disks().disk_counters(node), before);
     if (count > 0) record.took_effect = true;
     std::string seen = refuses(strike.rule) ? count_words(count, "call") + " failed"
                                             : count_words(count, "synced write") + " delayed";
@@ -85,7 +85,7 @@ void StruckDisks::spare(const std::vector<std::string>& core, Time,
       for (const std::string& node : core) {
         const auto slowed = before.find(node);
         if (slowed == before.end()) continue;
-        if (struck.disturbed(cluster_.disk_counters(node), slowed->second) > 0)
+        if (struck.disturbed(cluster_.disks().disk_counters(node), slowed->second) > 0)
           record.took_effect = true;
         before.erase(slowed);
       }
@@ -119,7 +119,7 @@ void StruckDisks::set_disk(const std::string& node, Refusals& refused) {
   }
   attempt(refused, [&] {
     ruled_.insert(node);
-    cluster_.set_disk(node, wanted);
+    cluster_.disks().set_disk(node, wanted);
     if (refuses(wanted)) {
       failed_.insert(node);
       presence_.with_failing_disk.insert(node);

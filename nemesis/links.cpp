@@ -98,7 +98,7 @@ void StruckLinks::strike(FaultRecord& record, Time) {
   Strike& strike = strikes_.at(record.id);
   for (const auto& entry : strike.rules) {
     const Link& link = entry.first;
-    strike.before[link] = cluster_.counters(link.from, link.to);
+    strike.before[link] = cluster_.links().counters(link.from, link.to);
   }
   Refusals refused;
   settle_rules(strike.rules, refused);
@@ -113,13 +113,13 @@ void StruckLinks::prove(FaultRecord& record, Time time) {
   std::uint64_t total = 0;
   std::vector<std::pair<std::uint64_t, Link>> bitten_links;
   for (const auto& [link, before] : counters_before) {
-    const std::uint64_t now = bitten(record.kind, cluster_.counters(link.from, link.to));
+    const std::uint64_t now = bitten(record.kind, cluster_.links().counters(link.from, link.to));
     const std::uint64_t earlier = bitten(record.kind, before);
     const std::uint64_t count = now > earlier ? now - earlier : 0;
     total += count;
     if (count > 0) bitten_links.emplace_back(count, link);
     if (record.kind != lost_reply_kind) continue;
-    for (const Duration age : cluster_.take_lost_replies(link.from, link.to)) {
+    for (const Duration age : cluster_.links().take_lost_replies(link.from, link.to)) {
       record.lost_replies.push_back({link.from, link.to, time - age});
     }
   }
@@ -168,7 +168,7 @@ void StruckLinks::spare(const std::vector<std::string>& core, Time, std::vector<
 // Also releases what jams still hold.
 void StruckLinks::clear(Time, Refusals& refused) {
   attempt(refused, [&] {
-    cluster_.heal_links();
+    cluster_.links().heal_links();
     in_force_.clear();
   });
 }
@@ -189,7 +189,7 @@ void StruckLinks::settle_rules(const Rules& links, Refusals& refused) {
       const auto current = in_force_.find(link);
       if (current == in_force_.end() ? wanted.is_clear() : current->second == wanted) return;
       in_force_[link] = std::nullopt;
-      cluster_.set_link(link.from, link.to, wanted);
+      cluster_.links().set_link(link.from, link.to, wanted);
       in_force_[link] = wanted;
       if (wanted.is_clear()) in_force_.erase(link);
     });

@@ -59,7 +59,7 @@ FaultOrder StruckMembers::aim(const FaultDescription& fault, const FaultOrder& o
 void StruckMembers::aim_at_leader(const FaultOrder& order, FaultRecord& record, Strike& strike) {
   const NodeName leader = strike.leader = aim_.resolve({"leader"}).nodes.front();
   const bool is_cut_off = std::ranges::all_of(cluster_.nodes(), [&](const NodeName& node) {
-    return node == leader || cluster_.link(leader, node).block != LinkRule::Block::none;
+    return node == leader || cluster_.links().link(leader, node).block != LinkRule::Block::none;
   });
   std::vector<NodeName> nodes =
       order.targets.empty() ? cluster_.nodes() : aim_.resolve(order.targets).nodes;
@@ -78,8 +78,8 @@ void StruckMembers::aim_at_leader(const FaultOrder& order, FaultRecord& record, 
 
 void StruckMembers::collect_removals(Strike& strike, FaultRecord& record) {
   for (const auto& [node, id] : std::map(strike.removals)) {
-    const std::optional<ActionResult> result = cluster_.action_result(id);
-    if (!result) cluster_.cancel_action(id);
+    const std::optional<ActionResult> result = cluster_.actions().action_result(id);
+    if (!result) cluster_.actions().cancel_action(id);
     record.evidence.push_back(
         {node, "removal " + (result ? describe(*result) : "had no result when the fault ended")});
     strike.removals.erase(node);
@@ -99,7 +99,7 @@ void StruckMembers::strike(FaultRecord& record, Time) {
   if (strike.leader.empty()) return;
   for (const NodeName& node : record.targets) {
     strike.asked.insert(node);
-    strike.removals[node] = cluster_.begin_removal(strike.leader, node);
+    strike.removals[node] = cluster_.members().begin_removal(strike.leader, node);
     record.took_effect = cluster_.status(strike.leader).state == NodeState::running;
   }
 }
@@ -199,7 +199,8 @@ std::vector<int> StruckMembers::tend(std::vector<FaultRecord>& records) {
   }
   for (const auto& [node, what] : told_) {
     if (what != MemberChange::add || presence_.is_held_down(node)) continue;
-    if (presence_.with_failing_disk.contains(node) || !cluster_.may_start_joining(node)) continue;
+    if (presence_.with_failing_disk.contains(node) || !cluster_.members().may_start_joining(node))
+      continue;
     if (is_down(node)) cluster_.start(node);
     started_early_.insert(node);
   }
@@ -211,11 +212,11 @@ std::optional<StruckMembers::Change> StruckMembers::finish_change() {
   if (const std::optional<Change> next = next_change()) {
     // Clients are told first, and some systems end a node that has left.
     if (next->what == MemberChange::remove) presence_.outside.insert(next->node);
-    cluster_.tell_members(next->node, next->what);
+    cluster_.members().tell_members(next->node, next->what);
     told_.emplace(next->node, next->what);
   }
   for (const auto& [node, what] : told_) {
-    const std::optional<std::string> answer = cluster_.members_answer(node);
+    const std::optional<std::string> answer = cluster_.members().members_answer(node);
     if (!answer) continue;
     answer_ = *answer;
     std::optional<Change> done = Change{node, what};

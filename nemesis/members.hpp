@@ -7,7 +7,7 @@
 // system takes, so it goes on by tend(), also after the fault has ended. The answer of the system
 // is the proof. One change after the other: more at once is what administrators are warned of.
 // Many Rafts bring a node up to date before they admit it, so in a live run a joining node is
-// started as soon as the cluster allows that (Cluster::may_start_joining).
+// started as soon as the cluster allows that (MemberControl::may_start_joining).
 //
 // `leave-isolated` does what they are warned of. It asks the leader for several removals at once,
 // from the leader's own host, so that a partition does not stop the requests. Nobody can tell

@@ -181,7 +181,7 @@ void StruckProcesses::pause_node(FaultRecord& record, const std::string& node) {
 
 void StruckProcesses::damage_files(const FileDamage& damage, FaultRecord& record,
                                    const std::string& node) {
-  const DamagedFiles damaged = cluster_.damage_files(node, damage);
+  const DamagedFiles damaged = cluster_.disks().damage_files(node, damage);
   if (damaged.amount > 0) record.took_effect = true;
   record.evidence.push_back({node, file_damage_evidence(damage, damaged)});
 }

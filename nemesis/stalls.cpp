@@ -25,7 +25,7 @@ FaultOrder ThreadStalls::aim(const FaultDescription&, const FaultOrder& order,
 
 void ThreadStalls::strike(FaultRecord& record, Time) {
   for (auto& [node, before] : active_.at(record.id).counts_before) {
-    before = cluster_.stall_count(node);
+    before = cluster_.stalls().stall_count(node);
     apply(node);
   }
 }
@@ -70,13 +70,13 @@ void ThreadStalls::apply(const std::string& node) {
     wanted.max_length = std::max(wanted.max_length, fault.rule.max_length);
   }
   stalled_.insert(node);
-  cluster_.set_stalls(node, wanted);
+  cluster_.stalls().set_stalls(node, wanted);
   if (wanted.percent == 0) stalled_.erase(node);
 }
 
 void ThreadStalls::add_evidence(const std::string& node, std::uint64_t before,
                                 FaultRecord& record) {
-  const std::uint64_t count = cluster_.stall_count(node) - before;
+  const std::uint64_t count = cluster_.stalls().stall_count(node) - before;
   if (count > 0) record.took_effect = true;
   record.evidence.push_back({node, count_words(count, "stall")});
 }

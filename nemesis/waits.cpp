@@ -148,7 +148,7 @@ class ScriptClock::Follower final : public Generator {
   bool is_paced_;
 };
 
-ScriptClock::ScriptClock(std::vector<ScriptWait> waits, milliseconds length, const Cluster& cluster,
+ScriptClock::ScriptClock(std::vector<ScriptWait> waits, milliseconds length, Cluster& cluster,
                          std::string leader_event)
     : waits_(std::move(waits)),
       length_(length),
@@ -238,7 +238,7 @@ bool ScriptClock::is_satisfied(std::size_t index) const {
 
 std::uint64_t ScriptClock::messages_on(const std::vector<Link>& links) const {
   std::uint64_t count = 0;
-  for (const Link& link : links) count += cluster_.counters(link.from, link.to).entered;
+  for (const Link& link : links) count += cluster_.links().counters(link.from, link.to).entered;
   return count;
 }
 

@@ -50,8 +50,8 @@ struct UnmetWait {
 class ScriptClock {
  public:
   // `length`: the script's time at which its last fault ends. `cluster` is borrowed.
-  ScriptClock(std::vector<ScriptWait> waits, std::chrono::milliseconds length,
-              const Cluster& cluster, std::string leader_event);
+  ScriptClock(std::vector<ScriptWait> waits, std::chrono::milliseconds length, Cluster& cluster,
+              std::string leader_event);
 
   // The generators borrow this clock, and end when a wait times out. `paced` runs on the script's
   // time. `limited` runs on the run's time, and ends with the script.
@@ -90,7 +90,7 @@ class ScriptClock {
 
   std::vector<ScriptWait> waits_;
   std::chrono::milliseconds length_;
-  const Cluster& cluster_;
+  Cluster& cluster_;
   std::string leader_event_;
   std::vector<Checkpoint> checkpoints_;  // ascending
   std::vector<Baseline> baselines_;      // by wait

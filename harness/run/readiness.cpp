@@ -121,7 +121,7 @@ void refuse_unready(Cluster& cluster, const Connectivity& measured,
                      unready.size() > 1 ? fmt::format("nodes {}", fmt::join(unready, ", "))
                                         : fmt::format("node {}", node),
                      patience.count(), why),
-         {cluster.why_unreachable(node)}, folder);
+         {cluster.diagnostics().why_unreachable(node)}, folder);
 }
 
 std::chrono::milliseconds probe_patience(Time deadline, Time now) {

@@ -261,7 +261,7 @@ class RunInProgress {
       }
     };
     step([&] { injector_.heal(now()); });
-    step([&] { parts_.cluster.heal_links(); });
+    step([&] { parts_.cluster.links().heal_links(); });
     if (done) record_.healed = now();
   }
 
@@ -330,28 +330,28 @@ class RunInProgress {
     if (!record_.recovery) return attempt(step);
     const Time began = now();
     const Duration stalled = watch_.stalled();
-    parts_.cluster.longest_cpu_wait();
+    parts_.cluster.diagnostics().longest_cpu_wait();
     attempt(step);
     RecoveryRecord& recovery = *record_.recovery;
     if (now() - began < recovery.timeout / 2 || !recovery.starvation.empty()) return;
-    recovery.starvation = starvation_during(now() - began, parts_.cluster.longest_cpu_wait(),
-                                            watch_.stalled() - stalled);
+    recovery.starvation = starvation_during(
+        now() - began, parts_.cluster.diagnostics().longest_cpu_wait(), watch_.stalled() - stalled);
   }
 
   // Nobody writes any more; what the nodes know of each other must spread by itself.
   void await_convergence() {
-    if (plan_.convergence.count() == 0 || !parts_.cluster.disagreement()) return;
+    if (plan_.convergence.count() == 0 || !parts_.cluster.diagnostics().disagreement()) return;
     const Time deadline = now() + plan_.convergence;
     watch_.begin_phase(RunPhase::convergence, deadline);
     record_.convergence = ConvergenceRecord{now(), plan_.convergence, std::nullopt, ""};
     while (true) {
-      record_.convergence->disagreement = *parts_.cluster.disagreement();
+      record_.convergence->disagreement = *parts_.cluster.diagnostics().disagreement();
       if (record_.convergence->disagreement.empty()) {
         record_.convergence->reached = now();
         return;
       }
       if (now() < deadline && wait(between_looks)) continue;
-      record_.convergence->behind = parts_.cluster.behind();
+      record_.convergence->behind = parts_.cluster.diagnostics().behind();
       return;
     }
   }
@@ -491,7 +491,7 @@ class RunInProgress {
     if (record_.ready) {
       watch_.look_at_everything();
       attempt([&] { note_missing_nodes(); });
-      for (std::string& remark : parts_.cluster.remarks()) {
+      for (std::string& remark : parts_.cluster.diagnostics().remarks()) {
         record_.warnings.push_back(std::move(remark));
       }
       if (watch_.stopped().empty()) attempt([&] { take_stacks_if_stuck(parts_, record_); });

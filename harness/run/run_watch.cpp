@@ -85,7 +85,8 @@ std::string RunWatch::look(const HistoryRecorder* history) {
 }
 
 bool RunWatch::slow_down() {
-  if (!parts_.cluster.slow_down()) return false;
+  ClockControl* const clocks = parts_.cluster.controls().clocks;
+  if (clocks == nullptr || !clocks->slow_down()) return false;
   record_.slowed_down = parts_.driver.now();
   return true;
 }
@@ -153,7 +154,7 @@ void RunWatch::poll_clocks() {
     const NodeState state = parts_.cluster.status(node).state;
     // Nobody reads the clock of a node that is down.
     if (state == NodeState::running || state == NodeState::paused)
-      reading.offsets.emplace(node, parts_.cluster.clock_offset(node));
+      reading.offsets.emplace(node, parts_.cluster.clocks().clock_offset(node));
   }
   next_reading_ = parts_.driver.now() + reading_interval;  // reading remote ones takes a while
   note_(reading);

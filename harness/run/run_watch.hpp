@@ -27,7 +27,7 @@ class RunWatch {
   std::string look(const HistoryRecorder* history);
   // Everything at once, whenever it was last looked at; for the end of a phase.
   void look_at_everything();
-  bool slow_down();  // as Cluster::slow_down, and records it
+  bool slow_down();  // as ClockControl::slow_down, and records it
   void look_at_trace();
   // Throws EnvironmentError.
   void look_at_processes() { poll_deaths(); }

@@ -71,6 +71,13 @@ Supervisor::Node& Supervisor::node_named(const NodeName& name) {
   return *found;
 }
 
+ClusterControls Supervisor::controls() {
+  ClusterControls all = inner().controls();
+  all.disks = this;
+  all.members = this;
+  return all;
+}
+
 void Supervisor::start(const NodeName& name) {
   Node& node = node_named(name);
   if (startup_time_) end_process(node);
@@ -104,11 +111,11 @@ void Supervisor::set_disk(const NodeName& name, const DiskRule& rule) {
   Node& node = node_named(name);
   node.is_disk_failing = rule.is_full || rule.is_broken;
   node.faults.disk_failed = node.faults.disk_failed || node.is_disk_failing;
-  ForwardingCluster::set_disk(name, rule);
+  inner().disks().set_disk(name, rule);
 }
 
 DamagedFiles Supervisor::damage_files(const NodeName& name, const FileDamage& damage) {
-  DamagedFiles damaged = ForwardingCluster::damage_files(name, damage);
+  DamagedFiles damaged = inner().disks().damage_files(name, damage);
   if (damaged.amount > 0) node_named(name).faults.data_corrupted = true;
   return damaged;
 }
@@ -125,12 +132,12 @@ void Supervisor::tell_members(const NodeName& name, MemberChange change) {
       node.member_log_read = missing ? 0 : size;
     }
   }
-  ForwardingCluster::tell_members(name, change);
+  inner().members().tell_members(name, change);
 }
 
 // A node that was started before it was added may have exited because it was not a member.
 std::optional<std::string> Supervisor::members_answer(const NodeName& name) {
-  std::optional<std::string> answer = ForwardingCluster::members_answer(name);
+  std::optional<std::string> answer = inner().members().members_answer(name);
   Node& node = node_named(name);
   if (!answer || !node.joining_since) return answer;
   if (!node.is_stopped && status(name).state == NodeState::exited) end_process(node);
@@ -164,7 +171,7 @@ bool Supervisor::terminate(const NodeName& name) {
 
 int Supervisor::begin_removal(const NodeName& name, const NodeName& other) {
   node_named(other).faults.removed = true;
-  return ForwardingCluster::begin_removal(name, other);
+  return inner().members().begin_removal(name, other);
 }
 
 void Supervisor::begin(Duration startup_time) { startup_time_ = startup_time; }

@@ -22,18 +22,22 @@
 
 namespace faultrig {
 
-class Supervisor final : public ForwardingCluster {
+class Supervisor final : public ForwardingCluster, public DiskControl, public MemberControl {
  public:
   // `logs` is the folder in which the nodes' output arrives; nullptr in a simulation, where it
   // comes with NodeStatus. The cluster and the manifest must outlive the supervisor.
   Supervisor(Cluster& cluster, const TargetManifest& manifest, const RunFolder* logs,
              std::function<Time()> clock);
 
+  ClusterControls controls() override;
   void start(const NodeName& node) override;
   int kill(const NodeName& node) override;
   void release(const NodeName& node) override;
   PowerLoss power_off(const NodeName& node) override;
   void set_disk(const NodeName& node, const DiskRule& rule) override;
+  DiskCounters disk_counters(const NodeName& node) override {
+    return inner().disks().disk_counters(node);
+  }
   DamagedFiles damage_files(const NodeName& node, const FileDamage& damage) override;
   void tell_members(const NodeName& node, MemberChange change) override;
   std::optional<std::string> members_answer(const NodeName& node) override;

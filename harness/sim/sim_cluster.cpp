@@ -80,7 +80,7 @@ DiskCounters SimCluster::disk_counters(const NodeName& node) {
 
 DamagedFiles SimCluster::damage_files(const NodeName& node, const FileDamage& damage) {
   // The other kinds need a capability that simulations do not have.
-  if (damage.kind != FileDamage::Kind::flip) return Cluster::damage_files(node, damage);
+  if (damage.kind != FileDamage::Kind::flip) unsupported(Capability::disk_errors);
   return {simulation_.disk(node_number(node)).flip_bits(damage.bits)};
 }
 

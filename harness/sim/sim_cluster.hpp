@@ -17,7 +17,12 @@ namespace faultrig::sim {
 // Why this backend cannot do it; empty when it can, which is for everything there is.
 std::string sim_cannot(Capability capability);
 
-class SimCluster final : public Cluster {
+class SimCluster final : public Cluster,
+                         public LinkControl,
+                         public ClusterDiagnostics,
+                         public ClockControl,
+                         public DiskControl,
+                         public MemberControl {
  public:
   // `simulation` is borrowed; `folder` too, and may be nullptr: then no trace files are written.
   // `membership` is how the nodes are told who belongs to them, by requests.
@@ -27,6 +32,9 @@ class SimCluster final : public Cluster {
   const std::vector<NodeName>& nodes() const override { return simulation_.names(); }
   const std::vector<std::string>& client_machines() const override { return machines_; }
   std::string cannot(Capability capability) const override { return sim_cannot(capability); }
+  ClusterControls controls() override {
+    return {.links = this, .diagnostics = this, .clocks = this, .disks = this, .members = this};
+  }
 
   void start(const NodeName& node) override;
   int kill(const NodeName& node) override;

@@ -121,7 +121,7 @@ void AgentLinks::ask_all(const std::vector<std::string>& nodes,
   if (later) throw EnvironmentError(*later);
 }
 
-void AgentLinks::heal() {
+void AgentLinks::heal_links() {
   rules_.clear();
   shapes_.clear();
   std::vector<std::string> nodes;

@@ -62,7 +62,7 @@ class LinkAgent {
   virtual AgentMessage finish() = 0;
 };
 
-class AgentLinks {
+class AgentLinks final : public LinkControl {
  public:
   AgentLinks(std::string client, std::string no_jam) : client_(std::move(client)) {
     obstacles.jam = std::move(no_jam);
@@ -74,11 +74,10 @@ class AgentLinks {
   // Answers for cuts, rejects, jams, packet faults and links of clients.
   std::string cannot(Capability capability) const;
 
-  // As those of Cluster.
-  void set_link(const std::string& from, const std::string& to, const LinkRule& rule);
-  LinkRule link(const std::string& from, const std::string& to) const;
-  LinkCounters counters(const std::string& from, const std::string& to) const;
-  void heal();
+  void set_link(const std::string& from, const std::string& to, const LinkRule& rule) override;
+  LinkRule link(const std::string& from, const std::string& to) const override;
+  LinkCounters counters(const std::string& from, const std::string& to) const override;
+  void heal_links() override;
 
   using Places = std::vector<std::pair<std::string, NodeAddress>>;
   // Every node of `nodes` asks all others; `meanwhile` is called while they do.

@@ -32,7 +32,7 @@ using std::chrono::milliseconds;
 const std::string client = "c1";                     // this process
 constexpr const char* trace_inside = "trace.jsonl";  // in the node's folder
 
-class BridgedDocker final : public LiveCluster {
+class BridgedDocker final : public LiveCluster, public MemberControl {
  public:
   BridgedDocker(const ClusterParts& parts, const DockerOptions& options, std::string why_no_switch);
   ~BridgedDocker() override;
@@ -40,7 +40,12 @@ class BridgedDocker final : public LiveCluster {
   std::string backend() const override { return "docker"; }
   const std::vector<NodeName>& nodes() const override { return names_; }
   const std::vector<std::string>& client_machines() const override { return clients_; }
-  std::string cannot(Capability capability) const override;
+  std::string cannot(Capability capability) const override {
+    return needs_links(capability) ? links_.cannot(capability) : bridge_cannot(capability);
+  }
+  ClusterControls controls() override {
+    return {.links = &links_, .diagnostics = this, .members = this};
+  }
 
   void start(const NodeName& node) override {
     of(node).helper->status();
@@ -58,17 +63,6 @@ class BridgedDocker final : public LiveCluster {
   std::optional<std::string> members_answer(const NodeName& node) override {
     return tellers_.answer(node);
   }
-
-  void set_link(const std::string& from, const std::string& to, const LinkRule& rule) override {
-    links_.set_link(from, to, rule);
-  }
-  LinkRule link(const std::string& from, const std::string& to) const override {
-    return links_.link(from, to);
-  }
-  LinkCounters counters(const std::string& from, const std::string& to) const override {
-    return links_.counters(from, to);
-  }
-  void heal_links() override { links_.heal(); }
 
   Connectivity probe(milliseconds patience) override;
   std::vector<std::string> remarks() override;
@@ -251,32 +245,6 @@ void BridgedDocker::tell_members(const NodeName& node, MemberChange change) {
   plan.network = "container:" + nodes_[i].container.id();
   plan.volumes_from = nodes_[i].container.id();
   tellers_.tell(node, std::move(plan), nodes_[i].place.folder, agent_);
-}
-
-std::string BridgedDocker::cannot(Capability capability) const {
-  switch (capability) {
-    case Capability::cut:
-    case Capability::reject:
-    case Capability::jam:
-    case Capability::packet:
-    case Capability::client_links:
-      return links_.cannot(capability);
-    case Capability::kill:
-    case Capability::pause:
-    case Capability::power:
-    case Capability::clock:
-    case Capability::disk:
-    case Capability::crash_points:
-    case Capability::disk_errors:
-    case Capability::members:
-    case Capability::stall:
-    case Capability::terminate:
-    case Capability::upgrade:
-    case Capability::operator_actions:
-    case Capability::removal_at_leader:
-      break;
-  }
-  return bridge_cannot(capability);
 }
 
 Connectivity BridgedDocker::probe(milliseconds patience) {

@@ -43,7 +43,7 @@ class SwitchedDocker final : public SwitchedCluster, public ServiceCluster {
 
   void start(const NodeName& node) override {
     if (started_early_.erase(node) > 0) return;
-    clocks().note_start(known(node));
+    node_clocks().note_start(known(node));
     runner(node).start();
   }
   int kill(const NodeName& node) override { return runner(node).kill(); }
@@ -198,7 +198,7 @@ fs::path SwitchedDocker::make_clock(const NodeName& node) {
   // Whichever user an image has must be able to look, whatever our umask is.
   if (!error) fs::permissions(folder, fs::perms(0755), error);
   if (error) throw EnvironmentError("cannot create", folder.string(), error.value());
-  clocks().add(node, NodeClock(node, folder));
+  node_clocks().add(node, NodeClock(node, folder));
   return folder;
 }
 
@@ -220,7 +220,7 @@ void SwitchedDocker::hold_networks(const NodeContainers& planned) {
 void SwitchedDocker::give_disks(const ClusterParts& parts, const NodeContainers& planned) {
   for (const NodePlace& place : planned.places) {
     const std::string space = running_.at(place.name).holder_process.engine_space();
-    disks().add(parts.plan, parts.manifest, place.name, place.data(), parts.programs, space);
+    node_disks().add(parts.plan, parts.manifest, place.name, place.data(), parts.programs, space);
   }
 }
 
@@ -241,7 +241,7 @@ void SwitchedDocker::order_services(const ServiceContainers& planned, const RunF
                     planned.checks[i]);
     const std::string& service = services_->plans[services_->nodes[i].service].name;
     if (std::ranges::count(services_->wish.ask, service) > 0) order_.keep_as_node(nodes()[i]);
-    clocks().note_start(nodes()[i]);
+    node_clocks().note_start(nodes()[i]);
     started_early_.insert(nodes()[i]);
   }
   start_notes_ = planned.notes;

@@ -18,7 +18,7 @@ class TellerContainers {
   TellerContainers(const EngineClient& engine, LogPump& logs, bool sees_processes)
       : engine_(engine), logs_(logs), sees_processes_(sees_processes) {}
 
-  // As Cluster::tell_members. `agent`: an archive for its root; empty: it has what it needs.
+  // As MemberControl::tell_members. `agent`: an archive for its root; empty: it has what it needs.
   void tell(const NodeName& node, ContainerPlan plan, const std::filesystem::path& folder,
             const std::string& agent = "");
   std::optional<std::string> answer(const NodeName& node);

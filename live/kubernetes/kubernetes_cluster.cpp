@@ -50,7 +50,7 @@ std::string last_election_of(const PodFacts& pod, const KubernetesOptions& optio
   return last;
 }
 
-class KubernetesCluster final : public LiveCluster {
+class KubernetesCluster final : public LiveCluster, public LinkControl, public ActionControl {
  public:
   KubernetesCluster(KubernetesOptions options, PodSurvey survey, const ClusterParts& parts);
   ~KubernetesCluster() override;
@@ -61,6 +61,9 @@ class KubernetesCluster final : public LiveCluster {
   const std::vector<NodeName>& nodes() const override { return names_; }
   const std::vector<std::string>& client_machines() const override { return clients_; }
   std::string cannot(Capability capability) const override;
+  ClusterControls controls() override {
+    return {.links = this, .diagnostics = this, .actions = this};
+  }
   std::string platform_name(const NodeName& node) override {
     return locked([&] { return "pod " + node_named(node).pod().name; });
   }
@@ -100,6 +103,7 @@ class KubernetesCluster final : public LiveCluster {
     locked([&] { actions_.cancel(id); });
   }
 
+  // The thread that follows the pods uses the links too.
   void set_link(const std::string& from, const std::string& to, const LinkRule& rule) override {
     const std::lock_guard lock(mutex_);
     links_.set_link(from, to, rule);
@@ -113,7 +117,7 @@ class KubernetesCluster final : public LiveCluster {
   }
   void heal_links() override {
     const std::lock_guard lock(mutex_);
-    links_.heal();
+    links_.heal_links();
     if (!failure_) tend_nodes();
   }
 
@@ -341,9 +345,7 @@ std::vector<std::string> KubernetesCluster::commands_of(const PodNode& node) con
 }
 
 std::string KubernetesCluster::cannot(Capability capability) const {
-  const bool is_of_links = capability == Capability::cut || capability == Capability::reject ||
-                           capability == Capability::packet ||
-                           capability == Capability::client_links;
+  const bool is_of_links = needs_links(capability) && capability != Capability::jam;
   return is_of_links ? links_.cannot(capability) : kubernetes_cannot(capability);
 }
 

@@ -35,7 +35,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-class Local final : public SwitchedCluster {
+class Local final : public SwitchedCluster, public ActionControl {
  public:
   Local(const LocalOptions& options, const RunPlan& plan, const TargetManifest& manifest,
         const RunFolder& folder, const fs::path& programs, PortKind ports)
@@ -57,6 +57,11 @@ class Local final : public SwitchedCluster {
 
   std::string backend() const override { return "local"; }
   std::string cannot(Capability capability) const override { return local_cannot(capability); }
+  ClusterControls controls() override {
+    ClusterControls all = SwitchedCluster::controls();
+    all.actions = this;
+    return all;
+  }
 
   void start(const NodeName& node) override;
   int kill(const NodeName& node) override { return server_.kill(known(node)); }
@@ -166,7 +171,7 @@ void Local::plan_nodes(const RunPlan& plan, const RunFolder& folder, const fs::p
     std::error_code error;
     fs::create_directories(place.data(), error);
     if (error) throw EnvironmentError("could not create", place.data().string(), error.value());
-    if (options_.has_disk_faults) disks().add(plan, manifest_, node, place.data(), programs);
+    if (options_.has_disk_faults) node_disks().add(plan, manifest_, node, place.data(), programs);
     follow(place);
     places_.emplace(node, place);
     places.push_back(std::move(place));
@@ -205,7 +210,7 @@ void Local::give_clock(NodeProgram& program) {
   if (options_.has_stalls) clock.enable_stalls();
   program.clock = clock.descriptor();
   program.trap_waits = options_.trap_waits || options_.has_stalls || is_fast;
-  clocks().add(program.name, std::move(clock));
+  node_clocks().add(program.name, std::move(clock));
 }
 
 // A client library has timers too, such as the heartbeat of a session.
@@ -215,7 +220,7 @@ void Local::plan_client_clock(const RunFolder& folder) {
   fs::create_directory(files);
   NodeClock clock("clients", files);
   clock.follow(run_clock(), {});
-  clocks().add("clients", std::move(clock));
+  node_clocks().add("clients", std::move(clock));
   client_launcher_ = {fs::absolute(bin_ / "faultrig_init"), "--clock", files, "--trap-waits"};
 }
 
@@ -310,7 +315,7 @@ void Local::start(const NodeName& node) {
   expect_executable(program, manifest_);
   const Descriptor file = open_log(places_.at(node).log());
   program.log = file.get();
-  clocks().note_start(node);
+  node_clocks().note_start(node);
   server_.start(program);
 }
 

@@ -64,7 +64,7 @@ void note_obstacle(std::string& first, const SshMachine& machine, const std::str
   if (!why.empty() && first.empty()) first = fmt::format("{}: {}", machine.where(), why);
 }
 
-class Ssh final : public LiveCluster {
+class Ssh final : public LiveCluster, public ClockControl, public MemberControl {
  public:
   Ssh(const SshOptions& options, const ClusterParts& parts);
   ~Ssh() override {
@@ -75,6 +75,9 @@ class Ssh final : public LiveCluster {
   const std::vector<NodeName>& nodes() const override { return nodes_; }
   const std::vector<std::string>& client_machines() const override { return clients_; }
   std::string cannot(Capability capability) const override;
+  ClusterControls controls() override {
+    return {.links = &links_, .diagnostics = this, .clocks = this, .members = this};
+  }
 
   void start(const NodeName& node) override { machine(node).start(); }
   int kill(const NodeName& node) override { return machine(node).order(AgentVerb::kill); }
@@ -99,17 +102,6 @@ class Ssh final : public LiveCluster {
   std::chrono::nanoseconds clock_offset(const NodeName& node) override {
     return machine(node).clock_offset();
   }
-
-  void set_link(const std::string& from, const std::string& to, const LinkRule& rule) override {
-    links_.set_link(from, to, rule);
-  }
-  LinkRule link(const std::string& from, const std::string& to) const override {
-    return links_.link(from, to);
-  }
-  LinkCounters counters(const std::string& from, const std::string& to) const override {
-    return links_.counters(from, to);
-  }
-  void heal_links() override { links_.heal(); }
 
   Connectivity probe(milliseconds patience) override;
   std::vector<TraceEvent> new_trace() override;
@@ -218,31 +210,9 @@ void Ssh::set_up(bool clocks_are_to_lie) {
 }
 
 std::string Ssh::cannot(Capability capability) const {
-  switch (capability) {
-    case Capability::cut:
-    case Capability::reject:
-    case Capability::jam:
-    case Capability::packet:
-    case Capability::client_links:
-      return links_.cannot(capability);
-    case Capability::clock:
-      return no_clock_;
-    case Capability::power:
-      return no_power_;
-    case Capability::kill:
-    case Capability::pause:
-    case Capability::disk:
-    case Capability::crash_points:
-    case Capability::disk_errors:
-    case Capability::members:
-    case Capability::stall:
-    case Capability::terminate:
-    case Capability::upgrade:
-    case Capability::operator_actions:
-    case Capability::removal_at_leader:
-      break;
-  }
-  return ssh_cannot(capability);
+  if (needs_links(capability)) return links_.cannot(capability);
+  if (capability == Capability::clock) return no_clock_;
+  return capability == Capability::power ? no_power_ : ssh_cannot(capability);
 }
 
 SshMachine& Ssh::machine(const std::string& node) const {

@@ -44,7 +44,7 @@ class SshMachine final : public LinkAgent {
   // Waits for the host when the node was to be started and it boots.
   void await_started();
 
-  // As those of Cluster. Both wait for a host that boots.
+  // As those of MemberControl. Both wait for a host that boots.
   void tell_members(MemberChange change);
   std::optional<std::string> members_answer();
 

@@ -58,7 +58,7 @@ class Switch {
   void set_rule(PortId from, PortId to, const LinkRule& rule);
   LinkRule rule(PortId from, PortId to) const;
   LinkCounters counters(PortId from, PortId to) const;
-  // As Cluster::take_lost_replies.
+  // As LinkControl::take_lost_replies.
   std::vector<std::chrono::nanoseconds> take_lost_replies(PortId from, PortId to);
   // Every rule clear; packets that were jammed or delayed are delivered before this returns.
   void heal();

@@ -76,26 +76,26 @@ TEST(docker_bridge, cuts_are_one_way_silent_or_refusing_counted_and_heal) {
     set(rig, "network", "bridge");
     rig.start_all();
     live::LiveCluster& cluster = *rig.cluster;
-    cluster.set_link("n1", "n2", blocked(LinkRule::Block::drop));
+    cluster.links().set_link("n1", "n2", blocked(LinkRule::Block::drop));
     EXPECT_EQ(broken_pairs(cluster.probe(300ms)), "n1>n2 n2>n1 ")
         << "one way is enough for a connection to fail";
-    EXPECT_GT(cluster.counters("n1", "n2").dropped_by_cut, 0u);
-    EXPECT_EQ(cluster.counters("n2", "n1").dropped_by_cut, 0u);
-    cluster.set_link("c1", "n3", blocked(LinkRule::Block::drop));
+    EXPECT_GT(cluster.links().counters("n1", "n2").dropped_by_cut, 0u);
+    EXPECT_EQ(cluster.links().counters("n2", "n1").dropped_by_cut, 0u);
+    cluster.links().set_link("c1", "n3", blocked(LinkRule::Block::drop));
     EXPECT_EQ(broken_pairs(cluster.probe(300ms)), "c1>n3 n1>n2 n2>n1 ");
-    EXPECT_GT(cluster.counters("c1", "n3").dropped_by_cut, 0u);
-    cluster.heal_links();
+    EXPECT_GT(cluster.links().counters("c1", "n3").dropped_by_cut, 0u);
+    cluster.links().heal_links();
     EXPECT_EQ(broken_pairs(cluster.probe(10s)), "");
-    cluster.set_link("n2", "c1", blocked(LinkRule::Block::drop));
-    cluster.set_link("n3", "n1", blocked(LinkRule::Block::reject));
+    cluster.links().set_link("n2", "c1", blocked(LinkRule::Block::drop));
+    cluster.links().set_link("n3", "n1", blocked(LinkRule::Block::reject));
     const Connectivity refused = cluster.probe(300ms);
     EXPECT_EQ(broken_pairs(refused), "c1>n2 n1>n3 n3>n1 ");
     EXPECT_TRUE(std::any_of(refused.broken.begin(), refused.broken.end(), [](const auto& one) {
       return one.from == "n3" && one.why == "Connection refused";
     })) << "it is told at once";
-    EXPECT_GT(cluster.counters("n2", "c1").dropped_by_cut, 0u);
-    EXPECT_GT(cluster.counters("n3", "n1").rejected, 0u);
-    cluster.heal_links();
+    EXPECT_GT(cluster.links().counters("n2", "c1").dropped_by_cut, 0u);
+    EXPECT_GT(cluster.links().counters("n3", "n1").rejected, 0u);
+    cluster.links().heal_links();
     EXPECT_EQ(broken_pairs(cluster.probe(10s)), "");
   });
 }
@@ -111,15 +111,15 @@ TEST(docker_bridge, what_it_cannot_do_it_says) {
     EXPECT_TRUE(says(rig.cluster->cannot(Capability::jam), "use docker.network = \"switch\""));
     EXPECT_EQ(rig.cluster->cannot(Capability::cut), "");
     EXPECT_EQ(rig.cluster->cannot(Capability::client_links), "");
-    EXPECT_THROW(rig.cluster->set_link("n1", "n2", blocked(LinkRule::Block::jam)),
+    EXPECT_THROW(rig.cluster->links().set_link("n1", "n2", blocked(LinkRule::Block::jam)),
                  EnvironmentError);
     LinkRule late;
     late.delay = 10ms;
     const std::string why = rig.cluster->cannot(Capability::packet);
     if (why.empty())
-      rig.cluster->set_link("n1", "n2", late);
+      rig.cluster->links().set_link("n1", "n2", late);
     else
-      EXPECT_THROW(rig.cluster->set_link("n1", "n2", late), EnvironmentError) << why;
+      EXPECT_THROW(rig.cluster->links().set_link("n1", "n2", late), EnvironmentError) << why;
     rig.cluster.reset();
     rig.plan.capture = true;
     EXPECT_TRUE(says(rig.error_of_making(), "cannot be captured"));
@@ -166,13 +166,13 @@ TEST(docker_bridge, a_cut_is_seen_past_the_ports_of_the_engine) {
     set(rig, "address", "127.0.0.1");
     rig.start_all();
     live::LiveCluster& cluster = *rig.cluster;
-    cluster.set_link("c1", "n2", blocked(LinkRule::Block::drop));
+    cluster.links().set_link("c1", "n2", blocked(LinkRule::Block::drop));
     EXPECT_EQ(broken_pairs(cluster.probe(300ms)), "c1>n2 ");
-    EXPECT_GT(cluster.counters("c1", "n2").dropped_by_cut, 0u);
-    cluster.heal_links();
-    cluster.set_link("n1", "c1", blocked(LinkRule::Block::drop));
+    EXPECT_GT(cluster.links().counters("c1", "n2").dropped_by_cut, 0u);
+    cluster.links().heal_links();
+    cluster.links().set_link("n1", "c1", blocked(LinkRule::Block::drop));
     EXPECT_EQ(broken_pairs(cluster.probe(300ms)), "c1>n1 ");
-    cluster.heal_links();
+    cluster.links().heal_links();
     EXPECT_EQ(broken_pairs(cluster.probe(10s)), "");
     EXPECT_EQ(cluster.remarks().size(), 2u);
   });
@@ -235,7 +235,7 @@ TEST(docker_bridge, a_helper_that_dies_is_named_with_what_to_do) {
     }));
     EXPECT_TRUE(says(error, "lost node n2 (its helper): it ended with signal 9 (SIGKILL)"));
     EXPECT_TRUE(says(error, "see the engine's log"));
-    EXPECT_THROW(rig.cluster->heal_links(), EnvironmentError);
+    EXPECT_THROW(rig.cluster->links().heal_links(), EnvironmentError);
     EXPECT_EQ(rig.cluster->status("n1").state, NodeState::running);
     rig.cluster.reset();
     EXPECT_EQ(engine.things(), std::vector<std::string>{});

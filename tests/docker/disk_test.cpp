@@ -38,7 +38,7 @@ TEST(docker_disks, a_power_failure_takes_what_a_kill_leaves) {
         << rig.log(node);
   }
   EXPECT_GT(lost, 0);
-  EXPECT_GT(rig.cluster->damage_files("n1", {.bits = 1}).amount, 0u);
+  EXPECT_GT(rig.cluster->disks().damage_files("n1", {.bits = 1}).amount, 0u);
 }
 
 TEST(docker_disks, belong_to_the_user_of_the_program) {

@@ -45,14 +45,14 @@ TEST(docker_cluster, a_cut_link_is_silent_counted_and_heals) {
   rig.start_all();
   LinkRule cut;
   cut.block = LinkRule::Block::drop;
-  rig.cluster->set_link("n1", "n2", cut);
+  rig.cluster->links().set_link("n1", "n2", cut);
   EXPECT_EQ(broken_pairs(rig.cluster->probe(300ms)), "n1>n2 n2>n1 ")
       << "one way is enough for a connection to fail";
-  EXPECT_GT(rig.cluster->counters("n1", "n2").dropped_by_cut, 0u);
-  EXPECT_EQ(rig.cluster->counters("n2", "n1").dropped_by_cut, 0u);
-  rig.cluster->set_link("c1", "n3", cut);
+  EXPECT_GT(rig.cluster->links().counters("n1", "n2").dropped_by_cut, 0u);
+  EXPECT_EQ(rig.cluster->links().counters("n2", "n1").dropped_by_cut, 0u);
+  rig.cluster->links().set_link("c1", "n3", cut);
   EXPECT_EQ(broken_pairs(rig.cluster->probe(300ms)), "c1>n3 n1>n2 n2>n1 ");
-  rig.cluster->heal_links();
+  rig.cluster->links().heal_links();
   EXPECT_EQ(broken_pairs(rig.cluster->probe(10s)), "");
 }
 
@@ -114,22 +114,22 @@ TEST(docker_cluster, a_static_program_sees_the_clock_of_its_node) {
     Rig rig(how);
     rig.plan.faults = {"clock"};
     rig.start_all();
-    EXPECT_EQ(rig.cluster->clock_offset("n1"), 0ns);
-    rig.cluster->set_clock("n1", {1h});
+    EXPECT_EQ(rig.cluster->clocks().clock_offset("n1"), 0ns);
+    rig.cluster->clocks().set_clock("n1", {1h});
     EXPECT_TRUE(await([&] { return rig.log("n1").find("clock 3600\n") != std::string::npos; }))
         << rig.log("n1");
-    EXPECT_GT(rig.cluster->clock_offset("n1"), 59min);
-    EXPECT_EQ(rig.cluster->clock_offset("n2"), 0ns);
+    EXPECT_GT(rig.cluster->clocks().clock_offset("n1"), 59min);
+    EXPECT_EQ(rig.cluster->clocks().clock_offset("n2"), 0ns);
 
     EXPECT_EQ(rig.cluster->pause("n1"), 1) << "the init is none of the node's processes";
     EXPECT_EQ(rig.cluster->kill("n1"), 1);
     rig.cluster->start("n1");
     ASSERT_TRUE(await([&] { return rig.cluster->probe(1s).whole(); })) << rig.log("n1");
-    EXPECT_GT(rig.cluster->clock_offset("n1"), 59min) << "a restart sets no clock";
-    rig.cluster->set_clock("n1", {});
+    EXPECT_GT(rig.cluster->clocks().clock_offset("n1"), 59min) << "a restart sets no clock";
+    rig.cluster->clocks().set_clock("n1", {});
     EXPECT_TRUE(await([&] { return rig.log("n1").find("clock -3600\n") != std::string::npos; }))
         << rig.log("n1");
-    EXPECT_EQ(rig.cluster->clock_offset("n1"), 0ns);
+    EXPECT_EQ(rig.cluster->clocks().clock_offset("n1"), 0ns);
     EXPECT_FALSE(says(rig.log("n2"), "clock ")) << "each node has its own";
     EXPECT_EQ(rig.cluster->remarks(), std::vector<std::string>{});
     rig.cluster.reset();
@@ -149,7 +149,7 @@ TEST(docker_cluster, waits_follow_the_clock_where_the_plan_says_so) {
   rig.make();
   rig.cluster->start("n1");
   ASSERT_TRUE(await([&] { return !rig.log("n1").empty(); }));
-  rig.cluster->set_clock("n1", {1h});
+  rig.cluster->clocks().set_clock("n1", {1h});
   EXPECT_TRUE(await([&] { return rig.log("n1").ends_with("\nend\n"); })) << rig.log("n1");
   EXPECT_EQ(rig.cluster->remarks(), std::vector<std::string>{});
 }
@@ -175,10 +175,10 @@ TEST(docker_cluster, a_go_program_sees_the_clock_of_its_node) {
     rig.cluster->start(node);
     ASSERT_TRUE(await([&] { return !rig.log(node).empty(); }));
   }
-  rig.cluster->set_clock("n1", {1h});
+  rig.cluster->clocks().set_clock("n1", {1h});
   EXPECT_TRUE(await([&] { return says_last("n1", 3'599'000, 3'601'000); })) << rig.log("n1");
-  EXPECT_GT(rig.cluster->clock_offset("n1"), 59min);
-  rig.cluster->set_clock("n1", {});
+  EXPECT_GT(rig.cluster->clocks().clock_offset("n1"), 59min);
+  rig.cluster->clocks().set_clock("n1", {});
   EXPECT_TRUE(await([&] { return says_last("n1", -1'000, 1'000); })) << rig.log("n1");
   EXPECT_TRUE(says_last("n2", -1'000, 1'000)) << "each node has its own";
   EXPECT_EQ(rig.cluster->remarks(), std::vector<std::string>{});
@@ -255,7 +255,7 @@ TEST(docker_cluster, a_node_with_a_clock_ends_as_any_other) {
 
   const std::string told = how_it_ends("clock", "/opt/node", [&](Rig& rig) {
     ASSERT_TRUE(await([&] { return rig.cluster->probe(1s).whole(); })) << rig.log("n1");
-    rig.cluster->set_clock("n1", {-1h});
+    rig.cluster->clocks().set_clock("n1", {-1h});
     EXPECT_TRUE(await([&] { return rig.log("n1").find("clock -3600\n") != std::string::npos; }));
     const EngineClient client(engine.socket());
     for (const std::string& name : engine.containers()) {

@@ -12,7 +12,13 @@
 
 namespace faultrig {
 
-class FakeCluster : public Cluster {
+class FakeCluster : public Cluster,
+                    public LinkControl,
+                    public ClusterDiagnostics,
+                    public ClockControl,
+                    public DiskControl,
+                    public CrashPointControl,
+                    public MemberControl {
  public:
   explicit FakeCluster(std::size_t node_count, std::size_t client_count = 3);
 
@@ -49,6 +55,14 @@ class FakeCluster : public Cluster {
   const std::vector<NodeName>& nodes() const override { return nodes_; }
   const std::vector<std::string>& client_machines() const override { return clients_; }
   std::string cannot(Capability capability) const override;
+  ClusterControls controls() override {
+    return {.links = this,
+            .diagnostics = this,
+            .clocks = this,
+            .disks = this,
+            .crash_sites = this,
+            .members = this};
+  }
   void start(const NodeName& node) override;
   int kill(const NodeName& node) override;
   int pause(const NodeName& node) override;

@@ -13,12 +13,17 @@ namespace {
 
 using OrderList = std::vector<std::string>;
 
-class OperatedCluster : public FakeCluster {
+class OperatedCluster : public FakeCluster, public ActionControl {
  public:
   using FakeCluster::FakeCluster;
 
   std::optional<ActionResult> result;  // of every action
 
+  ClusterControls controls() override {
+    ClusterControls all = FakeCluster::controls();
+    all.actions = this;
+    return all;
+  }
   bool terminate(const NodeName& node) override {
     orders.push_back("terminate " + node);
     return status(node).state == NodeState::running;

@@ -56,13 +56,19 @@ class VirtualDriver : public Driver {
 };
 
 // Nodes that start, die and are reached as the test says.
-class FakeCluster : public Cluster {
+class FakeCluster : public Cluster,
+                    public LinkControl,
+                    public ClusterDiagnostics,
+                    public ClockControl {
  public:
   FakeCluster(VirtualClock& clock, int nodes);
   std::string backend() const override { return "fake"; }
   const std::vector<NodeName>& nodes() const override { return nodes_; }
   const std::vector<std::string>& client_machines() const override { return machines_; }
   std::string cannot(Capability) const override { return ""; }
+  ClusterControls controls() override {
+    return {.links = this, .diagnostics = this, .clocks = this};
+  }
   void start(const NodeName& node) override;
   int kill(const NodeName& node) override;
   int pause(const NodeName& node) override;
@@ -75,6 +81,9 @@ class FakeCluster : public Cluster {
   Connectivity probe(std::chrono::milliseconds patience) override;
   std::optional<std::string> disagreement() const override { return look ? look() : std::nullopt; }
   std::vector<TraceEvent> new_trace() override;
+  void set_clock(const NodeName& node, const ClockSetting& setting) override {
+    offsets[node] = setting.offset;
+  }
   std::chrono::nanoseconds clock_offset(const NodeName& node) override { return offsets[node]; }
 
   std::map<NodeName, std::chrono::nanoseconds> offsets;

@@ -87,13 +87,13 @@ TEST(local_cluster, a_cut_link_is_silent_and_heals) {
     rig.start_all();
     LinkRule cut;
     cut.block = LinkRule::Block::drop;
-    rig.cluster->set_link("n1", "n2", cut);
-    EXPECT_EQ(rig.cluster->link("n1", "n2"), cut);
+    rig.cluster->links().set_link("n1", "n2", cut);
+    EXPECT_EQ(rig.cluster->links().link("n1", "n2"), cut);
     EXPECT_EQ(broken_pairs(rig.cluster->probe(300ms)),
               "n1>n2: no answer within 300 ms; n2>n1: no answer within 300 ms; ")
         << "one way is enough for a connection to fail";
-    EXPECT_GT(rig.cluster->counters("n1", "n2").dropped_by_cut, 0u);
-    rig.cluster->heal_links();
+    EXPECT_GT(rig.cluster->links().counters("n1", "n2").dropped_by_cut, 0u);
+    rig.cluster->links().heal_links();
     EXPECT_EQ(broken_pairs(rig.cluster->probe(10s)), "");
   });
 }
@@ -180,7 +180,7 @@ TEST(local_cluster, client_links_can_be_cut) {
     // Worker 0 asks n1 from c1: the connection stands, so the request is sent and hangs.
     LinkRule cut;
     cut.block = LinkRule::Block::drop;
-    rig.cluster->set_link("c1", "n1", cut);
+    rig.cluster->links().set_link("c1", "n1", cut);
     events.clear();
     interpreter.continue_with(each_thread(operation("write", 2)));
     EXPECT_EQ(driver->drive(interpreter, codec, injector, {}), "");
@@ -192,25 +192,25 @@ TEST(local_cluster, client_links_can_be_cut) {
       EXPECT_EQ(event.error, "timed-out: n1: no answer within 300 ms");
     }
     EXPECT_EQ(hung, 1);
-    EXPECT_GT(rig.cluster->counters("c1", "n1").dropped_by_cut, 0u);
+    EXPECT_GT(rig.cluster->links().counters("c1", "n1").dropped_by_cut, 0u);
   });
 }
 
 TEST(local_cluster, a_clock_counts_for_those_who_read_it) {
   in_sandbox([] {
     Rig rig({}, PortKind::automatic, [](RunPlan& plan) { plan.faults = {"clock-jump"}; });
-    rig.cluster->set_clock("n2", {1h});
-    EXPECT_EQ(rig.cluster->clock_offset("n2"), 0ns) << "no program has it";
+    rig.cluster->clocks().set_clock("n2", {1h});
+    EXPECT_EQ(rig.cluster->clocks().clock_offset("n2"), 0ns) << "no program has it";
     rig.start_all();
-    EXPECT_GT(rig.cluster->clock_offset("n2"), 59min);
-    EXPECT_EQ(rig.cluster->clock_offset("n1"), 0ns);
+    EXPECT_GT(rig.cluster->clocks().clock_offset("n2"), 59min);
+    EXPECT_EQ(rig.cluster->clocks().clock_offset("n1"), 0ns);
     rig.cluster->kill("n2");
     rig.cluster->start("n2");
-    EXPECT_GT(rig.cluster->clock_offset("n2"), 59min) << "it survives its programs";
-    rig.cluster->set_clock("n2", {});
-    EXPECT_EQ(rig.cluster->clock_offset("n2"), 0ns);
+    EXPECT_GT(rig.cluster->clocks().clock_offset("n2"), 59min) << "it survives its programs";
+    rig.cluster->clocks().set_clock("n2", {});
+    EXPECT_EQ(rig.cluster->clocks().clock_offset("n2"), 0ns);
     EXPECT_TRUE(rig.cluster->remarks().empty());
-    EXPECT_THROW(rig.cluster->clock_offset("n9"), UsageError);
+    EXPECT_THROW(rig.cluster->clocks().clock_offset("n9"), UsageError);
   });
 }
 
@@ -222,7 +222,7 @@ TEST(local_cluster, waits_follow_the_clock_where_the_plan_says_so) {
     });
     rig.cluster->start("n1");
     ASSERT_TRUE(await([&] { return !rig.log("n1").empty(); }));
-    rig.cluster->set_clock("n1", {1h});
+    rig.cluster->clocks().set_clock("n1", {1h});
     EXPECT_TRUE(await([&] { return rig.log("n1").ends_with("\nend\n"); })) << rig.log("n1");
     EXPECT_TRUE(rig.cluster->remarks().empty());
   });
@@ -254,10 +254,11 @@ TEST(local_cluster, refuses_what_does_not_exist) {
     EXPECT_THROW(Rig({"/no/such/program"}), EnvironmentError);
     Rig rig;
     EXPECT_THROW(rig.cluster->kill("n4"), UsageError);
-    EXPECT_THROW(rig.cluster->set_link("n1", "c9", LinkRule()), UsageError);
+    EXPECT_THROW(rig.cluster->links().set_link("n1", "c9", LinkRule()), UsageError);
     EXPECT_EQ(rig.cluster->cannot(Capability::kill), "");
     EXPECT_THROW(rig.cluster->power_off("n1"), EnvironmentError) << "nor for such disks";
-    EXPECT_THROW(rig.cluster->set_clock("n1", {1h}), EnvironmentError) << "nobody asked for it";
+    EXPECT_THROW(rig.cluster->clocks().set_clock("n1", {1h}), EnvironmentError)
+        << "nobody asked for it";
   });
 }
 
