@@ -12,29 +12,46 @@ using std::chrono::milliseconds;
 
 constexpr milliseconds probe_margin{5'000};
 
-// An agent that is there as long as the run.
-class CallerLinks final : public LinkAgent {
- public:
-  explicit CallerLinks(AgentCaller& caller) : caller_(caller) {}
-  void impose(const LinkRequest& request) override { caller_.ask(request.to_message()); }
-  void impose(const ShapeRequest& request) override { caller_.ask(request.to_message()); }
-  LinkCounters counters(const CountersRequest& request) override {
-    return link_counters_of(caller_.ask(request.to_message()).texts);
-  }
-  void begin(AgentMessage request, milliseconds patience) override {
-    caller_.begin(std::move(request), patience);
-  }
-  AgentMessage finish() override { return caller_.finish(); }
-
- private:
-  AgentCaller& caller_;
-};
-
 }  // namespace
 
-void AgentLinks::add(const std::string& node, AgentCaller& agent) {
-  callers_.push_back(std::make_unique<CallerLinks>(agent));
-  add(node, *callers_.back());
+void LinkAgent::impose(const LinkRequest& request) {
+  cuts_.insert_or_assign({request.side, request.name}, request);
+  if (AgentCaller* const agent = agent_()) agent->ask(request.to_message());
+}
+
+void LinkAgent::impose(const ShapeRequest& request) {
+  shapes_.insert_or_assign(request.peer, request);
+  if (AgentCaller* const agent = agent_()) agent->ask(request.to_message());
+}
+
+LinkCounters LinkAgent::counters(const CountersRequest& request) {
+  const LinkCounters saved = saved_[{request.side, request.name}];
+  AgentCaller* const agent = agent_();
+  if (agent == nullptr) return saved;
+  return joined(saved, link_counters_of(agent->ask(request.to_message()).texts));
+}
+
+void LinkAgent::begin(AgentMessage request, milliseconds timeout) {
+  if (request.verb == AgentVerb::heal) {
+    cuts_.clear();
+    shapes_.clear();
+  }
+  asked_ = agent_();
+  if (asked_ != nullptr) asked_->begin(std::move(request), timeout);
+}
+
+AgentMessage LinkAgent::finish() {
+  return asked_ == nullptr ? AgentMessage{} : std::exchange(asked_, nullptr)->finish();
+}
+
+// Only those that somebody has asked for.
+void LinkAgent::save_counters() {
+  for (auto& [link, count] : saved_) count = counters({link.first, link.second});
+}
+
+void LinkAgent::restore(AgentCaller& agent) {
+  for (const auto& entry : cuts_) agent.ask(entry.second.to_message());
+  for (const auto& entry : shapes_) agent.ask(entry.second.to_message());
 }
 
 LinkAgent& AgentLinks::agent(const std::string& node) const {
@@ -134,22 +151,32 @@ void AgentLinks::heal_links() {
       [] {}, [](const std::string&, LinkAgent& agent) { agent.finish(); });
 }
 
-void AgentLinks::probe(const Places& nodes, milliseconds patience, Connectivity& result,
-                       const std::function<void()>& meanwhile) {
+Connectivity AgentLinks::probe(const Places& nodes, const Places& client_targets,
+                               const NetworkNamespace* client_space, milliseconds timeout) {
+  Connectivity result;
   std::vector<std::string> names;
   for (const auto& [node, address] : nodes) names.push_back(node);
   const auto begin = [&](const std::string& node, LinkAgent& agent) {
-    ProbeRequest request{patience, {}};
+    ProbeRequest request{timeout, {}};
     for (const auto& [other, address] : nodes) {
       if (other != node) request.peers.push_back({other, address.ip, address.port});
     }
     result.pairs += request.peers.size();
-    agent.begin(request.to_message(), patience + probe_margin);
+    agent.begin(request.to_message(), timeout + probe_margin);
   };
-  ask_all(names, begin, meanwhile, [&](const std::string& node, LinkAgent& agent) {
+  const auto probe_from_client = [&] {
+    std::vector<ProbePair> pairs;
+    for (const auto& [node, address] : client_targets) {
+      pairs.push_back({client_, node, client_space, address});
+    }
+    result.pairs += pairs.size();
+    result.broken = measure_connectivity(pairs, timeout).broken;
+  };
+  ask_all(names, begin, probe_from_client, [&](const std::string& node, LinkAgent& agent) {
     for (const ProbeAnswer::Broken& one : ProbeAnswer::from(agent.finish()).broken)
       result.broken.push_back({node, one.name, one.why});
   });
+  return result;
 }
 
 }  // namespace faultrig::live

@@ -7,8 +7,8 @@
 
 #include <chrono>
 #include <functional>
+#include <list>
 #include <map>
-#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -17,7 +17,7 @@
 #include "harness/cluster.hpp"
 #include "harness/errors.hpp"
 #include "live/agent/agent_caller.hpp"
-#include "live/client_network.hpp"
+#include "live/connectivity.hpp"
 
 namespace faultrig::live {
 
@@ -49,17 +49,32 @@ struct LinkObstacles {
   std::string jam;
 };
 
-// What is asked of whoever acts for a node. All throw EnvironmentError.
+// The link faults of one node. Its agent may be away, while its host boots or its pod is replaced,
+// so the requests are kept for the next one. All members throw EnvironmentError.
 class LinkAgent {
  public:
-  virtual ~LinkAgent() = default;
+  // `agent` returns nullptr while the agent is away.
+  explicit LinkAgent(std::function<AgentCaller*()> agent) : agent_(std::move(agent)) {}
+
   // Both are in force until they are asked for anew with the same name, or healed.
-  virtual void impose(const LinkRequest& request) = 0;
-  virtual void impose(const ShapeRequest& request) = 0;
-  virtual LinkCounters counters(const CountersRequest& request) = 0;
-  // Several heal, or probe, at once: begin for each, then finish, which gives the answer.
-  virtual void begin(AgentMessage request, std::chrono::milliseconds patience) = 0;
-  virtual AgentMessage finish() = 0;
+  void impose(const LinkRequest& request);
+  void impose(const ShapeRequest& request);
+  LinkCounters counters(const CountersRequest& request);
+  // Several heal, or probe, at once: begin for each, then finish, which gives the answer. That is
+  // empty if the agent is away.
+  void begin(AgentMessage request, std::chrono::milliseconds timeout);
+  AgentMessage finish();
+
+  // Call the first before an agent goes away, and the second with its successor.
+  void save_counters();
+  void restore(AgentCaller& agent);
+
+ private:
+  std::function<AgentCaller*()> agent_;
+  AgentCaller* asked_ = nullptr;  // by begin
+  std::map<std::pair<FilterSide, std::string>, LinkRequest> cuts_;
+  std::map<std::string, ShapeRequest> shapes_;  // by peer
+  std::map<std::pair<FilterSide, std::string>, LinkCounters> saved_;
 };
 
 class AgentLinks final : public LinkControl {
@@ -69,7 +84,9 @@ class AgentLinks final : public LinkControl {
   }
   // `agent` must outlive the calls below.
   void add(const std::string& node, LinkAgent& agent) { agents_.emplace_back(node, &agent); }
-  void add(const std::string& node, AgentCaller& agent);
+  void add(const std::string& node, AgentCaller& agent) {
+    add(node, own_agents_.emplace_back([&agent] { return &agent; }));
+  }
 
   // Answers for cuts, rejects, jams, packet faults and links of clients.
   std::string cannot(Capability capability) const;
@@ -80,9 +97,10 @@ class AgentLinks final : public LinkControl {
   void heal_links() override;
 
   using Places = std::vector<std::pair<std::string, NodeAddress>>;
-  // Every node of `nodes` asks all others; `meanwhile` is called while they do.
-  void probe(const Places& nodes, std::chrono::milliseconds patience, Connectivity& result,
-             const std::function<void()>& meanwhile);
+  // Every node of `nodes` connects to all others. Meanwhile the client connects to each of
+  // `client_targets`, from `client_space` (nullptr: from here).
+  Connectivity probe(const Places& nodes, const Places& client_targets,
+                     const NetworkNamespace* client_space, std::chrono::milliseconds timeout);
 
   LinkObstacles obstacles;
   // TCP is also cut where it leaves. A reply to a connection through a Kubernetes Service arrives
@@ -111,7 +129,7 @@ class AgentLinks final : public LinkControl {
                const std::function<void(const std::string&, LinkAgent&)>& finish);
 
   std::string client_;
-  std::vector<std::unique_ptr<LinkAgent>> callers_;  // around agents that need no more
+  std::list<LinkAgent> own_agents_;  // for agents that are never away
   std::vector<std::pair<std::string, LinkAgent*>> agents_;
   std::map<std::pair<std::string, std::string>, LinkRule> rules_;
   // As sent; nothing where that was refused, so anything may be in force.

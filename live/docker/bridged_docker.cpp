@@ -248,22 +248,18 @@ void BridgedDocker::tell_members(const NodeName& node, MemberChange change) {
 }
 
 Connectivity BridgedDocker::probe(milliseconds patience) {
-  AgentLinks::Places places;
-  std::vector<ProbePair> pairs;
+  AgentLinks::Places places, client_targets;
   std::vector<WayToProbe> ways;
   for (Node& node : nodes_) {
     const NodePlace& place = node.place;
     if (status(place.name).state != NodeState::running) continue;
     places.emplace_back(place.name, place.address);
-    pairs.push_back({client, place.name, nullptr, node.way.address});
+    client_targets.emplace_back(place.name, node.way.address);
     ways.push_back({place.name, *node.helper, node.way, place.address.port});
   }
-  Connectivity result;
-  links_.probe(places, patience, result, [&] {
-    if (publish_at_.empty()) result = joined(result, measure_connectivity(pairs, patience));
-  });
-  if (!publish_at_.empty()) result = joined(result, probe_ways(client, ways, patience));
-  return result;
+  if (publish_at_.empty()) return links_.probe(places, client_targets, nullptr, patience);
+  const Connectivity between_nodes = links_.probe(places, {}, nullptr, patience);
+  return joined(between_nodes, probe_ways(client, ways, patience));
 }
 
 std::vector<std::string> BridgedDocker::remarks() {

@@ -218,7 +218,7 @@ void KubernetesCluster::connect() {
     logs_.emplace_back(log);
     addresses_[names_.back()] = pod.address;
     nodes_.push_back(std::make_unique<PodNode>(names_.back(), pod, agent_pods_, log));
-    links_.add(names_.back(), *nodes_.back());
+    links_.add(names_.back(), nodes_.back()->links);
   }
   tunnel_.emplace(options_.kubectl, gateway);
   thread_ = std::thread([this] { follow_pods(); });
@@ -383,19 +383,11 @@ Connectivity KubernetesCluster::probe(std::chrono::milliseconds patience) {
   const std::lock_guard lock(mutex_);
   if (failure_) std::rethrow_exception(failure_);
   AgentLinks::Places places;
-  std::vector<ProbePair> pairs;
   for (const auto& node : nodes_) {
     if (!node->is_running()) continue;
     places.emplace_back(node->name(), address_of(node->name()));
-    pairs.push_back({client_host, node->name(), &tunnel_->space(), address_of(node->name())});
   }
-  Connectivity result;
-  links_.probe(places, patience, result, [&] {
-    const Connectivity from_clients = measure_connectivity(pairs, patience);
-    result.pairs += from_clients.pairs;
-    result.broken = from_clients.broken;
-  });
-  return result;
+  return links_.probe(places, places, &tunnel_->space(), patience);
 }
 
 std::vector<std::string> KubernetesCluster::remarks() {

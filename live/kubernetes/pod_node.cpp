@@ -5,7 +5,6 @@
 
 #include <algorithm>
 
-#include "live/agent/link_shape.hpp"
 #include "live/agent/pod_programs.hpp"
 
 namespace faultrig::live {
@@ -72,7 +71,7 @@ void PodNode::start_agent() {
 // The agent keeps the old pod's network namespace alive, so its counters can still be read.
 void PodNode::drop_agent() {
   if (!agent_) return;
-  for (auto& [link, count] : earlier_counts_) count = counters({link.first, link.second});
+  links.save_counters();
   agent_->begin_end();
   old_agent_ = std::move(agent_);
   is_attached_ = is_paused_ = false;
@@ -129,8 +128,7 @@ void PodNode::tend(PodView view, const std::vector<std::string>& commands) {
 
 void PodNode::attach(const PodView& view, const std::vector<std::string>& commands) {
   no_packet = SetUpAnswer::from(agent_->ask(sent_view_ = view.to_message())).no_packet;
-  for (const auto& entry : cuts_) agent_->ask(entry.second.to_message());
-  for (const auto& entry : shapes_) agent_->ask(entry.second.to_message());
+  links.restore(*agent_);
   if (!commands.empty()) agent_->ask(StartRequest{commands, {}, "", {}}.to_message());
   if (!was_attached_) has_logs_ = agent_->ask({AgentVerb::remarks}).number != 0;
   is_attached_ = was_attached_ = true;
@@ -214,35 +212,6 @@ std::vector<std::string> PodNode::remarks() {
     all.push_back(fmt::format("{} also has an IPv6 address, which partitions do not cut", who));
   }
   return all;
-}
-
-void PodNode::impose(const LinkRequest& request) {
-  cuts_.insert_or_assign({request.side, request.name}, request);
-  if (is_attached_) agent_->ask(request.to_message());
-}
-
-void PodNode::impose(const ShapeRequest& request) {
-  shapes_.insert_or_assign(request.peer, request);
-  if (is_attached_) agent_->ask(request.to_message());
-}
-
-LinkCounters PodNode::counters(const CountersRequest& request) {
-  const LinkCounters earlier = earlier_counts_[{request.side, request.name}];
-  if (!is_attached_) return earlier;
-  return joined(earlier, link_counters_of(agent_->ask(request.to_message()).texts));
-}
-
-void PodNode::begin(AgentMessage request, milliseconds patience) {
-  if (request.verb == AgentVerb::heal) {
-    cuts_.clear();
-    shapes_.clear();
-  }
-  is_asked_ = is_attached_;
-  if (is_asked_) agent_->begin(std::move(request), patience);
-}
-
-AgentMessage PodNode::finish() {
-  return std::exchange(is_asked_, false) ? agent_->finish() : AgentMessage{};
 }
 
 }  // namespace faultrig::live

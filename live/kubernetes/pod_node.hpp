@@ -21,7 +21,7 @@
 namespace faultrig::live {
 
 // Unless noted otherwise, members throw EnvironmentError if the agent refuses or is lost.
-class PodNode final : public LinkAgent {
+class PodNode {
  public:
   // Starts the agent without waiting for it. `agent_pods` must outlive this.
   PodNode(NodeName name, const PodFacts& pod, AgentPods& agent_pods, std::filesystem::path log);
@@ -49,12 +49,7 @@ class PodNode final : public LinkAgent {
   NodeStatus status();
   std::vector<std::string> remarks();  // never throws
 
-  void impose(const LinkRequest& request) override;
-  void impose(const ShapeRequest& request) override;
-  LinkCounters counters(const CountersRequest& request) override;
-  void begin(AgentMessage request, std::chrono::milliseconds patience) override;
-  AgentMessage finish() override;
-
+  LinkAgent links{[this] { return is_attached_ ? agent_.get() : nullptr; }};
   bool is_being_deleted = false;     // we have asked for it, and the watch may not know yet
   std::string no_filter, no_packet;  // why its links cannot be cut or shaped
 
@@ -75,12 +70,9 @@ class PodNode final : public LinkAgent {
 
   std::unique_ptr<AgentCaller> agent_, old_agent_;
   std::string agent_address_;
-  bool is_attached_ = false, was_attached_ = false, is_asked_ = false;
+  bool is_attached_ = false, was_attached_ = false;
   int failed_starts_ = 0;
   AgentMessage sent_view_;
-  std::map<std::pair<FilterSide, std::string>, LinkRequest> cuts_;
-  std::map<std::string, ShapeRequest> shapes_;
-  std::map<std::pair<FilterSide, std::string>, LinkCounters> earlier_counts_;  // in earlier pods
 
   std::optional<std::pair<std::string, ContainerExits::Moment>> outage_;  // its cause and start
   std::map<std::string, std::vector<double>> outage_seconds_;             // by cause

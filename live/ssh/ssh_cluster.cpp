@@ -156,7 +156,7 @@ void Ssh::send_agents(const SshOptions& options, const ClusterParts& parts,
     write_file(here / "log.txt", "");
     logs_.emplace_back(here / "log.txt");
     machines_.push_back(std::make_unique<SshMachine>(std::move(there), here / "trace.jsonl", task));
-    links_.add(nodes_.back(), *machines_.back());
+    links_.add(nodes_.back(), machines_.back()->links);
   }
   for_all(machines_, [&](const auto& machine) {
     machine->wait_until_up();
@@ -234,19 +234,11 @@ void Ssh::await_started() {
 
 Connectivity Ssh::probe(milliseconds patience) {
   AgentLinks::Places places;
-  std::vector<ProbePair> pairs;
   for (const auto& machine : machines_) {
     if (machine->status().state != NodeState::running) continue;
     places.emplace_back(machine->node(), machine->deployment().address);
-    pairs.push_back({client, machine->node(), nullptr, machine->deployment().address});
   }
-  Connectivity result;
-  links_.probe(places, patience, result, [&] {
-    const Connectivity from_here = measure_connectivity(pairs, patience);
-    result.pairs += from_here.pairs;
-    result.broken = from_here.broken;
-  });
-  return result;
+  return links_.probe(places, places, nullptr, patience);
 }
 
 std::vector<TraceEvent> Ssh::new_trace() {

@@ -7,7 +7,6 @@
 #include "harness/errors.hpp"
 #include "harness/wall_clock.hpp"
 #include "live/agent/clock_texts.hpp"
-#include "live/agent/link_shape.hpp"
 #include "live/member_tellers.hpp"
 
 namespace faultrig::live {
@@ -48,8 +47,7 @@ bool SshMachine::is_there() {
 void SshMachine::come_back() {
   wait_until_up();
   agent_->ask(set_up_.to_message(), start_patience);
-  for (const auto& entry : cuts_) agent_->ask(entry.second.to_message());
-  for (const auto& entry : shapes_) agent_->ask(entry.second.to_message());
+  links.restore(*agent_);
   if (clock_ != ClockSetting{}) agent_->ask({AgentVerb::clock, 0, 0, to_texts(clock_now())});
   if (is_to_start_) start_program();
   is_to_start_ = false;
@@ -90,7 +88,7 @@ PowerLoss SshMachine::power_off() {
   if (!is_there()) return {};  // there is nothing left to lose
   PowerLoss loss;
   loss.is_counted = false;
-  for (auto& [place, count] : counted_) count = counters({place.first, place.second});
+  links.save_counters();
   loss.processes = order(AgentVerb::pause);
   try {
     agent_->reset();
@@ -148,35 +146,6 @@ ClockSetting SshMachine::clock_now() const {
 
 std::chrono::nanoseconds SshMachine::clock_offset() {
   return std::chrono::nanoseconds(is_there() ? agent_->ask({AgentVerb::clock_offset}).number : 0);
-}
-
-void SshMachine::impose(const LinkRequest& request) {
-  cuts_.insert_or_assign({request.side, request.name}, request);
-  if (is_there()) agent_->ask(request.to_message());
-}
-
-void SshMachine::impose(const ShapeRequest& request) {
-  shapes_.insert_or_assign(request.peer, request);
-  if (is_there()) agent_->ask(request.to_message());
-}
-
-LinkCounters SshMachine::counters(const CountersRequest& request) {
-  const LinkCounters before = counted_[{request.side, request.name}];
-  if (!is_there()) return before;
-  return joined(before, link_counters_of(agent_->ask(request.to_message()).texts));
-}
-
-void SshMachine::begin(AgentMessage request, std::chrono::milliseconds patience) {
-  if (request.verb == AgentVerb::heal) {
-    cuts_.clear();
-    shapes_.clear();
-  }
-  is_asked_ = is_there();
-  if (is_asked_) agent_->begin(std::move(request), patience);
-}
-
-AgentMessage SshMachine::finish() {
-  return std::exchange(is_asked_, false) ? agent_->finish() : AgentMessage{};
 }
 
 void SshMachine::new_trace(std::vector<TraceEvent>& events) {

@@ -7,7 +7,6 @@
 #pragma once
 
 #include <chrono>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -21,7 +20,7 @@
 
 namespace faultrig::live {
 
-class SshMachine final : public LinkAgent {
+class SshMachine {
  public:
   // Starts getting the agent there. `trace` is the copy here of the node's.
   SshMachine(Deployment deployment, const std::filesystem::path& trace, const AgentTask& task);
@@ -51,16 +50,11 @@ class SshMachine final : public LinkAgent {
   void set_clock(const ClockSetting& setting);
   std::chrono::nanoseconds clock_offset();
 
-  void impose(const LinkRequest& request) override;
-  void impose(const ShapeRequest& request) override;
-  LinkCounters counters(const CountersRequest& request) override;
-  void begin(AgentMessage request, std::chrono::milliseconds patience) override;
-  // An empty answer when the host boots.
-  AgentMessage finish() override;
-
   void new_trace(std::vector<TraceEvent>& events);
   // Nothing of the agent's when the host is lost.
   std::vector<std::string> remarks();
+
+  LinkAgent links{[this] { return is_there() ? agent_.get() : nullptr; }};
 
  private:
   bool is_there();
@@ -74,10 +68,6 @@ class SshMachine final : public LinkAgent {
   std::unique_ptr<RemoteAgent> agent_;
   SetUpRequest set_up_;
 
-  std::map<std::pair<FilterSide, std::string>, LinkRequest> cuts_;
-  std::map<std::string, ShapeRequest> shapes_;  // by peer
-  // What the counters that somebody asked for showed before the last reset.
-  std::map<std::pair<FilterSide, std::string>, LinkCounters> counted_;
   std::optional<MemberChange> told_;                 // that is yet to be told, since the host boots
   std::chrono::steady_clock::time_point next_look_;  // at what came of it
   ClockSetting clock_;
@@ -85,7 +75,6 @@ class SshMachine final : public LinkAgent {
 
   bool is_off_ = false;       // reset, and not seen again
   bool is_to_start_ = false;  // when it is back
-  bool is_asked_ = false;     // by begin
   std::chrono::steady_clock::time_point reset_at_;
   int resets_ = 0;
   std::string first_boot_;
