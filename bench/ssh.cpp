@@ -79,13 +79,13 @@ void measure_all() {
     set_up.node = "n1";
     set_up.port = 7000;
     set_up.peers.push_back({"n2", ipv4_of(hosts.address(1))});
-    agent->ask(set_up.to_message());
+    agent->ask(to_message(set_up));
     measure("agent round trip", 2'000, "2 ms", [&] { agent->ask({AgentVerb::clock_offset}); });
     measure("cut a link and heal it", 200, "-", [&] {
       LinkRequest cut{LinkRule::Block::drop, FilterSide::from, "n2", {}};
-      agent->ask(cut.to_message());
+      agent->ask(to_message(cut));
       cut.block = LinkRule::Block::none;
-      agent->ask(cut.to_message());
+      agent->ask(to_message(cut));
     });
   });
 }

@@ -186,9 +186,7 @@ if(FAULTRIG_FUZZ)
     target_include_directories(fuzz_${name} PRIVATE ${PROJECT_SOURCE_DIR})
     list(APPEND fuzzers fuzz_${name})
   endforeach()
-  target_sources(fuzz_agent PRIVATE ${PROJECT_SOURCE_DIR}/live/agent/protocol.cpp
-                                    ${PROJECT_SOURCE_DIR}/live/agent/link_shape.cpp
-                                    ${PROJECT_SOURCE_DIR}/live/agent/clock_texts.cpp)
+  target_link_libraries(fuzz_agent PRIVATE faultrig_live)
   target_sources(fuzz_search PRIVATE checkers/models/model_twins_support.cpp
                                      checkers/models/twin_histories_support.cpp
                                      checkers/linearizability/random_history_support.cpp)

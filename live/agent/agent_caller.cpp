@@ -109,7 +109,7 @@ void AgentCaller::greet(AgentStream& stream) {
   reader_ = AgentReader(false);
   AgentMessage hello = exchange(stream, {AgentVerb::hello}, start_patience);
   stream.is_up();
-  boot_ = hello.verb == AgentVerb::done ? HelloAnswer::from(hello).boot : "";
+  boot_ = hello.verb == AgentVerb::done ? from_message<HelloAnswer>(hello).boot : "";
   {
     const std::lock_guard lock(mutex_);
     hello_ = std::move(hello);
@@ -143,10 +143,10 @@ void AgentCaller::ask_for_news(AgentStream& stream) {
     NewsRequest request;
     for (const FollowedFile& file : follow_) request.files.push_back({file.remote, file.offset});
     const auto asked = steady_clock::now();
-    const AgentMessage answer = exchange(stream, request.to_message(), usual_patience);
+    const AgentMessage answer = exchange(stream, to_message(request), usual_patience);
     round_trip_ = std::chrono::ceil<milliseconds>(steady_clock::now() - asked);
     expect_done(answer, "on " + where_);
-    const NewsAnswer news = NewsAnswer::from(answer);
+    const NewsAnswer news = from_message<NewsAnswer>(answer);
     if (news.pieces.size() != follow_.size())
       throw EnvironmentError("cannot understand", "the agent on " + where_, EPROTO);
     there_is_more = false;
@@ -209,7 +209,7 @@ HelloAnswer AgentCaller::wait_until_up() {
     hello = *hello_;
   }
   expect_done(hello, "on " + where_);
-  return HelloAnswer::from(hello);
+  return from_message<HelloAnswer>(hello);
 }
 
 bool AgentCaller::is_up() {

@@ -16,19 +16,19 @@ constexpr milliseconds probe_margin{5'000};
 
 void LinkAgent::impose(const LinkRequest& request) {
   cuts_.insert_or_assign({request.side, request.name}, request);
-  if (AgentCaller* const agent = agent_()) agent->ask(request.to_message());
+  if (AgentCaller* const agent = agent_()) agent->ask(to_message(request));
 }
 
 void LinkAgent::impose(const ShapeRequest& request) {
   shapes_.insert_or_assign(request.peer, request);
-  if (AgentCaller* const agent = agent_()) agent->ask(request.to_message());
+  if (AgentCaller* const agent = agent_()) agent->ask(to_message(request));
 }
 
 LinkCounters LinkAgent::counters(const CountersRequest& request) {
   const LinkCounters saved = saved_[{request.side, request.name}];
   AgentCaller* const agent = agent_();
   if (agent == nullptr) return saved;
-  return joined(saved, link_counters_of(agent->ask(request.to_message()).texts));
+  return joined(saved, link_counters_of(agent->ask(to_message(request)).texts));
 }
 
 void LinkAgent::begin(AgentMessage request, milliseconds timeout) {
@@ -50,8 +50,8 @@ void LinkAgent::save_counters() {
 }
 
 void LinkAgent::restore(AgentCaller& agent) {
-  for (const auto& entry : cuts_) agent.ask(entry.second.to_message());
-  for (const auto& entry : shapes_) agent.ask(entry.second.to_message());
+  for (const auto& entry : cuts_) agent.ask(to_message(entry.second));
+  for (const auto& entry : shapes_) agent.ask(to_message(entry.second));
 }
 
 LinkAgent& AgentLinks::agent(const std::string& node) const {
@@ -162,7 +162,7 @@ Connectivity AgentLinks::probe(const Places& nodes, const Places& client_targets
       if (other != node) request.peers.push_back({other, address.ip, address.port});
     }
     result.pairs += request.peers.size();
-    agent.begin(request.to_message(), timeout + probe_margin);
+    agent.begin(to_message(request), timeout + probe_margin);
   };
   const auto probe_from_client = [&] {
     std::vector<ProbePair> pairs;
@@ -173,7 +173,7 @@ Connectivity AgentLinks::probe(const Places& nodes, const Places& client_targets
     result.broken = measure_connectivity(pairs, timeout).broken;
   };
   ask_all(names, begin, probe_from_client, [&](const std::string& node, LinkAgent& agent) {
-    for (const ProbeAnswer::Broken& one : ProbeAnswer::from(agent.finish()).broken)
+    for (const ProbeAnswer::Broken& one : from_message<ProbeAnswer>(agent.finish()).broken)
       result.broken.push_back({node, one.name, one.why});
   });
   return result;

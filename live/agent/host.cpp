@@ -68,14 +68,14 @@ AgentMessage AgentHost::handle(const AgentMessage& request) {
 AgentMessage AgentHost::answer(const AgentMessage& request) {
   switch (request.verb) {
     case AgentVerb::hello:
-      return hello().to_message();
+      return to_message(hello());
     case AgentVerb::set_up:
-      return set_up(SetUpRequest::from(request)).to_message();
+      return to_message(set_up(from_message<SetUpRequest>(request)));
     case AgentVerb::start:
-      start(StartRequest::from(request));
+      start(from_message<StartRequest>(request));
       return {};
     case AgentVerb::tell:
-      tell(StartRequest::from(request));
+      tell(from_message<StartRequest>(request));
       return {};
     case AgentVerb::told:
       return told();
@@ -86,7 +86,7 @@ AgentMessage AgentHost::answer(const AgentMessage& request) {
     case AgentVerb::resume:
       return {AgentVerb::done, units_ ? units_->resume() : server_->resume(node_)};
     case AgentVerb::news:
-      return news(NewsRequest::from(request)).to_message();
+      return to_message(news(from_message<NewsRequest>(request)));
     case AgentVerb::link:
     case AgentVerb::shape:
     case AgentVerb::counters:

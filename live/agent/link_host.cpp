@@ -36,19 +36,19 @@ std::string LinkHost::set_up(const FilterPlan& plan, ShaperTrial trial) {
 AgentMessage LinkHost::answer(const AgentMessage& request, const std::string& node) {
   switch (request.verb) {
     case AgentVerb::link:
-      set_link(LinkRequest::from(request));
+      set_link(from_message<LinkRequest>(request));
       return {};
     case AgentVerb::shape:
-      shape(ShapeRequest::from(request));
+      shape(from_message<ShapeRequest>(request));
       return {};
     case AgentVerb::counters:
-      return counters(CountersRequest::from(request));
+      return counters(from_message<CountersRequest>(request));
     case AgentVerb::heal:
       if (filter_) filter_->clear();
       if (shaper_) shaper_->clear();
       return {};
     case AgentVerb::probe:
-      return probe(ProbeRequest::from(request), node).to_message();
+      return to_message(probe(from_message<ProbeRequest>(request), node));
     default:
       throw EnvironmentError("cannot understand", "a request about links", EPROTO);
   }

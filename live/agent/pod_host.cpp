@@ -18,7 +18,6 @@
 #include "live/agent/pod_programs.hpp"
 #include "live/runner/node_life.hpp"
 #include "live/spawn/process_stat.hpp"
-#include "live/spawn/wire.hpp"
 
 namespace faultrig::live {
 namespace {
@@ -51,40 +50,6 @@ std::vector<Ipv4> gateways() {
 
 }  // namespace
 
-AgentMessage PodView::to_message() const {
-  AgentMessage message = links.to_message();
-  std::vector<std::string> addresses, restarts;
-  for (const Ipv4 address : trusted) addresses.push_back(to_string(address));
-  for (const auto& [container, restart] : logs) {
-    restarts.insert(restarts.end(), {container, std::to_string(restart)});
-  }
-  message.texts.insert(message.texts.end(),
-                       {pack(addresses), pack(restarts), skips_old_logs ? "1" : "0", container_id,
-                        is_isolated ? "1" : "0"});
-  return message;
-}
-
-PodView PodView::from(const AgentMessage& message) {
-  AgentMessage rest = message;
-  const auto take_last = [&] {
-    if (rest.texts.empty()) throw EnvironmentError("cannot understand", "a short record", EPROTO);
-    std::string text = std::move(rest.texts.back());
-    rest.texts.pop_back();
-    return text;
-  };
-  PodView view;
-  view.is_isolated = take_last() == "1";
-  view.container_id = take_last();
-  view.skips_old_logs = take_last() == "1";
-  const std::vector<std::string> restarts = unpack(take_last());
-  for (std::size_t i = 1; i < restarts.size(); i += 2) {
-    view.logs[restarts[i - 1]] = number_of(restarts[i]);
-  }
-  for (const std::string& address : unpack(take_last())) view.trusted.push_back(ipv4_of(address));
-  view.links = SetUpRequest::from(rest);
-  return view;
-}
-
 PodHost::PodHost(const std::string& uid, const std::filesystem::path& logs, std::string table)
     : processes_(uid),
       logs_(logs),
@@ -109,12 +74,12 @@ AgentMessage PodHost::answer(const AgentMessage& request) {
     case AgentVerb::hello: {
       HelloAnswer hello;
       hello.no_filter = PacketFilter::obstacle(table_);
-      return hello.to_message();
+      return to_message(hello);
     }
     case AgentVerb::set_up:
-      return set_up(PodView::from(request)).to_message();
+      return to_message(set_up(from_message<PodView>(request)));
     case AgentVerb::start:
-      start_commands(StartRequest::from(request));
+      start_commands(from_message<StartRequest>(request));
       return {};
     case AgentVerb::kill: {
       std::vector<std::string> groups = processes_.kill();
@@ -128,7 +93,7 @@ AgentMessage PodHost::answer(const AgentMessage& request) {
     case AgentVerb::resume:
       return {AgentVerb::done, processes_.resume()};
     case AgentVerb::news:
-      return news(NewsRequest::from(request)).to_message();
+      return to_message(news(from_message<NewsRequest>(request)));
     case AgentVerb::remarks:
       return {AgentVerb::done, logs_.exist() ? 1 : 0};
     case AgentVerb::end:

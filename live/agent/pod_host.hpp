@@ -36,8 +36,11 @@ struct PodView {
   bool skips_old_logs = false;
   std::string container_id;  // where the manifest's commands run
 
-  AgentMessage to_message() const;
-  static PodView from(const AgentMessage& message);
+  static constexpr AgentVerb verb = AgentVerb::set_up;
+  void fields(RecordCodec& codec) {
+    links.fields(codec);
+    codec.texts(trusted, logs, skips_old_logs, container_id, is_isolated);
+  }
 };
 
 class PodHost {

@@ -211,10 +211,10 @@ void BridgedDocker::set_up_links() {
         request.peers.push_back({other.place.name, ipv4_of(other.place.address.ip)});
     request.clients.push_back({client, ipv4_of(from)});
     request.names = names + fmt::format("{} {}\n", from, client);
-    node.helper->begin(request.to_message());
+    node.helper->begin(to_message(request));
   }
   for_all(nodes_, [&](Node& node) {
-    const std::string why = SetUpAnswer::from(node.helper->finish()).no_packet;
+    const std::string why = from_message<SetUpAnswer>(node.helper->finish()).no_packet;
     if (!why.empty() && links_.obstacles.packet.empty())
       links_.obstacles.packet = fmt::format("{}: {}", node.helper->where(), why);
   });

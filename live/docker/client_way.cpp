@@ -37,7 +37,7 @@ std::set<std::string> arrivals_at(const std::vector<const WayToProbe*>& ways, st
 // Asks all ways at once.
 std::vector<std::set<std::string>> arrivals_of(const std::vector<const WayToProbe*>& ways) {
   for (const WayToProbe* one : ways) {
-    one->helper.begin(ArrivalsRequest{one->port, ipv4_of(one->way.comes_from)}.to_message());
+    one->helper.begin(to_message(ArrivalsRequest{one->port, ipv4_of(one->way.comes_from)}));
   }
   std::vector<std::set<std::string>> all;
   for (std::size_t i = 0; i < ways.size(); ++i) all.push_back(arrivals_at(ways, i));
@@ -68,7 +68,7 @@ std::unique_ptr<AgentCaller> call_helper(const Container& helper, const NodeName
 std::string find_way(AgentCaller& helper, const NodeName& node, const NodeAddress& there,
                      std::uint16_t port) {
   const std::string word = fresh_word();
-  helper.begin(MeetRequest{meeting_patience, port, word}.to_message(), meeting_patience + margin);
+  helper.begin(to_message(MeetRequest{meeting_patience, port, word}), meeting_patience + margin);
   const std::string why = meet_helper(there, word, meeting_patience);
   const std::string from = helper.finish().texts.at(0);
   if (why.empty() && !from.empty()) return from;

@@ -42,15 +42,15 @@ AgentMessage HelperHost::handle(const AgentMessage& request) {
 AgentMessage HelperHost::answer(const AgentMessage& request) {
   switch (request.verb) {
     case AgentVerb::hello:
-      return hello().to_message();
+      return to_message(hello());
     case AgentVerb::set_up:
-      return set_up(SetUpRequest::from(request)).to_message();
+      return to_message(set_up(from_message<SetUpRequest>(request)));
     case AgentVerb::meet:
-      return {AgentVerb::done, 0, 0, {meet(MeetRequest::from(request))}};
+      return {AgentVerb::done, 0, 0, {meet(from_message<MeetRequest>(request))}};
     case AgentVerb::arrivals:
-      return {AgentVerb::done, 0, 0, arrivals_of(ArrivalsRequest::from(request))};
+      return {AgentVerb::done, 0, 0, arrivals_of(from_message<ArrivalsRequest>(request))};
     case AgentVerb::news:
-      return news(NewsRequest::from(request)).to_message();
+      return to_message(news(from_message<NewsRequest>(request)));
     case AgentVerb::link:
     case AgentVerb::shape:
     case AgentVerb::counters:

@@ -116,8 +116,8 @@ void PodNode::tend(PodView view, const std::vector<std::string>& commands) {
   view.skips_old_logs = pod_.uid == first_uid_;
   if (!is_attached_) {
     attach(view, commands);
-  } else if (view.to_message() != sent_view_) {
-    agent_->ask(sent_view_ = view.to_message());
+  } else if (to_message(view) != sent_view_) {
+    agent_->ask(sent_view_ = to_message(view));
   }
   if (outage_ && is_running()) {
     const std::chrono::duration<double> length = now - outage_->second;
@@ -127,9 +127,9 @@ void PodNode::tend(PodView view, const std::vector<std::string>& commands) {
 }
 
 void PodNode::attach(const PodView& view, const std::vector<std::string>& commands) {
-  no_packet = SetUpAnswer::from(agent_->ask(sent_view_ = view.to_message())).no_packet;
+  no_packet = from_message<SetUpAnswer>(agent_->ask(sent_view_ = to_message(view))).no_packet;
   links.restore(*agent_);
-  if (!commands.empty()) agent_->ask(StartRequest{commands, {}, "", {}}.to_message());
+  if (!commands.empty()) agent_->ask(to_message(StartRequest{commands, {}, "", {}}));
   if (!was_attached_) has_logs_ = agent_->ask({AgentVerb::remarks}).number != 0;
   is_attached_ = was_attached_ = true;
 }

@@ -33,7 +33,7 @@ void SshMachine::wait_until_up() {
 
 SetUpAnswer SshMachine::set_up(SetUpRequest request) {
   set_up_ = std::move(request);
-  return SetUpAnswer::from(agent_->ask(set_up_.to_message(), start_patience));
+  return from_message<SetUpAnswer>(agent_->ask(to_message(set_up_), start_patience));
 }
 
 // False while the host boots.
@@ -46,7 +46,7 @@ bool SshMachine::is_there() {
 // stands in the way.
 void SshMachine::come_back() {
   wait_until_up();
-  agent_->ask(set_up_.to_message(), start_patience);
+  agent_->ask(to_message(set_up_), start_patience);
   links.restore(*agent_);
   if (clock_ != ClockSetting{}) agent_->ask({AgentVerb::clock, 0, 0, to_texts(clock_now())});
   if (is_to_start_) start_program();
@@ -68,7 +68,7 @@ void SshMachine::start_program() {
   const NodeProgram& program = deployment_.program;
   const StartRequest request{program.command, program.environment, deployment_.node_folder,
                              program.since_boot};
-  agent_->ask(request.to_message(), start_patience);
+  agent_->ask(to_message(request), start_patience);
 }
 
 int SshMachine::order(AgentVerb verb) {
@@ -120,7 +120,9 @@ std::optional<std::string> SshMachine::members_answer() {
   if (told_) {
     const NodeProgram& program = deployment_.tellers.at(*told_);
     const StartRequest request{program.command, program.environment, deployment_.node_folder, {}};
-    agent_->ask(request.to_message(AgentVerb::tell), start_patience);
+    AgentMessage message = to_message(request);
+    message.verb = AgentVerb::tell;
+    agent_->ask(std::move(message), start_patience);
     told_.reset();
   }
   next_look_ = steady_clock::now() + between_looks;
