@@ -10,7 +10,6 @@
 #include <utility>
 
 #include "live/leader_hint.hpp"
-#include "live/rpc_client.hpp"
 
 namespace faultrig::live {
 namespace {
@@ -42,14 +41,7 @@ Completion completion_of(const ClientCodec& codec, const Invocation& invocation,
 class LiveDriver : public Driver {
  public:
   LiveDriver(ClientNetwork& network, std::chrono::milliseconds timeout, ClientMaker maker)
-      : network_(network), timeout_(timeout), maker_(std::move(maker)) {
-    if (!maker_) {
-      maker_ = [last_message = std::make_shared<std::int64_t>(0)](const ClientPlace& place) {
-        return std::make_unique<RpcClient>(place.loop, place.network, place.worker, place.timeout,
-                                           last_message);
-      };
-    }
-  }
+      : network_(network), timeout_(timeout), maker_(std::move(maker)) {}
 
   Time now() override { return run_time(network_.run_clock()) - start_; }
 

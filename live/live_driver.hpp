@@ -12,8 +12,7 @@
 namespace faultrig::live {
 
 // `network` must outlive the driver. `timeout` is that of one request, connecting included.
-// Without a maker, clients send JSON lines over TCP.
 std::unique_ptr<Driver> make_live_driver(ClientNetwork& network, std::chrono::milliseconds timeout,
-                                         ClientMaker maker = nullptr);
+                                         ClientMaker maker);
 
 }  // namespace faultrig::live

@@ -15,6 +15,7 @@
 #include "harness/plan/stdio_command.hpp"
 #include "live/backends.hpp"
 #include "live/clients/catalog.hpp"
+#include "live/clients/json_lines.hpp"
 #include "live/clients/sql_invariants.hpp"
 #include "live/counted_restarts.hpp"
 #include "live/journal.hpp"
@@ -178,7 +179,8 @@ class LiveRunner final : public InProcessRunner {
     const live::ClientMaker clients = [&](const live::ClientPlace& place) {
       return target.clients(place);
     };
-    const auto driver = live::make_live_driver(*cluster, plan.timeout, setup ? clients : nullptr);
+    const auto driver = live::make_live_driver(*cluster, plan.timeout,
+                                               setup ? clients : live::json_lines_client({}));
     const Duration set_up = std::chrono::steady_clock::now() - start;
     start_services({*cluster, plan, folder, cancellation, tap.clients, output_.quiet}, target);
     const TargetManifest& manifest = target.manifest;

@@ -70,7 +70,7 @@ faultrig_tests(checkers checkers DEPENDS faultrig_checkers)
 faultrig_tests(harness harness DEPENDS faultrig_harness)
 faultrig_tests(sim sim DEPENDS faultrig_harness)
 faultrig_tests(compose compose DEPENDS faultrig_compose faultrig_runner)
-faultrig_tests(live live DEPENDS faultrig_test_support faultrig_live)
+faultrig_tests(live live DEPENDS faultrig_test_support faultrig_clients)
 add_dependencies(live_tests faultrig_agent)
 # Clients of other protocols, and what users write in Lua, as far as this machine has the libraries.
 faultrig_tests(clients clients DEPENDS faultrig_test_support faultrig_clients)

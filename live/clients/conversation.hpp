@@ -48,6 +48,8 @@ class Conversation {
   virtual bool can_ask(const std::string& /*node*/) const { return true; }
   // For the next request, beside the usual time limit.
   virtual std::chrono::milliseconds extra_time() const { return {}; }
+  // What to add to the error of a request that was sent and has timed out.
+  virtual std::string timeout_hint() const { return ""; }
 
   void begin(ProcessId process) {
     process_ = process;

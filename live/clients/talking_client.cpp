@@ -80,11 +80,13 @@ class TalkingClient final : public NodeClient {
     void run_out(const std::string& node) {
       const bool left = conversation->may_have_left();
       const char* const what = left ? "no answer" : conversation->missing();
+      const std::string hint = left ? conversation->timeout_hint() : "";
       server = conversation->server();
       give_up();
-      finish(request, RpcFailure{left ? TransportFailure::timed_out : TransportFailure::not_sent,
-                                 fmt::format("{}: {} within {} ms", server.empty() ? node : server,
-                                             what, place.timeout.count())});
+      finish(request,
+             RpcFailure{left ? TransportFailure::timed_out : TransportFailure::not_sent,
+                        fmt::format("{}: {} within {} ms{}", server.empty() ? node : server, what,
+                                    place.timeout.count(), hint)});
     }
 
     void finish(std::uint64_t id, const RpcResult& result) {

@@ -216,6 +216,11 @@ void Wire::close() {
   is_connected_ = false;
 }
 
+bool Wire::has_plain_input() const {
+  error_code ignored;
+  return is_connected_ && tls_ == nullptr && socket_.available(ignored) > 0;
+}
+
 // Servers end connections that are idle for long; a request on one would be lost for nothing.
 bool Wire::is_alive() {
   char byte = 0;

@@ -34,6 +34,9 @@ class Wire {
   // What has come, at least a byte; valid until the next call.
   boost::asio::awaitable<std::string_view> read();
 
+  // Whether bytes have come that read() would return at once. Always false with TLS.
+  bool has_plain_input() const;
+
   // Throws unless the server that has just closed the connection is still running. It opens another
   // connection, sends no request, and leaves the wire closed.
   boost::asio::awaitable<void> expect_running_server();

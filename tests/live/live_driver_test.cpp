@@ -11,6 +11,7 @@
 #include "harness/generators/basics.hpp"
 #include "harness/generators/pace.hpp"
 #include "harness/generators/workers.hpp"
+#include "live/clients/json_lines.hpp"
 #include "live/leader_hint.hpp"
 #include "tests/harness/generators/limit_support.hpp"
 #include "tests/live/loopback_support.hpp"
@@ -54,7 +55,7 @@ class LiveDriverTest : public testing::Test {
     options.nodes = {"n1", "n2"};
     Interpreter interpreter(std::move(generator), options, Random(1),
                             [&](const Event& event) { events.push_back(event); });
-    const auto driver = make_live_driver(network, timeout);
+    const auto driver = make_live_driver(network, timeout, json_lines_client({}));
     return driver->drive(interpreter, codec, injector, should_stop);
   }
   std::size_t count(EventType type) const {
@@ -155,7 +156,7 @@ TEST_F(LiveDriverTest, leaves_nothing_in_flight_after_an_exception) {
   LoopbackServer server([](Peer& peer, int) { peer.wait_for_end(); }, true);
   InterpreterOptions options;
   options.nodes = {"n1"};
-  const auto driver = make_live_driver(server, 60s);
+  const auto driver = make_live_driver(server, 60s, json_lines_client({}));
   Interpreter first(clients_and_nemesis(operation("write", 1),
                                         sequence({faultrig::sleep(20ms), operation("explode")})),
                     options, Random(1), [](const Event&) {});

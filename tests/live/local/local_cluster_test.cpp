@@ -8,6 +8,7 @@
 #include "harness/errors.hpp"
 #include "harness/generators/basics.hpp"
 #include "harness/generators/workers.hpp"
+#include "live/clients/json_lines.hpp"
 #include "live/live_driver.hpp"
 #include "tests/harness/generators/limit_support.hpp"
 #include "tests/live/clock/clock_support.hpp"
@@ -170,7 +171,7 @@ TEST(local_cluster, client_links_can_be_cut) {
     options.nodes = rig.cluster->nodes();
     Interpreter interpreter(limit(30, clients(repeat(operation("write", 1)))), options, Random(1),
                             [&](const Event& event) { events.push_back(event); });
-    const auto driver = make_live_driver(*rig.cluster, 300ms);
+    const auto driver = make_live_driver(*rig.cluster, 300ms, json_lines_client({}));
     EchoCodec codec;
     NoFaults injector;
     EXPECT_EQ(driver->drive(interpreter, codec, injector, {}), "");

@@ -1,22 +1,22 @@
-#include "live/rpc_client.hpp"
+#include "live/clients/json_lines.hpp"
 
 #include <gtest/gtest.h>
 #include <netinet/in.h>
+#include <poll.h>
 #include <sys/socket.h>
 
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
+#include <future>
 #include <optional>
 
+#include "tests/clients/client_support.hpp"
 #include "tests/live/loopback_support.hpp"
 
 namespace faultrig::live {
 namespace {
 
 using namespace std::chrono_literals;
-
-// No test waits for this; it only has to come when nothing else does.
-constexpr auto patient = 60s;
 
 // Leads to a fixed port of loopback.
 struct FixedPort : ClientNetwork {
@@ -27,24 +27,36 @@ struct FixedPort : ClientNetwork {
   std::uint16_t port = 0;
 };
 
+struct WatchedServer : ClientNetwork {
+  explicit WatchedServer(std::function<void(Peer&, int)> serve) : server(std::move(serve)) {}
+  int open_client_socket(int worker) override { return socket = server.open_client_socket(worker); }
+  NodeAddress address_of(const std::string& node) const override { return server.address_of(node); }
+  void await_at_client(short events) const {
+    pollfd source{socket, events, 0};
+    ::poll(&source, 1, -1);
+  }
+  LoopbackServer server;
+  int socket = -1;  // the client's latest
+};
+
 class Caller {
  public:
   Caller(ClientNetwork& network, std::chrono::milliseconds timeout)
-      : client_(loop_, network, 0, timeout) {}
+      : client_(json_lines_client({})({loop_, network, 0, timeout})) {}
 
   RpcResult call(Value body = Value::map({{"type", "echo"}})) {
     std::optional<RpcResult> result;
-    client_.call(7, "n1", body, [&](const RpcResult& got) { result = got; });
+    client_->call(7, "n1", body, [&](const RpcResult& got) { result = got; });
     loop_.restart();
     while (!result) loop_.run_one();
     return *result;
   }
   boost::asio::io_context& loop() { return loop_; }
-  RpcClient& client() { return client_; }
+  NodeClient& client() { return *client_; }
 
  private:
   boost::asio::io_context loop_;
-  RpcClient client_;
+  std::unique_ptr<NodeClient> client_;
 };
 
 std::string type_of(const RpcResult& result) {
@@ -62,7 +74,7 @@ std::string malformed_in(const RpcResult& result) {
   return malformed == nullptr ? "" : malformed->what;
 }
 
-TEST(rpc_client, sends_one_line_and_takes_the_answer) {
+TEST(JsonLines, sends_one_line_and_takes_the_answer) {
   std::string seen;
   LoopbackServer server([&](Peer& peer, int) {
     seen = peer.read_line();
@@ -76,7 +88,7 @@ TEST(rpc_client, sends_one_line_and_takes_the_answer) {
   EXPECT_EQ(seen, R"({"body":{"msg_id":1,"type":"echo"},"dest":"n1","src":"c7"})");
 }
 
-TEST(rpc_client, keeps_one_connection_for_many_requests) {
+TEST(JsonLines, keeps_one_connection_for_many_requests) {
   LoopbackServer server([](Peer& peer, int number) {
     EXPECT_EQ(number, 0);
     for (std::string line; !(line = peer.read_line()).empty();) peer.write(answer_to(line));
@@ -85,7 +97,7 @@ TEST(rpc_client, keeps_one_connection_for_many_requests) {
   for (int i = 0; i < 100; ++i) ASSERT_EQ(type_of(caller.call()), "echo_ok");
 }
 
-TEST(rpc_client, refused_is_not_sent) {
+TEST(JsonLines, refused_is_not_sent) {
   FixedPort network;
   const Descriptor held = hold_port(network.port, -1);
   Caller caller(network, patient);
@@ -94,7 +106,7 @@ TEST(rpc_client, refused_is_not_sent) {
   EXPECT_EQ(std::get<RpcFailure>(result).detail, "n1: cannot connect: Connection refused");
 }
 
-TEST(rpc_client, a_connection_that_hangs_is_not_sent) {
+TEST(JsonLines, a_connection_that_hangs_is_not_sent) {
   FixedPort network;
   const Descriptor held = hold_port(network.port, 0);
   // Fills the queue of connections that nobody accepts: further ones are not answered.
@@ -113,7 +125,7 @@ TEST(rpc_client, a_connection_that_hangs_is_not_sent) {
   EXPECT_EQ(std::get<RpcFailure>(result).detail, "n1: not connected within 50 ms");
 }
 
-TEST(rpc_client, silence_is_timed_out) {
+TEST(JsonLines, silence_is_timed_out) {
   LoopbackServer server([](Peer& peer, int) { peer.wait_for_end(); });
   Caller caller(server, 50ms);
   const RpcResult result = caller.call();
@@ -121,7 +133,7 @@ TEST(rpc_client, silence_is_timed_out) {
   EXPECT_EQ(std::get<RpcFailure>(result).detail, "n1: no answer within 50 ms");
 }
 
-TEST(rpc_client, an_end_after_the_request_is_broken_and_the_next_request_opens_anew) {
+TEST(JsonLines, an_end_after_the_request_is_broken_and_the_next_request_opens_anew) {
   LoopbackServer server([](Peer& peer, int number) {
     const std::string line = peer.read_line();
     if (number == 0) return;
@@ -133,16 +145,33 @@ TEST(rpc_client, an_end_after_the_request_is_broken_and_the_next_request_opens_a
   EXPECT_EQ(type_of(caller.call()), "echo_ok");
 }
 
-TEST(rpc_client, a_connection_that_ended_between_requests_costs_none) {
-  LoopbackServer server([](Peer& peer, int) { peer.write(answer_to(peer.read_line())); });
+TEST(JsonLines, a_connection_that_ended_between_requests_costs_none) {
+  WatchedServer server([](Peer& peer, int) { peer.write(answer_to(peer.read_line())); });
   Caller caller(server, patient);
   EXPECT_EQ(type_of(caller.call()), "echo_ok");
-  while (caller.loop().run_one_for(50ms) == 0) {
-  }  // until the end has been seen
+  server.await_at_client(POLLRDHUP);
   EXPECT_EQ(type_of(caller.call()), "echo_ok");
 }
 
-TEST(rpc_client, garbage_is_shown) {
+TEST(JsonLines, what_comes_between_requests_is_skipped_on_the_same_connection) {
+  std::promise<void> has_answer;
+  WatchedServer server([&](Peer& peer, int number) {
+    ASSERT_EQ(number, 0);
+    peer.write(answer_to(peer.read_line()));
+    has_answer.get_future().wait();
+    peer.write("rubbish\n{\"dest\":");
+    const std::string line = peer.read_line();
+    peer.write("\"n2\"}\n" + answer_to(line));
+    peer.wait_for_end();
+  });
+  Caller caller(server, patient);
+  EXPECT_EQ(type_of(caller.call()), "echo_ok");
+  has_answer.set_value();
+  server.await_at_client(POLLIN);
+  EXPECT_EQ(type_of(caller.call()), "echo_ok");
+}
+
+TEST(JsonLines, garbage_is_shown) {
   LoopbackServer server([](Peer& peer, int number) {
     peer.read_line();
     peer.write(number == 0 ? "HTTP/1.0 400 Bad Request\n"
@@ -155,7 +184,7 @@ TEST(rpc_client, garbage_is_shown) {
   EXPECT_NE(malformed_in(caller.call()).find("without in_reply_to"), std::string::npos);
 }
 
-TEST(rpc_client, garbage_is_shown_without_its_control_characters) {
+TEST(JsonLines, garbage_is_shown_without_its_control_characters) {
   LoopbackServer server([](Peer& peer, int) {
     peer.read_line();
     peer.write("\x1b[2J\x07rubbish\n");
@@ -167,7 +196,7 @@ TEST(rpc_client, garbage_is_shown_without_its_control_characters) {
   EXPECT_EQ(shown.find('\x1b'), std::string::npos);
 }
 
-TEST(rpc_client, answers_to_other_requests_are_ignored) {
+TEST(JsonLines, answers_to_other_requests_are_ignored) {
   LoopbackServer server([](Peer& peer, int) {
     const std::string line = peer.read_line();
     peer.write(R"({"src":"n1","dest":"c7","body":{"type":"old","in_reply_to":0}})"
@@ -180,7 +209,7 @@ TEST(rpc_client, answers_to_other_requests_are_ignored) {
 }
 
 // What a node writes that has one list of connections and no idea who is on which.
-TEST(rpc_client, answers_to_others_and_talk_between_nodes_are_ignored) {
+TEST(JsonLines, answers_to_others_and_talk_between_nodes_are_ignored) {
   LoopbackServer server([](Peer& peer, int) {
     const std::string line = peer.read_line();
     peer.write(R"({"src":"n1","dest":"c8","body":{"type":"for_another","in_reply_to":1}})"
@@ -194,7 +223,7 @@ TEST(rpc_client, answers_to_others_and_talk_between_nodes_are_ignored) {
   EXPECT_EQ(type_of(caller.call()), "echo_ok");
 }
 
-TEST(rpc_client, an_answer_needs_neither_src_nor_dest) {
+TEST(JsonLines, an_answer_needs_neither_src_nor_dest) {
   LoopbackServer server([](Peer& peer, int number) {
     peer.read_line();
     peer.write(number == 0 ? R"({"body":{"type":"bare","in_reply_to":1}})"
@@ -208,7 +237,7 @@ TEST(rpc_client, an_answer_needs_neither_src_nor_dest) {
   EXPECT_EQ(type_of(caller.call()), "own_words");
 }
 
-TEST(rpc_client, an_answer_that_names_the_wrong_client_is_told) {
+TEST(JsonLines, an_answer_that_names_the_wrong_client_is_told) {
   LoopbackServer server([](Peer& peer, int) {
     peer.read_line();
     peer.write(R"({"src":"n1","dest":"c0","body":{"type":"echo_ok","in_reply_to":1}})"
@@ -222,7 +251,7 @@ TEST(rpc_client, an_answer_that_names_the_wrong_client_is_told) {
             "n1: no answer within 200 ms (one came with `dest` c0 instead of c7)");
 }
 
-TEST(rpc_client, an_answer_without_its_line_break_is_told) {
+TEST(JsonLines, an_answer_without_its_line_break_is_told) {
   LoopbackServer server([](Peer& peer, int) {
     peer.read_line();
     peer.write(R"({"src":"n1","dest":"c7","body":{"type":"echo_ok","in_reply_to":1}})");
@@ -235,7 +264,7 @@ TEST(rpc_client, an_answer_without_its_line_break_is_told) {
             "n1: no answer within 200 ms (one came without a line break at its end)");
 }
 
-TEST(rpc_client, a_late_answer_is_not_taken_for_the_next) {
+TEST(JsonLines, a_late_answer_is_not_taken_for_the_next) {
   LoopbackServer server(
       [](Peer& peer, int number) {
         const std::string line = peer.read_line();
@@ -249,7 +278,7 @@ TEST(rpc_client, a_late_answer_is_not_taken_for_the_next) {
   EXPECT_EQ(type_of(caller.call()), "in_time");
 }
 
-TEST(rpc_client, an_answer_may_come_in_pieces_and_a_request_be_large) {
+TEST(JsonLines, an_answer_may_come_in_pieces_and_a_request_be_large) {
   const std::string large(8 << 20, 'x');
   LoopbackServer server([&](Peer& peer, int) {
     const std::string line = peer.read_line();
@@ -261,7 +290,7 @@ TEST(rpc_client, an_answer_may_come_in_pieces_and_a_request_be_large) {
   EXPECT_EQ(type_of(caller.call(Value::map({{"type", "echo"}, {"text", large}}))), "echo_ok");
 }
 
-TEST(rpc_client, disconnect_forgets_the_request) {
+TEST(JsonLines, disconnect_forgets_the_request) {
   LoopbackServer server([](Peer& peer, int) { peer.wait_for_end(); });
   Caller caller(server, patient);
   caller.client().call(7, "n1", Value::map({{"type", "echo"}}),
