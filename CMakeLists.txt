@@ -46,7 +46,7 @@ faultrig_layer(plans "harness/plan;harness/crash" DEPENDS faultrig_harness fault
 target_link_libraries(faultrig_harness INTERFACE ${shared_libraries})
 faultrig_layer(live live
                EXCLUDE live/clock/image live/docker/holder_main.cpp
-                       live/docker/init_main.cpp live/docker/helper_main.cpp
+                       live/docker/init_main.cpp live/docker/stock_filter.cpp live/docker/helper_main.cpp
                        live/agent/main.cpp live/clients
                        live/disk/main.cpp live/disk/passthrough.cpp
                        live/confine live/compose live/backtrace
@@ -171,7 +171,9 @@ faultrig_program(faultrig_holder live/docker/holder_main.cpp STATIC)
 # It shares nothing with the rest, so it can be static in every build.
 target_compile_options(faultrig_holder PRIVATE -fno-sanitize=all)
 target_link_options(faultrig_holder PRIVATE -fno-sanitize=all -static)
-faultrig_program(faultrig_init live/docker/init_main.cpp STATIC DEPENDS faultrig_live)
+find_library(FAULTRIG_SECCOMP libseccomp.a REQUIRED)
+faultrig_program(faultrig_init live/docker/init_main.cpp live/docker/stock_filter.cpp
+                 STATIC DEPENDS faultrig_live ${FAULTRIG_SECCOMP})
 faultrig_program(faultrig_agent live/agent/main.cpp STATIC DEPENDS faultrig_live)
 # Disks that can fail, where libfuse3 is.
 find_library(FAULTRIG_FUSE3 fuse3)
@@ -192,6 +194,7 @@ add_dependencies(faultrig faultrig_holder faultrig_init faultrig_helper faultrig
 # Runs students' work, and takes away from it what it does not need.
 faultrig_program(faultrig_confine live/confine/main.cpp live/confine/limits.cpp
                  live/confine/view.cpp STATIC)
+target_link_libraries(faultrig_confine PRIVATE ${FAULTRIG_SECCOMP})
 target_include_directories(faultrig_confine PRIVATE ${PROJECT_SOURCE_DIR})
 target_compile_options(faultrig_confine PRIVATE -fno-sanitize=all)  # its limits would end them
 target_link_options(faultrig_confine PRIVATE -fno-sanitize=all -static -s)

@@ -1,17 +1,13 @@
 #include "live/confine/limits.hpp"
 
 #include <fcntl.h>
-#include <linux/audit.h>
-#include <linux/filter.h>
-#include <linux/seccomp.h>
-#include <sys/prctl.h>
+#include <seccomp.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <cerrno>
-#include <cstddef>
+#include <cstdlib>
 #include <cstring>
 
 #include "harness/plan/confined_command.hpp"
@@ -33,32 +29,7 @@ void limit(int resource, unsigned long value, const char* name) {
   }
 }
 
-#if defined(__x86_64__)
-constexpr unsigned this_machine = AUDIT_ARCH_X86_64;
-constexpr unsigned foreign_calls = 0x40000000;  // of the x32 interface
-#elif defined(__aarch64__)
-constexpr unsigned this_machine = AUDIT_ARCH_AARCH64;
-constexpr unsigned foreign_calls = 0xffffffff;
-#else
-#error "unknown system call architecture on this host"
-#endif
-
-// Those that nobody needs who keeps a few values.
-constexpr unsigned forbidden_calls[] = {
-    SYS_ptrace,          SYS_process_vm_readv, SYS_process_vm_writev,
-    SYS_mount,           SYS_umount2,          SYS_pivot_root,
-    SYS_setns,           SYS_unshare,          SYS_bpf,
-    SYS_perf_event_open, SYS_userfaultfd,      SYS_keyctl,
-    SYS_add_key,         SYS_request_key,      SYS_io_uring_setup,
-    SYS_kexec_load,      SYS_open_by_handle_at};
-
 std::string refused_words;  // as long as the mark is known to us alone
-
-constexpr sock_filter load(std::size_t offset) {
-  return BPF_STMT(BPF_LD | BPF_W | BPF_ABS, static_cast<unsigned>(offset));
-}
-constexpr sock_filter answer(unsigned action) { return BPF_STMT(BPF_RET | BPF_K, action); }
-constexpr unsigned refused = SECCOMP_RET_ERRNO | EPERM;
 
 }  // namespace
 
@@ -94,31 +65,25 @@ void set_resource_limits(const ConfineOptions& options) {
 }
 
 void filter_system_calls() {
-  std::vector<sock_filter> program = {
-      load(offsetof(seccomp_data, arch)),
-      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, this_machine, 1, 0),
-      answer(SECCOMP_RET_KILL_PROCESS),
-      load(offsetof(seccomp_data, nr)),
-      BPF_JUMP(BPF_JMP | BPF_JGE | BPF_K, foreign_calls, 0, 1),
-      answer(refused),
+  const auto check = [](int result) {
+    errno = -result;
+    if (result != 0) refuse_to_confine("filter its system calls");
   };
-  for (const unsigned call : forbidden_calls) {
-    program.push_back(BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, call, 0, 1));
-    program.push_back(answer(refused));
+  scmp_filter_ctx filter = ::seccomp_init(SCMP_ACT_ALLOW);
+  check(::seccomp_attr_set(filter, SCMP_FLTATR_API_SYSRAWRC, 1));
+  check(::seccomp_attr_set(filter, SCMP_FLTATR_ACT_BADARCH, SCMP_ACT_KILL_PROCESS));
+  // No program needs these to keep a few values.
+  for (const char* name :
+       {"add_key", "bpf", "io_uring_setup", "kexec_load", "keyctl", "mount", "open_by_handle_at",
+        "perf_event_open", "pivot_root", "process_vm_readv", "process_vm_writev", "ptrace",
+        "request_key", "setns", "umount2", "unshare", "userfaultfd"}) {
+    check(
+        ::seccomp_rule_add(filter, SCMP_ACT_ERRNO(EPERM), ::seccomp_syscall_resolve_name(name), 0));
   }
-  // Both machines are little-endian, so the lower half of an argument comes first.
-  program.insert(program.end(), {
-                                    BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_socket, 0, 3),
-                                    load(offsetof(seccomp_data, args[0])),
-                                    BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, AF_UNIX, 1, 0),
-                                    answer(refused),
-                                    answer(SECCOMP_RET_ALLOW),
-                                });
-  const sock_fprog filter{static_cast<unsigned short>(program.size()), program.data()};
-  if (::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0 ||
-      ::prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter) != 0) {
-    refuse_to_confine("filter its system calls");
-  }
+  const scmp_arg_cmp is_network{0, SCMP_CMP_NE, AF_UNIX, 0};
+  check(::seccomp_rule_add_array(filter, SCMP_ACT_ERRNO(EPERM), SCMP_SYS(socket), 1, &is_network));
+  check(::seccomp_load(filter));  // sets no_new_privs too
+  ::seccomp_release(filter);
 }
 
 }  // namespace faultrig::live

@@ -149,6 +149,7 @@ TEST(IncludeRules, heavy_libraries_stay_in_their_place) {
       {"CLI/", {"cli/"}},
       {"lua5.4/", {"checkers/lua/"}},
       {"libssh/", {"live/ssh/session.cpp"}},
+      {"seccomp.h", {"live/confine/limits.cpp", "live/docker/stock_filter.cpp"}},
       {"yaml-cpp/", {"live/compose/yaml_tree.cpp"}},
       // Suites and classes are carried out by processes, which one file starts.
       {"boost/",
