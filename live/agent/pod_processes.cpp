@@ -43,13 +43,8 @@ unsigned status_number(const std::string& status, const char* name) {
   return number;
 }
 
-// Field 22 of proc_pid_stat(5); the fields after the name begin with the third.
 std::uint64_t start_time_of(int pid) {
-  const std::string stat = process_stat(fmt::format("/proc/{}", pid));
-  std::istringstream fields(stat.substr(stat.rfind(')') + 1));
-  std::string field;
-  for (int number = 3; number <= 22; ++number) fields >> field;
-  return whole<std::uint64_t>(field).value_or(UINT64_MAX);
+  return process_stat(fmt::format("/proc/{}", pid)).start_time;
 }
 
 }  // namespace

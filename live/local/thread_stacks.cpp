@@ -15,7 +15,6 @@
 #include <sstream>
 #include <vector>
 
-#include "checkers/history/whole.hpp"
 #include "harness/store.hpp"
 #include "live/backtrace/stack_signal.hpp"
 #include "live/spawn/process_stat.hpp"
@@ -27,36 +26,9 @@ namespace fs = std::filesystem;
 
 constexpr std::chrono::seconds stack_dump_timeout{3};  // for each process
 
-struct TaskStat {
-  std::string name;
-  char state = 'X';  // dead
-  pid_t parent = 0;
-};
-
-TaskStat task_stat(const fs::path& task) {
-  const std::string text = process_stat(task);
-  const std::size_t open = text.find('('), close = text.rfind(')');
-  TaskStat stat;
-  if (open == std::string::npos || close == std::string::npos) return stat;
-  stat.name = text.substr(open + 1, close - open - 1);
-  std::istringstream(text.substr(close + 1)) >> stat.state >> stat.parent;
-  return stat;
-}
-
-std::map<pid_t, TaskStat> tasks_in(const fs::path& folder) {
-  std::map<pid_t, TaskStat> tasks;
-  std::error_code gone;
-  for (fs::directory_iterator entry(folder, gone), end; !gone && entry != end;
-       entry.increment(gone)) {
-    const auto id = whole<pid_t>(entry->path().filename().string());
-    if (id) tasks.emplace(*id, task_stat(entry->path()));
-  }
-  return tasks;
-}
-
 // The descendants of the node's init, which is named after the node (live/spawn/node_init.cpp).
 std::vector<pid_t> processes_of_node(pid_t server, const std::string& node) {
-  const std::map<pid_t, TaskStat> all = tasks_in("/proc");
+  const std::map<pid_t, ProcessStat> all = process_stats_in("/proc");
   std::vector<pid_t> found;
   for (const auto& [id, stat] : all) {
     if (stat.parent == server && stat.name == "init " + node) found.push_back(id);
@@ -140,7 +112,7 @@ std::string print_stacks_of(pid_t process, const fs::path& log) {
                            has_signal_in(folder, "SigCgt:", stack_signal());
   std::string all_states, other_states;
   std::vector<pid_t> asked;
-  for (const auto& [thread, stat] : tasks_in(folder / "task")) {
+  for (const auto& [thread, stat] : process_stats_in(folder / "task")) {
     if (stat.state == 'X' || stat.state == 'Z') continue;
     const fs::path task = folder / "task" / std::to_string(thread);
     const std::string wait = text_of_process(task / "wchan");
@@ -158,7 +130,7 @@ std::string print_stacks_of(pid_t process, const fs::path& log) {
     ::kill(process, SIGQUIT);
     // Go exits after its dump, and the JVM ends its own with this line.
     const auto has_exited = [&] {
-      return std::string_view("XZ").find(task_stat(folder).state) < 2;
+      return std::string_view("XZ").find(process_stat(folder).state) < 2;
     };
     return dump.await("JNI global ref", 1, has_exited) ? "" : all_states;
   }

@@ -5,24 +5,10 @@
 #include <filesystem>
 #include <fstream>
 #include <utility>
-#include <vector>
+
+#include "live/spawn/process_stat.hpp"
 
 namespace faultrig::live {
-namespace {
-
-// Processes come and go while their folders are listed, so errors only end the list.
-std::vector<std::filesystem::path> numbered_folders(const std::filesystem::path& parent) {
-  std::vector<std::filesystem::path> folders;
-  std::error_code error;
-  for (std::filesystem::directory_iterator entry(parent, error), end; !error && entry != end;
-       entry.increment(error)) {
-    const std::string name = entry->path().filename();
-    if (name.find_first_not_of("0123456789") == std::string::npos) folders.push_back(entry->path());
-  }
-  return folders;
-}
-
-}  // namespace
 
 CpuUse CpuWaits::since_last_call() {
   auto before = std::exchange(totals_, {});
@@ -30,11 +16,12 @@ CpuUse CpuWaits::since_last_call() {
   const auto elapsed = now - std::exchange(measured_, now);
   std::chrono::nanoseconds longest{}, used{}, waited{};
   std::int64_t all_turns = 0;
-  for (const auto& process : numbered_folders("/proc")) {
-    for (const auto& thread : numbered_folders(process / "task")) {
+  for (const pid_t process : process_ids_in("/proc")) {
+    const std::filesystem::path threads = "/proc/" + std::to_string(process) + "/task";
+    for (const pid_t thread : process_ids_in(threads)) {
+      const std::string id = std::to_string(thread);
       std::int64_t running = 0, waiting = 0, turns = 0;
-      if (!(std::ifstream(thread / "schedstat") >> running >> waiting >> turns)) continue;
-      const std::string id = thread.filename();
+      if (!(std::ifstream(threads / id / "schedstat") >> running >> waiting >> turns)) continue;
       const Times total{std::chrono::nanoseconds(running), std::chrono::nanoseconds(waiting),
                         turns};
       totals_[id] = total;

@@ -5,9 +5,6 @@
 #include <unistd.h>
 
 #include <csignal>
-#include <cstdlib>
-#include <filesystem>
-#include <string>
 #include <vector>
 
 #include "live/spawn/process_stat.hpp"
@@ -20,14 +17,8 @@ constexpr int most_rounds = 10'000;
 
 std::vector<pid_t> own_children() {
   std::vector<pid_t> children;
-  std::error_code gone;
-  for (const auto& entry : std::filesystem::directory_iterator("/proc", gone)) {
-    const pid_t process = std::atoi(entry.path().filename().c_str());
-    if (process <= 0) continue;
-    const std::string stat = process_stat(entry.path());
-    const std::size_t name_end = stat.rfind(')');
-    if (name_end == std::string::npos || name_end + 4 >= stat.size()) continue;
-    if (std::atoi(stat.c_str() + name_end + 4) == ::getpid()) children.push_back(process);
+  for (const auto& [process, stat] : process_stats_in("/proc")) {
+    if (stat.parent == ::getpid()) children.push_back(process);
   }
   return children;
 }

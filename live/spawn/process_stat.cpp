@@ -3,10 +3,46 @@
 #include <array>
 #include <fstream>
 
+#include "checkers/history/whole.hpp"
+#include "checkers/strings.hpp"
+
 namespace faultrig::live {
 
-std::string process_stat(const std::filesystem::path& process) {
-  return text_of_process(process / "stat");
+// "PID (NAME) STATE PARENT ...". A name may contain anything, so fields count from the last `)`.
+ProcessStat process_stat(const std::filesystem::path& process) {
+  const std::string text = text_of_process(process / "stat");
+  const std::size_t open = text.find('('), close = text.rfind(')');
+  ProcessStat stat;
+  if (open == std::string::npos || close == std::string::npos) return stat;
+  const auto fields = strings::words(std::string_view(text).substr(close + 1));
+  constexpr std::size_t first = 3, last = 22;  // as proc_pid_stat(5) numbers them
+  if (fields.size() <= last - first) return stat;
+  const auto number = [&](std::size_t field) {
+    return whole<long long>(fields[field - first]).value_or(0);
+  };
+  stat.name = text.substr(open + 1, close - open - 1);
+  stat.state = fields.front().front();
+  stat.parent = static_cast<pid_t>(number(4));
+  stat.ticks = number(14) + number(15);
+  stat.ticks_of_children = number(16) + number(17);
+  stat.start_time = static_cast<std::uint64_t>(number(last));
+  return stat;
+}
+
+std::vector<pid_t> process_ids_in(const std::filesystem::path& folder) {
+  std::vector<pid_t> ids;
+  std::error_code gone;
+  for (std::filesystem::directory_iterator entry(folder, gone), end; !gone && entry != end;
+       entry.increment(gone)) {
+    if (const auto id = whole<pid_t>(entry->path().filename().native())) ids.push_back(*id);
+  }
+  return ids;
+}
+
+std::map<pid_t, ProcessStat> process_stats_in(const std::filesystem::path& folder) {
+  std::map<pid_t, ProcessStat> all;
+  for (const pid_t id : process_ids_in(folder)) all[id] = process_stat(folder / std::to_string(id));
+  return all;
 }
 
 std::string text_of_process(const std::filesystem::path& file) {

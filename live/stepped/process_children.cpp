@@ -9,14 +9,14 @@
 
 namespace faultrig::live {
 
-std::optional<std::map<pid_t, ProcessLine>> processes_by_children(const std::vector<pid_t>& roots) {
+std::optional<std::map<pid_t, ProcessStat>> processes_by_children(const std::vector<pid_t>& roots) {
   static const bool are_listed = ::access("/proc/thread-self/children", R_OK) == 0;
   if (!are_listed) return std::nullopt;
-  std::map<pid_t, ProcessLine> found;
+  std::map<pid_t, ProcessStat> found;
   std::vector<pid_t> open = roots;
   for (std::size_t i = 0; i < open.size(); ++i) {
     const std::filesystem::path process = std::filesystem::path("/proc") / std::to_string(open[i]);
-    const ProcessLine line = read_process_line(process);
+    const ProcessStat line = process_stat(process);
     if (line.state == 'X' || !found.emplace(open[i], line).second) continue;
     for (const pid_t thread : threads_of(open[i])) {
       std::ifstream children(process / "task" / std::to_string(thread) / "children");

@@ -16,6 +16,6 @@
 namespace faultrig::live {
 
 // As processes_from(). Nothing where the kernel keeps no such lists.
-std::optional<std::map<pid_t, ProcessLine>> processes_by_children(const std::vector<pid_t>& roots);
+std::optional<std::map<pid_t, ProcessStat>> processes_by_children(const std::vector<pid_t>& roots);
 
 }  // namespace faultrig::live

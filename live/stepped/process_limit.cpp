@@ -30,7 +30,7 @@ std::size_t most_allowed(pid_t process) {
 }
 
 // The child of ours that it descends from.
-pid_t node_of(pid_t process, const std::map<pid_t, ProcessLine>& below) {
+pid_t node_of(pid_t process, const std::map<pid_t, ProcessStat>& below) {
   for (auto at = below.find(process); at != below.end() && at->second.parent != ::getpid();) {
     process = at->second.parent;
     at = below.find(process);
@@ -41,7 +41,7 @@ pid_t node_of(pid_t process, const std::map<pid_t, ProcessLine>& below) {
 }  // namespace
 
 std::string used_up_processes() {
-  const std::map<pid_t, ProcessLine> below = processes_from({::getpid()});
+  const std::map<pid_t, ProcessStat> below = processes_from({::getpid()});
   std::map<std::size_t, std::vector<pid_t>> by_limit;  // those who confine it have another one
   for (const auto& [process, line] : below) by_limit[most_allowed(process)].push_back(process);
   if (by_limit.empty()) return "";  // there is no /proc

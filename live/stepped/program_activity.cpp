@@ -16,7 +16,7 @@ bool sleeps(pid_t process) {
   const std::filesystem::path threads =
       std::filesystem::path("/proc") / std::to_string(process) / "task";
   return std::ranges::all_of(threads_of(process), [&](pid_t thread) {
-    const char state = read_process_line(threads / std::to_string(thread)).state;
+    const char state = process_stat(threads / std::to_string(thread)).state;
     return state == 'S' || state == 'Z' || state == 'X';
   });
 }

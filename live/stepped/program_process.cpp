@@ -19,6 +19,7 @@
 
 #include "harness/client.hpp"
 #include "harness/errors.hpp"
+#include "live/spawn/process_stat.hpp"
 #include "live/stepped/go_crash.hpp"
 #include "live/stepped/process_limit.hpp"
 #include "live/stepped/shared_core.hpp"
@@ -116,12 +117,8 @@ std::int16_t count_beside(pid_t one) {
   };
   const std::filesystem::path space = space_of(std::to_string(one));
   std::int16_t count = 0;
-  std::error_code error;
-  for (std::filesystem::directory_iterator at("/proc", error), end; !error && at != end;
-       at.increment(error)) {
-    const std::string name = at->path().filename();
-    if (name.find_first_not_of("0123456789") != name.npos || space_of(name) != space) continue;
-    if (++count > most_processes) break;
+  for (const pid_t process : process_ids_in("/proc")) {
+    if (space_of(std::to_string(process)) == space && ++count > most_processes) break;
   }
   return count;
 }

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "campaign/grade/patience.hpp"
+#include "harness/store.hpp"
 #include "live/spawn/process_stat.hpp"
 #include "live/spawn/processor_time.hpp"
 #include "tests/end_to_end/program_support.hpp"
@@ -93,9 +94,22 @@ TEST(Patience, leaves_most_of_the_time_to_the_run) {
 TEST(ProcessStat, of_what_ends_while_it_is_read_is_empty) {
   const end_to_end::ScratchFolder process;
   std::filesystem::create_directory(process.path() / "stat");
-  EXPECT_EQ(live::process_stat(process.path()), "");
+  EXPECT_EQ(live::process_stat(process.path()).state, 'X');
   EXPECT_EQ(live::text_of_process(process.path() / "stat"), "");
-  EXPECT_NE(live::process_stat("/proc/self"), "");
+  EXPECT_EQ(live::process_stat("/proc/self").parent, ::getppid());
+}
+
+TEST(ProcessStat, counts_fields_from_the_end_of_the_name) {
+  const end_to_end::ScratchFolder process;
+  write_file(process.path() / "stat",
+             "7 (a) b) S 4 5 6 7 -1 9 10 11 12 13 14 15 16 17 18 19 20 21 22 23\n");
+  const live::ProcessStat stat = live::process_stat(process.path());
+  EXPECT_EQ(stat.name, "a) b");
+  EXPECT_EQ(stat.state, 'S');
+  EXPECT_EQ(stat.parent, 4);
+  EXPECT_EQ(stat.ticks, 14 + 15);
+  EXPECT_EQ(stat.ticks_of_children, 16 + 17);
+  EXPECT_EQ(stat.start_time, 22U);
 }
 
 TEST(ChargedTime, is_cpu_time_per_job_unless_the_host_is_ten_times_too_slow) {

@@ -80,6 +80,7 @@ const std::vector<Room>& rooms() {
 }
 
 bool may_include(const Room& room, const std::string& path) {
+  if (path == "checkers/strings.hpp") return true;  // it includes nothing of ours
   for (const std::string& allowed : room.allowed) {
     if (!allowed.ends_with("/*")) {
       if (path.starts_with(allowed)) return true;
