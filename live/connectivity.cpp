@@ -1,6 +1,5 @@
 #include "live/connectivity.hpp"
 
-#include <arpa/inet.h>
 #include <fmt/format.h>
 #include <netinet/in.h>
 #include <poll.h>
@@ -12,6 +11,7 @@
 #include <span>
 
 #include "harness/errors.hpp"
+#include "live/ipv4.hpp"
 
 namespace faultrig::live {
 namespace {
@@ -39,11 +39,7 @@ Attempt open_attempt(const ProbePair& pair) {
     pair.space->inside(open);
   if (!attempt.handle.is_open())
     throw EnvironmentError("cannot open", fmt::format("a socket on {}", pair.from), errno);
-  sockaddr_in target{};
-  target.sin_family = AF_INET;
-  target.sin_port = htons(pair.address.port);
-  ::inet_pton(AF_INET, pair.address.ip.c_str(), &target.sin_addr);
-  if (::connect(attempt.handle.get(), reinterpret_cast<sockaddr*>(&target), sizeof target) != 0) {
+  if (connect_socket(attempt.handle.get(), pair.address.ip, pair.address.port) != 0) {
     attempt.pending = errno == EINPROGRESS;
     if (!attempt.pending) attempt.why = std::strerror(errno);
   }

@@ -1,6 +1,5 @@
 #include "live/agent/host.hpp"
 
-#include <arpa/inet.h>
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/utsname.h>
@@ -18,6 +17,7 @@
 #include "live/agent/own_kernel.hpp"
 #include "live/agent/requests.hpp"
 #include "live/agent/serving.hpp"
+#include "live/ipv4.hpp"
 #include "live/member_tellers.hpp"
 
 namespace faultrig::live {
@@ -32,9 +32,9 @@ std::optional<KeptConnection> own_connection() {
   std::istringstream words(text);
   std::string peer, peer_port, own, own_port;
   words >> peer >> peer_port >> own >> own_port;
-  in_addr address{};
-  if (::inet_pton(AF_INET, peer.c_str(), &address) != 1) return std::nullopt;  // IPv6: not cut
-  return KeptConnection{ntohl(address.s_addr), port_of(peer_port), port_of(own_port)};
+  const std::optional<Ipv4> address = parse_ipv4(peer);
+  if (!address) return std::nullopt;  // IPv6: not cut
+  return KeptConnection{*address, port_of(peer_port), port_of(own_port)};
 }
 
 std::string content_of(const fs::path& path) {

@@ -1,8 +1,6 @@
 #include "live/agent/packet_shaper.hpp"
 
-#include <arpa/inet.h>
 #include <fmt/format.h>
-#include <ifaddrs.h>
 #include <linux/pkt_sched.h>
 #include <linux/rtnetlink.h>
 #include <net/if.h>
@@ -17,6 +15,7 @@
 #include <stdexcept>
 
 #include "harness/errors.hpp"
+#include "live/ipv4.hpp"
 #include "live/switch/netlink.hpp"
 #include "live/switch/netlink_message.hpp"
 #include "live/switch/network_namespace.hpp"
@@ -107,26 +106,8 @@ Netem netem_for(const LinkRule& rule) {
 
 // The index of the device from which packets to `peer` leave; nothing is sent.
 int device_towards(Ipv4 peer) {
-  const Descriptor socket(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
-  sockaddr_in address{};
-  address.sin_family = AF_INET;
-  address.sin_port = htons(9);
-  address.sin_addr.s_addr = htonl(peer);
-  socklen_t size = sizeof address;
-  if (!socket.is_open() ||
-      ::connect(socket.get(), reinterpret_cast<sockaddr*>(&address), sizeof address) != 0 ||
-      ::getsockname(socket.get(), reinterpret_cast<sockaddr*>(&address), &size) != 0)
-    throw EnvironmentError("cannot find", "the route to a peer", errno);
-  ifaddrs* found = nullptr;
-  if (::getifaddrs(&found) != 0) throw EnvironmentError("cannot list", "network devices", errno);
-  const std::unique_ptr<ifaddrs, void (*)(ifaddrs*)> owner(found, ::freeifaddrs);
-  for (const ifaddrs* one = found; one != nullptr; one = one->ifa_next) {
-    if (one->ifa_addr == nullptr || one->ifa_addr->sa_family != AF_INET) continue;
-    sockaddr_in own{};
-    std::memcpy(&own, one->ifa_addr, sizeof own);
-    if (own.sin_addr.s_addr == address.sin_addr.s_addr)
-      return static_cast<int>(::if_nametoindex(one->ifa_name));
-  }
+  const std::string device = device_with_address(own_address_towards(to_string(peer), 9));
+  if (!device.empty()) return static_cast<int>(::if_nametoindex(device.c_str()));
   throw EnvironmentError("cannot find", "the network device towards a peer", ENODEV);
 }
 

@@ -1,6 +1,5 @@
 #include "live/agent/requests.hpp"
 
-#include <arpa/inet.h>
 #include <fmt/format.h>
 
 #include <cerrno>
@@ -8,6 +7,7 @@
 #include "checkers/history/whole.hpp"
 #include "harness/errors.hpp"
 #include "live/agent/link_shape.hpp"
+#include "live/ipv4.hpp"
 #include "live/spawn/wire.hpp"
 
 namespace faultrig::live {
@@ -54,10 +54,9 @@ std::uint16_t port_of(const std::string& text) {
 }
 
 Ipv4 ipv4_of(const std::string& text) {
-  in_addr address{};
-  if (::inet_pton(AF_INET, text.c_str(), &address) != 1)
-    refuse(fmt::format("the address `{}`", text));
-  return ntohl(address.s_addr);
+  const std::optional<Ipv4> address = parse_ipv4(text);
+  if (!address) refuse(fmt::format("the address `{}`", text));
+  return *address;
 }
 
 void RecordCodec::number(std::int64_t& field) {

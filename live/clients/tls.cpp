@@ -1,6 +1,5 @@
 #include "live/clients/tls.hpp"
 
-#include <arpa/inet.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <openssl/err.h>
@@ -12,6 +11,7 @@
 #include <cstdlib>
 
 #include "live/clients/secrets.hpp"
+#include "live/ipv4.hpp"
 
 namespace faultrig::live {
 namespace {
@@ -20,11 +20,6 @@ std::string openssl_reason() {
   const char* const reason = ::ERR_reason_error_string(::ERR_peek_error());
   ::ERR_clear_error();
   return reason == nullptr ? "unknown error" : reason;
-}
-
-bool is_ip_address(const std::string& name) {
-  in_addr ignored{};
-  return ::inet_pton(AF_INET, name.c_str(), &ignored) == 1;
 }
 
 void verify_chain(X509_STORE* trusted, X509* certificate, SSL* connection) {
@@ -118,7 +113,7 @@ bool TlsContext::verify(SSL* connection, const std::vector<std::string>& names) 
   if (certificate == nullptr) throw TlsError("it presented no certificate", "");
   verify_chain(::SSL_CTX_get_cert_store(context_.get()), certificate, connection);
   const auto is_named = [&](const std::string& name) {
-    if (is_ip_address(name)) return ::X509_check_ip_asc(certificate, name.c_str(), 0) == 1;
+    if (parse_ipv4(name)) return ::X509_check_ip_asc(certificate, name.c_str(), 0) == 1;
     return ::X509_check_host(certificate, name.data(), name.size(), 0, nullptr) == 1;
   };
   if (std::ranges::any_of(names, is_named)) return true;
@@ -133,7 +128,7 @@ TlsSession::TlsSession(const TlsContext& context, std::vector<std::string> names
   if (connection_ == nullptr) throw std::bad_alloc();
   ::SSL_set_bio(connection_.get(), ::BIO_new(::BIO_s_mem()), ::BIO_new(::BIO_s_mem()));
   ::SSL_set_connect_state(connection_.get());
-  if (names_.empty() || is_ip_address(names_.front())) return;
+  if (names_.empty() || parse_ipv4(names_.front())) return;
   ::SSL_ctrl(connection_.get(), SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name,
              names_.front().data());
 }

@@ -1,6 +1,5 @@
 #include "live/compose/endpoint_probe.hpp"
 
-#include <arpa/inet.h>
 #include <fmt/format.h>
 #include <netinet/in.h>
 #include <poll.h>
@@ -13,6 +12,7 @@
 #include <sstream>
 
 #include "checkers/history/whole.hpp"
+#include "live/ipv4.hpp"
 #include "live/switch/descriptor.hpp"
 
 namespace faultrig::live {
@@ -194,12 +194,8 @@ Exchange exchange_with(ClientNetwork& network, const NodeAddress& address) {
           std::chrono::ceil<std::chrono::milliseconds>(deadline - std::chrono::steady_clock::now());
       return left.count() > 0 && ::poll(&source, 1, static_cast<int>(left.count())) == 1;
     };
-    sockaddr_in target{};
-    target.sin_family = AF_INET;
-    target.sin_port = htons(address.port);
-    ::inet_pton(AF_INET, address.ip.c_str(), &target.sin_addr);
     std::string text;
-    const int result = ::connect(socket.get(), reinterpret_cast<sockaddr*>(&target), sizeof target);
+    const int result = connect_socket(socket.get(), address.ip, address.port);
     if ((result != 0 && errno != EINPROGRESS) || !await(POLLOUT)) return text;
     if (::send(socket.get(), request.data(), request.size(), MSG_NOSIGNAL) < 0) return text;
     std::array<char, 16 << 10> chunk{};

@@ -1,6 +1,5 @@
 #include "live/compose/service_networks.hpp"
 
-#include <arpa/inet.h>
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -9,6 +8,7 @@
 #include <set>
 
 #include "live/compose/service_texts.hpp"
+#include "live/ipv4.hpp"
 
 namespace faultrig::live {
 namespace {
@@ -17,9 +17,7 @@ constexpr std::uint32_t network_mask = 0xffff0000;
 
 // Zero if a node cannot have that address.
 std::uint32_t usable_address(const std::string& text) {
-  in_addr parsed{};
-  if (::inet_pton(AF_INET, text.c_str(), &parsed) != 1) return 0;
-  const std::uint32_t address = ntohl(parsed.s_addr);
+  const Ipv4 address = parse_ipv4(text).value_or(0);
   const std::uint32_t first = address >> 24, host = address & ~network_mask;
   constexpr std::uint32_t loopback = 127, multicast = 224;
   const bool is_special = first == 0 || first == loopback || first >= multicast;

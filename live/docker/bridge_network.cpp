@@ -1,9 +1,6 @@
 #include "live/docker/bridge_network.hpp"
 
-#include <arpa/inet.h>
 #include <fmt/format.h>
-#include <ifaddrs.h>
-#include <netinet/in.h>
 
 #include <cerrno>
 #include <cstring>
@@ -13,6 +10,7 @@
 #include "harness/errors.hpp"
 #include "live/docker/images.hpp"
 #include "live/docker/node_containers.hpp"
+#include "live/ipv4.hpp"
 
 namespace faultrig::live {
 namespace {
@@ -52,18 +50,8 @@ BridgeNetwork make_bridge_network(const EngineClient& engine, const std::string&
 }
 
 bool is_address_of_ours(const std::string& ip) {
-  in_addr wanted{};
-  if (::inet_pton(AF_INET, ip.c_str(), &wanted) != 1) return false;
-  ifaddrs* found = nullptr;
-  if (::getifaddrs(&found) != 0) throw EnvironmentError("cannot list", "network devices", errno);
-  const std::unique_ptr<ifaddrs, void (*)(ifaddrs*)> owner(found, ::freeifaddrs);
-  for (const ifaddrs* one = found; one != nullptr; one = one->ifa_next) {
-    if (one->ifa_addr == nullptr || one->ifa_addr->sa_family != AF_INET) continue;
-    sockaddr_in own{};
-    std::memcpy(&own, one->ifa_addr, sizeof own);
-    if (own.sin_addr.s_addr == wanted.s_addr) return true;
-  }
-  return false;
+  const std::optional<Ipv4> address = parse_ipv4(ip);
+  return address && !device_with_address(*address).empty();
 }
 
 ContainerPlan plan_helper(const EngineClient& engine, const RunContainers& run,

@@ -1,6 +1,5 @@
 #include "live/docker/client_way.hpp"
 
-#include <arpa/inet.h>
 #include <fmt/format.h>
 #include <netinet/in.h>
 #include <poll.h>
@@ -14,6 +13,7 @@
 #include "live/connectivity.hpp"
 #include "live/docker/helper_stream.hpp"
 #include "live/docker/meeting.hpp"
+#include "live/ipv4.hpp"
 
 namespace faultrig::live {
 namespace {
@@ -46,11 +46,7 @@ std::vector<std::set<std::string>> arrivals_of(const std::vector<const WayToProb
 
 Descriptor connection_to(const NodeAddress& there) {
   Descriptor socket = open_socket_here();
-  sockaddr_in address{};
-  address.sin_family = AF_INET;
-  address.sin_port = htons(there.port);
-  ::inet_pton(AF_INET, there.ip.c_str(), &address.sin_addr);
-  ::connect(socket.get(), reinterpret_cast<sockaddr*>(&address), sizeof address);
+  connect_socket(socket.get(), there.ip, there.port);
   return socket;  // how that went is seen at the other end
 }
 

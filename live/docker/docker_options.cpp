@@ -1,20 +1,15 @@
 #include "live/docker/docker_options.hpp"
 
-#include <arpa/inet.h>
 #include <fmt/format.h>
 
 #include <algorithm>
 
 #include "live/clock/node_clocks.hpp"
 #include "live/disk/node_disks.hpp"
+#include "live/ipv4.hpp"
 
 namespace faultrig::live {
 namespace {
-
-bool is_ipv4(const std::string& text) {
-  in_addr address{};
-  return ::inet_pton(AF_INET, text.c_str(), &address) == 1;
-}
 
 // Nodes have folders and containers of that name, and clients are called c1, c2 ...
 void refuse_odd_names(const Options& given) {
@@ -54,7 +49,7 @@ DockerOptions docker_options(const RunPlan& plan) {
   }
   if (!given.has("address")) return options;
   options.address = given.text("address", "");
-  if (!is_ipv4(options.address)) {
+  if (!parse_ipv4(options.address)) {
     throw given.error(
         "address", fmt::format("`docker.address` is \"{}\"", options.address),
         "it must be an IPv4 address of the engine's host, at which the engine publishes ports");

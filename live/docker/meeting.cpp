@@ -1,6 +1,5 @@
 #include "live/docker/meeting.hpp"
 
-#include <arpa/inet.h>
 #include <fmt/format.h>
 #include <netinet/in.h>
 #include <poll.h>
@@ -16,6 +15,7 @@
 
 #include "harness/errors.hpp"
 #include "live/connectivity.hpp"
+#include "live/ipv4.hpp"
 #include "live/spawn/process_stat.hpp"
 
 namespace faultrig::live {
@@ -56,9 +56,7 @@ void hang_up(Descriptor& socket) {
 
 Descriptor listen_on(std::uint16_t port) {
   Descriptor socket(::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-  sockaddr_in address{};
-  address.sin_family = AF_INET;
-  address.sin_port = htons(port);
+  sockaddr_in address = socket_address(INADDR_ANY, port);
   const int yes = 1;
   ::setsockopt(socket.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
   if (!socket.is_open() ||
@@ -71,12 +69,8 @@ Descriptor listen_on(std::uint16_t port) {
 // Why not; empty when the other side knew the word.
 std::string try_once(const NodeAddress& there, const std::string& word, Deadline deadline) {
   const Descriptor socket = open_socket_here();
-  sockaddr_in address{};
-  address.sin_family = AF_INET;
-  address.sin_port = htons(there.port);
-  ::inet_pton(AF_INET, there.ip.c_str(), &address.sin_addr);
   int error = 0;
-  if (::connect(socket.get(), reinterpret_cast<sockaddr*>(&address), sizeof address) != 0) {
+  if (connect_socket(socket.get(), there.ip, there.port) != 0) {
     if (errno != EINPROGRESS) return std::strerror(errno);
     if (!await_socket(socket, POLLOUT, deadline)) return "no answer";
     socklen_t size = sizeof error;

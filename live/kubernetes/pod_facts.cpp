@@ -1,23 +1,18 @@
 #include "live/kubernetes/pod_facts.hpp"
 
-#include <arpa/inet.h>
 #include <fmt/format.h>
 
 #include <algorithm>
 
 #include "checkers/history/json.hpp"
 #include "checkers/history/shown_text.hpp"
+#include "live/ipv4.hpp"
 
 namespace faultrig::live {
 namespace {
 
 // The API server ends every watch after half an hour or more. One that ends sooner has failed.
 constexpr std::chrono::seconds min_watch_lifetime{10};
-
-bool is_dotted_address(const std::string& text) {
-  in_addr address{};
-  return ::inet_pton(AF_INET, text.c_str(), &address) == 1;
-}
 
 // "containerd://1a2b" gives "1a2b".
 std::string container_id_of(const Value& object) {
@@ -108,14 +103,14 @@ PodFacts pod_facts_of(const Value& pod) {
   facts.uses_host_network = value_at(spec, {"hostNetwork"}) == Value(true);
   facts.pull_secrets = Value(list_at(spec, {"imagePullSecrets"}));
   facts.phase = status.string_or("phase", "");
-  if (is_dotted_address(status.string_or("hostIP", ""))) {
+  if (parse_ipv4(status.string_or("hostIP", ""))) {
     facts.host_address = status.string_or("hostIP", "");
   }
-  if (is_dotted_address(status.string_or("podIP", ""))) {
+  if (parse_ipv4(status.string_or("podIP", ""))) {
     facts.address = status.string_or("podIP", "");
   }
   for (const Value& address : list_at(status, {"podIPs"})) {
-    facts.has_ipv6 = facts.has_ipv6 || !is_dotted_address(address.string_or("ip", ""));
+    facts.has_ipv6 = facts.has_ipv6 || !parse_ipv4(address.string_or("ip", ""));
   }
   for (const Value& condition : list_at(status, {"conditions"})) {
     if (condition.string_or("type", "") != "Ready") continue;

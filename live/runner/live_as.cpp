@@ -1,4 +1,3 @@
-#include <arpa/inet.h>
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <linux/magic.h>
@@ -24,6 +23,7 @@
 #include "harness/plain_log_line.hpp"
 #include "harness/run/readiness.hpp"
 #include "harness/store.hpp"
+#include "live/ipv4.hpp"
 #include "live/runner/node_life.hpp"
 #include "live/switch/descriptor.hpp"
 
@@ -149,14 +149,11 @@ std::string only_number(const std::string& output) {
 // `address` is IP:PORT. Waits for a fifth of a second at most.
 bool accepts_connections(const std::string& address) {
   const std::size_t colon = address.rfind(':');
-  sockaddr_in peer{};
-  peer.sin_family = AF_INET;
-  peer.sin_port = htons(static_cast<std::uint16_t>(std::stoi(address.substr(colon + 1))));
-  ::inet_pton(AF_INET, address.substr(0, colon).c_str(), &peer.sin_addr);
   const Descriptor socket(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
   const timeval timeout{0, 200'000};
   ::setsockopt(socket.get(), SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof timeout);
-  return ::connect(socket.get(), reinterpret_cast<const sockaddr*>(&peer), sizeof peer) == 0;
+  return connect_socket(socket.get(), address.substr(0, colon),
+                        static_cast<std::uint16_t>(std::stoi(address.substr(colon + 1)))) == 0;
 }
 
 // The end of a command's output as a single line.

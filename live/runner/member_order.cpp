@@ -1,6 +1,5 @@
 #include "live/runner/member_order.hpp"
 
-#include <arpa/inet.h>
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <netinet/in.h>
@@ -20,6 +19,7 @@
 #include "harness/node/message.hpp"
 #include "harness/run/member_log.hpp"
 #include "harness/store.hpp"
+#include "live/ipv4.hpp"
 #include "live/switch/descriptor.hpp"
 
 namespace faultrig::live {
@@ -94,12 +94,7 @@ bool is_ready_for(int socket, short event, steady_clock::time_point deadline) {
 Descriptor connect_to_member(const MemberOrderThere::Peer& peer,
                              steady_clock::time_point deadline) {
   Descriptor socket(::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-  sockaddr_in address{};
-  address.sin_family = AF_INET;
-  address.sin_port = htons(static_cast<std::uint16_t>(peer.port));
-  ::inet_pton(AF_INET, peer.ip.c_str(), &address.sin_addr);
-  const int result =
-      ::connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address);
+  const int result = connect_socket(socket.get(), peer.ip, static_cast<std::uint16_t>(peer.port));
   if (result != 0 && (errno != EINPROGRESS || !is_ready_for(socket.get(), POLLOUT, deadline)))
     return {};
   return socket;

@@ -1,6 +1,5 @@
 #include "live/ssh/deployment.hpp"
 
-#include <arpa/inet.h>
 #include <fmt/format.h>
 #include <netdb.h>
 #include <netinet/in.h>
@@ -11,6 +10,7 @@
 #include <memory>
 
 #include "harness/errors.hpp"
+#include "live/ipv4.hpp"
 #include "live/member_tellers.hpp"
 #include "live/node_commands.hpp"
 #include "live/spawn/boot_time.hpp"
@@ -37,9 +37,7 @@ std::string listen_ipv4(const std::string& name, const std::string& node) {
   }
   sockaddr_in address{};
   std::memcpy(&address, found->ai_addr, sizeof address);
-  char text[INET_ADDRSTRLEN];
-  ::inet_ntop(AF_INET, &address.sin_addr, text, sizeof text);
-  return text;
+  return to_string(ntohl(address.sin_addr.s_addr));
 }
 
 // Folders here and what stands for them there.

@@ -1,13 +1,9 @@
 #include "live/ssh/ssh_cluster.hpp"
 
-#include <arpa/inet.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <netinet/in.h>
-#include <sys/socket.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <map>
 #include <random>
 #include <stdexcept>
@@ -19,6 +15,7 @@
 #include "live/agent/own_kernel.hpp"
 #include "live/clock/node_clocks.hpp"
 #include "live/connectivity.hpp"
+#include "live/ipv4.hpp"
 #include "live/log_limit.hpp"
 #include "live/ssh/deployment.hpp"
 #include "live/ssh/ssh_machine.hpp"
@@ -35,28 +32,6 @@ const std::string client = "c1";  // this machine
 std::string fresh_name() {
   std::random_device entropy;
   return fmt::format("{:08x}", entropy());
-}
-
-// The address from which this machine speaks to that one; nothing is sent.
-std::string own_address_towards(const NodeAddress& there) {
-  const Descriptor socket(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
-  sockaddr_in address{};
-  address.sin_family = AF_INET;
-  address.sin_port = htons(there.port);
-  ::inet_pton(AF_INET, there.ip.c_str(), &address.sin_addr);
-  socklen_t size = sizeof address;
-  if (!socket.is_open() ||
-      ::connect(socket.get(), reinterpret_cast<sockaddr*>(&address), sizeof address) != 0 ||
-      ::getsockname(socket.get(), reinterpret_cast<sockaddr*>(&address), &size) != 0)
-    throw EnvironmentError("cannot find a route to", there.ip, errno);
-  char text[INET_ADDRSTRLEN];
-  ::inet_ntop(AF_INET, &address.sin_addr, text, sizeof text);
-  return text;
-}
-
-bool is_ipv4(const std::string& text) {
-  in_addr address{};
-  return ::inet_pton(AF_INET, text.c_str(), &address) == 1;
 }
 
 // The first reason is told.
@@ -183,9 +158,10 @@ void Ssh::set_up(bool clocks_are_to_lie) {
     // Clients go the way of our session, through the same translation of addresses, unless that
     // takes another way than the node's own traffic.
     const bool one_way = here.host.jump.empty() && here.host.listen.empty();
-    const std::string own = one_way && is_ipv4(machine.facts().seen_client)
-                                ? machine.facts().seen_client
-                                : own_address_towards(here.address);
+    const std::string own =
+        one_way && parse_ipv4(machine.facts().seen_client)
+            ? machine.facts().seen_client
+            : to_string(own_address_towards(here.address.ip, here.address.port));
     for (const auto& other : machines_) {
       const std::string& address = other->deployment().address.ip;
       if (other.get() != &machine) request.peers.push_back({other->node(), ipv4_of(address)});

@@ -1,6 +1,5 @@
 #include "live/switch/device.hpp"
 
-#include <arpa/inet.h>
 #include <fcntl.h>
 #include <linux/ethtool.h>
 #include <linux/sockios.h>
@@ -17,6 +16,7 @@
 #include <utility>
 
 #include "harness/errors.hpp"
+#include "live/ipv4.hpp"
 #include "live/switch/descriptor.hpp"
 
 namespace faultrig::live {
@@ -42,9 +42,7 @@ void must(unsigned long command, ifreq& request, const char* action, const std::
 }
 
 void put_address(sockaddr& place, Ipv4 address) {
-  sockaddr_in internet{};
-  internet.sin_family = AF_INET;
-  internet.sin_addr.s_addr = htonl(address);
+  const sockaddr_in internet = socket_address(address, 0);
   std::memcpy(&place, &internet, sizeof internet);
 }
 

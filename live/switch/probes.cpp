@@ -1,6 +1,5 @@
 #include "live/switch/probes.hpp"
 
-#include <arpa/inet.h>
 #include <poll.h>
 #include <sys/socket.h>
 
@@ -10,6 +9,7 @@
 #include <vector>
 
 #include "harness/errors.hpp"
+#include "live/ipv4.hpp"
 #include "live/switch/descriptor.hpp"
 #include "live/switch/network_namespace.hpp"
 #include "live/switch/packet.hpp"
@@ -30,14 +30,6 @@ std::string failure_of(void (*probe)()) {
   return {};
 }
 
-sockaddr_in internet_address(Ipv4 address, std::uint16_t port) {
-  sockaddr_in internet{};
-  internet.sin_family = AF_INET;
-  internet.sin_port = htons(port);
-  internet.sin_addr.s_addr = htonl(address);
-  return internet;
-}
-
 void wait_readable(int descriptor, const char* what) {
   pollfd waited{descriptor, POLLIN, 0};
   if (poll(&waited, 1, patience_ms) == 1) return;
@@ -52,7 +44,7 @@ void try_both_ways(PortKind kind) {
   Descriptor socket;
   space.inside([&] {
     socket = Descriptor(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
-    const sockaddr_in nobody = internet_address(nobody_address, 9);
+    const sockaddr_in nobody = socket_address(nobody_address, 9);
     if (connect(socket.get(), reinterpret_cast<const sockaddr*>(&nobody), sizeof nobody) != 0 ||
         send(socket.get(), "probe", 5, 0) != 5) {
       throw EnvironmentError("cannot send through", "the probe's device", errno);

@@ -71,11 +71,6 @@ void prefer_this_thread() {
 
 }  // namespace
 
-std::string to_string(Ipv4 address) {
-  return fmt::format("{}.{}.{}.{}", address >> 24, (address >> 16) & 255, (address >> 8) & 255,
-                     address & 255);
-}
-
 // Why a rule is in force when set_rule returns: `mutex_` is held by the thread over each whole
 // burst (read, decide, write) and by set_rule over the whole change. So every packet is read either
 // in a burst that ended before the change began, and then it has been written or waits on the wire,

@@ -16,12 +16,10 @@
 
 #include "harness/link_rules.hpp"
 #include "live/clock/run_clock.hpp"
+#include "live/ipv4.hpp"
 
 namespace faultrig::live {
 
-// An IPv4 address in host byte order.
-using Ipv4 = std::uint32_t;
-std::string to_string(Ipv4 address);
 // The netmask of every host on the switch.
 inline constexpr Ipv4 switch_netmask = 0xffff0000;
 
