@@ -5,9 +5,16 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "harness/errors.hpp"
 #include "live/switch/descriptor.hpp"
 
 namespace faultrig::live {
+
+Descriptor open_log(const std::filesystem::path& log) {
+  Descriptor file(::open(log.c_str(), O_CREAT | O_WRONLY | O_APPEND | O_CLOEXEC, 0644));
+  if (!file.is_open()) throw EnvironmentError("cannot open", log.string(), errno);
+  return file;
+}
 
 void LogLimit::look() {
   struct stat about {};

@@ -6,7 +6,12 @@
 #include <filesystem>
 #include <string>
 
+#include "harness/descriptor.hpp"
+
 namespace faultrig::live {
+
+// Opens a log for appending, and creates it if need be. Throws EnvironmentError.
+Descriptor open_log(const std::filesystem::path& log);
 
 class LogLimit {
  public:

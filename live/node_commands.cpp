@@ -12,6 +12,7 @@
 #include <sstream>
 
 #include "checkers/history/whole.hpp"
+#include "checkers/strings.hpp"
 #include "harness/crash/sdk_assertions.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/clock_speed.hpp"
@@ -65,13 +66,6 @@ void check_bugs(const RunPlan& plan, const TargetManifest& manifest,
     expect_known("planted bug of " + manifest.name, text.substr(0, at), known, plan.file);
     if (at != std::string::npos) expect_known("node", text.substr(at + 1), nodes, plan.file);
   }
-}
-
-std::string replaced(std::string text, std::string_view word, const std::string& by) {
-  for (std::size_t at = 0; (at = text.find(word, at)) != std::string::npos; at += by.size()) {
-    text.replace(at, word.size(), by);
-  }
-  return text;
 }
 
 // {workload:OPTION=DEFAULT}: an option of the workload, as the plan has it.
@@ -337,10 +331,10 @@ std::optional<std::string> formed_value(const std::string& name, const std::stri
   for (std::size_t i = 0; i < places.size(); ++i) {
     if (name == "others" && places[i].name == self) continue;
     if (!text.empty() && !has_own_separator) text += ",";
-    std::string one = replaced(form, "NAME", places[i].name);
-    one = replaced(std::move(one), "ADDRESS", places[i].address.ip);
-    one = replaced(std::move(one), "PORT", std::to_string(places[i].address.port));
-    text += replaced(std::move(one), "ID", std::to_string(i + 1));
+    std::string one = strings::replace_all(form, "NAME", places[i].name);
+    one = strings::replace_all(one, "ADDRESS", places[i].address.ip);
+    one = strings::replace_all(one, "PORT", std::to_string(places[i].address.port));
+    text += strings::replace_all(one, "ID", std::to_string(i + 1));
   }
   return text;
 }
@@ -412,7 +406,8 @@ std::map<std::string, std::string> option_values(const RunPlan& plan,
   Placeholders values;
   for (const auto& [name, entry] : options.entries()) {
     // It may say where a program is, and by default that is among the packages.
-    values[name] = replaced(word_of(entry.value), "{packages}", manifest.packages_folder);
+    values[name] =
+        strings::replace_all(word_of(entry.value), "{packages}", manifest.packages_folder);
   }
   values.try_emplace("packages", manifest.packages_folder);
   return values;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "checkers/strings.hpp"
 #include "harness/backend_traits.hpp"
 #include "nemesis/orders.hpp"
 #include "nemesis/script.hpp"
@@ -18,10 +19,6 @@ using std::chrono::milliseconds;
 
 constexpr std::string_view swarm = swarm_word;
 constexpr milliseconds longest{3'600'000};
-
-bool is_in(const std::string& word, const std::vector<std::string>& words) {
-  return std::find(words.begin(), words.end(), word) != words.end();
-}
 
 SourcePlace place_of_faults(const RunPlan& plan) { return place_of(plan, "nemesis.faults"); }
 
@@ -62,7 +59,7 @@ std::vector<std::string> read_allowed(const RunPlan& plan, const FaultScene& sce
   std::vector<std::string> known;
   for (const SwarmKind& kind : every_kind()) known.push_back(kind.order.kind);
   for (const std::string& kind : allowed) {
-    if (!is_in(kind, known)) {
+    if (!strings::is_among(kind, known)) {
       throw options.error("allow", fmt::format("unknown fault `{}`", kind),
                           did_you_mean(kind, known));
     }
@@ -82,7 +79,7 @@ void check_tables(const RunPlan& plan) {
   tables.emplace_back(swarm);
   for (const Options& options : plan.fault_options) {
     const std::string table = options.table().substr(options.table().find('.') + 1);
-    if (!is_in(table, tables)) {
+    if (!strings::is_among(table, tables)) {
       throw options.error("", fmt::format("unknown fault family `{}`", table),
                           did_you_mean(table, tables));
     }
@@ -103,7 +100,8 @@ void check_tables(const RunPlan& plan) {
 
 // What a plan leaves to chance is drawn so that a majority goes on; what it spells out is done.
 bool keeps_majority(const RunPlan& plan, const std::string& kind) {
-  return plan.nemesis_options.boolean("keep_majority", true) && !is_in(kind, plan.faults) &&
+  return plan.nemesis_options.boolean("keep_majority", true) &&
+         !strings::is_among(kind, plan.faults) &&
          !options_of(plan, find_fault(kind)->family_name()).has("targets");
 }
 
@@ -122,7 +120,8 @@ std::optional<OpeningFault> opening_of(const RunPlan& plan, const FaultStreamOpt
   constexpr milliseconds time_to_take_over{6'000};
   const bool is_free = stream.waits && stream.nodes >= 3 && !traits_of(plan.backend).is_simulated &&
                        plan.duration >= 4 * time_to_take_over &&
-                       is_in(stream.family, plan.faults) && !has_own_times(plan, stream.family);
+                       strings::is_among(stream.family, plan.faults) &&
+                       !has_own_times(plan, stream.family);
   const auto leader = std::ranges::find(stream.choices, "partition-leader", &FaultOrder::kind);
   if (!is_free || leader == stream.choices.end() || !leader->keeps_majority) return std::nullopt;
   return OpeningFault{*leader, time_to_take_over};
@@ -198,7 +197,7 @@ std::vector<std::string> drawn_kinds(const RunPlan& plan, const FaultScene& scen
   const std::size_t count = scene.nodes.size();
   std::vector<std::string> kinds;
   const auto add = [&](const std::string& kind) {
-    if (!is_in(kind, kinds)) kinds.push_back(kind);
+    if (!strings::is_among(kind, kinds)) kinds.push_back(kind);
   };
   for (const std::string& word : plan.faults) {
     const FaultDescription* fault = find_fault(word);
@@ -289,7 +288,8 @@ SwarmOptions read_swarm_options(const RunPlan& plan, const FaultScene& scene) {
     if (word == swarm) continue;
     refuse_word(word, plan, scene);
     const FaultDescription* kind = find_fault(word);
-    if (kind != nullptr && kind->use == FaultUse::unpromised && !is_in(word, options.allow)) {
+    if (kind != nullptr && kind->use == FaultUse::unpromised &&
+        !strings::is_among(word, options.allow)) {
       throw place_of_faults(plan).error(
           fmt::format("a swarm excludes fault `{}` unless it is explicitly allowed", word),
           fmt::format("set allow = [\"{}\"] in [nemesis.swarm]", word));
@@ -300,14 +300,15 @@ SwarmOptions read_swarm_options(const RunPlan& plan, const FaultScene& scene) {
     }
   }
   if (!named.empty()) {
-    std::erase_if(options.kinds,
-                  [&](const SwarmKind& kind) { return !is_in(kind.order.kind, named); });
+    std::erase_if(options.kinds, [&](const SwarmKind& kind) {
+      return !strings::is_among(kind.order.kind, named);
+    });
   }
   for (SwarmKind& kind : options.kinds) {
     const std::string family = find_fault(kind.order.kind)->family_name();
     kind.order = read_order(kind.order.kind, options_of(plan, family), scene);
     kind.order.keeps_majority = keeps_majority(plan, kind.order.kind);
-    if (is_in(kind.order.kind, plan.faults)) {
+    if (strings::is_among(kind.order.kind, plan.faults)) {
       refuse_too_few(kind.order.kind, kind.order.targets, scene, place_of_faults(plan));
     }
     kind.first = given(plan, family, "first_ms", milliseconds(0));
@@ -337,10 +338,10 @@ FaultChoice read_faults(const RunPlan& plan, const FaultScene& scene) {
   choice.is_scripted = is_scripted(plan);
   if (choice.is_scripted) {
     for (const std::string& word : plan.faults) {
-      if (!is_in(word, fault_words())) selected_by(word, plan);  // refuses it
+      if (!strings::is_among(word, fault_words())) selected_by(word, plan);  // refuses it
     }
     choice.script = read_script(plan, scene);
-  } else if (is_in(std::string(swarm), plan.faults)) {
+  } else if (strings::is_among(std::string(swarm), plan.faults)) {
     choice.swarm = read_swarm_options(plan, scene);
   } else if (!plan.faults.empty()) {
     choice.streams = read_families(plan, scene);

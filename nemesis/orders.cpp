@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "checkers/strings.hpp"
 #include "harness/plan/manifest_services.hpp"
 #include "harness/plan/spellings.hpp"
 #include "nemesis/crash_points.hpp"
@@ -13,10 +14,6 @@
 
 namespace faultrig {
 namespace {
-
-bool is_among(const std::string& word, const std::vector<std::string>& words) {
-  return std::find(words.begin(), words.end(), word) != words.end();
-}
 
 // The name of a service confines the fault to its replicas, among which the kind chooses as usual.
 std::vector<std::string> read_targets(const FaultDescription& fault, const Options& options,
@@ -29,7 +26,7 @@ std::vector<std::string> read_targets(const FaultDescription& fault, const Optio
                                  : fault.family == FaultFamily::partition ? "random"
                                                                           : "all";
   for (const std::string& target : options.texts("targets", {})) {
-    if (is_among(target, known)) {
+    if (strings::is_among(target, known)) {
       targets.push_back(target);
       continue;
     }
@@ -57,10 +54,10 @@ struct Objection {
 
 Objection objection_to_link(const std::string& text, const FaultScene& scene) {
   const auto is_client = [&](const std::string& end) {
-    return is_among(end, scene.client_machines);
+    return strings::is_among(end, scene.client_machines);
   };
   const auto is_known = [&](const std::string& end) {
-    return is_among(end, scene.nodes) || is_client(end);
+    return strings::is_among(end, scene.nodes) || is_client(end);
   };
   const std::optional<Link> link = link_from(text);
   if (!link || !is_known(link->from) || !is_known(link->to)) {
@@ -102,7 +99,7 @@ std::vector<std::string> parameter_names(const std::vector<std::string>& kinds) 
   std::vector<std::string> names;
   for (const std::string& kind : kinds) {
     for (const FaultParameter& parameter : fault_parameters(kind)) {
-      if (!is_among(parameter.name, names)) names.push_back(parameter.name);
+      if (!strings::is_among(parameter.name, names)) names.push_back(parameter.name);
     }
   }
   return names;
@@ -124,7 +121,7 @@ FaultOrder read_order(const std::string& kind, const Options& options, const Fau
   }
   if (fault.subject == FaultSubject::actions && options.has("action")) {
     order.action = options.text("action", "");
-    if (!is_among(order.action, scene.actions)) {
+    if (!strings::is_among(order.action, scene.actions)) {
       throw options.error("action", fmt::format("unknown operator action `{}`", order.action),
                           did_you_mean(order.action, scene.actions));
     }

@@ -18,6 +18,7 @@
 #include "live/agent/requests.hpp"
 #include "live/agent/serving.hpp"
 #include "live/ipv4.hpp"
+#include "live/log_limit.hpp"
 #include "live/member_tellers.hpp"
 
 namespace faultrig::live {
@@ -186,8 +187,7 @@ void AgentHost::start(const StartRequest& request) {
   const bool is_new = fs::create_directories(program.folder, error);
   if (error) throw EnvironmentError("cannot make", program.folder, error.value());
   const fs::path log = folder / "log.txt";
-  const Descriptor file(::open(log.c_str(), O_CREAT | O_WRONLY | O_APPEND | O_CLOEXEC, 0644));
-  if (!file.is_open()) throw EnvironmentError("cannot open", log.string(), errno);
+  const Descriptor file = open_log(log);
   program.log = file.get();
   if (is_new && no_power_off_.empty()) make_durable();
   node_clocks_.note_start(node_);
@@ -203,8 +203,7 @@ void AgentHost::tell(const StartRequest& request) {
   program.hosts_file = (place_.folder / "hosts").string();
   program.visible = {place_.folder.string()};
   told_in_ = fs::path(request.folder) / teller_log;
-  const Descriptor file(::open(told_in_.c_str(), O_CREAT | O_WRONLY | O_APPEND | O_CLOEXEC, 0644));
-  if (!file.is_open()) throw EnvironmentError("cannot open", told_in_.string(), errno);
+  const Descriptor file = open_log(told_in_);
   program.log = file.get();
   server_->start(program);
 }

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "checkers/strings.hpp"
 #include "live/clients/conversation.hpp"
 #include "live/http_message.hpp"
 
@@ -41,14 +42,10 @@ bool asks_for_https(const HttpAnswer& answer) {
 
 }  // namespace
 
-bool is_same_header(std::string_view one, std::string_view other) {
-  const auto lower = [](unsigned char letter) { return std::tolower(letter); };
-  return std::ranges::equal(one, other, {}, lower, lower);
-}
-
 void HttpRequest::set_header(const std::string& name, const std::string& value) {
-  const auto known = std::ranges::find_if(
-      headers, [&](const auto& header) { return is_same_header(header.first, name); });
+  const auto known = std::ranges::find_if(headers, [&](const auto& header) {
+    return strings::lower_case(header.first) == strings::lower_case(name);
+  });
   if (known == headers.end()) {
     headers.emplace_back(name, value);
   } else {

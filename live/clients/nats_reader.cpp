@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "checkers/history/whole.hpp"
+#include "checkers/strings.hpp"
 #include "harness/client.hpp"
 #include "live/clients/conversation.hpp"
 
@@ -14,16 +15,6 @@ namespace {
 
 constexpr std::size_t longest_line = 65'536;
 constexpr std::size_t longest_message = std::size_t{64} << 20;
-
-std::vector<std::string_view> words_of(std::string_view line) {
-  std::vector<std::string_view> words;
-  while (!line.empty()) {
-    const std::size_t end = std::min(line.find_first_of(" \t"), line.size());
-    if (end > 0) words.push_back(line.substr(0, end));
-    line.remove_prefix(std::min(end + 1, line.size()));
-  }
-  return words;
-}
 
 std::size_t nats_size(std::string_view digits) {
   const auto size = whole<std::size_t>(digits);
@@ -56,7 +47,7 @@ std::optional<NatsMessage> NatsReader::next() {
     return std::nullopt;
   }
   const std::string_view line = rest.substr(0, end);
-  const std::vector<std::string_view> words = words_of(line);
+  const std::vector<std::string_view> words = strings::words(line, " \t");
   if (words.empty()) throw StrangeAnswer("a NATS protocol line is empty");
   NatsMessage message{std::string(words[0]), "", 0, ""};
   const bool has_header = message.kind == "HMSG";

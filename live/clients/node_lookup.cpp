@@ -3,18 +3,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 
 #include "checkers/history/whole.hpp"
+#include "checkers/strings.hpp"
 #include "live/clients/tls.hpp"
 
 namespace faultrig::live {
 namespace {
 
 bool is_same_host(std::string_view one, std::string_view other) {
-  return std::ranges::equal(one, other, [](unsigned char a, unsigned char b) {
-    return std::tolower(a) == std::tolower(b);
-  });
+  return strings::lower_case(one) == strings::lower_case(other);
 }
 
 Value::Map table_option(const Options& options, const char* name, const char* example) {

@@ -5,6 +5,7 @@
 
 #include <memory>
 
+#include "checkers/strings.hpp"
 #include "harness/lazy_library.hpp"
 #include "live/clients/conversation.hpp"
 #include "live/clients/in_client_space.hpp"
@@ -51,11 +52,6 @@ struct FreeResult {
   void operator()(PGresult* result) const { ::PQclear(result); }
 };
 using PostgresResult = std::unique_ptr<PGresult, FreeResult>;
-
-std::string one_line(std::string text) {
-  while (!text.empty() && text.back() == '\n') text.pop_back();
-  return text;
-}
 
 // The first line says what happened, the others what it may mean.
 [[noreturn]] void lose_postgres(const PGconn* connection) {
@@ -255,9 +251,9 @@ class PostgresSession final : public SqlSession {
       const char* severity = ::PQresultErrorField(&result, PG_DIAG_SEVERITY_NONLOCALIZED);
       if (severity == nullptr || std::string_view(severity) != "ERROR") {
         socket_.hang_up();
-        throw LostPeer(one_line(::PQresultErrorMessage(&result)));
+        throw LostPeer(std::string(strings::trim_end(::PQresultErrorMessage(&result), "\n")));
       }
-      refused = one_line(::PQresultErrorMessage(&result));
+      refused = std::string(strings::trim_end(::PQresultErrorMessage(&result), "\n"));
       const char* state = ::PQresultErrorField(&result, PG_DIAG_SQLSTATE);
       code = state == nullptr ? "" : state;
       return;

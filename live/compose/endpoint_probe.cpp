@@ -12,6 +12,7 @@
 #include <sstream>
 
 #include "checkers/history/whole.hpp"
+#include "checkers/strings.hpp"
 #include "live/ipv4.hpp"
 #include "live/switch/descriptor.hpp"
 
@@ -23,10 +24,6 @@ using namespace std::string_view_literals;
 constexpr auto exchange_timeout = std::chrono::seconds(1);
 constexpr std::size_t max_response_bytes = 256 << 10;
 
-bool contains(std::string_view text, std::string_view part) {
-  return text.find(part) != std::string_view::npos;
-}
-
 Endpoint endpoint_of(const char* protocol) {
   Endpoint endpoint;
   endpoint.protocol = protocol;
@@ -35,9 +32,10 @@ Endpoint endpoint_of(const char* protocol) {
 
 // MySQL and NATS speak first, so their greetings may be the response to any request.
 std::optional<Endpoint> endpoint_of_greeting(std::string_view text) {
-  if (text.starts_with("INFO {") && contains(text, "\"client_id\"") && contains(text, "\r\n")) {
+  if (text.starts_with("INFO {") && strings::contains(text, "\"client_id\"") &&
+      strings::contains(text, "\r\n")) {
     Endpoint nats = endpoint_of("nats");
-    if (!contains(text, "\"jetstream\":true")) {
+    if (!strings::contains(text, "\"jetstream\":true")) {
       nats.obstacle = "runs without JetStream; add --jetstream to its command";
     }
     return nats;
@@ -104,13 +102,13 @@ void read_redis_status(const std::string& status, Endpoint& redis) {
     if (!line.starts_with("master") || at == std::string::npos) continue;
     const std::size_t name = at + mark.size();
     redis.monitored.push_back(line.substr(name, line.find(',', name) - name));
-    redis.knows_replicas = redis.knows_replicas || !contains(line, ",slaves=0");
+    redis.knows_replicas = redis.knows_replicas || !strings::contains(line, ",slaves=0");
   }
 }
 
 std::optional<Endpoint> probe_redis(const Exchange& exchange, const ProbeHints& hints) {
   const std::string pong = exchange("*1\r\n$4\r\nPING\r\n", [](std::string_view text) {
-    return contains(text, "\r\n") || endpoint_of_greeting(text);
+    return strings::contains(text, "\r\n") || endpoint_of_greeting(text);
   });
   if (auto greeted = endpoint_of_greeting(pong)) return greeted;
   Endpoint redis = endpoint_of("redis");
@@ -160,14 +158,14 @@ std::optional<Endpoint> probe_postgres(const Exchange& exchange, const ProbeHint
   }
   Endpoint postgres = endpoint_of("postgres");
   postgres.needs_password = text[0] == 'R' && text[header - 1] != '\0';
-  if (contains(text, "C57P03")) postgres.unready = "is still starting";
+  if (strings::contains(text, "C57P03")) postgres.unready = "is still starting";
   return postgres;
 }
 
 // Only the client port of etcd has this path. Its peer and metrics ports respond with 404.
 std::optional<Endpoint> probe_etcd(const Exchange& exchange, const ProbeHints& /*hints*/) {
   const auto is_etcd = [](std::string_view text) {
-    return contains(text, "\"member_id\"") || contains(text, "etcdserver:");
+    return strings::contains(text, "\"member_id\"") || strings::contains(text, "etcdserver:");
   };
   const std::string text = exchange(
       "POST /v3/maintenance/status HTTP/1.1\r\nHost: etcd\r\nConnection: close\r\n"
@@ -177,7 +175,7 @@ std::optional<Endpoint> probe_etcd(const Exchange& exchange, const ProbeHints& /
   if (!text.starts_with("HTTP/1.")) return std::nullopt;
   if (!is_etcd(text)) return endpoint_of("http");
   Endpoint etcd = endpoint_of("etcd");
-  if (contains(text, "no leader")) etcd.unready = "has no leader";
+  if (strings::contains(text, "no leader")) etcd.unready = "has no leader";
   return etcd;
 }
 

@@ -6,6 +6,7 @@
 #include <cctype>
 #include <map>
 
+#include "checkers/strings.hpp"
 #include "harness/errors.hpp"
 
 namespace faultrig::live {
@@ -108,13 +109,6 @@ class VariableReader {
   std::set<std::string>& unset_;
 };
 
-std::string_view trimmed_line(std::string_view text) {
-  const auto is_space = [](char c) { return c == ' ' || c == '\t' || c == '\r'; };
-  while (!text.empty() && is_space(text.front())) text.remove_prefix(1);
-  while (!text.empty() && is_space(text.back())) text.remove_suffix(1);
-  return text;
-}
-
 // The text between double quotes. An escaped dollar sign becomes $$, since variables come next.
 std::string without_escapes(std::string_view text) {
   constexpr std::string_view letters = "abfnrtv\\\"$", meanings = "\a\b\f\n\r\t\v\\\"$";
@@ -153,8 +147,8 @@ std::string take_value(std::string_view& text, const VariableLookup& value_of) {
   const std::size_t start = std::min(text.find_first_not_of(" \t"), text.size());
   const std::size_t closing = closing_quote(text.substr(start));
   if (closing == std::string_view::npos) {
-    const std::string_view line = trimmed_line(take_line(text));
-    return with_variables(trimmed_line(line.substr(0, line.find(" #"))), value_of, unset);
+    const std::string_view line = strings::trim(take_line(text));
+    return with_variables(strings::trim(line.substr(0, line.find(" #"))), value_of, unset);
   }
   const bool is_literal = text[start] == '\'';
   std::string value(text.substr(start + 1, closing - 1));
@@ -187,12 +181,12 @@ VariableList read_variable_file(std::string_view text, const std::string& file,
     const std::string_view rest = text;
     const std::string_view line = take_line(text);
     const std::size_t separator = std::min(line.find_first_of(is_raw ? "=" : "=:"), line.size());
-    std::string_view name = trimmed_line(line.substr(0, separator));
-    if (trimmed_line(line).empty() || name.starts_with('#')) {
+    std::string_view name = strings::trim(line.substr(0, separator));
+    if (strings::trim(line).empty() || name.starts_with('#')) {
       ++line_number;
       continue;
     }
-    if (name.starts_with("export ")) name = trimmed_line(name.substr(7));
+    if (name.starts_with("export ")) name = strings::trim(name.substr(7));
     if (name.empty() || name.find_first_of(" \t'\"") != std::string::npos) {
       throw UsageError("expected a line of the form NAME=value", "", file, line_number, 1);
     }

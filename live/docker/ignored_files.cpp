@@ -5,27 +5,20 @@
 #include <algorithm>
 #include <span>
 
+#include "checkers/strings.hpp"
+
 namespace faultrig::live {
 namespace {
 
 constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
 
-std::string_view trimmed(std::string_view text) {
-  constexpr std::string_view blank = " \t\r\v\f";
-  const std::size_t start = text.find_first_not_of(blank);
-  if (start == std::string_view::npos) return "";
-  return text.substr(start, text.find_last_not_of(blank) - start + 1);
-}
-
 // Without empty parts and ".", and with ".." worked out.
 std::vector<std::string> parts_of(std::string_view path) {
   std::vector<std::string> parts;
-  while (!path.empty()) {
-    const std::string_view part = path.substr(0, path.find('/'));
-    path.remove_prefix(std::min(part.size() + 1, path.size()));
+  for (const std::string_view part : strings::words(path, "/")) {
     if (part == ".." && !parts.empty())
       parts.pop_back();
-    else if (!part.empty() && part != "." && part != "..")
+    else if (part != "." && part != "..")
       parts.emplace_back(part);
   }
   return parts;
@@ -62,9 +55,9 @@ IgnoredFiles::IgnoredFiles(std::string_view text) {
     std::string_view line = text.substr(0, text.find('\n'));
     text.remove_prefix(std::min(line.size() + 1, text.size()));
     if (line.starts_with('#')) continue;
-    line = trimmed(line);
+    line = strings::trim(line, " \t\r\v\f");
     const bool is_exception = line.starts_with('!');
-    if (is_exception) line = trimmed(line.substr(1));
+    if (is_exception) line = strings::trim(line.substr(1), " \t\r\v\f");
     Pattern pattern{parts_of(line), is_exception};
     if (pattern.parts.empty()) continue;  // "." leaves nothing out either
     have_exceptions_ = have_exceptions_ || is_exception;

@@ -1,12 +1,10 @@
 #include "live/docker/node_runner.hpp"
 
-#include <fcntl.h>
-
 #include <algorithm>
-#include <cerrno>
 #include <stdexcept>
 
 #include "harness/errors.hpp"
+#include "live/log_limit.hpp"
 
 namespace faultrig::live {
 namespace {
@@ -24,8 +22,7 @@ void NodeRunner::start() {
     container_.await_end();
     logs_.await_end(name_, log_patience);
   }
-  Descriptor log(::open(log_.c_str(), O_CREAT | O_WRONLY | O_APPEND | O_CLOEXEC, 0644));
-  if (!log.is_open()) throw EnvironmentError("cannot open", log_.string(), errno);
+  Descriptor log = open_log(log_);
   logs_.add(name_, container_.attach(), std::move(log));
   container_.start();
   was_started_ = true;

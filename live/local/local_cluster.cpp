@@ -113,12 +113,6 @@ class Local final : public SwitchedCluster, public ActionControl {
   std::vector<std::string> client_launcher_;
 };
 
-Descriptor open_log(const fs::path& log) {
-  Descriptor file(::open(log.c_str(), O_CREAT | O_WRONLY | O_APPEND | O_CLOEXEC, 0644));
-  if (!file.is_open()) throw EnvironmentError("cannot open", log.string(), errno);
-  return file;
-}
-
 // Puts `value` after what the manifest, or else our own environment, has in the variable.
 void append_to_variable(NodeProgram& program, const std::string& name, const std::string& value) {
   const char* const inherited = std::getenv(name.c_str());

@@ -8,6 +8,7 @@
 #include <sstream>
 #include <string_view>
 
+#include "checkers/strings.hpp"
 #include "harness/errors.hpp"
 #include "live/child_command.hpp"
 #include "live/node_commands.hpp"
@@ -19,16 +20,6 @@ namespace fs = std::filesystem;
 
 // They install others, and nothing is installed there.
 const std::set<std::string> installers = {"dpkg", "apt", "debconf", "cdebconf", "perl-base"};
-
-std::vector<std::string_view> split(std::string_view text, char separator) {
-  std::vector<std::string_view> parts;
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find(separator), text.size());
-    parts.push_back(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
-  return parts;
-}
 
 // "libc6:amd64 (>= 2.34)" as "libc6".
 std::string package_name(std::string_view text) {
@@ -73,15 +64,17 @@ HostFiles::HostFiles() {
         "cannot ask", "dpkg-query which files a program needs", error.error,
         "--backend vm copies programs from Debian packages, so it needs a Debian host");
   }
-  for (const std::string_view line : split(all, '\n')) {
+  for (const std::string_view line : strings::words(all, "\n")) {
     const std::size_t first = line.find('|'), second = line.find('|', first + 1);
     if (second == std::string_view::npos) continue;
     const std::string name(line.substr(0, first));
     std::vector<std::string>& needs = dependencies_[name];
-    for (const std::string_view need : split(line.substr(second + 1), ',')) {
-      for (const std::string_view either : split(need, '|')) needs.push_back(package_name(either));
+    for (const std::string_view need : strings::words(line.substr(second + 1), ",")) {
+      for (const std::string_view either : strings::words(need, "|"))
+        needs.push_back(package_name(either));
     }
-    for (const std::string_view provided : split(line.substr(first + 1, second - first - 1), ',')) {
+    for (const std::string_view provided :
+         strings::words(line.substr(first + 1, second - first - 1), ",")) {
       providers_.emplace(package_name(provided), name);
     }
   }
@@ -104,7 +97,7 @@ void HostFiles::need_packages(const std::vector<std::string>& names) {
   std::ranges::set_difference(packages_, before, std::back_inserter(command));
   if (command.size() == 2) return;
   const std::string said = said_by(command);
-  for (const std::string_view line : split(said, '\n')) {
+  for (const std::string_view line : strings::words(said, "\n")) {
     if (line.starts_with('/') && !is_documentation(line)) files_.emplace(line);
   }
 }
@@ -158,7 +151,7 @@ void HostFiles::need_libraries(const std::vector<fs::path>& files, const fs::pat
       "env", fmt::format("LD_LIBRARY_PATH={}", fmt::join(folders, ":")), "ldd"};
   command.insert(command.end(), files.begin(), files.end());
   const std::string said = said_by(command);
-  for (const std::string_view line : split(said, '\n')) {
+  for (const std::string_view line : strings::words(said, "\n")) {
     // Beside a tab: "libz.so.1 => /lib/x86_64-linux-gnu/libz.so.1 (0x...)",
     // "/lib64/ld-linux-x86-64.so.2 (0x...)"
     const std::size_t begin = line.find('/');

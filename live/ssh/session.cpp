@@ -13,6 +13,7 @@
 #include <cstdlib>
 #include <mutex>
 
+#include "checkers/strings.hpp"
 #include "harness/errors.hpp"
 #include "harness/lazy_library.hpp"
 #include "live/ssh/deployment.hpp"
@@ -85,11 +86,6 @@ using ChannelPointer = std::unique_ptr<ssh_channel_struct, Release>;
 using SftpPointer = std::unique_ptr<sftp_session_struct, Release>;
 using FilePointer = std::unique_ptr<sftp_file_struct, Release>;
 using KeyPointer = std::unique_ptr<ssh_key_struct, Release>;
-
-std::string trimmed(std::string text) {
-  while (!text.empty() && (text.back() == '\n' || text.back() == '\r')) text.pop_back();
-  return text;
-}
 
 // libssh appends to the file; two hosts may be met at once.
 std::mutex& known_hosts_mutex() {
@@ -244,7 +240,7 @@ class SshSession::Implementation {
       throw EnvironmentError(
           action, fmt::format("{}: no response within {} ms", place, patience_.count()), 0, hint);
     }
-    const std::string said = trimmed(ssh_get_error(session_.get()));
+    const std::string said(strings::trim_end(ssh_get_error(session_.get()), "\r\n"));
     if (error != 0) throw EnvironmentError(action, place, error, hint);
     throw EnvironmentError(action, said.empty() ? place : place + ": " + said, 0, hint);
   }
@@ -395,7 +391,7 @@ class SshSession::Implementation {
       fail("lost the connection to", "", "is the host still up?");
     const int status = ssh_channel_get_exit_status(channel_.get());
     const std::string how = status >= 0 ? fmt::format("exit {}", status) : "no exit status";
-    const std::string said = trimmed(errors_);
+    const std::string said(strings::trim_end(errors_, "\r\n"));
     throw EnvironmentError("lost",
                            fmt::format("the agent on {}: it ended ({}){}{}", where_, how,
                                        said.empty() ? "" : ": ", said),

@@ -2,14 +2,10 @@
 
 #include <algorithm>
 
+#include "live/clients/conversation.hpp"
+
 namespace faultrig::live {
 namespace {
-
-const Value& part(const Value& answer, std::string_view name) {
-  static const Value nothing;
-  const Value* found = answer.find(name);
-  return found == nullptr ? nothing : *found;
-}
 
 bool contains(const Value& list, const Value& value) {
   return list.is_list() && std::ranges::count(list.as_list(), value) > 0;
@@ -20,7 +16,7 @@ Value write_register(std::int64_t key, const Value& value) {
 }
 Value read_register(std::int64_t key) { return Value::map({{"type", "read"}, {"key", key}}); }
 bool register_shows(const Value& answer, const Value& value) {
-  return part(answer, "value") == value;
+  return field(answer, "value") == value;
 }
 
 Value add_element(std::int64_t, const Value& value) {
@@ -28,7 +24,7 @@ Value add_element(std::int64_t, const Value& value) {
 }
 Value read_set(std::int64_t) { return Value::map({{"type", "read"}}); }
 bool set_shows(const Value& answer, const Value& value) {
-  return contains(part(answer, "value"), value);
+  return contains(field(answer, "value"), value);
 }
 
 Value one_step(const char* what, std::int64_t key, const Value& value) {
@@ -40,7 +36,7 @@ Value append_element(std::int64_t key, const Value& value) {
 }
 Value read_list(std::int64_t key) { return one_step("r", key, Value()); }
 bool list_shows(const Value& answer, const Value& value) {
-  const Value& steps = part(answer, "txn");
+  const Value& steps = field(answer, "txn");
   if (!steps.is_list() || steps.as_list().empty()) return false;
   const Value& step = steps.as_list().front();
   return step.is_list() && step.as_list().size() == 3 && contains(step.as_list()[2], value);
