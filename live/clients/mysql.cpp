@@ -137,7 +137,7 @@ asio::awaitable<std::string> verified_fingerprint(Wire& wire, NodeAddress addres
     co_await wire.read();
   }
   wire.close();
-  co_return wire.tls()->fingerprint();
+  co_return certificate_fingerprint(wire.tls());
 }
 
 // libmariadb blocks during its TLS handshake, even in non-blocking mode. A node that is paused just

@@ -16,12 +16,6 @@
 namespace faultrig::live {
 namespace {
 
-std::string openssl_reason() {
-  const char* const reason = ::ERR_reason_error_string(::ERR_peek_error());
-  ::ERR_clear_error();
-  return reason == nullptr ? "unknown error" : reason;
-}
-
 void verify_chain(X509_STORE* trusted, X509* certificate, SSL* connection) {
   const std::unique_ptr<X509_STORE_CTX, decltype(&::X509_STORE_CTX_free)> check(
       ::X509_STORE_CTX_new(), ::X509_STORE_CTX_free);
@@ -81,8 +75,9 @@ TlsContext::TlsContext(const Options& options, const std::filesystem::path& fold
   if (context == nullptr) throw std::bad_alloc();
   const auto expect = [&](int result, const char* key, const char* what) {
     if (result == 1) return;
-    throw options.error(key, fmt::format("cannot use `client.{}`: {}", key, openssl_reason()),
-                        fmt::format("it must hold {}, in PEM format", what));
+    throw options.error(
+        key, fmt::format("cannot use `client.{}`: {}", key, tls_error(::ERR_peek_error()).what()),
+        fmt::format("it must hold {}, in PEM format", what));
   };
   ::SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION);
   if (const std::string ca_file = client_file(options, "ca_file", folder); !ca_file.empty()) {
@@ -121,71 +116,31 @@ bool TlsContext::verify(SSL* connection, const std::vector<std::string>& names) 
                  "set `client.server_name` to a name that the certificate has");
 }
 
-TlsSession::TlsSession(const TlsContext& context, std::vector<std::string> names)
-    : context_(context),
-      names_(std::move(names)),
-      connection_(::SSL_new(context.context_.get()), ::SSL_free) {
-  if (connection_ == nullptr) throw std::bad_alloc();
-  ::SSL_set_bio(connection_.get(), ::BIO_new(::BIO_s_mem()), ::BIO_new(::BIO_s_mem()));
-  ::SSL_set_connect_state(connection_.get());
-  if (names_.empty() || parse_ipv4(names_.front())) return;
-  ::SSL_ctrl(connection_.get(), SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name,
-             names_.front().data());
+SSL* TlsContext::new_connection(std::vector<std::string> names) const {
+  SSL* const connection = ::SSL_new(context_.get());
+  if (connection == nullptr) throw std::bad_alloc();
+  if (!names.empty() && !parse_ipv4(names.front())) {
+    ::SSL_ctrl(connection, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name,
+               names.front().data());
+  }
+  return connection;
 }
 
-void TlsSession::feed(std::string_view received) {
-  ::BIO_write(::SSL_get_rbio(connection_.get()), received.data(),
-              static_cast<int>(received.size()));
-}
-
-std::string TlsSession::take_output() {
-  BIO* const output = ::SSL_get_wbio(connection_.get());
-  std::string bytes(::BIO_ctrl_pending(output), '\0');
-  if (!bytes.empty()) ::BIO_read(output, bytes.data(), static_cast<int>(bytes.size()));
-  return bytes;
-}
-
-void TlsSession::expect_only_more_input(int result) const {
-  const int error = ::SSL_get_error(connection_.get(), result);
-  if (error == SSL_ERROR_WANT_READ || error == SSL_ERROR_ZERO_RETURN) return;
-  const std::string reason = openssl_reason();
-  throw TlsError(reason, tls_hint(reason));
-}
-
-bool TlsSession::handshake() {
+TlsError tls_error(unsigned long code) {
+  const char* const known = ::ERR_reason_error_string(code);
+  const std::string reason = known == nullptr ? "unknown error" : known;
   ::ERR_clear_error();  // the queue is shared with the database libraries
-  const int result = ::SSL_do_handshake(connection_.get());
-  if (result == 1) return context_.verify(connection_.get(), names_);
-  expect_only_more_input(result);
-  return false;
+  return {reason, tls_hint(reason)};
 }
 
-void TlsSession::write(std::string_view plain) {
-  ::ERR_clear_error();
-  std::size_t written = 0;
-  if (::SSL_write_ex(connection_.get(), plain.data(), plain.size(), &written) == 1) return;
-  throw TlsError(openssl_reason(), "");
+bool has_unread_tls_input(SSL* connection) {
+  return (::SSL_get_shutdown(connection) & SSL_RECEIVED_SHUTDOWN) != 0 ||
+         ::BIO_ctrl_pending(::SSL_get_rbio(connection)) > 0;
 }
 
-std::size_t TlsSession::read(std::string& plain) {
-  ::ERR_clear_error();
-  std::size_t size = 0;
-  const int result = ::SSL_read_ex(connection_.get(), plain.data(), plain.size(), &size);
-  if (result != 1) expect_only_more_input(result);
-  return size;
-}
-
-bool TlsSession::is_closed() const {
-  return (::SSL_get_shutdown(connection_.get()) & SSL_RECEIVED_SHUTDOWN) != 0;
-}
-
-bool TlsSession::has_unread_input() const {
-  return is_closed() || ::BIO_ctrl_pending(::SSL_get_rbio(connection_.get())) > 0;
-}
-
-std::string TlsSession::fingerprint() const {
+std::string certificate_fingerprint(SSL* connection) {
   std::array<unsigned char, 20> digest{};
-  if (const X509* const certificate = ::SSL_get0_peer_certificate(connection_.get())) {
+  if (const X509* const certificate = ::SSL_get0_peer_certificate(connection)) {
     ::X509_digest(certificate, ::EVP_sha1(), digest.data(), nullptr);
   }
   return fmt::format("{:02x}", fmt::join(digest, ""));

@@ -1,4 +1,4 @@
-// The client's side of TLS, by OpenSSL and without I/O: the caller carries the bytes.
+// The client's side of TLS, by OpenSSL: options and certificates. Wire does the I/O, with Asio.
 //
 // A server's certificate is verified after the handshake and before any application data is sent.
 // That lets one function serve our own connections and those of libpq, and accept any of a node's
@@ -34,6 +34,8 @@ class TlsContext {
   // Paths are relative to `folder`. Throws UsageError.
   TlsContext(const Options& options, const std::filesystem::path& folder);
 
+  // The caller owns it. The first of `names` is sent to the server (SNI).
+  ssl_st* new_connection(std::vector<std::string> names) const;
   // False while `connection` is null or its handshake is incomplete. Throws TlsError unless the
   // certificate is trusted and valid for one of `names`, or verification is off.
   bool verify(ssl_st* connection, const std::vector<std::string>& names) const;
@@ -43,37 +45,16 @@ class TlsContext {
   const std::string& key_file() const { return key_file_; }
 
  private:
-  friend class TlsSession;
   std::shared_ptr<ssl_ctx_st> context_;
   std::string server_name_, cert_file_, key_file_;
   bool verifies_;
 };
 
-// One connection. All functions may throw TlsError.
-class TlsSession {
- public:
-  // The context must outlive it. The first of `names` is sent to the server (SNI).
-  TlsSession(const TlsContext& context, std::vector<std::string> names);
-
-  void feed(std::string_view received);
-  // What has to be sent now.
-  std::string take_output();
-  // False: it needs more input.
-  bool handshake();
-  void write(std::string_view plain);
-  // The number of bytes that it has put there; 0 if it needs more input, or is_closed().
-  std::size_t read(std::string& plain);
-  bool is_closed() const;
-  bool has_unread_input() const;  // such as the notice that the server has closed
-  // SHA-1 of the server's certificate, in hexadecimal digits.
-  std::string fingerprint() const;
-
- private:
-  void expect_only_more_input(int result) const;
-
-  const TlsContext& context_;
-  std::vector<std::string> names_;
-  std::shared_ptr<ssl_st> connection_;
-};
+// For an error code of OpenSSL.
+TlsError tls_error(unsigned long code);
+// Whether something has come that nobody has read, such as the notice that the server has closed.
+bool has_unread_tls_input(ssl_st* connection);
+// SHA-1 of the server's certificate, in hexadecimal digits.
+std::string certificate_fingerprint(ssl_st* connection);
 
 }  // namespace faultrig::live

@@ -5,10 +5,13 @@
 
 #include <boost/asio/buffer.hpp>
 #include <boost/asio/redirect_error.hpp>
+#include <boost/asio/ssl/error.hpp>
+#include <boost/asio/ssl/stream.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <boost/asio/write.hpp>
 
+#include "checkers/strings.hpp"
 #include "live/clients/conversation.hpp"
 #include "live/clients/node_lookup.hpp"
 
@@ -24,11 +27,30 @@ bool is_tls_record(std::string_view bytes) {
   return bytes.starts_with("\x15\x03") || bytes.starts_with("\x16\x03");
 }
 
+bool was_closed(boost::system::error_code error) {
+  return error == boost::asio::error::eof || error == boost::asio::error::connection_reset ||
+         error == boost::asio::ssl::error::stream_truncated;
+}
+
+bool is_tls_error(boost::system::error_code error) {
+  return error.category() == boost::asio::error::get_ssl_category();
+}
+
 }  // namespace
 
 namespace asio = boost::asio;
 using asio::ip::tcp;
 using boost::system::error_code;
+
+struct Wire::TlsStream : asio::ssl::stream<tcp::socket&> {
+  using stream::stream;
+};
+
+Wire::Wire(const ClientPlace& place, const ClientSettings& settings, MissingTls missing_tls)
+    : place_(place), settings_(settings), missing_tls_(missing_tls), socket_(place.loop) {}
+Wire::~Wire() = default;
+
+ssl_st* Wire::tls() const { return tls_ == nullptr ? nullptr : tls_->native_handle(); }
 
 asio::awaitable<bool> Wire::connect(NodeAddress address) {
   const bool is_new = co_await connect_without_tls(std::move(address));
@@ -54,98 +76,69 @@ asio::awaitable<bool> Wire::connect_without_tls(NodeAddress address) {
 asio::awaitable<void> Wire::start_tls() {
   ClientRun& run = *settings_.run;
   run.likely_cause = "no TLS handshake was completed; " + tls_hint("");
+  const std::vector<std::string> names = certificate_names(place_, settings_, peer_);
+  tls_ = std::make_unique<TlsStream>(socket_, settings_.tls->new_connection(names));
+  error_code error;
+  auto without_throwing = asio::redirect_error(asio::use_awaitable, error);
+  co_await tls_->async_handshake(TlsStream::client, without_throwing);
+  if (is_tls_error(error)) refuse_tls(tls_error(error.value()));
+  if (was_closed(error) && !run.has_response && run.suspects_setup()) {
+    refuse_tls(TlsError("it closed the connection during the handshake", tls_hint("")));
+  }
+  if (error == asio::ssl::error::stream_truncated) error = asio::error::eof;
+  if (error) throw boost::system::system_error(error);
   try {
-    tls_ =
-        std::make_unique<TlsSession>(*settings_.tls, certificate_names(place_, settings_, peer_));
-    while (true) {
-      const bool is_done = tls_->handshake();
-      const std::string output = tls_->take_output();
-      if (!output.empty()) co_await send(output);
-      if (is_done) break;
-      error_code error;
-      const std::string_view input = co_await receive(error);
-      const bool was_closed = error == asio::error::eof || error == asio::error::connection_reset;
-      if (tls_->is_closed() || (was_closed && !run.has_response && run.suspects_setup())) {
-        throw TlsError("it closed the connection during the handshake", tls_hint(""));
-      }
-      if (error) throw boost::system::system_error(error);
-      tls_->feed(input);
-    }
-  } catch (const TlsError& error) {
-    refuse_tls(error);
+    settings_.tls->verify(tls(), names);
+  } catch (const TlsError& rejection) {
+    refuse_tls(rejection);
   }
   run.likely_cause.clear();
-}
-
-asio::awaitable<void> Wire::send(std::string_view bytes) {
-  const asio::const_buffer buffer(bytes.data(), bytes.size());
-  co_await asio::async_write(socket_, buffer, asio::use_awaitable);
 }
 
 asio::awaitable<std::string_view> Wire::receive(error_code& error) {
   received_.resize(wire_chunk);
   const asio::mutable_buffer buffer(received_.data(), received_.size());
   auto without_throwing = asio::redirect_error(asio::use_awaitable, error);
-  const std::size_t size = co_await socket_.async_read_some(buffer, without_throwing);
+  std::size_t size = 0;
+  if (tls_ == nullptr) {
+    size = co_await socket_.async_read_some(buffer, without_throwing);
+  } else {
+    size = co_await tls_->async_read_some(buffer, without_throwing);
+  }
+  if (error == asio::ssl::error::stream_truncated) error = asio::error::eof;
   co_return std::string_view(received_).substr(0, size);
 }
 
 asio::awaitable<void> Wire::write(std::string_view bytes) {
   settings_.run->transcriber.note_written(place_.worker, bytes, settings_.run->secrets);
-  if (tls_ == nullptr) co_return co_await send(bytes);
-  try {
-    tls_->write(bytes);
-  } catch (const TlsError& error) {
-    refuse_tls(error);
+  const asio::const_buffer buffer(bytes.data(), bytes.size());
+  if (tls_ == nullptr) {
+    co_await asio::async_write(socket_, buffer, asio::use_awaitable);
+    co_return;
   }
-  const std::string output = tls_->take_output();
-  try {
-    co_return co_await send(output);
-  } catch (const boost::system::system_error& error) {
-    if (error.code() != asio::error::broken_pipe && error.code() != asio::error::connection_reset) {
-      throw;
-    }
-  }
+  error_code error;
+  auto without_throwing = asio::redirect_error(asio::use_awaitable, error);
+  co_await asio::async_write(*tls_, buffer, without_throwing);
+  if (is_tls_error(error)) refuse_tls(tls_error(error.value()));
   // In TLS 1.3 a server rejects the client's certificate after the handshake. The alert says why.
-  co_await read();
-  throw boost::system::system_error(asio::error::connection_reset);
+  if (error == asio::error::broken_pipe || error == asio::error::connection_reset) co_await read();
+  if (error) throw boost::system::system_error(error);
 }
 
 asio::awaitable<std::string_view> Wire::read() {
-  if (tls_ == nullptr) co_return co_await read_plain();
-  try {
-    while (true) {
-      received_.resize(wire_chunk);
-      if (const std::size_t size = tls_->read(received_); size > 0) {
-        settings_.run->has_response = true;
-        const std::string_view bytes = std::string_view(received_).substr(0, size);
-        settings_.run->transcriber.note_read(place_.worker, bytes);
-        co_return bytes;
-      }
-      if (tls_->is_closed()) throw boost::system::system_error(asio::error::eof);
-      error_code error;
-      const std::string_view input = co_await receive(error);
-      if (error) throw boost::system::system_error(error);
-      tls_->feed(input);
-    }
-  } catch (const TlsError& error) {
-    refuse_tls(error);
-  }
-}
-
-asio::awaitable<std::string_view> Wire::read_plain() {
   ClientRun& run = *settings_.run;
   error_code error;
   const std::string_view bytes = co_await receive(error);
-  if (!run.has_response && is_tls_record(bytes)) refuse_missing_tls();
+  if (is_tls_error(error)) refuse_tls(tls_error(error.value()));
+  const bool may_lack_tls = tls_ == nullptr && !run.has_response;
+  if (may_lack_tls && is_tls_record(bytes)) refuse_missing_tls();
   if (!error) {
     run.has_response = true;
     run.transcriber.note_read(place_.worker, bytes);
     co_return bytes;
   }
   // Many TLS servers respond to plain text by closing the connection.
-  const bool was_closed = error == asio::error::eof || error == asio::error::connection_reset;
-  if (was_closed && is_connected_ && !run.has_response && run.suspects_setup()) {
+  if (may_lack_tls && was_closed(error) && is_connected_ && run.suspects_setup()) {
     const bool speaks_tls = co_await peer_speaks_tls();
     if (speaks_tls) refuse_missing_tls();
   }
@@ -156,16 +149,15 @@ asio::awaitable<bool> Wire::peer_speaks_tls() {
   Options unverified;
   unverified.set("tls_verify", false);
   const TlsContext context(unverified, {});
-  TlsSession session(context, {});
-  session.handshake();
-  const std::string hello = session.take_output();
   close();
   co_await connect_without_tls(peer_);
-  co_await send(hello);
-  error_code ignored;
-  const std::string_view response = co_await receive(ignored);
+  TlsStream stream(socket_, context.new_connection({}));
+  error_code error;
+  auto without_throwing = asio::redirect_error(asio::use_awaitable, error);
+  co_await stream.async_handshake(TlsStream::client, without_throwing);
   close();
-  co_return is_tls_record(response);
+  if (!is_tls_error(error)) co_return !error;
+  co_return strings::contains(tls_error(error.value()).what(), "alert");
 }
 
 // A process that dies may close its connections before its listening socket, so connecting proves
@@ -226,7 +218,7 @@ bool Wire::is_alive() {
   char byte = 0;
   const ssize_t size = ::recv(socket_.native_handle(), &byte, 1, MSG_PEEK | MSG_DONTWAIT);
   if (size >= 0 || (errno != EAGAIN && errno != EWOULDBLOCK)) return false;
-  return tls_ == nullptr || !tls_->has_unread_input();
+  return tls_ == nullptr || !has_unread_tls_input(tls());
 }
 
 }  // namespace faultrig::live

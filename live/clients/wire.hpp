@@ -20,8 +20,8 @@ class Wire {
 
   // The settings must outlive it.
   Wire(const ClientPlace& place, const ClientSettings& settings,
-       MissingTls missing_tls = MissingTls::stops_run)
-      : place_(place), settings_(settings), missing_tls_(missing_tls), socket_(place.loop) {}
+       MissingTls missing_tls = MissingTls::stops_run);
+  ~Wire();
 
   // Connects, unless it is connected there and the other side has not hung up meanwhile. Returns
   // whether the connection is new.
@@ -48,15 +48,15 @@ class Wire {
   const ClientSettings& settings() const { return settings_; }
   const NodeAddress& peer() const { return peer_; }
   std::string node() const;  // the name of the peer, or else its address
-  const TlsSession* tls() const { return tls_.get(); }
+  ssl_st* tls() const;       // nullptr without TLS
   void close();
 
  private:
+  struct TlsStream;
+
   bool is_alive();
-  boost::asio::awaitable<void> send(std::string_view bytes);
-  // Empty after an error.
+  // Decrypted if there is TLS. Empty after an error.
   boost::asio::awaitable<std::string_view> receive(boost::system::error_code& error);
-  boost::asio::awaitable<std::string_view> read_plain();
   boost::asio::awaitable<bool> peer_speaks_tls();
 
   ClientPlace place_;
@@ -65,7 +65,7 @@ class Wire {
   boost::asio::ip::tcp::socket socket_;
   NodeAddress peer_{};
   bool is_connected_ = false;
-  std::unique_ptr<TlsSession> tls_;
+  std::unique_ptr<TlsStream> tls_;
   std::string received_;
 };
 
