@@ -14,6 +14,7 @@
 
 #include "harness/errors.hpp"
 #include "live/node_commands.hpp"
+#include "live/spawn/posix.hpp"
 
 namespace faultrig::live {
 
@@ -41,7 +42,7 @@ ChildResult run_to_end(const std::vector<std::string>& command, ChildOutput capt
   asio::read(output, asio::dynamic_buffer(result.output), error);
   child.wait();
   const int status = child.native_exit_code();
-  result.exit_code = WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);
+  result.exit_code = shell_exit_code(status);
   return result;
 }
 

@@ -16,6 +16,7 @@
 #include "live/disk/node_disk.hpp"
 #include "live/own_programs.hpp"
 #include "live/spawn/launcher.hpp"
+#include "live/spawn/posix.hpp"
 #include "live/spawn/server.hpp"
 #include "live/switch/descriptor.hpp"
 #include "live/switch/network_namespace.hpp"
@@ -44,10 +45,9 @@ std::string probe_spawn_server() {
 // What a shell command of a node says; `give` may change how the node is set up.
 std::string said_in_node(const std::string& command,
                          const std::function<void(NodeProgram&)>& give) {
-  int ends[2];
-  if (::pipe2(ends, O_CLOEXEC) != 0) throw EnvironmentError("could not create", "a pipe", errno);
-  const Descriptor input(ends[0]);
-  Descriptor output(ends[1]);
+  Pipe ends = make_pipe();
+  const Descriptor input = std::move(ends.reads);
+  Descriptor output = std::move(ends.writes);
   SpawnServer server;
   NodeProgram program;
   program.name = "probe";
@@ -169,10 +169,9 @@ void probe_sandbox(std::vector<Probe>& probes) {
   const std::vector<Inner> inner = inner_probes();
   std::vector<std::string> lines;
   try {
-    int ends[2];
-    if (::pipe2(ends, O_CLOEXEC) != 0) throw EnvironmentError("could not create", "a pipe", errno);
-    const Descriptor input(ends[0]);
-    Descriptor output(ends[1]);
+    Pipe ends = make_pipe();
+    const Descriptor input = std::move(ends.reads);
+    Descriptor output = std::move(ends.writes);
     run_in_sandbox([&] { return run_inner(inner, output.get()); });
     output.reset();
     lines = read_lines(input.get());

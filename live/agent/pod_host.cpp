@@ -17,6 +17,7 @@
 #include "harness/store.hpp"
 #include "live/agent/pod_programs.hpp"
 #include "live/runner/node_life.hpp"
+#include "live/spawn/posix.hpp"
 #include "live/spawn/process_stat.hpp"
 
 namespace faultrig::live {
@@ -135,10 +136,9 @@ void PodHost::start_commands(const StartRequest& request) {
     command->insert(command->begin(), {agent_pod_program, "kubernetes", "enter", folder_});
   }
   const std::string text = to_text(life);
-  std::array<int, 2> ends{};
-  if (::pipe2(ends.data(), O_CLOEXEC) != 0) throw EnvironmentError("cannot make", "a pipe", errno);
-  command_output_ = Descriptor(ends[0]);
-  const Descriptor sink(ends[1]);
+  Pipe ends = make_pipe();
+  command_output_ = std::move(ends.reads);
+  const Descriptor sink = std::move(ends.writes);
   ::fcntl(command_output_.get(), F_SETFL, O_NONBLOCK);
   commands_ = ::fork();
   if (commands_ < 0) throw EnvironmentError("cannot start", "the manifest's commands", errno);

@@ -15,6 +15,7 @@
 
 #include "checkers/history/whole.hpp"
 #include "harness/errors.hpp"
+#include "live/spawn/posix.hpp"
 #include "live/spawn/process_stat.hpp"
 #include "live/switch/descriptor.hpp"
 
@@ -168,9 +169,7 @@ int run_in_container(const std::filesystem::path& container,
     if (variables.find('\0', at) == std::string::npos) break;
     if (variables.find('=', at) < variables.find('\0', at)) ::putenv(&variables[at]);
   }
-  std::vector<char*> arguments;
-  for (const std::string& word : command) arguments.push_back(const_cast<char*>(word.c_str()));
-  arguments.push_back(nullptr);
+  const std::vector<char*> arguments = exec_pointers(command);
   ::alarm(container_command_seconds);
   ::execvp(arguments[0], arguments.data());
   ::_exit(127);

@@ -16,6 +16,7 @@
 #include "live/agent/host_units.hpp"
 #include "live/agent/packet_filter.hpp"
 #include "live/agent/packet_shaper.hpp"
+#include "live/spawn/posix.hpp"
 #include "live/switch/descriptor.hpp"
 
 namespace faultrig::live {
@@ -39,7 +40,7 @@ int wait_for_all(pid_t agent) {
   int code = 1;
   int status = 0;
   for (pid_t ended; (ended = ::waitpid(-1, &status, 0)) > 0 || errno == EINTR;)
-    if (ended == agent) code = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+    if (ended == agent) code = shell_exit_code(status);
   return code;
 }
 

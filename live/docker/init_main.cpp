@@ -28,6 +28,7 @@
 #include "live/docker/stock_filter.hpp"
 #include "live/spawn/boot_time.hpp"
 #include "live/spawn/child_program.hpp"
+#include "live/spawn/posix.hpp"
 
 namespace faultrig::live {
 namespace {
@@ -50,10 +51,6 @@ Descriptor take_signals() {
   Descriptor descriptor(::signalfd(-1, &signals, SFD_CLOEXEC | SFD_NONBLOCK));
   if (!descriptor.is_open()) throw EnvironmentError("cannot open", "a signal descriptor", errno);
   return descriptor;
-}
-
-int exit_code(int status) {
-  return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 }
 
 // What a container needs for a time of its own and its programs must not have: with these they
@@ -141,7 +138,7 @@ int run(const Task& task) {
     if (!program.ended() && ::read(signals.get(), &signal, sizeof signal) == sizeof signal)
       ::kill(program.pid(), static_cast<int>(signal.ssi_signo));
   }
-  return exit_code(*program.ended());
+  return shell_exit_code(*program.ended());
 }
 
 }  // namespace

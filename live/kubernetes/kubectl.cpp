@@ -10,6 +10,7 @@
 
 #include "checkers/history/json.hpp"
 #include "checkers/history/shown_text.hpp"
+#include "live/spawn/posix.hpp"
 #include "live/url_text.hpp"
 
 namespace faultrig::live {
@@ -114,13 +115,6 @@ KubectlResult KubectlCall::finish() {
 KubectlStream::KubectlStream(const Kubectl& kubectl, const std::vector<std::string>& arguments,
                              std::string what)
     : what_(std::move(what)) {
-  const auto make_pipe = [] {
-    std::array<int, 2> ends{};
-    if (::pipe2(ends.data(), O_CLOEXEC) != 0) {
-      throw EnvironmentError("cannot create", "a pipe to kubectl", errno);
-    }
-    return std::pair(Descriptor(ends[0]), Descriptor(ends[1]));
-  };
   auto [their_input, our_input] = make_pipe();
   auto [our_output, their_output] = make_pipe();
   input_ = std::move(our_input);

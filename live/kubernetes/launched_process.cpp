@@ -14,6 +14,7 @@
 #include <cstring>
 
 #include "harness/errors.hpp"
+#include "live/spawn/posix.hpp"
 #include "live/spawn/wire.hpp"
 
 namespace faultrig::live {
@@ -27,11 +28,7 @@ namespace {
   sigset_t none;
   sigemptyset(&none);
   ::sigprocmask(SIG_SETMASK, &none, nullptr);
-  std::vector<char*> arguments;
-  for (const std::string& word : request.texts) {
-    arguments.push_back(const_cast<char*>(word.c_str()));
-  }
-  arguments.push_back(nullptr);
+  const std::vector<char*> arguments = exec_pointers(request.texts);
   ::execvp(arguments[0], arguments.data());
   ::dprintf(STDERR_FILENO, "cannot run %s: %s\n", arguments[0], std::strerror(errno));
   ::_exit(127);
@@ -60,7 +57,7 @@ void monitor_process(int handle) {
     if (sources[0].revents != 0) (void)!::read(ended.get(), &signal, sizeof signal);
     if (sources[1].revents != 0) ::kill(-child, SIGKILL);
   }
-  const int code = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+  const int code = shell_exit_code(status);
   send_message(handle, {MessageKind::ended, code, 0, {}, {}});
 }
 

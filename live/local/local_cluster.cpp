@@ -27,6 +27,7 @@
 #include "live/runner/member_order.hpp"
 #include "live/spawn/boot_time.hpp"
 #include "live/spawn/own_folders.hpp"
+#include "live/spawn/posix.hpp"
 #include "live/spawn/server.hpp"
 #include "live/switched_cluster.hpp"
 
@@ -136,10 +137,7 @@ bool can_preload(const std::string& library) {
   const int error =
       ::posix_spawn(&child, shell.c_str(), &quiet, nullptr, command.data(), environment.data());
   ::posix_spawn_file_actions_destroy(&quiet);
-  int status = 0;
-  while (error == 0 && ::waitpid(child, &status, 0) < 0 && errno == EINTR) {
-  }
-  return error == 0 && status == 0;
+  return error == 0 && wait_for_child(child) == 0;
 }
 
 // See live/backtrace. LD_PRELOAD cannot name a path that has a space or a colon in it.

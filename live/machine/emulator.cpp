@@ -20,6 +20,7 @@
 #include "live/machine/guest_wire.hpp"
 #include "live/machine/host_files.hpp"
 #include "live/machine/memory_changes.hpp"
+#include "live/spawn/posix.hpp"
 
 namespace faultrig::live {
 namespace {
@@ -39,14 +40,6 @@ constexpr const char* kernel_words =
     "mitigations=off init_on_alloc=0 hardened_usercopy=off randomize_kstack_offset=off audit=0 "
     "lsm=landlock nowatchdog cgroup_disable=memory psi=0 cryptomgr.notests "
     "transparent_hugepage=never";
-
-// What a child of a process with threads may touch is made before it is.
-std::vector<char*> pointers_to(const std::vector<std::string>& texts) {
-  std::vector<char*> pointers;
-  for (const std::string& text : texts) pointers.push_back(const_cast<char*>(text.c_str()));
-  pointers.push_back(nullptr);
-  return pointers;
-}
 
 std::vector<std::string> environment_with(const std::string& preloaded) {
   std::vector<std::string> all = {"LD_PRELOAD=" + preloaded};
@@ -127,7 +120,7 @@ Emulator::Emulator(EmulatorStart start, int memory_mb, const fs::path& folder, c
   const Descriptor theirs(ends[1]);
   const std::vector<std::string> command = emulator_command(start, memory_mb);
   const std::vector<std::string> variables = environment_with(fs::absolute(gate));
-  const std::vector<char*> words = pointers_to(command), environment = pointers_to(variables);
+  const std::vector<char*> words = exec_pointers(command), environment = exec_pointers(variables);
   process_ = ::fork();
   if (process_ < 0) throw EnvironmentError("cannot start", emulator_program, errno);
   if (process_ == 0) become(words, environment, folder.c_str(), theirs.get());
@@ -152,8 +145,7 @@ Emulator::~Emulator() { end(); }
 void Emulator::end() {
   if (has_ended(std::chrono::milliseconds(0))) return;
   ::kill(process_, SIGKILL);
-  while (::waitpid(process_, nullptr, 0) < 0 && errno == EINTR) {
-  }
+  wait_for_child(process_);
   process_ = -1;
 }
 

@@ -33,6 +33,7 @@
 #include "live/machine/guest_ports.hpp"
 #include "live/machine/guest_preemption.hpp"
 #include "live/machine/guest_wire.hpp"
+#include "live/spawn/posix.hpp"
 #include "live/switch/descriptor.hpp"
 
 namespace faultrig::live {
@@ -144,7 +145,7 @@ int await(pid_t child, std::chrono::seconds limit) {
   while (true) {
     int status = 0;
     for (pid_t who; (who = ::waitpid(-1, &status, WNOHANG)) > 0;) {
-      if (who == child) return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+      if (who == child) return shell_exit_code(status);
     }
     const auto left = std::chrono::ceil<std::chrono::seconds>(deadline - Clock::now());
     const timespec patience{std::max<std::int64_t>(left.count(), 0), 0};

@@ -25,6 +25,7 @@
 #include "harness/store.hpp"
 #include "live/ipv4.hpp"
 #include "live/runner/node_life.hpp"
+#include "live/spawn/posix.hpp"
 #include "live/switch/descriptor.hpp"
 
 namespace faultrig::live {
@@ -103,9 +104,7 @@ struct Child {
   sigset_t none;
   sigemptyset(&none);
   ::sigprocmask(SIG_SETMASK, &none, nullptr);
-  std::vector<char*> arguments;
-  for (const std::string& word : command) arguments.push_back(const_cast<char*>(word.c_str()));
-  arguments.push_back(nullptr);
+  const std::vector<char*> arguments = exec_pointers(command);
   const bool is_ready =
       ::chdir(folder.c_str()) == 0 &&
       (output < 0 || (::dup2(output, STDOUT_FILENO) >= 0 && ::dup2(output, STDERR_FILENO) >= 0));
@@ -119,12 +118,11 @@ Child start(const std::string& name, const std::vector<std::string>& command,
   Child child{name, -1, Descriptor(), ""};
   Descriptor theirs;
   if (through_us) {
-    int ends[2];
-    if (::pipe2(ends, O_CLOEXEC) != 0) throw EnvironmentError("could not create", "a pipe", errno);
-    child.output = Descriptor(ends[0]);
-    theirs = Descriptor(ends[1]);
+    Pipe ends = make_pipe();
+    child.output = std::move(ends.reads);
+    theirs = std::move(ends.writes);
     // A process that a program leaves behind may keep the other end open. Nobody waits for that.
-    ::fcntl(ends[0], F_SETFL, O_NONBLOCK);
+    ::fcntl(child.output.get(), F_SETFL, O_NONBLOCK);
   }
   child.pid = ::fork();
   if (child.pid < 0) throw EnvironmentError("cannot fork", command[0], errno);
@@ -326,7 +324,7 @@ class Life {
       if (child == children_.end()) continue;
       while (child->output.is_open()) pass_on(*child);
       if (!child->partial.empty()) say(fmt::format("{} | {}", child->name, child->partial));
-      const int code = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+      const int code = shell_exit_code(status);
       if (children_.size() > 1 || child->name != "setup") {
         say(fmt::format("faultrig: {} ended ({})", child->name, words_for_end(status)));
       }

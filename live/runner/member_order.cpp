@@ -20,6 +20,7 @@
 #include "harness/run/member_log.hpp"
 #include "harness/store.hpp"
 #include "live/ipv4.hpp"
+#include "live/spawn/posix.hpp"
 #include "live/switch/descriptor.hpp"
 
 namespace faultrig::live {
@@ -64,19 +65,14 @@ bool reset_data(const MemberOrderThere& order) {
 
 // What it prints goes to our log. Returns whether it succeeded.
 bool run_member_command(const MemberOrderThere& order) {
-  std::vector<char*> arguments;
-  for (const std::string& word : order.command)
-    arguments.push_back(const_cast<char*>(word.c_str()));
-  arguments.push_back(nullptr);
+  const std::vector<char*> arguments = exec_pointers(order.command);
   const pid_t child = ::fork();
   if (child < 0) throw EnvironmentError("cannot fork", order.command[0], errno);
   if (child == 0) {
     if (::chdir(order.folder.c_str()) == 0) ::execvp(arguments[0], arguments.data());
     ::_exit(127);
   }
-  int status = 0;
-  while (::waitpid(child, &status, 0) < 0 && errno == EINTR) {
-  }
+  const int status = wait_for_child(child);
   if (WIFEXITED(status) && WEXITSTATUS(status) == 127) {
     throw EnvironmentError("cannot run", order.command[0], ENOENT,
                            order.is_single_attempt ? "correct the command in the manifest"

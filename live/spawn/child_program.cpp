@@ -16,6 +16,7 @@
 #include "harness/errors.hpp"
 #include "live/clock/exec_filter.hpp"
 #include "live/clock/trap_filter.hpp"
+#include "live/spawn/posix.hpp"
 #include "live/spawn/wire.hpp"
 
 namespace faultrig::live {
@@ -54,10 +55,7 @@ void ask_before_exec(int init, const ClockFiles& clock) {
                          const ClockFiles& clock) {
   restore_signals();
   if (prepare()) {
-    std::vector<char*> arguments;
-    for (const std::string& argument : command)
-      arguments.push_back(const_cast<char*>(argument.c_str()));
-    arguments.push_back(nullptr);
+    const std::vector<char*> arguments = exec_pointers(command);
     if (init >= 0) ask_before_exec(init, clock);
     ::execvp(arguments[0], arguments.data());
   }
@@ -80,10 +78,9 @@ ChildProgram::ChildProgram(int proc) : proc_(proc) {
 
 void ChildProgram::execute(const std::vector<std::string>& command, const ClockFiles& clock,
                            const std::function<bool()>& prepare) {
-  int ends[2];
-  if (::pipe2(ends, O_CLOEXEC) != 0) throw EnvironmentError("could not create", "a pipe", errno);
-  Descriptor failure_in(ends[0]);
-  Descriptor failure_out(ends[1]);
+  Pipe ends = make_pipe();
+  Descriptor failure_in = std::move(ends.reads);
+  Descriptor failure_out = std::move(ends.writes);
   auto [ours, theirs] = make_message_pair();
   const bool has_clock = clock.clock >= 0;
   child_ = ::fork();

@@ -24,6 +24,7 @@
 
 #include "harness/errors.hpp"
 #include "live/spawn/lifeline.hpp"
+#include "live/spawn/posix.hpp"
 
 namespace faultrig::live {
 namespace {
@@ -122,11 +123,6 @@ bool bring_up_loopback() {
   return handle.is_open() && ::ioctl(handle.get(), SIOCSIFFLAGS, &request) == 0;
 }
 
-// Exit code of a wait status, as a shell shows it.
-int code_of(int status) {
-  return WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);
-}
-
 int run_body(const std::function<int()>& body) {
   try {
     return body();
@@ -142,7 +138,7 @@ int run_body(const std::function<int()>& body) {
   while (true) {
     int status = 0;
     for (pid_t ended; (ended = ::waitpid(-1, &status, WNOHANG)) > 0;)
-      if (ended == body) ::_exit(code_of(status));
+      if (ended == body) ::_exit(shell_exit_code(status));
     const int number = ::sigwaitinfo(&signals, nullptr);
     if (number > 0 && number != SIGCHLD) ::kill(body, number);
   }
@@ -190,7 +186,7 @@ int accompany(pid_t init) {
   while (true) {
     int status = 0;
     if (::waitpid(init, &status, WNOHANG) == init)
-      return forced_by != 0 ? 128 + forced_by : code_of(status);
+      return forced_by != 0 ? 128 + forced_by : shell_exit_code(status);
     const int number = ::sigwaitinfo(&signals, nullptr);
     if (number <= 0 || number == SIGCHLD) continue;
     const auto now = steady_clock::now();
@@ -240,11 +236,9 @@ std::string namespace_remedy(int error) {
 int run_in_sandbox(const std::function<int()>& body) {
   std::cout.flush();
   std::fflush(nullptr);  // or both halves would write what is buffered
-  int report_ends[2];
-  if (::pipe2(report_ends, O_CLOEXEC) != 0)
-    throw EnvironmentError("could not create", "a pipe", errno);
-  Descriptor report_in(report_ends[0]);
-  Descriptor report_out(report_ends[1]);
+  Pipe ends = make_pipe();
+  Descriptor report_in = std::move(ends.reads);
+  Descriptor report_out = std::move(ends.writes);
   Lifeline lifeline = make_lifeline();
   const SignalScope signals;
 

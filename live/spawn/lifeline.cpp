@@ -10,13 +10,13 @@
 #include <csignal>
 
 #include "harness/errors.hpp"
+#include "live/spawn/posix.hpp"
 
 namespace faultrig::live {
 
 Lifeline make_lifeline() {
-  int ends[2];
-  if (::pipe2(ends, O_CLOEXEC) != 0) throw EnvironmentError("could not create", "a pipe", errno);
-  return {Descriptor(ends[0]), Descriptor(ends[1])};
+  auto [read_end, write_end] = make_pipe();
+  return {std::move(read_end), std::move(write_end)};
 }
 
 void die_with_parent(int child_end) {

@@ -19,6 +19,7 @@
 
 #include "harness/client.hpp"
 #include "harness/errors.hpp"
+#include "live/spawn/posix.hpp"
 #include "live/spawn/process_stat.hpp"
 #include "live/stepped/go_crash.hpp"
 #include "live/stepped/process_limit.hpp"
@@ -37,17 +38,6 @@ constexpr std::uint64_t questions_between_looks = 64;
 constexpr int exec_failed = 127;
 constexpr int signalled = 128;  // as shells add it
 
-struct Pipe {
-  Descriptor reads, writes;
-};
-
-Pipe make_pipe() {
-  std::array<int, 2> ends{};
-  if (::pipe2(ends.data(), O_CLOEXEC) != 0)
-    throw EnvironmentError("could not create", "a pipe", errno);
-  return {Descriptor(ends[0]), Descriptor(ends[1])};
-}
-
 // Nodes are to do the same in every process: Python hashes texts by a number that it draws.
 std::vector<std::string> environment_of_nodes(ProgramEnvironment added) {
   added.emplace("PYTHONHASHSEED", "0");
@@ -58,13 +48,6 @@ std::vector<std::string> environment_of_nodes(ProgramEnvironment added) {
     if (!added.contains(name)) environment.emplace_back(*entry);
   }
   return environment;
-}
-
-std::vector<char*> pointers(std::vector<std::string>& words) {
-  std::vector<char*> all;
-  for (std::string& word : words) all.push_back(word.data());
-  all.push_back(nullptr);
-  return all;
 }
 
 // Between fork and exec, in a process of many threads: system calls only.
@@ -123,13 +106,6 @@ std::int16_t count_beside(pid_t one) {
   return count;
 }
 
-int reap(pid_t process) {
-  int status = 0;
-  while (::waitpid(process, &status, 0) < 0 && errno == EINTR) {
-  }
-  return status;
-}
-
 void never_wait(const Descriptor& descriptor) {
   ::fcntl(descriptor.get(), F_SETFL, ::fcntl(descriptor.get(), F_GETFL) | O_NONBLOCK);
 }
@@ -141,7 +117,7 @@ ProgramProcess::ProgramProcess(const std::vector<std::string>& command, Home hom
     : home_(home) {
   threads_before_ = threads_of_machine();
   std::vector<std::string> words = command, environment = environment_of_nodes(added);
-  const std::vector<char*> arguments = pointers(words), variables = pointers(environment);
+  const std::vector<char*> arguments = exec_pointers(words), variables = exec_pointers(environment);
   Pipe input = make_pipe(), output = make_pipe(), errors = make_pipe(), report = make_pipe();
   const std::array<int, 3> standard = {
       input.reads.get(), output.writes.get(),
@@ -187,7 +163,7 @@ ProgramProcess::~ProgramProcess() {
   if (pid_ < 0) return;
   ::kill(-pid_, SIGKILL);
   ::kill(pid_, SIGKILL);  // it may not have made its group yet
-  reap(pid_);
+  wait_for_child(pid_);
 }
 
 void ProgramProcess::move_to(int core) {
@@ -364,7 +340,7 @@ ProgramEnd ProgramProcess::how_it_ended(const char* else_what) {
   if (polled < 0) polled = ::poll(&end, 1, patience_ms);  // WakeUps come less often
   const bool has_ended = polled == 1;
   ::kill(-pid_, SIGKILL);
-  const int status = reap(std::exchange(pid_, -1));
+  const int status = wait_for_child(std::exchange(pid_, -1));
   if (!has_ended) return {else_what};
   int signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
   if (has_namespace_ && WEXITSTATUS(status) > signalled) signal = WEXITSTATUS(status) - signalled;
