@@ -36,12 +36,6 @@ std::string switched_cannot(Capability capability) {
     case Capability::pause:
     case Capability::members:
       return "";
-    case Capability::stall:
-    case Capability::terminate:
-    case Capability::upgrade:
-    case Capability::operator_actions:
-    case Capability::removal_at_leader:
-      return needs_local_backend;
     case Capability::clock:
       return clocks_cannot();
     case Capability::power:
@@ -49,8 +43,9 @@ std::string switched_cannot(Capability capability) {
     case Capability::crash_points:
     case Capability::disk_errors:
       return disks_cannot();
+    default:
+      return needs_local_backend;
   }
-  return "";
 }
 
 SwitchedCluster::SwitchedCluster(const RunPlan& plan, int port_of_nodes)

@@ -296,12 +296,6 @@ std::string bridge_cannot(Capability capability) {
     case Capability::pause:
     case Capability::members:
       return "";
-    case Capability::stall:
-    case Capability::terminate:
-    case Capability::upgrade:
-    case Capability::operator_actions:
-    case Capability::removal_at_leader:
-      return needs_local_backend;
     case Capability::jam:
       return "a bridge network cannot hold packets back; use docker.network = \"switch\" as root "
              "on the engine's host";
@@ -315,8 +309,9 @@ std::string bridge_cannot(Capability capability) {
     case Capability::disk_errors:
       return "disk faults need the container's data folder to be on this host; use docker.network "
              "= \"switch\" as root on the engine's host";
+    default:
+      return needs_local_backend;
   }
-  return "";
 }
 
 std::unique_ptr<LiveCluster> make_bridged_docker(const ClusterParts& parts,

@@ -245,12 +245,6 @@ std::string ssh_cannot(Capability capability) {
     case Capability::power:  // on hosts that are declared disposable
     case Capability::members:
       return "";
-    case Capability::stall:
-    case Capability::terminate:
-    case Capability::upgrade:
-    case Capability::operator_actions:
-    case Capability::removal_at_leader:
-      return needs_local_backend;
     case Capability::jam:
       return "the kernels of remote hosts cannot hold packets back; `--backend local` can";
     case Capability::disk:
@@ -258,8 +252,9 @@ std::string ssh_cannot(Capability capability) {
     case Capability::disk_errors:
       return "the ssh backend does not touch the hosts' disks; `--backend local` can make disks "
              "fail";
+    default:
+      return needs_local_backend;
   }
-  return "";
 }
 
 std::unique_ptr<LiveCluster> make_ssh_cluster(const SshOptions& options,
