@@ -70,7 +70,7 @@ faultrig_tests(checkers checkers DEPENDS faultrig_checkers)
 faultrig_tests(harness harness DEPENDS faultrig_harness)
 faultrig_tests(sim sim DEPENDS faultrig_harness)
 faultrig_tests(compose compose DEPENDS faultrig_compose faultrig_runner)
-faultrig_tests(live live DEPENDS faultrig_test_support faultrig_live)
+faultrig_tests(live live DEPENDS faultrig_test_support faultrig_clients)
 add_dependencies(live_tests faultrig_agent)
 # Clients of other protocols, and what users write in Lua, as far as this machine has the libraries.
 faultrig_tests(clients clients DEPENDS faultrig_test_support faultrig_clients)
@@ -186,9 +186,7 @@ if(FAULTRIG_FUZZ)
     target_include_directories(fuzz_${name} PRIVATE ${PROJECT_SOURCE_DIR})
     list(APPEND fuzzers fuzz_${name})
   endforeach()
-  target_sources(fuzz_agent PRIVATE ${PROJECT_SOURCE_DIR}/live/agent/protocol.cpp
-                                    ${PROJECT_SOURCE_DIR}/live/agent/link_shape.cpp
-                                    ${PROJECT_SOURCE_DIR}/live/agent/clock_texts.cpp)
+  target_link_libraries(fuzz_agent PRIVATE faultrig_live)
   target_sources(fuzz_search PRIVATE checkers/models/model_twins_support.cpp
                                      checkers/models/twin_histories_support.cpp
                                      checkers/linearizability/random_history_support.cpp)

@@ -1,6 +1,5 @@
 #include "live/agent/host.hpp"
 
-#include <arpa/inet.h>
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/utsname.h>
@@ -18,6 +17,8 @@
 #include "live/agent/own_kernel.hpp"
 #include "live/agent/requests.hpp"
 #include "live/agent/serving.hpp"
+#include "live/ipv4.hpp"
+#include "live/log_limit.hpp"
 #include "live/member_tellers.hpp"
 
 namespace faultrig::live {
@@ -32,9 +33,9 @@ std::optional<KeptConnection> own_connection() {
   std::istringstream words(text);
   std::string peer, peer_port, own, own_port;
   words >> peer >> peer_port >> own >> own_port;
-  in_addr address{};
-  if (::inet_pton(AF_INET, peer.c_str(), &address) != 1) return std::nullopt;  // IPv6: not cut
-  return KeptConnection{ntohl(address.s_addr), port_of(peer_port), port_of(own_port)};
+  const std::optional<Ipv4> address = parse_ipv4(peer);
+  if (!address) return std::nullopt;  // IPv6: not cut
+  return KeptConnection{*address, port_of(peer_port), port_of(own_port)};
 }
 
 std::string content_of(const fs::path& path) {
@@ -68,14 +69,14 @@ AgentMessage AgentHost::handle(const AgentMessage& request) {
 AgentMessage AgentHost::answer(const AgentMessage& request) {
   switch (request.verb) {
     case AgentVerb::hello:
-      return hello().to_message();
+      return to_message(hello());
     case AgentVerb::set_up:
-      return set_up(SetUpRequest::from(request)).to_message();
+      return to_message(set_up(from_message<SetUpRequest>(request)));
     case AgentVerb::start:
-      start(StartRequest::from(request));
+      start(from_message<StartRequest>(request));
       return {};
     case AgentVerb::tell:
-      tell(StartRequest::from(request));
+      tell(from_message<StartRequest>(request));
       return {};
     case AgentVerb::told:
       return told();
@@ -86,7 +87,7 @@ AgentMessage AgentHost::answer(const AgentMessage& request) {
     case AgentVerb::resume:
       return {AgentVerb::done, units_ ? units_->resume() : server_->resume(node_)};
     case AgentVerb::news:
-      return news(NewsRequest::from(request)).to_message();
+      return to_message(news(from_message<NewsRequest>(request)));
     case AgentVerb::link:
     case AgentVerb::shape:
     case AgentVerb::counters:
@@ -186,8 +187,7 @@ void AgentHost::start(const StartRequest& request) {
   const bool is_new = fs::create_directories(program.folder, error);
   if (error) throw EnvironmentError("cannot make", program.folder, error.value());
   const fs::path log = folder / "log.txt";
-  const Descriptor file(::open(log.c_str(), O_CREAT | O_WRONLY | O_APPEND | O_CLOEXEC, 0644));
-  if (!file.is_open()) throw EnvironmentError("cannot open", log.string(), errno);
+  const Descriptor file = open_log(log);
   program.log = file.get();
   if (is_new && no_power_off_.empty()) make_durable();
   node_clocks_.note_start(node_);
@@ -203,8 +203,7 @@ void AgentHost::tell(const StartRequest& request) {
   program.hosts_file = (place_.folder / "hosts").string();
   program.visible = {place_.folder.string()};
   told_in_ = fs::path(request.folder) / teller_log;
-  const Descriptor file(::open(told_in_.c_str(), O_CREAT | O_WRONLY | O_APPEND | O_CLOEXEC, 0644));
-  if (!file.is_open()) throw EnvironmentError("cannot open", told_in_.string(), errno);
+  const Descriptor file = open_log(told_in_);
   program.log = file.get();
   server_->start(program);
 }

@@ -15,6 +15,7 @@
 
 #include "checkers/history/whole.hpp"
 #include "harness/errors.hpp"
+#include "live/spawn/posix.hpp"
 #include "live/spawn/process_stat.hpp"
 #include "live/switch/descriptor.hpp"
 
@@ -43,13 +44,8 @@ unsigned status_number(const std::string& status, const char* name) {
   return number;
 }
 
-// Field 22 of proc_pid_stat(5); the fields after the name begin with the third.
 std::uint64_t start_time_of(int pid) {
-  const std::string stat = process_stat(fmt::format("/proc/{}", pid));
-  std::istringstream fields(stat.substr(stat.rfind(')') + 1));
-  std::string field;
-  for (int number = 3; number <= 22; ++number) fields >> field;
-  return whole<std::uint64_t>(field).value_or(UINT64_MAX);
+  return process_stat(fmt::format("/proc/{}", pid)).start_time;
 }
 
 }  // namespace
@@ -173,9 +169,7 @@ int run_in_container(const std::filesystem::path& container,
     if (variables.find('\0', at) == std::string::npos) break;
     if (variables.find('=', at) < variables.find('\0', at)) ::putenv(&variables[at]);
   }
-  std::vector<char*> arguments;
-  for (const std::string& word : command) arguments.push_back(const_cast<char*>(word.c_str()));
-  arguments.push_back(nullptr);
+  const std::vector<char*> arguments = exec_pointers(command);
   ::alarm(container_command_seconds);
   ::execvp(arguments[0], arguments.data());
   ::_exit(127);

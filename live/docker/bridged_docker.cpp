@@ -32,7 +32,7 @@ using std::chrono::milliseconds;
 const std::string client = "c1";                     // this process
 constexpr const char* trace_inside = "trace.jsonl";  // in the node's folder
 
-class BridgedDocker final : public LiveCluster {
+class BridgedDocker final : public LiveCluster, public MemberControl {
  public:
   BridgedDocker(const ClusterParts& parts, const DockerOptions& options, std::string why_no_switch);
   ~BridgedDocker() override;
@@ -40,7 +40,12 @@ class BridgedDocker final : public LiveCluster {
   std::string backend() const override { return "docker"; }
   const std::vector<NodeName>& nodes() const override { return names_; }
   const std::vector<std::string>& client_machines() const override { return clients_; }
-  std::string cannot(Capability capability) const override;
+  std::string cannot(Capability capability) const override {
+    return needs_links(capability) ? links_.cannot(capability) : bridge_cannot(capability);
+  }
+  ClusterControls controls() override {
+    return {.links = &links_, .diagnostics = this, .members = this};
+  }
 
   void start(const NodeName& node) override {
     of(node).helper->status();
@@ -58,17 +63,6 @@ class BridgedDocker final : public LiveCluster {
   std::optional<std::string> members_answer(const NodeName& node) override {
     return tellers_.answer(node);
   }
-
-  void set_link(const std::string& from, const std::string& to, const LinkRule& rule) override {
-    links_.set_link(from, to, rule);
-  }
-  LinkRule link(const std::string& from, const std::string& to) const override {
-    return links_.link(from, to);
-  }
-  LinkCounters counters(const std::string& from, const std::string& to) const override {
-    return links_.counters(from, to);
-  }
-  void heal_links() override { links_.heal(); }
 
   Connectivity probe(milliseconds patience) override;
   std::vector<std::string> remarks() override;
@@ -217,10 +211,10 @@ void BridgedDocker::set_up_links() {
         request.peers.push_back({other.place.name, ipv4_of(other.place.address.ip)});
     request.clients.push_back({client, ipv4_of(from)});
     request.names = names + fmt::format("{} {}\n", from, client);
-    node.helper->begin(request.to_message());
+    node.helper->begin(to_message(request));
   }
   for_all(nodes_, [&](Node& node) {
-    const std::string why = SetUpAnswer::from(node.helper->finish()).no_packet;
+    const std::string why = from_message<SetUpAnswer>(node.helper->finish()).no_packet;
     if (!why.empty() && links_.obstacles.packet.empty())
       links_.obstacles.packet = fmt::format("{}: {}", node.helper->where(), why);
   });
@@ -253,49 +247,19 @@ void BridgedDocker::tell_members(const NodeName& node, MemberChange change) {
   tellers_.tell(node, std::move(plan), nodes_[i].place.folder, agent_);
 }
 
-std::string BridgedDocker::cannot(Capability capability) const {
-  switch (capability) {
-    case Capability::cut:
-    case Capability::reject:
-    case Capability::jam:
-    case Capability::packet:
-    case Capability::client_links:
-      return links_.cannot(capability);
-    case Capability::kill:
-    case Capability::pause:
-    case Capability::power:
-    case Capability::clock:
-    case Capability::disk:
-    case Capability::crash_points:
-    case Capability::disk_errors:
-    case Capability::members:
-    case Capability::stall:
-    case Capability::terminate:
-    case Capability::upgrade:
-    case Capability::operator_actions:
-    case Capability::removal_at_leader:
-      break;
-  }
-  return bridge_cannot(capability);
-}
-
 Connectivity BridgedDocker::probe(milliseconds patience) {
-  AgentLinks::Places places;
-  std::vector<ProbePair> pairs;
+  AgentLinks::Places places, client_targets;
   std::vector<WayToProbe> ways;
   for (Node& node : nodes_) {
     const NodePlace& place = node.place;
     if (status(place.name).state != NodeState::running) continue;
     places.emplace_back(place.name, place.address);
-    pairs.push_back({client, place.name, nullptr, node.way.address});
+    client_targets.emplace_back(place.name, node.way.address);
     ways.push_back({place.name, *node.helper, node.way, place.address.port});
   }
-  Connectivity result;
-  links_.probe(places, patience, result, [&] {
-    if (publish_at_.empty()) result = joined(result, measure_connectivity(pairs, patience));
-  });
-  if (!publish_at_.empty()) result = joined(result, probe_ways(client, ways, patience));
-  return result;
+  if (publish_at_.empty()) return links_.probe(places, client_targets, nullptr, patience);
+  const Connectivity between_nodes = links_.probe(places, {}, nullptr, patience);
+  return joined(between_nodes, probe_ways(client, ways, patience));
 }
 
 std::vector<std::string> BridgedDocker::remarks() {
@@ -332,12 +296,6 @@ std::string bridge_cannot(Capability capability) {
     case Capability::pause:
     case Capability::members:
       return "";
-    case Capability::stall:
-    case Capability::terminate:
-    case Capability::upgrade:
-    case Capability::operator_actions:
-    case Capability::removal_at_leader:
-      return needs_local_backend;
     case Capability::jam:
       return "a bridge network cannot hold packets back; use docker.network = \"switch\" as root "
              "on the engine's host";
@@ -351,8 +309,9 @@ std::string bridge_cannot(Capability capability) {
     case Capability::disk_errors:
       return "disk faults need the container's data folder to be on this host; use docker.network "
              "= \"switch\" as root on the engine's host";
+    default:
+      return needs_local_backend;
   }
-  return "";
 }
 
 std::unique_ptr<LiveCluster> make_bridged_docker(const ClusterParts& parts,

@@ -50,7 +50,7 @@ std::string last_election_of(const PodFacts& pod, const KubernetesOptions& optio
   return last;
 }
 
-class KubernetesCluster final : public LiveCluster {
+class KubernetesCluster final : public LiveCluster, public LinkControl, public ActionControl {
  public:
   KubernetesCluster(KubernetesOptions options, PodSurvey survey, const ClusterParts& parts);
   ~KubernetesCluster() override;
@@ -61,6 +61,9 @@ class KubernetesCluster final : public LiveCluster {
   const std::vector<NodeName>& nodes() const override { return names_; }
   const std::vector<std::string>& client_machines() const override { return clients_; }
   std::string cannot(Capability capability) const override;
+  ClusterControls controls() override {
+    return {.links = this, .diagnostics = this, .actions = this};
+  }
   std::string platform_name(const NodeName& node) override {
     return locked([&] { return "pod " + node_named(node).pod().name; });
   }
@@ -100,6 +103,7 @@ class KubernetesCluster final : public LiveCluster {
     locked([&] { actions_.cancel(id); });
   }
 
+  // The thread that follows the pods uses the links too.
   void set_link(const std::string& from, const std::string& to, const LinkRule& rule) override {
     const std::lock_guard lock(mutex_);
     links_.set_link(from, to, rule);
@@ -113,7 +117,7 @@ class KubernetesCluster final : public LiveCluster {
   }
   void heal_links() override {
     const std::lock_guard lock(mutex_);
-    links_.heal();
+    links_.heal_links();
     if (!failure_) tend_nodes();
   }
 
@@ -214,7 +218,7 @@ void KubernetesCluster::connect() {
     logs_.emplace_back(log);
     addresses_[names_.back()] = pod.address;
     nodes_.push_back(std::make_unique<PodNode>(names_.back(), pod, agent_pods_, log));
-    links_.add(names_.back(), *nodes_.back());
+    links_.add(names_.back(), nodes_.back()->links);
   }
   tunnel_.emplace(options_.kubectl, gateway);
   thread_ = std::thread([this] { follow_pods(); });
@@ -341,9 +345,7 @@ std::vector<std::string> KubernetesCluster::commands_of(const PodNode& node) con
 }
 
 std::string KubernetesCluster::cannot(Capability capability) const {
-  const bool is_of_links = capability == Capability::cut || capability == Capability::reject ||
-                           capability == Capability::packet ||
-                           capability == Capability::client_links;
+  const bool is_of_links = needs_links(capability) && capability != Capability::jam;
   return is_of_links ? links_.cannot(capability) : kubernetes_cannot(capability);
 }
 
@@ -381,19 +383,11 @@ Connectivity KubernetesCluster::probe(std::chrono::milliseconds patience) {
   const std::lock_guard lock(mutex_);
   if (failure_) std::rethrow_exception(failure_);
   AgentLinks::Places places;
-  std::vector<ProbePair> pairs;
   for (const auto& node : nodes_) {
     if (!node->is_running()) continue;
     places.emplace_back(node->name(), address_of(node->name()));
-    pairs.push_back({client_host, node->name(), &tunnel_->space(), address_of(node->name())});
   }
-  Connectivity result;
-  links_.probe(places, patience, result, [&] {
-    const Connectivity from_clients = measure_connectivity(pairs, patience);
-    result.pairs += from_clients.pairs;
-    result.broken = from_clients.broken;
-  });
-  return result;
+  return links_.probe(places, places, &tunnel_->space(), patience);
 }
 
 std::vector<std::string> KubernetesCluster::remarks() {

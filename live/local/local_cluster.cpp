@@ -27,6 +27,7 @@
 #include "live/runner/member_order.hpp"
 #include "live/spawn/boot_time.hpp"
 #include "live/spawn/own_folders.hpp"
+#include "live/spawn/posix.hpp"
 #include "live/spawn/server.hpp"
 #include "live/switched_cluster.hpp"
 
@@ -35,7 +36,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-class Local final : public SwitchedCluster {
+class Local final : public SwitchedCluster, public ActionControl {
  public:
   Local(const LocalOptions& options, const RunPlan& plan, const TargetManifest& manifest,
         const RunFolder& folder, const fs::path& programs, PortKind ports)
@@ -57,6 +58,11 @@ class Local final : public SwitchedCluster {
 
   std::string backend() const override { return "local"; }
   std::string cannot(Capability capability) const override { return local_cannot(capability); }
+  ClusterControls controls() override {
+    ClusterControls all = SwitchedCluster::controls();
+    all.actions = this;
+    return all;
+  }
 
   void start(const NodeName& node) override;
   int kill(const NodeName& node) override { return server_.kill(known(node)); }
@@ -108,12 +114,6 @@ class Local final : public SwitchedCluster {
   std::vector<std::string> client_launcher_;
 };
 
-Descriptor open_log(const fs::path& log) {
-  Descriptor file(::open(log.c_str(), O_CREAT | O_WRONLY | O_APPEND | O_CLOEXEC, 0644));
-  if (!file.is_open()) throw EnvironmentError("cannot open", log.string(), errno);
-  return file;
-}
-
 // Puts `value` after what the manifest, or else our own environment, has in the variable.
 void append_to_variable(NodeProgram& program, const std::string& name, const std::string& value) {
   const char* const inherited = std::getenv(name.c_str());
@@ -137,10 +137,7 @@ bool can_preload(const std::string& library) {
   const int error =
       ::posix_spawn(&child, shell.c_str(), &quiet, nullptr, command.data(), environment.data());
   ::posix_spawn_file_actions_destroy(&quiet);
-  int status = 0;
-  while (error == 0 && ::waitpid(child, &status, 0) < 0 && errno == EINTR) {
-  }
-  return error == 0 && status == 0;
+  return error == 0 && wait_for_child(child) == 0;
 }
 
 // See live/backtrace. LD_PRELOAD cannot name a path that has a space or a colon in it.
@@ -166,7 +163,7 @@ void Local::plan_nodes(const RunPlan& plan, const RunFolder& folder, const fs::p
     std::error_code error;
     fs::create_directories(place.data(), error);
     if (error) throw EnvironmentError("could not create", place.data().string(), error.value());
-    if (options_.has_disk_faults) disks().add(plan, manifest_, node, place.data(), programs);
+    if (options_.has_disk_faults) node_disks().add(plan, manifest_, node, place.data(), programs);
     follow(place);
     places_.emplace(node, place);
     places.push_back(std::move(place));
@@ -205,7 +202,7 @@ void Local::give_clock(NodeProgram& program) {
   if (options_.has_stalls) clock.enable_stalls();
   program.clock = clock.descriptor();
   program.trap_waits = options_.trap_waits || options_.has_stalls || is_fast;
-  clocks().add(program.name, std::move(clock));
+  node_clocks().add(program.name, std::move(clock));
 }
 
 // A client library has timers too, such as the heartbeat of a session.
@@ -215,7 +212,7 @@ void Local::plan_client_clock(const RunFolder& folder) {
   fs::create_directory(files);
   NodeClock clock("clients", files);
   clock.follow(run_clock(), {});
-  clocks().add("clients", std::move(clock));
+  node_clocks().add("clients", std::move(clock));
   client_launcher_ = {fs::absolute(bin_ / "faultrig_init"), "--clock", files, "--trap-waits"};
 }
 
@@ -310,7 +307,7 @@ void Local::start(const NodeName& node) {
   expect_executable(program, manifest_);
   const Descriptor file = open_log(places_.at(node).log());
   program.log = file.get();
-  clocks().note_start(node);
+  node_clocks().note_start(node);
   server_.start(program);
 }
 

@@ -1,6 +1,5 @@
 #include "live/runner/member_order.hpp"
 
-#include <arpa/inet.h>
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <netinet/in.h>
@@ -20,6 +19,8 @@
 #include "harness/node/message.hpp"
 #include "harness/run/member_log.hpp"
 #include "harness/store.hpp"
+#include "live/ipv4.hpp"
+#include "live/spawn/posix.hpp"
 #include "live/switch/descriptor.hpp"
 
 namespace faultrig::live {
@@ -64,19 +65,14 @@ bool reset_data(const MemberOrderThere& order) {
 
 // What it prints goes to our log. Returns whether it succeeded.
 bool run_member_command(const MemberOrderThere& order) {
-  std::vector<char*> arguments;
-  for (const std::string& word : order.command)
-    arguments.push_back(const_cast<char*>(word.c_str()));
-  arguments.push_back(nullptr);
+  const std::vector<char*> arguments = exec_pointers(order.command);
   const pid_t child = ::fork();
   if (child < 0) throw EnvironmentError("cannot fork", order.command[0], errno);
   if (child == 0) {
     if (::chdir(order.folder.c_str()) == 0) ::execvp(arguments[0], arguments.data());
     ::_exit(127);
   }
-  int status = 0;
-  while (::waitpid(child, &status, 0) < 0 && errno == EINTR) {
-  }
+  const int status = wait_for_child(child);
   if (WIFEXITED(status) && WEXITSTATUS(status) == 127) {
     throw EnvironmentError("cannot run", order.command[0], ENOENT,
                            order.is_single_attempt ? "correct the command in the manifest"
@@ -94,12 +90,7 @@ bool is_ready_for(int socket, short event, steady_clock::time_point deadline) {
 Descriptor connect_to_member(const MemberOrderThere::Peer& peer,
                              steady_clock::time_point deadline) {
   Descriptor socket(::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-  sockaddr_in address{};
-  address.sin_family = AF_INET;
-  address.sin_port = htons(static_cast<std::uint16_t>(peer.port));
-  ::inet_pton(AF_INET, peer.ip.c_str(), &address.sin_addr);
-  const int result =
-      ::connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address);
+  const int result = connect_socket(socket.get(), peer.ip, static_cast<std::uint16_t>(peer.port));
   if (result != 0 && (errno != EINPROGRESS || !is_ready_for(socket.get(), POLLOUT, deadline)))
     return {};
   return socket;

@@ -1,13 +1,9 @@
 #include "live/ssh/ssh_cluster.hpp"
 
-#include <arpa/inet.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <netinet/in.h>
-#include <sys/socket.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <map>
 #include <random>
 #include <stdexcept>
@@ -19,6 +15,7 @@
 #include "live/agent/own_kernel.hpp"
 #include "live/clock/node_clocks.hpp"
 #include "live/connectivity.hpp"
+#include "live/ipv4.hpp"
 #include "live/log_limit.hpp"
 #include "live/ssh/deployment.hpp"
 #include "live/ssh/ssh_machine.hpp"
@@ -37,34 +34,12 @@ std::string fresh_name() {
   return fmt::format("{:08x}", entropy());
 }
 
-// The address from which this machine speaks to that one; nothing is sent.
-std::string own_address_towards(const NodeAddress& there) {
-  const Descriptor socket(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
-  sockaddr_in address{};
-  address.sin_family = AF_INET;
-  address.sin_port = htons(there.port);
-  ::inet_pton(AF_INET, there.ip.c_str(), &address.sin_addr);
-  socklen_t size = sizeof address;
-  if (!socket.is_open() ||
-      ::connect(socket.get(), reinterpret_cast<sockaddr*>(&address), sizeof address) != 0 ||
-      ::getsockname(socket.get(), reinterpret_cast<sockaddr*>(&address), &size) != 0)
-    throw EnvironmentError("cannot find a route to", there.ip, errno);
-  char text[INET_ADDRSTRLEN];
-  ::inet_ntop(AF_INET, &address.sin_addr, text, sizeof text);
-  return text;
-}
-
-bool is_ipv4(const std::string& text) {
-  in_addr address{};
-  return ::inet_pton(AF_INET, text.c_str(), &address) == 1;
-}
-
 // The first reason is told.
 void note_obstacle(std::string& first, const SshMachine& machine, const std::string& why) {
   if (!why.empty() && first.empty()) first = fmt::format("{}: {}", machine.where(), why);
 }
 
-class Ssh final : public LiveCluster {
+class Ssh final : public LiveCluster, public ClockControl, public MemberControl {
  public:
   Ssh(const SshOptions& options, const ClusterParts& parts);
   ~Ssh() override {
@@ -75,6 +50,9 @@ class Ssh final : public LiveCluster {
   const std::vector<NodeName>& nodes() const override { return nodes_; }
   const std::vector<std::string>& client_machines() const override { return clients_; }
   std::string cannot(Capability capability) const override;
+  ClusterControls controls() override {
+    return {.links = &links_, .diagnostics = this, .clocks = this, .members = this};
+  }
 
   void start(const NodeName& node) override { machine(node).start(); }
   int kill(const NodeName& node) override { return machine(node).order(AgentVerb::kill); }
@@ -99,17 +77,6 @@ class Ssh final : public LiveCluster {
   std::chrono::nanoseconds clock_offset(const NodeName& node) override {
     return machine(node).clock_offset();
   }
-
-  void set_link(const std::string& from, const std::string& to, const LinkRule& rule) override {
-    links_.set_link(from, to, rule);
-  }
-  LinkRule link(const std::string& from, const std::string& to) const override {
-    return links_.link(from, to);
-  }
-  LinkCounters counters(const std::string& from, const std::string& to) const override {
-    return links_.counters(from, to);
-  }
-  void heal_links() override { links_.heal(); }
 
   Connectivity probe(milliseconds patience) override;
   std::vector<TraceEvent> new_trace() override;
@@ -164,7 +131,7 @@ void Ssh::send_agents(const SshOptions& options, const ClusterParts& parts,
     write_file(here / "log.txt", "");
     logs_.emplace_back(here / "log.txt");
     machines_.push_back(std::make_unique<SshMachine>(std::move(there), here / "trace.jsonl", task));
-    links_.add(nodes_.back(), *machines_.back());
+    links_.add(nodes_.back(), machines_.back()->links);
   }
   for_all(machines_, [&](const auto& machine) {
     machine->wait_until_up();
@@ -191,9 +158,10 @@ void Ssh::set_up(bool clocks_are_to_lie) {
     // Clients go the way of our session, through the same translation of addresses, unless that
     // takes another way than the node's own traffic.
     const bool one_way = here.host.jump.empty() && here.host.listen.empty();
-    const std::string own = one_way && is_ipv4(machine.facts().seen_client)
-                                ? machine.facts().seen_client
-                                : own_address_towards(here.address);
+    const std::string own =
+        one_way && parse_ipv4(machine.facts().seen_client)
+            ? machine.facts().seen_client
+            : to_string(own_address_towards(here.address.ip, here.address.port));
     for (const auto& other : machines_) {
       const std::string& address = other->deployment().address.ip;
       if (other.get() != &machine) request.peers.push_back({other->node(), ipv4_of(address)});
@@ -218,31 +186,9 @@ void Ssh::set_up(bool clocks_are_to_lie) {
 }
 
 std::string Ssh::cannot(Capability capability) const {
-  switch (capability) {
-    case Capability::cut:
-    case Capability::reject:
-    case Capability::jam:
-    case Capability::packet:
-    case Capability::client_links:
-      return links_.cannot(capability);
-    case Capability::clock:
-      return no_clock_;
-    case Capability::power:
-      return no_power_;
-    case Capability::kill:
-    case Capability::pause:
-    case Capability::disk:
-    case Capability::crash_points:
-    case Capability::disk_errors:
-    case Capability::members:
-    case Capability::stall:
-    case Capability::terminate:
-    case Capability::upgrade:
-    case Capability::operator_actions:
-    case Capability::removal_at_leader:
-      break;
-  }
-  return ssh_cannot(capability);
+  if (needs_links(capability)) return links_.cannot(capability);
+  if (capability == Capability::clock) return no_clock_;
+  return capability == Capability::power ? no_power_ : ssh_cannot(capability);
 }
 
 SshMachine& Ssh::machine(const std::string& node) const {
@@ -264,19 +210,11 @@ void Ssh::await_started() {
 
 Connectivity Ssh::probe(milliseconds patience) {
   AgentLinks::Places places;
-  std::vector<ProbePair> pairs;
   for (const auto& machine : machines_) {
     if (machine->status().state != NodeState::running) continue;
     places.emplace_back(machine->node(), machine->deployment().address);
-    pairs.push_back({client, machine->node(), nullptr, machine->deployment().address});
   }
-  Connectivity result;
-  links_.probe(places, patience, result, [&] {
-    const Connectivity from_here = measure_connectivity(pairs, patience);
-    result.pairs += from_here.pairs;
-    result.broken = from_here.broken;
-  });
-  return result;
+  return links_.probe(places, places, nullptr, patience);
 }
 
 std::vector<TraceEvent> Ssh::new_trace() {
@@ -307,12 +245,6 @@ std::string ssh_cannot(Capability capability) {
     case Capability::power:  // on hosts that are declared disposable
     case Capability::members:
       return "";
-    case Capability::stall:
-    case Capability::terminate:
-    case Capability::upgrade:
-    case Capability::operator_actions:
-    case Capability::removal_at_leader:
-      return needs_local_backend;
     case Capability::jam:
       return "the kernels of remote hosts cannot hold packets back; `--backend local` can";
     case Capability::disk:
@@ -320,8 +252,9 @@ std::string ssh_cannot(Capability capability) {
     case Capability::disk_errors:
       return "the ssh backend does not touch the hosts' disks; `--backend local` can make disks "
              "fail";
+    default:
+      return needs_local_backend;
   }
-  return "";
 }
 
 std::unique_ptr<LiveCluster> make_ssh_cluster(const SshOptions& options,

@@ -7,7 +7,6 @@
 #include "harness/errors.hpp"
 #include "harness/wall_clock.hpp"
 #include "live/agent/clock_texts.hpp"
-#include "live/agent/link_shape.hpp"
 #include "live/member_tellers.hpp"
 
 namespace faultrig::live {
@@ -34,7 +33,7 @@ void SshMachine::wait_until_up() {
 
 SetUpAnswer SshMachine::set_up(SetUpRequest request) {
   set_up_ = std::move(request);
-  return SetUpAnswer::from(agent_->ask(set_up_.to_message(), start_patience));
+  return from_message<SetUpAnswer>(agent_->ask(to_message(set_up_), start_patience));
 }
 
 // False while the host boots.
@@ -47,9 +46,8 @@ bool SshMachine::is_there() {
 // stands in the way.
 void SshMachine::come_back() {
   wait_until_up();
-  agent_->ask(set_up_.to_message(), start_patience);
-  for (const auto& entry : cuts_) agent_->ask(entry.second.to_message());
-  for (const auto& entry : shapes_) agent_->ask(entry.second.to_message());
+  agent_->ask(to_message(set_up_), start_patience);
+  links.restore(*agent_);
   if (clock_ != ClockSetting{}) agent_->ask({AgentVerb::clock, 0, 0, to_texts(clock_now())});
   if (is_to_start_) start_program();
   is_to_start_ = false;
@@ -70,7 +68,7 @@ void SshMachine::start_program() {
   const NodeProgram& program = deployment_.program;
   const StartRequest request{program.command, program.environment, deployment_.node_folder,
                              program.since_boot};
-  agent_->ask(request.to_message(), start_patience);
+  agent_->ask(to_message(request), start_patience);
 }
 
 int SshMachine::order(AgentVerb verb) {
@@ -90,7 +88,7 @@ PowerLoss SshMachine::power_off() {
   if (!is_there()) return {};  // there is nothing left to lose
   PowerLoss loss;
   loss.is_counted = false;
-  for (auto& [place, count] : counted_) count = counters({place.first, place.second});
+  links.save_counters();
   loss.processes = order(AgentVerb::pause);
   try {
     agent_->reset();
@@ -122,7 +120,9 @@ std::optional<std::string> SshMachine::members_answer() {
   if (told_) {
     const NodeProgram& program = deployment_.tellers.at(*told_);
     const StartRequest request{program.command, program.environment, deployment_.node_folder, {}};
-    agent_->ask(request.to_message(AgentVerb::tell), start_patience);
+    AgentMessage message = to_message(request);
+    message.verb = AgentVerb::tell;
+    agent_->ask(std::move(message), start_patience);
     told_.reset();
   }
   next_look_ = steady_clock::now() + between_looks;
@@ -148,35 +148,6 @@ ClockSetting SshMachine::clock_now() const {
 
 std::chrono::nanoseconds SshMachine::clock_offset() {
   return std::chrono::nanoseconds(is_there() ? agent_->ask({AgentVerb::clock_offset}).number : 0);
-}
-
-void SshMachine::impose(const LinkRequest& request) {
-  cuts_.insert_or_assign({request.side, request.name}, request);
-  if (is_there()) agent_->ask(request.to_message());
-}
-
-void SshMachine::impose(const ShapeRequest& request) {
-  shapes_.insert_or_assign(request.peer, request);
-  if (is_there()) agent_->ask(request.to_message());
-}
-
-LinkCounters SshMachine::counters(const CountersRequest& request) {
-  const LinkCounters before = counted_[{request.side, request.name}];
-  if (!is_there()) return before;
-  return joined(before, link_counters_of(agent_->ask(request.to_message()).texts));
-}
-
-void SshMachine::begin(AgentMessage request, std::chrono::milliseconds patience) {
-  if (request.verb == AgentVerb::heal) {
-    cuts_.clear();
-    shapes_.clear();
-  }
-  is_asked_ = is_there();
-  if (is_asked_) agent_->begin(std::move(request), patience);
-}
-
-AgentMessage SshMachine::finish() {
-  return std::exchange(is_asked_, false) ? agent_->finish() : AgentMessage{};
 }
 
 void SshMachine::new_trace(std::vector<TraceEvent>& events) {

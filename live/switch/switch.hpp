@@ -16,12 +16,10 @@
 
 #include "harness/link_rules.hpp"
 #include "live/clock/run_clock.hpp"
+#include "live/ipv4.hpp"
 
 namespace faultrig::live {
 
-// An IPv4 address in host byte order.
-using Ipv4 = std::uint32_t;
-std::string to_string(Ipv4 address);
 // The netmask of every host on the switch.
 inline constexpr Ipv4 switch_netmask = 0xffff0000;
 
@@ -58,7 +56,7 @@ class Switch {
   void set_rule(PortId from, PortId to, const LinkRule& rule);
   LinkRule rule(PortId from, PortId to) const;
   LinkCounters counters(PortId from, PortId to) const;
-  // As Cluster::take_lost_replies.
+  // As LinkControl::take_lost_replies.
   std::vector<std::chrono::nanoseconds> take_lost_replies(PortId from, PortId to);
   // Every rule clear; packets that were jammed or delayed are delivered before this returns.
   void heal();
