@@ -1,9 +1,40 @@
 # CMake's unity build, by folder. A compiler spends much of its time on headers and on templates that every file
 # instantiates again, and a batch of files pays for them once. Names in unnamed namespaces must therefore differ
-# within a folder, and in its small subfolders. The linker drops the functions of a batch that a program does not call.
+# within a batch. The linker drops the functions of a batch that a program does not call.
 option(FAULTRIG_BATCHES "Compile several files of a folder at once" ON)
-set(small_folder 8)  # a folder with fewer files joins the one above, except in tests
-set(max_batch 64)    # files; a compiler then needs up to 2 GB
+# A subfolder is compiled with the folder above it, unless it is in tests or large enough to be named here.
+set(own_batches
+    campaign/grade
+    campaign/suite
+    checkers/causal
+    checkers/history
+    checkers/invariants
+    checkers/linearizability
+    checkers/linearizability/fast
+    checkers/models
+    checkers/rules
+    checkers/transactions
+    harness/generators
+    harness/node
+    harness/plan
+    harness/run
+    harness/sim
+    live/agent
+    live/clients
+    live/clock
+    live/compose
+    live/disk
+    live/docker
+    live/kubernetes
+    live/machine
+    live/spawn
+    live/ssh
+    live/stepped
+    live/switch
+    reports/story
+    targets/host
+)
+set(max_batch 64)  # files; a compiler then needs up to 2 GB
 
 # faultrig_batches(TARGET [ACROSS_FOLDERS]): ACROSS_FOLDERS is for folders that each have their own namespace.
 function(faultrig_batches target)
@@ -19,11 +50,9 @@ function(faultrig_batches target)
   foreach(source IN LISTS sources)
     cmake_path(RELATIVE_PATH source BASE_DIRECTORY ${PROJECT_SOURCE_DIR} OUTPUT_VARIABLE folder)
     cmake_path(GET folder PARENT_PATH folder)
-    file(GLOB neighbors ${PROJECT_SOURCE_DIR}/${folder}/*.cpp)
-    list(LENGTH neighbors count)
-    if(count LESS small_folder AND folder MATCHES "/" AND NOT folder MATCHES "^tests/")
+    while(folder MATCHES "/" AND NOT folder MATCHES "^tests/" AND NOT folder IN_LIST own_batches)
       cmake_path(GET folder PARENT_PATH folder)
-    endif()
+    endwhile()
     string(MAKE_C_IDENTIFIER ${folder} folder)
     list(APPEND folders ${folder})
     list(APPEND files_of_${folder} ${source})
