@@ -20,12 +20,7 @@
 #include <vector>
 
 #include "bench/growth.hpp"
-#include "checkers/linearizability/fast/fast_bag.hpp"
-#include "checkers/linearizability/fast/fast_list.hpp"
-#include "checkers/linearizability/fast/fast_queue.hpp"
-#include "checkers/linearizability/fast/fast_set.hpp"
-#include "checkers/linearizability/fast/fast_set_reads.hpp"
-#include "checkers/linearizability/fast/fast_stack.hpp"
+#include "checkers/linearizability/fast/procedures.hpp"
 #include "harness/random.hpp"
 
 namespace faultrig {

@@ -23,7 +23,7 @@
 #include <vector>
 
 #include "bench/growth.hpp"
-#include "checkers/transactions/isolation_judge.hpp"
+#include "checkers/transactions/isolation_checker.hpp"
 #include "harness/random.hpp"
 
 namespace faultrig {

@@ -1,5 +1,5 @@
-// What else could have become of a run that failed: the faults without which it does not fail,
-// and the moment from which the failure was very likely.
+// Explores the branches of a failed run: the faults without which it does not fail, and the moment
+// from which the failure was very likely.
 //
 // Idea: a run goes on from a moment many times, each time with other chance. Where all of these
 // futures fail although nothing further strikes, it was too late by then. Halving the time between

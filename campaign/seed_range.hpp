@@ -1,4 +1,4 @@
-// Seeds as people write them: 7, or "1..1000" with both ends; in files also a list of these.
+// Ranges of seeds: 7, or "1..1000" with both ends; in files also a list of these.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// The interface of everything that judges a history: pure, no clock, no file, no thread of its own
+// The interface of everything that checks a history: pure, no clock, no file, no thread of its own
 // beyond the pool of checkers/parallel.
 #pragma once
 

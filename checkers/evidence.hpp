@@ -27,12 +27,12 @@ struct NotLinearizable {
   std::optional<Value> key;  // of the object that failed, where the history has several
   // In order of invocation. Minimal: leave any operation out, and with it those that saw what it
   // wrote, and the rest is linearizable. It is a contradiction of the whole history (see
-  // checkers/linearizability/observation.hpp). A failed operation in it is the only author of a
+  // checkers/linearizability/core.hpp). A failed operation in it is the only author of a
   // value that others of the core saw.
   std::vector<Operation> core;
   bool core_is_minimal = true;  // false when the budget ended before minimality was shown
   // Reads of the core, and `initial`, show only those elements of a list or a set that matter
-  // (checkers/linearizability/element_core.hpp).
+  // (checkers/linearizability/explanation.hpp).
   bool core_is_projected = false;
   std::vector<Operation> prefix;   // the longest linearization found, in its order
   std::string state_after_prefix;  // the model's state then, in words

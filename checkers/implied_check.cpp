@@ -5,11 +5,11 @@
 #include <set>
 #include <utility>
 
-#include "checkers/history/loose_fields.hpp"
+#include "checkers/history/short_text.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "checkers/invariants/counter_bounds.hpp"
 #include "checkers/invariants/version_conflict.hpp"
-#include "checkers/kafka/kafka_consumers.hpp"
+#include "checkers/kafka/kafka.hpp"
 
 namespace faultrig {
 namespace {

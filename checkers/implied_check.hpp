@@ -8,7 +8,7 @@
 
 #include "checkers/checker.hpp"
 #include "checkers/history/any_history.hpp"
-#include "checkers/history/imports/jepsen_settings.hpp"
+#include "checkers/history/imports/jepsen_log.hpp"
 #include "checkers/invariants/catalog.hpp"
 #include "checkers/transactions/isolation.hpp"
 

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "checkers/history/micro_operation.hpp"
-#include "checkers/models/lock_call.hpp"
+#include "checkers/models/locks.hpp"
 
 namespace faultrig {
 namespace {

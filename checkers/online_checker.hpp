@@ -1,4 +1,4 @@
-// A checker that is told of a history while it grows, so that a run can end at its first certain
+// A checker that receives a history while it grows, so that a run can end at its first certain
 // violation instead of going on for nothing.
 //
 // It may only accuse: silence proves nothing, and the verdict of a run is always that of the

@@ -9,12 +9,12 @@
 #include <stdexcept>
 #include <utility>
 
-#include "checkers/history/decoded_text.hpp"
 #include "checkers/history/imports/etcd_report.hpp"
+#include "checkers/history/imports/merged_history.hpp"
 #include "checkers/history/json.hpp"
-#include "checkers/history/merged_history.hpp"
 #include "checkers/history/reading_time.hpp"
 #include "checkers/history/shown_text.hpp"
+#include "checkers/history/text/decoded_text.hpp"
 #include "checkers/implied_check.hpp"
 #include "checkers/initial_values.hpp"
 #include "checkers/invariants/catalog.hpp"

@@ -1,4 +1,4 @@
-// A history that `faultrig check` was given, and what it is held against: read from a file, from
+// A history that `faultrig check` was given, and what it is checked against: read from a file, from
 // standard input, from a run folder or from one of another tool.
 #pragma once
 

@@ -11,10 +11,10 @@
 #include <utility>
 #include <vector>
 
-#include "checkers/history/decoded_text.hpp"
 #include "checkers/history/json.hpp"
 #include "checkers/history/reading_time.hpp"
 #include "checkers/history/shown_text.hpp"
+#include "checkers/history/text/decoded_text.hpp"
 #include "checkers/implied_check.hpp"
 #include "checkers/initial_values.hpp"
 #include "checkers/invariants/activity.hpp"

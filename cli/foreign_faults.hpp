@@ -11,7 +11,7 @@
 #include <span>
 #include <vector>
 
-#include "checkers/history/foreign_event.hpp"
+#include "checkers/history/foreign/event.hpp"
 #include "harness/faults/fault_injector.hpp"
 
 namespace faultrig {

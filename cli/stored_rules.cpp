@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "checkers/built_in_checks.hpp"
-#include "checkers/history/decoded_text.hpp"
 #include "checkers/history/shown_text.hpp"
+#include "checkers/history/text/decoded_text.hpp"
 #include "checkers/history/text_lines.hpp"
 #include "cli/check_limit.hpp"
 #include "experiment/log_watch.hpp"

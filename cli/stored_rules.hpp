@@ -1,4 +1,4 @@
-// `faultrig check RUN --rules ...`: holds what the nodes of a stored run logged against rules that
+// `faultrig check RUN --rules ...`: checks what the nodes of a stored run logged against rules that
 // may be newer than the run.
 //
 // The times are those at which the run saw the logs grow, a tenth of a second late at most. So a

@@ -1,5 +1,5 @@
-// What a person sees while a suite runs. On a terminal one line is rewritten, and cells that did
-// not pass stay above it; elsewhere, as in CI, there are plain lines, a few thousand at most.
+// The progress display of a suite. On a terminal one line is rewritten, and cells that did not pass
+// stay above it; elsewhere, as in CI, there are plain lines, a few thousand at most.
 #pragma once
 
 #include <chrono>

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "checkers/invariants/until_visible.hpp"
+#include "checkers/invariants/set_full.hpp"
 
 namespace faultrig {
 namespace {

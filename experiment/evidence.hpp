@@ -1,5 +1,5 @@
-// Has a run tried what it was to try? A history without a fault may be clean because nobody did
-// anything after the first fault, or because the faults hit nobody.
+// Checks that a run really exercised the system. A history without a fault may be clean because
+// nobody did anything after the first fault, or because the faults hit nobody.
 #pragma once
 
 #include <optional>

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "checkers/models/catalog.hpp"
-#include "checkers/rules/rule_sets.hpp"
+#include "checkers/rules/rule.hpp"
 #include "checkers/rules/scripted_rules.hpp"
 #include "harness/faults/fault_catalog.hpp"
 #include "workloads/lua/named_script.hpp"

@@ -1,4 +1,4 @@
-// Holds what nodes log against the rules of manifest and plan (checkers/rules/rule.hpp), on every
+// Checks what nodes log against the rules of manifest and plan (checkers/rules/rule.hpp), on every
 // backend. A broken rule is a broken invariant in the record.
 //
 // The run itself says one thing: `faultrig.healed`, when every fault has been undone.
@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "checkers/rules/rule_judge.hpp"
+#include "checkers/rules/rule_checker.hpp"
 #include "harness/node/trace_event.hpp"
 #include "harness/plan/manifest.hpp"
 #include "harness/plan/plan.hpp"

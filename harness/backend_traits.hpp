@@ -1,4 +1,4 @@
-// What each backend is like, for every layer that has to know.
+// The capabilities of each backend, for every layer that depends on them.
 //
 // Code asks for a trait and never compares the name of a backend, so a new backend is a new row
 // here. tests/house/source_rules_test.cpp enforces this.

@@ -1,4 +1,4 @@
-// Chance that becomes another in the middle of a run: what was drawn before stays as it was, and
+// Reseeds the random streams in the middle of a run: what was drawn before stays as it was, and
 // from a moment on every stream draws what another seed would have given.
 //
 // Idea: streams are spread over nodes, disks and clients, each with a copy of its own. All of them

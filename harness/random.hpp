@@ -1,5 +1,5 @@
-// The one source of chance. One seed a run; each component forks its own named stream, so that a
-// draw in one place never shifts the draws of another, and a seed repeats on every machine: own
+// The only source of randomness. One seed a run; each component forks its own named stream, so that
+// a draw in one place never shifts the draws of another, and a seed repeats on every machine: own
 // distributions (the standard ones differ by library), integer ratios instead of doubles.
 //
 // Generator: xoshiro256** by Blackman and Vigna (2018), seeded with SplitMix64; a fork hashes the

@@ -1,4 +1,4 @@
-// What a wall clock shows that lies, as arithmetic on whole nanoseconds: pushed by an offset, too
+// The reading of a faulty wall clock, as arithmetic on whole nanoseconds: pushed by an offset, too
 // fast or too slow, jumping to and fro (strobe), or standing still.
 //
 // One file for the simulation and for the image that live programs read their clocks through

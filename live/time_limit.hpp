@@ -1,5 +1,5 @@
-// Somebody who watches the clock for code that has none: when the time is up, whoever holds the
-// token is asked to stop. Costs a thread that sleeps.
+// A deadline for code that may not read a clock: when the time is up, whoever holds the token is
+// asked to stop. Costs a thread that sleeps.
 #pragma once
 
 #include <chrono>

@@ -1,5 +1,5 @@
-// What a plan says of faults, every word of it understood: which may strike, when, how strongly and
-// whom. Read once, from plain tables of options; the nemesis is made from it.
+// The parsed fault settings of a plan: which faults may be injected, when, how strongly and whom.
+// Read once, from plain tables of options; the nemesis is made from it.
 #pragma once
 
 #include <chrono>

@@ -1,5 +1,5 @@
-// Wall clocks as faults strike them: each fault pushes a clock by so much, and the clock shows the
-// sum (clock.hpp).
+// Injects clock faults: each fault shifts a clock by some amount, and the clock shows the sum
+// (clock.hpp).
 #pragma once
 
 #include <map>

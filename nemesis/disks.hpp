@@ -1,6 +1,6 @@
-// Disks as faults strike them while their nodes run: synced writes take longer, by the sum of what
-// all faults add; there is no room, or nothing works. A program that ends for that is started again
-// when its disk is good.
+// Injects disk faults into running nodes: synced writes take longer, by the sum of what all faults
+// add; there is no room, or nothing works. A program that ends for that is started again when its
+// disk is good.
 #pragma once
 
 #include <map>

@@ -1,5 +1,5 @@
-// Links as faults strike them: partitions and packet faults. Every fault has one rule a link; what
-// is in force is their composition (packet.hpp).
+// Injects link faults: partitions and packet faults. Every fault has one rule a link; what is in
+// force is their composition (packet.hpp).
 //
 // Nodes that do not talk to each other miss nothing when they are cut off from each other. So where
 // such a partition was in vain in a live run, the next one that is left to chance keeps clients

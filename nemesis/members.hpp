@@ -1,5 +1,4 @@
-// Who belongs to the system, as faults change it: a node leaves, joins, is replaced by an empty
-// one.
+// Injects membership changes: a node leaves, joins, is replaced by an empty one.
 //
 // Idea: the faults in force say who is to be a member, and one node after the other is brought
 // there: the system is told, in the way of its manifest, until it agrees. Only then the node that

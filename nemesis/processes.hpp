@@ -1,6 +1,6 @@
-// Processes as faults strike them: kills, graceful stops, upgrades, power failures, pauses, and
-// files damaged while a node is down. A node is started again only when neither a kill nor a pause
-// holds it.
+// Injects process faults: kills, graceful stops, upgrades, power failures, pauses, and files
+// damaged while a node is down. A node is started again only when neither a kill nor a pause holds
+// it.
 #pragma once
 
 #include <map>

@@ -1,5 +1,5 @@
-// Where faults strike, as far as it is known before anything runs: so that a plan's faults are
-// understood, or refused, before a folder is made or a process started.
+// Where faults can be injected, as far as it is known before anything runs: so that a plan's faults
+// are understood, or refused, before a folder is made or a process started.
 #pragma once
 
 #include <functional>

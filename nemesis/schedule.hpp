@@ -1,4 +1,4 @@
-// When faults strike: generators of nemesis operations, random or scripted.
+// When faults are injected: generators of nemesis operations, random or scripted.
 //
 // Idea: each stream is its own endless start, (steps,) stop, start ... with random gaps and
 // lengths; streams know nothing of each other, so faults overlap. Times are drawn ahead, in whole

@@ -1,4 +1,4 @@
-// What faults strike: links, processes, clocks, disks, members. Each is a class that knows how its
+// What faults affect: links, processes, clocks, disks, members. Each is a class that knows how its
 // things are struck, proves it, and undoes it; the injector knows none of that.
 //
 // Idea: the faults in force are the truth, the cluster follows. A subject computes what a link or a

@@ -1,5 +1,5 @@
-// Whom a fault strikes: from roles ("leader", "minority") and names to nodes, at the moment it
-// strikes.
+// Selects the nodes that a fault affects: from roles ("leader", "minority") and names to nodes, at
+// the moment it strikes.
 #pragma once
 
 #include <string>

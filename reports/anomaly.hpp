@@ -1,6 +1,6 @@
-// What kind of anomaly a core shows, in the terms of a replicated register, a collection or
-// a lock (X_anomaly.cpp): recognised from the core and from all operations on its key. A shape that
-// has a name is certain; what may have another cause is told with both.
+// Classifies the anomaly in a counterexample, in the terms of a replicated register, a collection
+// or a lock (X_anomaly.cpp): recognised from the core and from all operations on its key. A shape
+// that has a name is certain; what may have another cause is told with both.
 // A core that fits none is `unexplained`; then the sentences say what was asked and answered.
 //
 // Cost: quadratic in the core (a handful), linear in the operations on the key.

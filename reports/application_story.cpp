@@ -6,8 +6,7 @@
 #include <map>
 
 #include "checkers/history/shown_text.hpp"
-#include "checkers/invariants/exactly_once.hpp"
-#include "checkers/invariants/freshness.hpp"
+#include "checkers/invariants/applications.hpp"
 #include "reports/chapters.hpp"
 #include "reports/words.hpp"
 

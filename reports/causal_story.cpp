@@ -1,4 +1,4 @@
-// A broken promise about causality: who wrote and read what, step by step, and why some of it must
+// A violation of causal consistency: who wrote and read what, step by step, and why some of it must
 // have come before the rest. The drawing beside it has a row for each step.
 #include <fmt/format.h>
 

@@ -1,5 +1,5 @@
-// What the grading of one student's work came to: the data from which every report on grades is
-// made. grade.json holds the same, and is written again after every item.
+// The grade of one student's submission: the data from which every report on grades is made.
+// grade.json holds the same, and is written again after every item.
 //
 // All texts that come from the work (what it printed, names of its files) are text to every report.
 #pragma once

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "checkers/models/lock_call.hpp"
+#include "checkers/models/locks.hpp"
 #include "reports/anomaly.hpp"
 #include "reports/operation_words.hpp"
 #include "reports/words.hpp"

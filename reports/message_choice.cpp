@@ -70,8 +70,8 @@ std::string type_words(std::string_view type) {
 }
 
 // The type, what it is about, and the few fields that say what was asked and answered.
-std::string words_of(std::string_view type, const Value& body,
-                     const std::vector<std::string>& topics) {
+std::string message_words_of(std::string_view type, const Value& body,
+                             const std::vector<std::string>& topics) {
   static constexpr std::array<std::string_view, 14> telling = {
       "key",  "value",   "from",     "to",     "amount", "candidate", "answer",
       "code", "granted", "accepted", "commit", "held",   "element",   "text"};
@@ -210,7 +210,8 @@ class Chooser {
       const std::vector<std::string> topics = topics_of(type, body);
       const int rank = rank_of(message, body, topics);
       if (rank == irrelevant) continue;
-      ranked.at(static_cast<std::size_t>(rank)).push_back({&message, words_of(type, body, topics)});
+      ranked.at(static_cast<std::size_t>(rank))
+          .push_back({&message, message_words_of(type, body, topics)});
     }
     MessageChoice choice;
     for (std::vector<ChosenMessage>& group : ranked) {
@@ -322,7 +323,7 @@ class Chooser {
                            mark.at <= last &&
                            (mark.node == subject_.node || says(subject_.words, mark.node));
       if (!is_life && !is_on_subject(topics)) continue;
-      choice.marks.push_back({&mark, words_of(mark.event, mark.fields, topics)});
+      choice.marks.push_back({&mark, message_words_of(mark.event, mark.fields, topics)});
     }
     if (choice.marks.size() <= most_marks) return;
     std::erase_if(choice.marks,

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "checkers/invariants/until_visible.hpp"
+#include "checkers/invariants/set_full.hpp"
 #include "reports/words.hpp"
 
 namespace faultrig {

@@ -1,4 +1,4 @@
-// How reports speak of an operation: what it did, who asked whom, when, and where the file tells of
+// How reports describe an operation: what it did, who asked whom, when, and where the file tells of
 // it. For a history without times they tell only order and places. Long values are cut; the places
 // say where they stand whole.
 #pragma once

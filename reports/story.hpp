@@ -1,8 +1,8 @@
-// What all reports tell, made once from the record of a run, its history and the verdicts. Every
-// verdict that is not valid has a chapter: what was promised, what happened step by step, why it
-// cannot be right, which faults were in force, how it could be a false alarm, and what proves it.
-// story_text.cpp gives it the form of the terminal and of story.txt, story_card.hpp that of the
-// page; verdict.json has its headline.
+// The explanation that all reports share, made once from the record of a run, its history and the
+// verdicts. Every verdict that is not valid has a chapter: what was promised, what happened step by
+// step, why it cannot be right, which faults were in force, how it could be a false alarm, and what
+// proves it. story_text.cpp gives it the form of the terminal and of story.txt, story_card.hpp that
+// of the page; verdict.json has its headline.
 //
 // A story borrows what its report borrows. Cost: linear in the operations, once for
 // each chapter.

@@ -1,4 +1,4 @@
-// What became of the cells of a suite: the data from which every report on a suite is made.
+// The results of the cells of a suite: the data from which every report on a suite is made.
 //
 // suite.json holds the same. Its head comes first and is small; then a cell a line, some 400 bytes
 // for one that passed, in the order of the suite's file.

@@ -8,8 +8,8 @@
 #include <string_view>
 #include <utility>
 
+#include "checkers/transactions/isolation_checker.hpp"
 #include "checkers/transactions/isolation_evidence.hpp"
-#include "checkers/transactions/isolation_judge.hpp"
 #include "reports/chapters.hpp"
 #include "reports/operation_words.hpp"
 #include "reports/transaction_words.hpp"

@@ -1,4 +1,4 @@
-// What to say of operations that met the same fate: none succeeded, or none of a kind is known.
+// Explains operations that all had the same outcome: none succeeded, or none of a kind is known.
 // Cost: linear.
 #pragma once
 

@@ -6,8 +6,7 @@
 
 #include "checkers/history/whole.hpp"
 #include "checkers/invariants/activity.hpp"
-#include "checkers/invariants/exactly_once.hpp"
-#include "checkers/invariants/freshness.hpp"
+#include "checkers/invariants/applications.hpp"
 #include "harness/generators/basics.hpp"
 #include "workloads/final_operations.hpp"
 #include "workloads/parts.hpp"

@@ -1,7 +1,7 @@
 #include "workloads/cart.hpp"
 
 #include "checkers/invariants/activity.hpp"
-#include "checkers/invariants/cart.hpp"
+#include "checkers/invariants/convergence.hpp"
 #include "harness/generators/pace.hpp"
 #include "harness/generators/phases.hpp"
 #include "harness/generators/transform.hpp"

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "checkers/invariants/activity.hpp"
-#include "checkers/invariants/echo.hpp"
+#include "checkers/invariants/expected_answers.hpp"
 #include "harness/generators/basics.hpp"
 #include "workloads/final_operations.hpp"
 #include "workloads/parts.hpp"

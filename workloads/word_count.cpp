@@ -1,7 +1,7 @@
 #include "workloads/word_count.hpp"
 
 #include "checkers/invariants/activity.hpp"
-#include "checkers/invariants/word_count.hpp"
+#include "checkers/invariants/expected_answers.hpp"
 #include "harness/generators/basics.hpp"
 #include "workloads/final_operations.hpp"
 #include "workloads/parts.hpp"

@@ -1,5 +1,6 @@
-// What clients do and who judges it: a codec, the operations of the main phase and of the final
-// reads, and the checkers. What a plan says of it is read once; a fresh one is made for every run.
+// What clients do, and which checkers apply: a codec, the operations of the main phase and of the
+// final reads, and the checkers. What a plan says of it is read once; a fresh one is made for every
+// run.
 #pragma once
 
 #include <functional>

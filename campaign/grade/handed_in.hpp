@@ -1,4 +1,4 @@
-// What a student handed in, made ready to run: copied, with the lab's kit, built, and with a
+// A student's submission, prepared for running: copied, with the lab's kit, built, and with a
 // manifest by which it is run confined.
 //
 //   FOLDER/work/         the copy

@@ -1,5 +1,5 @@
-// What need not be judged again: a class that was interrupted goes on, and a changed lab judges the
-// items that it changes.
+// Keeps grades so that they need not be computed again: a class that was interrupted goes on, and a
+// changed lab judges the items that it changes.
 //
 // An item's judgement is a function of its basis: the work, the program that judges, and what
 // lab.toml and the item's scripts say that can change a run. Titles, points, hints and mistakes are

@@ -9,7 +9,7 @@
 
 #include "campaign/grade/lab_plan.hpp"
 #include "campaign/seed_range.hpp"
-#include "checkers/history/file_ending.hpp"
+#include "checkers/history/text_lines.hpp"
 #include "checkers/strings.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/plan_fields.hpp"

@@ -6,7 +6,7 @@
 #include <filesystem>
 
 #include "campaign/grade/work_manifest.hpp"
-#include "checkers/history/file_ending.hpp"
+#include "checkers/history/text_lines.hpp"
 #include "checkers/models/catalog.hpp"
 #include "checkers/rules/rule.hpp"
 #include "checkers/strings.hpp"

@@ -10,7 +10,7 @@
 #include <sstream>
 
 #include "campaign/grade/lab_files.hpp"
-#include "checkers/history/file_ending.hpp"
+#include "checkers/history/text_lines.hpp"
 #include "checkers/strings.hpp"
 #include "harness/archives.hpp"
 #include "harness/lazy_library.hpp"

@@ -1,4 +1,4 @@
-// What one simulated run says about one item of a lab.
+// The result of one simulated run for one item of a lab.
 #pragma once
 
 #include <cstdint>

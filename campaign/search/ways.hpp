@@ -1,4 +1,4 @@
-// The ways in which a search makes a run, and how it shares its work out among them.
+// The tactics by which a search makes a run, and how it divides its work among them.
 //
 // A search opens with storms: short runs full of faults, the shortest first. Together they cost
 // less than one whole run, and they find the easy bugs. From then on most of the work goes to seeds

@@ -1,4 +1,4 @@
-// How the run of a cell stands with what was expected of it.
+// Compares the run of a cell with its expected result.
 #pragma once
 
 #include <string_view>

@@ -1,4 +1,4 @@
-// What a suite came to: a result for each of its cells, and the one answer of the gate.
+// The outcome of a suite: a result for each of its cells, and the one answer of the gate.
 #pragma once
 
 #include <string>

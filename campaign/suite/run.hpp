@@ -1,4 +1,4 @@
-// Runs the cells of a suite, as many at a time as the machine bears, and keeps their results.
+// Runs the cells of a suite, as many at a time as the host can handle, and keeps their results.
 //
 // A live cell counts for two cores, a simulated one for one: nodes that wait for a processor look
 // like nodes that fail. Where a live cell is next and has no room, cells that would take its place

@@ -1,4 +1,4 @@
-#include "checkers/causal/before_reads.hpp"
+#include "checkers/causal/session_view.hpp"
 
 #include <algorithm>
 

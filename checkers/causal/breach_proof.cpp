@@ -1,4 +1,4 @@
-#include "checkers/causal/breach_proof.hpp"
+#include "checkers/causal/session_guarantees.hpp"
 
 #include <utility>
 

@@ -8,7 +8,6 @@
 #include <optional>
 #include <utility>
 
-#include "checkers/causal/causal_evidence.hpp"
 #include "checkers/causal/causal_judge.hpp"
 
 namespace faultrig {

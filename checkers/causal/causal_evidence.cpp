@@ -1,4 +1,4 @@
-#include "checkers/causal/causal_evidence.hpp"
+#include "checkers/causal/causal_judge.hpp"
 
 #include <fmt/format.h>
 

@@ -6,8 +6,6 @@
 #include <string_view>
 #include <unordered_map>
 
-#include "checkers/causal/written_values.hpp"
-
 namespace faultrig {
 namespace {
 

@@ -4,6 +4,7 @@
 #include <array>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -13,6 +14,7 @@
 #include "checkers/causal/causal_proof.hpp"
 #include "checkers/causal/conflict_order.hpp"
 #include "checkers/causal/session_guarantees.hpp"
+#include "checkers/evidence.hpp"
 
 namespace faultrig {
 
@@ -63,5 +65,17 @@ class CausalJudge {
   std::optional<CausalOrder> order_;
   std::optional<ConflictOrder> conflicts_;
 };
+
+// From numbers to operations: the typed evidence of a proof, and its one sentence.
+// Implemented in causal_evidence.cpp.
+
+NotCausal evidence_of(const CausalHistory& history, const CausalProof& proof, CausalLevel promise,
+                      const Value& initial);
+
+// "causal consistency is broken (WriteCORead)".
+std::string broken_words(CausalLevel promise, std::string_view pattern);
+
+// "causal consistency is broken (WriteCORead): `read -> 1` of process 3 (event 17) ...".
+std::string sentence_of(const NotCausal& evidence, CausalLevel promise);
 
 }  // namespace faultrig

@@ -1,4 +1,4 @@
-#include "checkers/causal/clock_tree.hpp"
+#include "checkers/causal/causal_order.hpp"
 
 #include <algorithm>
 #include <array>

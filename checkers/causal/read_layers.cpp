@@ -1,4 +1,4 @@
-#include "checkers/causal/read_layers.hpp"
+#include "checkers/causal/session_view.hpp"
 
 #include <algorithm>
 #include <tuple>

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "checkers/causal/breach_proof.hpp"
-
 namespace faultrig {
 namespace {
 

@@ -2,9 +2,6 @@
 
 #include <algorithm>
 
-#include "checkers/causal/before_reads.hpp"
-#include "checkers/causal/read_layers.hpp"
-
 namespace faultrig {
 namespace {
 

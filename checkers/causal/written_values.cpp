@@ -1,4 +1,4 @@
-#include "checkers/causal/written_values.hpp"
+#include "checkers/causal/causal_history.hpp"
 
 #include <utility>
 

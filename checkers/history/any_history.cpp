@@ -5,13 +5,12 @@
 #include <array>
 #include <utility>
 
-#include "checkers/history/decoded_text.hpp"
-#include "checkers/history/format_readers.hpp"
-#include "checkers/history/history_marks.hpp"
-#include "checkers/history/imports/jepsen_settings.hpp"
-#include "checkers/history/left_out.hpp"
-#include "checkers/history/plain_characters.hpp"
-#include "checkers/history/wrapped_history.hpp"
+#include "checkers/history/imports/format_readers.hpp"
+#include "checkers/history/imports/jepsen_log.hpp"
+#include "checkers/history/pasted/cleanup.hpp"
+#include "checkers/history/pasted/history_boundaries.hpp"
+#include "checkers/history/pasted/wrapped_history.hpp"
+#include "checkers/history/text/decoded_text.hpp"
 
 namespace faultrig {
 namespace {

@@ -16,15 +16,15 @@
 namespace faultrig {
 
 enum class HistoryFormat {
-  jsonl,       // ours (jsonl.hpp)
-  json,        // maps with Jepsen's words, or one an operation (map_events.hpp)
-  edn,         // the same in EDN: Jepsen's history.edn, Knossos, Porcupine's kv histories
-  jepsen_log,  // jepsen_log.hpp
+  jsonl,  // ours (jsonl.hpp)
+  json,   // maps with Jepsen's words, or one an operation (checkers/history/imports/map_events.hpp)
+  edn,    // the same in EDN: Jepsen's history.edn, Knossos, Porcupine's kv histories
+  jepsen_log,  // checkers/history/imports/jepsen_log.hpp
   etcd_log,    // log_readers.hpp
   limo,        // log_readers.hpp
   drawing,     // timeline.hpp
-  sessions,    // session_histories.hpp
-  csv,         // found_table.hpp
+  sessions,    // checkers/history/imports/session_histories.hpp
+  csv,         // checkers/history/pasted/found_table.hpp
   lincheck,    // imports/lincheck_table.hpp
 };
 
@@ -61,15 +61,17 @@ struct ReadOptions {
   std::size_t most_bytes = std::numeric_limits<std::size_t>::max();  // of the text
   // Reads etcd's requests as gets, puts and deletes of single keys. Naming a model implies it.
   bool splits_etcd_requests = false;
-  bool tries_fast_path = true;  // regular_events.hpp; false only to compare the two readers
+  bool tries_fast_path =
+      true;  // checkers/history/imports/regular_events.hpp; false only to compare the two readers
 };
 
 // What the text looks like; nothing when like none of them.
 std::optional<HistoryFormat> recognise_format(std::string_view text);
 
-// All histories in `content`, which may be in any encoding that decoded_text.hpp knows, and stand
-// among other text (wrapped_history.hpp). Throws HistoryError, also where nobody can tell one from
-// two; HistoryTooLarge.
+// All histories in `content`, which may be in any encoding that
+// checkers/history/text/decoded_text.hpp knows, and stand among other text
+// (checkers/history/pasted/wrapped_history.hpp). Throws HistoryError, also where nobody can tell
+// one from two; HistoryTooLarge.
 std::vector<AnyHistory> read_any_histories(std::string_view content, const std::string& source,
                                            const ReadOptions& options);
 

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <array>
 
-#include "checkers/history/edn_words.hpp"
-#include "checkers/history/take_from.hpp"
+#include "checkers/history/text/edn_tokens.hpp"
+#include "checkers/history/text/plain_scanner.hpp"
 
 namespace faultrig {
 namespace {

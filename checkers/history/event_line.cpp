@@ -2,8 +2,8 @@
 
 #include <cstdint>
 
-#include "checkers/history/plain_scanner.hpp"
 #include "checkers/history/short_text.hpp"
+#include "checkers/history/text/plain_scanner.hpp"
 
 namespace faultrig {
 namespace {

@@ -4,12 +4,11 @@
 
 #include <algorithm>
 
-#include "checkers/history/excerpts.hpp"
-#include "checkers/history/foreign_order.hpp"
-#include "checkers/history/foreign_words.hpp"
-#include "checkers/history/lone_transactions.hpp"
-#include "checkers/history/loose_fields.hpp"
+#include "checkers/history/foreign/incomplete.hpp"
+#include "checkers/history/foreign/operation_names.hpp"
+#include "checkers/history/foreign/order.hpp"
 #include "checkers/history/reading_time.hpp"
+#include "checkers/history/short_text.hpp"
 #include "checkers/history/whole.hpp"
 
 namespace faultrig {

@@ -1,17 +1,17 @@
 // Histories of other tools as events of ours: what their readers share.
 //
-// Rules, the same for all: which order counts says foreign_order.hpp. A file without times has
-// none, and -1 is no time. A process is called by a number or a name; `nemesis`, and whoever has a
-// name and never invokes anything, is no client: what they say is kept apart. Where no process is
-// named, the two events of an operation are known by the id of the call, or by who was asked, or by
-// an `id` that no other operation has. A
-// process that goes on after an unknown outcome goes on as a new one of the same name; operations
-// without a completion are unknown. Then keys (foreign_keys.hpp) and words (foreign_words.hpp) are
-// settled.
+// Rules, the same for all: which order counts says checkers/history/foreign/order.hpp. A file
+// without times has none, and -1 is no time. A process is called by a number or a name; `nemesis`,
+// and whoever has a name and never invokes anything, is no client: what they say is kept apart.
+// Where no process is named, the two events of an operation are known by the id of the call, or by
+// who was asked, or by an `id` that no other operation has. A process that goes on after an unknown
+// outcome goes on as a new one of the same name; operations without a completion are unknown. Then
+// keys (checkers/history/foreign/keys.hpp) and words (checkers/history/foreign/operation_names.hpp)
+// are settled.
 //
-// Which fields count says foreign_names.hpp; those that differ from event to event and were not
-// used are named in a warning, and stop a verdict only where it could be another one
-// (foreign_doubts.hpp). Cost: linear, but for sorting.
+// Which fields count says checkers/history/foreign/vocabulary.hpp; those that differ from event to
+// event and were not used are named in a warning, and stop a verdict only where it could be another
+// one (checkers/history/foreign/ambiguities.hpp). Cost: linear, but for sorting.
 #pragma once
 
 #include <cstdint>
@@ -24,14 +24,13 @@
 #include <vector>
 
 #include "checkers/history/event.hpp"
-#include "checkers/history/foreign_doubts.hpp"
-#include "checkers/history/foreign_event.hpp"
-#include "checkers/history/foreign_fields.hpp"
-#include "checkers/history/foreign_keys.hpp"
-#include "checkers/history/foreign_times.hpp"
+#include "checkers/history/foreign/ambiguities.hpp"
+#include "checkers/history/foreign/event.hpp"
+#include "checkers/history/foreign/fields.hpp"
+#include "checkers/history/foreign/keys.hpp"
+#include "checkers/history/foreign/times.hpp"
 #include "checkers/history/history.hpp"
 #include "checkers/history/imports/skipped_input.hpp"
-#include "checkers/history/open_fields.hpp"
 
 namespace faultrig {
 
@@ -76,7 +75,7 @@ class ForeignEvents {
   void warn(std::string warning) { warnings_.push_back(std::move(warning)); }
   bool is_empty() const { return events_.empty(); }
   // Throws HistoryError when the events break the contract of a history. `mends`: missing events of
-  // transactions are put in (lone_transactions.hpp).
+  // transactions are put in (checkers/history/foreign/incomplete.hpp).
   History finish(Keyed keyed, bool mends = true);
 
   const std::vector<std::string>& warnings() const { return warnings_; }

@@ -11,7 +11,7 @@
 #include "checkers/history/append_json.hpp"
 #include "checkers/history/numbers/number.hpp"
 #include "checkers/history/numbers/ratio.hpp"
-#include "checkers/history/plain_scanner.hpp"
+#include "checkers/history/text/plain_scanner.hpp"
 
 namespace faultrig {
 namespace {

@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "checkers/history/event_line.hpp"
-#include "checkers/history/foreign_names.hpp"
+#include "checkers/history/foreign/vocabulary.hpp"
+#include "checkers/history/imports/map_events.hpp"
 #include "checkers/history/json.hpp"
-#include "checkers/history/map_events.hpp"
 
 namespace faultrig {
 namespace {

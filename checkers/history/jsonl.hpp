@@ -2,11 +2,11 @@
 //   {"index":0,"time":3291485,"type":"invoke","process":0,"f":"cas","key":7,"value":[1,2],
 //    "node":"n1"}     (on one line)
 // `time` is nanoseconds since the start of the run; key, error and node are left out when absent;
-// unknown fields are ignored. Lines with fields that say more than these (foreign_names.hpp) are
-// another tool's and read as such. Lines whose process is the word "nemesis" tell what no client
-// did, as in Jepsen's histories: they are for people and passed over. A killed control process
-// loses at most the last line, so a last line that is cut off is tolerated with a warning; any
-// other broken line is refused. Cost: linear.
+// unknown fields are ignored. Lines with fields that say more than these
+// (checkers/history/foreign/vocabulary.hpp) are another tool's and read as such. Lines whose
+// process is the word "nemesis" tell what no client did, as in Jepsen's histories: they are for
+// people and passed over. A killed control process loses at most the last line, so a last line that
+// is cut off is tolerated with a warning; any other broken line is refused. Cost: linear.
 #pragma once
 
 #include <cstdint>

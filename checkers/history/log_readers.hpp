@@ -18,7 +18,7 @@
 #include <string_view>
 #include <vector>
 
-#include "checkers/history/foreign_event.hpp"
+#include "checkers/history/foreign/event.hpp"
 #include "checkers/history/history.hpp"
 #include "checkers/history/imports/skipped_input.hpp"
 

@@ -1,16 +1,24 @@
-// Short texts as numbers: names of fields and kinds of operations are compared and hashed millions
-// of times a second, and a call of memcmp or memcpy takes longer than such a text.
+// Fast comparison and lookup of short names, such as those of fields and operations.
 #pragma once
 
+#include <array>
 #include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
 #include <functional>
+#include <initializer_list>
+#include <map>
 #include <string>
 #include <string_view>
+#include <utility>
+
+#include "checkers/history/value.hpp"
 
 namespace faultrig {
+
+// Short texts as numbers: names of fields and kinds of operations are compared and hashed millions
+// of times a second, and a call of memcmp or memcpy takes longer than such a text.
 
 static_assert(std::endian::native == std::endian::little);
 
@@ -63,6 +71,58 @@ struct SameName {
 inline bool is_text_before(std::string_view a, std::string_view b) {
   const std::uint64_t first = first_letters(a), second = first_letters(b);
   return first != second ? first < second : a < b;
+}
+
+// Finds the entries of a map by names that come again and again, as the kinds of operations and the
+// nodes of a history do: the first few are compared as numbers, and not as texts along the tree.
+//
+//   KnownNames kinds(tallies);
+//   for (const Operation& operation : operations) ++kinds.entry(operation.f).first.ok;
+
+template <typename T>
+class KnownNames {
+ public:
+  // `all` is borrowed; nothing may be taken out of it meanwhile.
+  explicit KnownNames(std::map<std::string, T>& all) : all_(all) {}
+
+  // The entry of that name, and whether it has just been made.
+  std::pair<T&, bool> entry(const std::string& name) {
+    for (std::size_t i = 0; i < count_; ++i) {
+      if (is_same_text(known_[i]->first, name)) return {known_[i]->second, false};
+    }
+    const auto [at, is_new] = all_.try_emplace(name);
+    if (count_ < known_.size()) known_[count_++] = &*at;
+    return {at->second, is_new};
+  }
+
+ private:
+  std::map<std::string, T>& all_;
+  std::array<std::pair<const std::string, T>*, 8> known_{};
+  std::size_t count_ = 0;
+};
+
+// Fields of maps that every program names a little differently: ClientId, client_id, "client-id".
+
+// Lower case, without _ and -.
+inline std::string loosely_spelled(std::string_view name) {
+  std::string plain;
+  for (const char c : name) {
+    if (c == '_' || c == '-') continue;
+    plain += c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  }
+  return plain;
+}
+
+// The field with the first of these names (spelled loosely) that the map has; nullptr for none, for
+// nil, and for what is no map.
+inline const Value* find_loosely(const Value& map, std::initializer_list<std::string_view> names) {
+  if (!map.is_map()) return nullptr;
+  for (const std::string_view name : names) {
+    for (const auto& [key, field] : map.as_map()) {
+      if (!field.is_nil() && loosely_spelled(key) == name) return &field;
+    }
+  }
+  return nullptr;
 }
 
 }  // namespace faultrig

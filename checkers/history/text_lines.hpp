@@ -1,10 +1,13 @@
-// Words of texts that are read line by line. Cost: linear.
+// Small helpers for reading text files: lines, words and file name extensions.
 #pragma once
 
 #include <algorithm>
+#include <cstddef>
 #include <string_view>
 
 namespace faultrig {
+
+// Words of texts that are read line by line. Cost: linear.
 
 inline bool is_ascii_digit(char c) { return c >= '0' && c <= '9'; }
 inline bool is_ascii_letter(char c) { return (c | 0x20) >= 'a' && (c | 0x20) <= 'z'; }
@@ -31,6 +34,19 @@ inline std::string_view take_line(std::string_view& text, bool& is_whole) {
   const std::string_view line = text.substr(0, end);
   text.remove_prefix(is_whole ? end + 1 : text.size());
   return line;
+}
+
+// Files are recognized by their endings, which some systems and editors write in capitals.
+
+// `ending` is in lower case, as in ".toml".
+constexpr bool has_file_ending(std::string_view name, std::string_view ending) {
+  if (name.size() < ending.size()) return false;
+  name.remove_prefix(name.size() - ending.size());
+  for (std::size_t i = 0; i < ending.size(); ++i) {
+    const bool is_capital = name[i] >= 'A' && name[i] <= 'Z';
+    if ((is_capital ? name[i] - 'A' + 'a' : name[i]) != ending[i]) return false;
+  }
+  return true;
 }
 
 }  // namespace faultrig

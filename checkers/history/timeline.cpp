@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "checkers/history/foreign_words.hpp"
+#include "checkers/history/foreign/operation_names.hpp"
 #include "checkers/history/micro_operation.hpp"
 
 namespace faultrig {

@@ -6,7 +6,7 @@
 #include <optional>
 #include <utility>
 
-#include "checkers/history/foreign_words.hpp"
+#include "checkers/history/foreign/operation_names.hpp"
 #include "checkers/history/json.hpp"
 #include "checkers/history/micro_operation.hpp"
 #include "checkers/history/timeline.hpp"

@@ -1,4 +1,4 @@
-// Values that people take for one, and that are two: "2" where 2 was written.
+// Finds values that look equal but differ in type: "2" where 2 was written.
 //
 // Clients and databases often turn a number into text or a keyword into a string on the way. Then
 // a read is of another value, and whoever reads the story must be told in which way it is.

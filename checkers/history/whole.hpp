@@ -1,4 +1,4 @@
-// A whole number from a text that is nothing else.
+// Parses a text that consists of exactly one integer.
 #pragma once
 
 #include <charconv>

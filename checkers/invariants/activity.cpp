@@ -6,7 +6,7 @@
 #include <map>
 #include <utility>
 
-#include "checkers/history/known_names.hpp"
+#include "checkers/history/short_text.hpp"
 #include "checkers/invariants/shown.hpp"
 
 namespace faultrig {

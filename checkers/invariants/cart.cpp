@@ -1,4 +1,4 @@
-#include "checkers/invariants/cart.hpp"
+#include "checkers/invariants/convergence.hpp"
 
 #include <fmt/format.h>
 

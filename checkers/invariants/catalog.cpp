@@ -4,15 +4,13 @@
 
 #include "checkers/invariants/convergence.hpp"
 #include "checkers/invariants/counter_bounds.hpp"
-#include "checkers/invariants/deleted.hpp"
-#include "checkers/invariants/echo.hpp"
+#include "checkers/invariants/expected_answers.hpp"
 #include "checkers/invariants/fencing.hpp"
 #include "checkers/invariants/long_fork.hpp"
 #include "checkers/invariants/monotonic.hpp"
 #include "checkers/invariants/set_full.hpp"
 #include "checkers/invariants/total_queue.hpp"
 #include "checkers/invariants/unique_ids.hpp"
-#include "checkers/invariants/word_count.hpp"
 #include "checkers/kafka/kafka.hpp"
 #include "checkers/revisions/revisioned_kv.hpp"
 

@@ -7,7 +7,6 @@
 #include <map>
 #include <set>
 
-#include "checkers/invariants/cart.hpp"
 #include "checkers/invariants/findings.hpp"
 
 namespace faultrig {

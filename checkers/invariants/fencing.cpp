@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <map>
 
-#include "checkers/invariants/element_numbers.hpp"
 #include "checkers/invariants/findings.hpp"
 
 namespace faultrig {

@@ -6,7 +6,6 @@
 #include <unordered_map>
 
 #include "checkers/history/micro_operation.hpp"
-#include "checkers/invariants/element_numbers.hpp"
 #include "checkers/invariants/findings.hpp"
 
 namespace faultrig {

@@ -5,9 +5,7 @@
 #include <algorithm>
 #include <map>
 
-#include "checkers/invariants/element_numbers.hpp"
 #include "checkers/invariants/findings.hpp"
-#include "checkers/invariants/until_visible.hpp"
 
 namespace faultrig {
 namespace {

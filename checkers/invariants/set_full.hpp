@@ -29,8 +29,11 @@
 #pragma once
 
 #include <memory>
+#include <string_view>
+#include <vector>
 
 #include "checkers/checker.hpp"
+#include "checkers/verdict.hpp"
 
 namespace faultrig {
 
@@ -39,5 +42,14 @@ struct SetFullOptions {
 };
 
 std::unique_ptr<Checker> make_set_full_checker(const SetFullOptions& options = {});
+
+// How long the elements of a set took until every read showed them, as figures of a verdict.
+// Implemented in until_visible.cpp.
+
+// How the names of these figures end: "median until visible".
+inline constexpr std::string_view until_visible = " until visible";
+
+// Adds the median, two percentiles and the worst to its statistics and times; nothing for none.
+void add_times_until_visible(std::vector<Duration> latencies, Verdict& verdict);
 
 }  // namespace faultrig

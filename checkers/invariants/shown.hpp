@@ -1,5 +1,5 @@
-// VALID means that something was shown. An answer must tell something that could have been wrong,
-// and somebody must have written what it could tell of:
+// A valid verdict requires evidence. An answer must tell something that could have been wrong, and
+// somebody must have written what it could tell of:
 //
 //   write 1, write 2                   nobody looked
 //   read -> nil, read -> nil           there was nothing to see

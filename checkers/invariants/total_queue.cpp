@@ -7,7 +7,6 @@
 #include <span>
 #include <string_view>
 
-#include "checkers/invariants/element_numbers.hpp"
 #include "checkers/invariants/findings.hpp"
 
 namespace faultrig {

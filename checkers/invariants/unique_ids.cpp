@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "checkers/invariants/element_numbers.hpp"
 #include "checkers/invariants/findings.hpp"
 
 namespace faultrig {

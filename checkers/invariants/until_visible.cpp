@@ -1,4 +1,4 @@
-#include "checkers/invariants/until_visible.hpp"
+#include "checkers/invariants/set_full.hpp"
 
 #include <algorithm>
 #include <string>

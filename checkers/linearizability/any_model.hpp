@@ -16,7 +16,6 @@
 
 #include "checkers/linearizability/fast/collection_operation.hpp"
 #include "checkers/models/model.hpp"
-#include "checkers/models/part_access.hpp"
 
 namespace faultrig {
 

@@ -1,9 +1,9 @@
-#include "checkers/linearizability/configuration_set.hpp"
+#include "checkers/linearizability/program_order.hpp"
 
 #include <algorithm>
 #include <utility>
 
-#include "checkers/linearizability/word_hash.hpp"
+#include "checkers/linearizability/search_result.hpp"
 
 namespace faultrig {
 namespace {

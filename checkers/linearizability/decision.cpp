@@ -1,20 +1,288 @@
 #include "checkers/linearizability/decision.hpp"
 
 #include <algorithm>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
 #include <utility>
+#include <vector>
 
-#include "checkers/linearizability/fast_path.hpp"
-#include "checkers/linearizability/few_elements.hpp"
-#include "checkers/linearizability/growing_register.hpp"
+#include "checkers/linearizability/fast/collection_operation.hpp"
+#include "checkers/linearizability/fast/procedures.hpp"
 #include "checkers/linearizability/object_parts.hpp"
 #include "checkers/linearizability/queue_by_dequeues.hpp"
+#include "checkers/linearizability/register/growing_values.hpp"
 #include "checkers/linearizability/register/register_search.hpp"
 #include "checkers/linearizability/register/zones.hpp"
 #include "checkers/linearizability/search.hpp"
 #include "checkers/linearizability/search_in_turns.hpp"
-#include "checkers/linearizability/stack_rounds.hpp"
+#include "checkers/linearizability/search_result.hpp"
+#include "checkers/linearizability/stack_search.hpp"
 
 namespace faultrig {
+
+// The polynomial procedures of fast/ for the models they are about: collections that start empty
+// and whose inserted values are distinct. Each looks at the history and says whether it applies.
+
+// With the name of the procedure. Nothing for a model that has no fast path, or a history that it
+// does not apply to.
+std::optional<std::pair<FastVerdict, std::string>> decide_fast(const AnyModel& model,
+                                                               std::span<const Interval> intervals);
+
+// Queues and stacks that are wrong show it in few of their values, mostly in one or two.
+//
+// Leaving out all that is about some elements keeps a history linearizable (models/collection.hpp),
+// so a few elements without an order convict the whole. Every value is judged alone, then pairs,
+// those first that the fewest operations are about; each gets a share in proportion. Values that
+// have orders prove nothing.
+// Cost: linear in the length for each pair, and no more pairs than `most_operations` allows.
+
+// Nothing where no few elements contradict each other, or the model has none.
+std::optional<Decision> contradiction_of_few_elements(AnyModel& model,
+                                                      std::span<const Interval> intervals,
+                                                      const SearchLimits& limits);
+
+namespace {
+
+using Named = std::pair<FastVerdict, std::string>;
+
+Named verdict_on(CollectionKind kind, const std::vector<CollectionOperation>& operations,
+                 bool has_whole_reads) {
+  switch (kind) {
+    case CollectionKind::fifo_queue:
+      return {decide_fifo_queue(operations), "overtaking pairs of distinct values"};
+    case CollectionKind::stack:
+      return {decide_stack(operations), "peeling of distinct values"};
+    case CollectionKind::unordered_queue:
+      return {decide_bag(operations), "lives of distinct values"};
+    case CollectionKind::list:
+      return {decide_list(operations), "prefixes of distinct values"};
+    case CollectionKind::set:
+      if (has_whole_reads) {
+        return {decide_set_reads(operations), "chain of reads of distinct values"};
+      }
+      return {decide_set(operations), "lives of distinct values"};
+    case CollectionKind::none:
+      break;
+  }
+  return {};
+}
+
+class FewElements {
+ public:
+  FewElements(AnyModel& model, std::span<const Interval> intervals, const SearchLimits& limits)
+      : model_(model), intervals_(intervals), limits_(limits) {
+    std::map<std::uint32_t, std::vector<std::uint32_t>> by_element;
+    for (std::uint32_t i = 0; i < intervals.size(); ++i) {
+      if (const auto element = model.element(intervals[i].command)) {
+        by_element[*element].push_back(i);
+      } else {
+        always_.push_back(i);
+      }
+    }
+    for (auto& [element, numbers] : by_element) elements_.push_back(std::move(numbers));
+    std::ranges::stable_sort(elements_, {}, &std::vector<std::uint32_t>::size);
+  }
+
+  std::optional<Decision> run() {
+    for (std::size_t i = 0; i < elements_.size(); ++i) {
+      if (fails({i})) return convicted();
+    }
+    // (0, 1), (0, 2), (1, 2), (0, 3) ...
+    for (std::size_t j = 1; j < elements_.size(); ++j) {
+      for (std::size_t i = 0; i < j; ++i) {
+        if (fails({i, j})) return convicted();
+        if (is_over()) return std::nullopt;
+      }
+    }
+    return std::nullopt;
+  }
+
+ private:
+  static constexpr std::uint64_t steps_an_operation = 100;
+  static constexpr std::uint64_t most_operations = 10;  // looked at, times all there are
+
+  bool is_over() const {
+    return looked_at_ > most_operations * intervals_.size() || steps_ >= limits_.steps ||
+           limits_.stop.stop_requested();
+  }
+
+  bool fails(std::initializer_list<std::size_t> elements) {
+    if (is_over()) return false;
+    part_ = always_;
+    for (const std::size_t element : elements) {
+      part_.insert(part_.end(), elements_[element].begin(), elements_[element].end());
+    }
+    if (part_.size() == intervals_.size()) return false;  // it is no part
+    std::ranges::sort(part_);
+    looked_at_ += part_.size();
+    std::vector<Interval> kept;
+    for (const std::uint32_t number : part_) kept.push_back(intervals_[number]);
+    result_ = Search(model_, kept, limits_.after(steps_, steps_an_operation * part_.size())).run();
+    steps_ += result_.steps;
+    return result_.end == SearchEnd::impossible;
+  }
+
+  Decision convicted() {
+    result_.steps = steps_;
+    result_.order.clear();  // it is that of a part
+    return {std::move(result_), "few values alone", std::move(part_)};
+  }
+
+  AnyModel& model_;
+  std::span<const Interval> intervals_;
+  SearchLimits limits_;
+  std::vector<std::vector<std::uint32_t>> elements_;  // numbers of intervals; the rarest first
+  std::vector<std::uint32_t> always_;                 // about no element
+  std::vector<std::uint32_t> part_;
+  SearchResult result_;
+  std::uint64_t looked_at_ = 0;
+  std::uint64_t steps_ = 0;
+};
+
+class GrowingRegister {
+ public:
+  GrowingRegister(const AnyModel& model, std::span<const Interval> intervals)
+      : model_(model), intervals_(intervals) {}
+
+  bool is_one() {
+    bool grows = false, has_text = holds_text(model_.initial()), has_items = false;
+    for (const Interval& interval : intervals_) {
+      if (const auto appended = model_.appended(interval.command)) {
+        const Value& value = model_.value_of(*appended);
+        grows = true;
+        can_grow_ = can_grow_ && !value.is_keyword();
+        (value.is_string() ? has_text : has_items) = true;
+        continue;
+      }
+      for (const auto& state : {model_.observed(interval.command), model_.written(interval.command),
+                                model_.excluded(interval.command)}) {
+        has_text = (state && holds_text(*state)) || has_text;
+      }
+    }
+    return grows && can_grow_ && !(has_text && has_items);
+  }
+
+  std::optional<Decision> decide(const SearchLimits& limits) {
+    for (const Interval& interval : intervals_) {
+      const auto seen = model_.observed(interval.command);
+      const auto other = seen ? seen : model_.excluded(interval.command);
+      if (other) values_.add_seen(model_.value_of(*other));
+    }
+    values_.sort_seen();
+    for (const Interval& interval : intervals_) {
+      const auto appended = model_.appended(interval.command);
+      if (appended) values_.suffix_of(model_.value_of(*appended));
+    }
+    std::vector<RegisterOperation> operations;
+    for (const Interval& interval : intervals_) operations.push_back(on_register(interval));
+    const ModelState initial = values_.number_of(model_.value_of(model_.initial()));
+    auto found = search_register(operations, initial, limits, &values_);
+    if (!found || !is_decision(found->result.end)) return std::nullopt;
+    // Where an operation has no seat in the order that is told afterwards, none is told.
+    if (found->result.end == SearchEnd::linearizable && !holds_all(found->result.order)) {
+      found->result.order.clear();
+    }
+    return Decision{std::move(found->result), std::string(found->procedure), {}};
+  }
+
+ private:
+  bool holds_all(const std::vector<std::uint32_t>& order) const {
+    std::vector<bool> is_placed(intervals_.size(), false);
+    for (const std::uint32_t number : order) is_placed[number] = true;
+    for (std::size_t i = 0; i < intervals_.size(); ++i) {
+      if (intervals_[i].is_certain() && !is_placed[i]) return false;
+    }
+    return true;
+  }
+  bool holds_text(ModelState state) {
+    const Value& value = model_.value_of(state);
+    can_grow_ = can_grow_ && GrowingValues::can_hold(value);
+    return value.is_string();
+  }
+
+  RegisterOperation on_register(const Interval& interval) {
+    using Kind = RegisterOperation::Kind;
+    RegisterOperation operation;
+    operation.invoked_at = interval.invoked_at;
+    operation.completed_at = interval.completed_at;
+    const auto seen = model_.observed(interval.command);
+    const auto written = model_.written(interval.command);
+    const auto excluded = model_.excluded(interval.command);
+    if (const auto appended = model_.appended(interval.command)) {
+      operation.kind = Kind::append;
+      operation.desired = values_.suffix_of(model_.value_of(*appended));
+      return operation;
+    }
+    operation.kind = excluded   ? Kind::mismatch
+                     : !written ? Kind::read
+                     : seen     ? Kind::cas
+                                : Kind::write;
+    if (seen || excluded) {
+      operation.expected = values_.number_of(model_.value_of(excluded ? *excluded : *seen));
+    }
+    if (written) operation.desired = values_.number_of(model_.value_of(*written));
+    return operation;
+  }
+
+  const AnyModel& model_;
+  std::span<const Interval> intervals_;
+  GrowingValues values_;
+  bool can_grow_ = true;
+};
+
+}  // namespace
+
+std::optional<Named> decide_fast(const AnyModel& model, std::span<const Interval> intervals) {
+  if (model.collection() == CollectionKind::none || !model.starts_empty()) return std::nullopt;
+  std::vector<CollectionOperation> operations;
+  operations.reserve(intervals.size());
+  bool has_whole_reads = false;
+  for (const Interval& interval : intervals) {
+    CollectionOperation operation = model.as_collection(interval.command);
+    operation.invoked_at = interval.invoked_at;
+    operation.completed_at = interval.completed_at;
+    has_whole_reads = has_whole_reads || operation.action == CollectionAction::read_all;
+    operations.push_back(operation);
+  }
+  Named named = verdict_on(model.collection(), operations, has_whole_reads);
+  if (!named.first.is_applicable) return std::nullopt;
+  // A contradiction between whole reads holds for a part of what they show, and the core speaks
+  // of whole operations.
+  if (has_whole_reads) named.first.contradiction.clear();
+  return named;
+}
+
+std::optional<Decision> contradiction_of_few_elements(AnyModel& model,
+                                                      std::span<const Interval> intervals,
+                                                      const SearchLimits& limits) {
+  return FewElements(model, intervals, limits).run();
+}
+
+std::optional<Decision> search_growing_register(const AnyModel& model,
+                                                std::span<const Interval> intervals,
+                                                const SearchLimits& limits) {
+  GrowingRegister growing(model, intervals);
+  if (!growing.is_one()) return std::nullopt;
+  return growing.decide(limits);
+}
+
+std::optional<Decision> decide_growing_register(AnyModel& model,
+                                                std::span<const Interval> intervals,
+                                                const SearchLimits& limits) {
+  constexpr std::uint64_t steps_an_operation = 100;
+  if (!GrowingRegister(model, intervals).is_one()) return std::nullopt;
+  SearchResult first =
+      Search(model, intervals, limits.after(0, steps_an_operation * intervals.size())).run();
+  if (is_decision(first.end)) {
+    return Decision{std::move(first), std::string(Decision::general_search), {}};
+  }
+  auto decision = search_growing_register(model, intervals, limits.after(first.steps));
+  if (decision) decision->result.steps += first.steps;
+  return decision;
+}
 
 std::optional<RegisterOperation> as_register_operation(const AnyModel& model,
                                                        const Interval& interval) {

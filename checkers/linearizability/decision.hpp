@@ -3,10 +3,10 @@
 //
 // - zones (register/zones.hpp): a register whose written values are distinct. O(n log n).
 // - frontier search (register/register_search.hpp): any register.
-// - the same over the values that matter (growing_register.hpp): a register that is appended to.
-// - a fast path of the model (fast_path.hpp): collections of distinct elements.
+// - the same over the values that matter: a register that is appended to.
+// - a fast path of the model (decision.cpp): collections of distinct elements.
 // - the parts of an object, each alone (object_parts.hpp): sets, banks, several registers.
-// - few of the values (few_elements.hpp): queues and stacks that are wrong.
+// - few of the values (decision.cpp): queues and stacks that are wrong.
 // - dequeues alone (queue_by_dequeues.hpp), contents that share their lower parts
 //   (stack_search.hpp): queues and stacks with repeated values.
 // - search (search.hpp): everything else; for objects with parts in turns with another
@@ -20,7 +20,6 @@
 #include <string_view>
 #include <vector>
 
-#include "checkers/linearizability/interval.hpp"
 #include "checkers/linearizability/register/operation.hpp"
 #include "checkers/linearizability/search_result.hpp"
 
@@ -58,5 +57,19 @@ Decision decide(AnyModel& model, std::span<const Interval> intervals, const Sear
 // By a procedure that searches, whatever decided: so there is an order, or the longest found.
 SearchResult search_order(AnyModel& model, std::span<const Interval> intervals,
                           const SearchLimits& limits);
+
+// A register that is appended to, decided like other registers: the frontier search
+// (register/register_search.hpp) over the values that matter (register/growing_values.hpp).
+
+// By that search alone. Nothing where nothing is appended, or to other values than text, lists and
+// nil; nor where the search comes to no end within the limits, since another may.
+std::optional<Decision> search_growing_register(const AnyModel& model,
+                                                std::span<const Interval> intervals,
+                                                const SearchLimits& limits);
+
+// After a short general search, which leads through most histories that have an order.
+std::optional<Decision> decide_growing_register(AnyModel& model,
+                                                std::span<const Interval> intervals,
+                                                const SearchLimits& limits);
 
 }  // namespace faultrig

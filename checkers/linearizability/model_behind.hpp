@@ -1,4 +1,4 @@
-// A model of its own type behind AnyModel.
+// Adapts a concrete model type to AnyModel.
 #pragma once
 
 #include <cstddef>
@@ -11,11 +11,8 @@
 
 #include "checkers/linearizability/any_model.hpp"
 #include "checkers/models/collection.hpp"
-#include "checkers/models/fifo_queue.hpp"
 #include "checkers/models/list.hpp"
 #include "checkers/models/set.hpp"
-#include "checkers/models/stack.hpp"
-#include "checkers/models/unordered_queue.hpp"
 
 namespace faultrig {
 

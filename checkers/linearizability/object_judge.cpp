@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "checkers/linearizability/model_behind.hpp"
-#include "checkers/linearizability/model_judge.hpp"
+#include "checkers/linearizability/model_checker.hpp"
 #include "checkers/models/catalog.hpp"
 #include "checkers/models/table.hpp"
 

@@ -1,4 +1,4 @@
-#include "checkers/linearizability/observation.hpp"
+#include "checkers/linearizability/core.hpp"
 
 #include <algorithm>
 #include <iterator>

@@ -1,16 +1,101 @@
 #include "checkers/linearizability/queue_by_dequeues.hpp"
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <limits>
+#include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
-#include "checkers/linearizability/dequeue_model.hpp"
 #include "checkers/linearizability/model_behind.hpp"
+#include "checkers/linearizability/pending_window.hpp"
 #include "checkers/linearizability/search.hpp"
+#include "checkers/models/model.hpp"
+#include "checkers/models/sequence_table.hpp"
 
 namespace faultrig {
+
+// The object that queue_by_dequeues.hpp searches: a queue whose enqueues are known beforehand with
+// their times, so that only dequeues happen to it. A state says which enqueues were taken.
+
+struct KnownEnqueue {
+  std::uint32_t value;
+  std::int64_t invoked_at;
+  std::int64_t completed_at;  // Operation::never when unknown
+  std::uint32_t interval;     // its number in the history; none for what was there at first
+};
+
+class DequeueModel : public AccumulatingModel {
+ public:
+  enum class Kind : std::uint8_t { take, take_unknown, saw_empty };
+  struct Command {
+    Kind kind;
+    std::uint32_t value;
+    friend bool operator==(const Command&, const Command&) = default;
+  };
+  // An enqueue that a dequeue takes, and the state afterwards.
+  struct Taken {
+    std::uint32_t enqueue;
+    std::uint32_t unknown_used;  // dequeues, with this one
+    ModelState state;
+  };
+
+  // `unknown_dequeues`: their invocations, ascending.
+  DequeueModel(std::vector<KnownEnqueue> enqueues, std::vector<std::int64_t> unknown_dequeues,
+               bool is_ever_empty, SearchPatience patience);
+
+  const std::vector<KnownEnqueue>& enqueues() const { return enqueues_; }
+  // In order of completion, the unknown ones last, in order of invocation.
+  std::optional<Taken> take(ModelState state, const Command& command, std::int64_t invoked_at,
+                            std::int64_t deadline);
+  std::optional<ModelState> step_within(ModelState state, const Command& command,
+                                        std::int64_t invoked_at, std::int64_t deadline);
+
+  // Whether it matters when a dequeue began, beside when it ended.
+  bool cares_when() const { return is_ever_empty_; }
+  ModelState initial() const { return initial_; }
+  bool is_pure(const Command& command) const { return command.kind == Kind::saw_empty; }
+  std::size_t bytes() const { return states_.bytes(); }
+
+  // Asked of models of histories only.
+  Command compile(const Operation& operation);
+  std::optional<ModelState> step(ModelState state, const Command& command);
+  std::string refusal(ModelState, const Command&) const { return ""; }
+  std::string describe(ModelState) const { return ""; }
+
+ private:
+  // How a state is kept: the time before which nothing more can be (two halves; 0 where it does not
+  // matter), how many unknown dequeues were used, how many enqueues were taken without a gap, and
+  // the numbers of those taken beyond.
+  struct Content {
+    std::int64_t now = 0;
+    std::uint32_t unknown_used = 0;
+    std::uint32_t gone = 0;
+    std::vector<std::uint32_t> beyond;
+  };
+  Content content(ModelState state) const;
+  ModelState number_of(Content content);
+  // The first end among the enqueues that are left.
+  std::int64_t first_end(std::uint32_t gone) const {
+    return gone < certain_ ? enqueues_[gone].completed_at : Operation::never;
+  }
+  std::optional<std::uint32_t> first_that_may_leave(const Content& content, std::uint32_t value,
+                                                    std::int64_t before) const;
+
+  std::vector<KnownEnqueue> enqueues_;
+  std::uint32_t certain_ = 0;                // how many of them surely happened
+  std::vector<std::int64_t> earliest_from_;  // invocation among certain ones from here on
+  std::vector<std::int64_t> unknown_dequeues_;
+  bool is_ever_empty_;
+  SearchPatience patience_;
+  SequenceTable states_;
+  ModelState initial_;
+};
+
+static_assert(Model<DequeueModel>);
+
 namespace {
 
 using Kind = DequeueModel::Kind;
@@ -155,6 +240,110 @@ class WholeOrder {
 };
 
 }  // namespace
+
+DequeueModel::DequeueModel(std::vector<KnownEnqueue> enqueues,
+                           std::vector<std::int64_t> unknown_dequeues, bool is_ever_empty,
+                           SearchPatience patience)
+    : enqueues_(std::move(enqueues)),
+      unknown_dequeues_(std::move(unknown_dequeues)),
+      is_ever_empty_(is_ever_empty),
+      patience_(patience) {
+  std::ranges::sort(enqueues_, {}, [](const KnownEnqueue& enqueue) {
+    return std::pair(enqueue.completed_at, enqueue.invoked_at);
+  });
+  while (certain_ < enqueues_.size() && enqueues_[certain_].completed_at != Operation::never) {
+    ++certain_;
+  }
+  earliest_from_.assign(certain_ + 1, Operation::never);
+  for (std::uint32_t i = certain_; i-- > 0;) {
+    earliest_from_[i] = std::min(earliest_from_[i + 1], enqueues_[i].invoked_at);
+  }
+  initial_ = number_of({});
+}
+
+DequeueModel::Content DequeueModel::content(ModelState state) const {
+  const SequenceTable::Sequence& kept = states_.content(state);
+  const std::uint64_t now = (std::uint64_t{kept[0]} << 32) | kept[1];
+  return {static_cast<std::int64_t>(now), kept[2], kept[3], {kept.begin() + 4, kept.end()}};
+}
+
+ModelState DequeueModel::number_of(Content content) {
+  while (!content.beyond.empty() && content.beyond.front() == content.gone &&
+         content.gone < certain_) {
+    content.beyond.erase(content.beyond.begin());
+    ++content.gone;
+  }
+  // Nothing that is left ended before `now`, so an emptiness is not held up by it.
+  if (!is_ever_empty_ || content.now < first_end(content.gone)) content.now = 0;
+  SequenceTable::Sequence kept = {
+      static_cast<std::uint32_t>(static_cast<std::uint64_t>(content.now) >> 32),
+      static_cast<std::uint32_t>(content.now), content.unknown_used, content.gone};
+  kept.insert(kept.end(), content.beyond.begin(), content.beyond.end());
+  return states_.number_of(std::move(kept));
+}
+
+// The first to end of those of a value that began `before` and were not taken.
+std::optional<std::uint32_t> DequeueModel::first_that_may_leave(const Content& content,
+                                                                std::uint32_t value,
+                                                                std::int64_t before) const {
+  const auto fits = [&](std::uint32_t number) {
+    return enqueues_[number].value == value && enqueues_[number].invoked_at < before &&
+           !std::ranges::binary_search(content.beyond, number);
+  };
+  for (std::uint32_t i = content.gone; i < certain_ && earliest_from_[i] < before; ++i) {
+    if (fits(i)) return i;
+  }
+  for (std::uint32_t i = certain_; i < enqueues_.size(); ++i) {
+    if (enqueues_[i].invoked_at >= before) break;
+    if (!patience_.is_over(enqueues_[i].invoked_at, before) && fits(i)) return i;
+  }
+  return std::nullopt;
+}
+
+std::optional<DequeueModel::Taken> DequeueModel::take(ModelState state, const Command& command,
+                                                      std::int64_t invoked_at,
+                                                      std::int64_t deadline) {
+  Content next = content(state);
+  while (next.unknown_used < unknown_dequeues_.size() &&
+         patience_.is_over(unknown_dequeues_[next.unknown_used], deadline)) {
+    ++next.unknown_used;
+  }
+  if (command.kind == Kind::take_unknown) {
+    if (next.unknown_used == unknown_dequeues_.size()) return std::nullopt;
+    invoked_at = unknown_dequeues_[next.unknown_used++];
+    if (invoked_at > deadline) return std::nullopt;
+  }
+  const std::int64_t before = std::min(first_end(next.gone), deadline);
+  const auto taken = first_that_may_leave(next, command.value, before);
+  if (!taken) return std::nullopt;
+  std::erase_if(next.beyond, [&](std::uint32_t number) {
+    return number >= certain_ && patience_.is_over(enqueues_[number].invoked_at, before);
+  });
+  next.beyond.insert(std::ranges::upper_bound(next.beyond, *taken), *taken);
+  next.now = std::max(next.now, invoked_at);
+  const std::uint32_t unknown_used = next.unknown_used;
+  return Taken{*taken, unknown_used, number_of(std::move(next))};
+}
+
+std::optional<ModelState> DequeueModel::step_within(ModelState state, const Command& command,
+                                                    std::int64_t invoked_at,
+                                                    std::int64_t deadline) {
+  if (command.kind == Kind::saw_empty) {
+    const Content now = content(state);
+    const bool is_empty = std::max(now.now, invoked_at) < first_end(now.gone);
+    return is_empty ? std::optional(state) : std::nullopt;
+  }
+  const auto taken = take(state, command, invoked_at, deadline);
+  return taken ? std::optional(taken->state) : std::nullopt;
+}
+
+DequeueModel::Command DequeueModel::compile(const Operation& operation) {
+  refuse_operation(operation, "queue by its dequeues", "no operations of its own");
+}
+
+std::optional<ModelState> DequeueModel::step(ModelState state, const Command& command) {
+  return step_within(state, command, 0, Operation::never);
+}
 
 std::optional<Decision> decide_queue_by_dequeues(const AnyModel& model,
                                                  std::span<const Interval> intervals,

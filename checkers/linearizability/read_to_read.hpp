@@ -4,8 +4,8 @@
 // set of transfers since the one before, and that set adds up to the difference between the two.
 // Few of the 2^k sets of k open transfers do. They are found by meeting in the middle (Horowitz and
 // Sahni 1974): the sums of all sets of one half are kept in a table, and what is missing after each
-// set of the other half is looked up. Sums are single numbers (sum_weights.hpp): no order is missed
-// by that, and the model verifies the one that is found.
+// set of the other half is looked up. Sums are single numbers (search_pruning.hpp): no order is
+// missed by that, and the model verifies the one that is found.
 //
 // A configuration is what is placed after a read. Only transfers and reads that began before the
 // first unplaced read ends can belong to the next link. As in search.hpp a read that fits at once
@@ -29,9 +29,8 @@
 #include <vector>
 
 #include "checkers/linearizability/configuration_store.hpp"
-#include "checkers/linearizability/interval.hpp"
+#include "checkers/linearizability/search_pruning.hpp"
 #include "checkers/linearizability/search_result.hpp"
-#include "checkers/linearizability/sum_weights.hpp"
 
 namespace faultrig {
 

@@ -6,11 +6,12 @@
 // many unknown operations of each group were used, state); the frontier is the earliest completion
 // whose operation is not placed, and only operations invoked before it may come next.
 //
-// The most promising configuration is next (surprise.hpp says which that is), so that an early
-// mistake is left soon. Every one gets its turn before the search says that there is no order.
+// The most promising configuration is next (configuration_store.hpp says which that is), so that an
+// early mistake is left soon. Every one gets its turn before the search says that there is no
+// order.
 //
 // Where the answer of a read says what has to come before it, the ways there are tried beside
-// single operations (towards_reads.hpp).
+// single operations (search_pruning.hpp).
 //
 // Reductions, each kept honest by a property test against brute force:
 // - An operation that changes nothing and is possible now is placed now: it could only be placed
@@ -21,9 +22,9 @@
 // - An unknown operation is placed only where the next one depends on it: an order in which a
 //   blind write or nothing follows it is as good without it.
 // - Where only the last write is remembered, unknown operations are dropped when nobody could
-//   notice them; equal ones are used in order of invocation (unknown_groups.hpp).
-// - Where a value was seen that nobody can write any more, there is no order (needed_values.hpp).
-// - Nor where a counter cannot get to what a read saw (reachable_sums.hpp).
+//   notice them; equal ones are used in order of invocation (search_pruning.hpp).
+// - Where a value was seen that nobody can write any more, there is no order (search_pruning.hpp).
+// - Nor where a counter cannot get to what a read saw (search_pruning.hpp).
 // - A list that is no beginning of the longest read, and does not continue it either, never becomes
 //   what that read saw.
 //
@@ -35,24 +36,18 @@
 #include <span>
 #include <vector>
 
-#include "checkers/linearizability/command_kinds.hpp"
 #include "checkers/linearizability/configuration_store.hpp"
-#include "checkers/linearizability/interval.hpp"
 #include "checkers/linearizability/layout.hpp"
-#include "checkers/linearizability/needed_values.hpp"
-#include "checkers/linearizability/patience.hpp"
-#include "checkers/linearizability/reachable_sums.hpp"
+#include "checkers/linearizability/pending_window.hpp"
+#include "checkers/linearizability/search_pruning.hpp"
 #include "checkers/linearizability/search_result.hpp"
-#include "checkers/linearizability/surprise.hpp"
-#include "checkers/linearizability/towards_reads.hpp"
-#include "checkers/linearizability/unknown_groups.hpp"
 
 namespace faultrig {
 
 class Search {
  public:
   // Keeps references to the model and the intervals; results speak of the intervals' numbers.
-  // With `patience` (patience.hpp) finding no order proves nothing.
+  // With `patience` (pending_window.hpp) finding no order proves nothing.
   Search(AnyModel& model, std::span<const Interval> intervals, const SearchLimits& limits,
          SearchPatience patience = {});
 

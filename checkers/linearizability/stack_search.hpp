@@ -1,3 +1,27 @@
+// Decides the linearizability of a stack with repeated values.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "checkers/linearizability/configuration_store.hpp"
+#include "checkers/linearizability/decision.hpp"
+#include "checkers/linearizability/layout.hpp"
+#include "checkers/linearizability/search_result.hpp"
+#include "checkers/linearizability/stack_history.hpp"
+
+namespace faultrig {
+
+// Decides a stack with repeated values: hasty rounds of stack_search.hpp, each with a share of the
+// steps, then the exact search with the rest. Only that one can find that there is no order.
+
+// The model must be a stack.
+Decision decide_stack(const AnyModel& model, std::span<const Interval> intervals,
+                      const SearchLimits& limits);
+
 // A stack with repeated values, searched so that contents share their lower parts.
 //
 // Two orders of concurrent pushes are two contents until the elements leave, however little lies
@@ -29,31 +53,14 @@
 //
 // In the first rounds every such pop takes the top at once, whatever is left. That leads through
 // most histories that have an order, and proves nothing where it finds none. These rounds also
-// count what unknown pops took of each value, and go by stack_balance.hpp.
+// count what unknown pops took of each value, and go by stack_history.hpp.
 //
 // Cost: exponential in the number of operations that overlap, at worst; linear in the length.
-#pragma once
-
-#include <cstddef>
-#include <cstdint>
-#include <optional>
-#include <span>
-#include <vector>
-
-#include "checkers/linearizability/configuration_store.hpp"
-#include "checkers/linearizability/interval.hpp"
-#include "checkers/linearizability/layout.hpp"
-#include "checkers/linearizability/search_result.hpp"
-#include "checkers/linearizability/stack_balance.hpp"
-#include "checkers/linearizability/stack_history.hpp"
-#include "checkers/linearizability/surprise.hpp"
-
-namespace faultrig {
 
 struct StackSearchRound {
   bool is_hasty = false;
   std::int32_t percent_for_unknown = 100;  // how dear operations of unknown outcome are
-  // Scores, as in surprise.hpp:
+  // Scores, as in configuration_store.hpp:
   std::int32_t for_the_last = 0;  // cost of the last one of a kind that is left; of n, an nth of it
   std::int32_t for_progress = Surprise::bit / 8;  // gain by each completion that is got past
 };

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/linearizability/interval.hpp"
+#include "checkers/linearizability/search_result.hpp"
 
 namespace faultrig {
 

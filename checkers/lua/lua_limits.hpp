@@ -10,6 +10,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <string_view>
 
 #include "checkers/script.hpp"
 
@@ -67,5 +68,31 @@ class LuaLimits {
 // The line of the user's script that is running; 0 if none is.
 int line_of_user(lua_State* lua);
 inline constexpr const char* user_chunk = "=script";  // its name, in Lua's errors too
+
+}  // namespace faultrig
+
+namespace faultrig {
+
+// What a search for a Lua pattern costs. Lua's matcher backtracks and cannot be interrupted, so the
+// same search is first made here, where steps are counted. Only if it ends in time does Lua's own
+// function run, and produce the result or the error message.
+//
+// Source: the Lua 5.4 reference manual, section 6.4.1. Cost: as Lua's matcher, up to `max_steps`.
+
+struct PatternSearch {
+  std::string_view subject, pattern;
+  std::size_t start = 0;
+  std::int64_t max_matches = 1;
+  bool may_anchor = true;  // `^` is an ordinary character for gmatch
+  bool is_plain = false;   // no character is special
+};
+
+struct PatternCost {
+  std::int64_t steps = 0;  // more than `max_steps` if the search was abandoned
+  std::int64_t matches = 0;
+};
+
+// A malformed pattern ends the search where Lua would raise an error.
+PatternCost pattern_cost(const PatternSearch& search, std::int64_t max_steps);
 
 }  // namespace faultrig

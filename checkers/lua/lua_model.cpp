@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "checkers/linearizability/model_behind.hpp"
-#include "checkers/linearizability/model_judge.hpp"
+#include "checkers/linearizability/model_checker.hpp"
 
 namespace faultrig {
 namespace {

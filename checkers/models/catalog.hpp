@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "checkers/history/file_ending.hpp"
+#include "checkers/history/text_lines.hpp"
 
 namespace faultrig {
 

@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "checkers/models/model.hpp"
-#include "checkers/models/part_access.hpp"
 
 namespace faultrig {
 

@@ -1,10 +1,8 @@
-#include "checkers/models/fenced_lock.hpp"
+#include "checkers/models/locks.hpp"
 
 #include <fmt/format.h>
 
 #include <limits>
-
-#include "checkers/models/lock_call.hpp"
 
 namespace faultrig {
 

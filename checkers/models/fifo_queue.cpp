@@ -1,4 +1,4 @@
-#include "checkers/models/fifo_queue.hpp"
+#include "checkers/models/collection.hpp"
 
 namespace faultrig {
 

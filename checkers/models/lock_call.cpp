@@ -1,8 +1,8 @@
-#include "checkers/models/lock_call.hpp"
+#include "checkers/models/locks.hpp"
 
 #include <string>
 
-#include "checkers/history/loose_fields.hpp"
+#include "checkers/history/short_text.hpp"
 #include "checkers/models/model.hpp"
 
 namespace faultrig {

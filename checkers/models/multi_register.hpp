@@ -16,7 +16,6 @@
 #include <vector>
 
 #include "checkers/models/model.hpp"
-#include "checkers/models/part_access.hpp"
 #include "checkers/models/sequence_table.hpp"
 
 namespace faultrig {

@@ -1,4 +1,4 @@
-#include "checkers/models/reentrant_lock.hpp"
+#include "checkers/models/locks.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "checkers/models/stack.hpp"
+#include "checkers/models/collection.hpp"
 
 namespace faultrig {
 

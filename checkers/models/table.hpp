@@ -5,19 +5,14 @@
 #include <tuple>
 
 #include "checkers/models/bank.hpp"
+#include "checkers/models/collection.hpp"
 #include "checkers/models/counter.hpp"
-#include "checkers/models/fenced_lock.hpp"
-#include "checkers/models/fifo_queue.hpp"
 #include "checkers/models/kv_map.hpp"
 #include "checkers/models/list.hpp"
+#include "checkers/models/locks.hpp"
 #include "checkers/models/multi_register.hpp"
-#include "checkers/models/mutex.hpp"
-#include "checkers/models/reentrant_lock.hpp"
 #include "checkers/models/register.hpp"
-#include "checkers/models/semaphore.hpp"
 #include "checkers/models/set.hpp"
-#include "checkers/models/stack.hpp"
-#include "checkers/models/unordered_queue.hpp"
 #include "checkers/models/versioned_register.hpp"
 
 namespace faultrig {

@@ -11,18 +11,16 @@
 #include <utility>
 #include <vector>
 
-#include "checkers/history/foreign_words.hpp"
-#include "checkers/history/loose_fields.hpp"
+#include "checkers/history/foreign/operation_names.hpp"
+#include "checkers/history/short_text.hpp"
 #include "checkers/models/bank.hpp"
 #include "checkers/models/catalog.hpp"
+#include "checkers/models/collection.hpp"
 #include "checkers/models/counter.hpp"
-#include "checkers/models/fifo_queue.hpp"
 #include "checkers/models/kv_map.hpp"
 #include "checkers/models/list.hpp"
 #include "checkers/models/register.hpp"
 #include "checkers/models/set.hpp"
-#include "checkers/models/stack.hpp"
-#include "checkers/models/unordered_queue.hpp"
 #include "checkers/models/versioned_register.hpp"
 
 namespace faultrig {

@@ -17,7 +17,7 @@
 
 namespace faultrig::revisions {
 
-// Requires a history in which revision_order.hpp found nothing.
+// Requires a history in which revisioned_kv.cpp found nothing.
 void check_by_replay(const RevisionHistory& history, const CheckBudget& budget,
                      PropertyFindings& findings);
 

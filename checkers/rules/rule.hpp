@@ -24,6 +24,7 @@
 #include <vector>
 
 #include "checkers/history/event.hpp"
+#include "checkers/history/value.hpp"
 
 namespace faultrig {
 
@@ -75,5 +76,23 @@ Rule read_rule(std::string_view text);
 
 // The parts between semicolons: "raft; granted: token grows per lock".
 std::vector<std::string> split_rules(std::string_view texts);
+
+// An event that a node logs: its name, its fields, and when it was received.
+
+struct NodeEvent {
+  std::string node;
+  std::string name;  // "became_leader"
+  Value fields;      // a map: {"term":4}
+  Time at{};         // on the run's clock
+};
+
+// Named sets of standard rules: "raft" stands for its rules.
+
+// "raft", "paxos" ...
+const std::vector<std::string>& rule_set_names();
+
+// The rules of a set, or the one rule that the text is. Throws RuleError; for a word that is
+// neither, it names the sets.
+std::vector<Rule> rules_of(std::string_view text);
 
 }  // namespace faultrig

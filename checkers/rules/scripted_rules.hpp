@@ -19,7 +19,6 @@
 #include <string>
 #include <vector>
 
-#include "checkers/rules/node_event.hpp"
 #include "checkers/rules/rule.hpp"
 #include "checkers/script.hpp"
 

@@ -6,7 +6,7 @@
 #include <stdexcept>
 #include <utility>
 
-#include "checkers/transactions/transaction_times.hpp"
+#include "checkers/transactions/transaction_effects.hpp"
 
 namespace faultrig {
 namespace {

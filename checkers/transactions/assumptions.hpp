@@ -1,4 +1,4 @@
-// What may be taken for granted of registers, whose reads do not tell the order of their versions:
+// What may be assumed about registers, whose reads do not reveal the order of their versions:
 // Elle's options of the same names (Kingsbury, Alvaro, VLDB 2020). Each adds versions that come
 // before others, at every level of isolation, and is named in the verdict.
 //
@@ -28,7 +28,7 @@ struct Assumptions {
   bool has_real_time = true;  // false: the history tells the order of each session alone
   // The place of a transaction in the order, by that of its completion (or invocation) in the file.
   std::unordered_map<std::int64_t, std::int64_t> order;
-  bool is_excerpt = false;  // the file shows only some transactions (excerpts.hpp)
+  bool is_excerpt = false;  // the file shows only some transactions (transaction_history.cpp)
 };
 
 // "sequential-keys,any-start". Throws std::invalid_argument for a word that is none of them.

@@ -1,14 +1,54 @@
 #include "checkers/transactions/isolation_evidence.hpp"
 
 #include <algorithm>
+#include <cstdint>
+#include <optional>
 #include <utility>
+#include <vector>
 
-#include "checkers/transactions/cycle_kinds.hpp"
-#include "checkers/transactions/order_witnesses.hpp"
-#include "checkers/transactions/transaction_facts.hpp"
+#include "checkers/transactions/access_text.hpp"
+#include "checkers/transactions/cycles.hpp"
+#include "checkers/transactions/dependency_graph.hpp"
+#include "checkers/transactions/known_writers.hpp"
 #include "checkers/transactions/version_order.hpp"
 
 namespace faultrig {
+
+// Finds the reads that show that one version of a key came before another, so that a cycle can name
+// its witnesses.
+//
+// A list's witness read the one version with the other behind it, or without it, since lists grow
+// at their ends. A register's witness read the later version after it had seen the writer of the
+// earlier one, or something that came of that: had that been the later one, it would have
+// missed it. Cost: linear for each pair, beside a graph that is made for the first one.
+
+struct OrderWitness {
+  // The last one read the key as `shown`. For a register the others lead from the writer of the
+  // earlier version to that reader, each seen by the next one, or followed by it in its session;
+  // where they lead to the writer of the later version, nothing was `shown`. That first writer is
+  // among them unless it is `from`.
+  std::vector<std::uint32_t> transactions;
+  Value shown;
+};
+
+class OrderWitnesses {
+ public:
+  explicit OrderWitnesses(const TransactionHistory& history) : history_(history) {}
+
+  // Nobody where `from` or `to` show it themselves, or no single reader does.
+  OrderWitness find(std::uint32_t from, std::uint32_t to, const VersionPair& versions);
+
+ private:
+  const Value* list_that_tells(std::uint32_t reader, const VersionPair& versions) const;
+  OrderWitness reader_of_list(std::uint32_t from, std::uint32_t to,
+                              const VersionPair& versions) const;
+  OrderWitness reader_of_register(std::uint32_t from, const VersionPair& versions);
+  bool reads(std::uint32_t reader, std::uint32_t version) const;
+
+  const TransactionHistory& history_;
+  std::optional<DependencyGraph> causes_;
+};
+
 namespace {
 
 using Access = TransactionHistory::Access;
@@ -265,6 +305,88 @@ std::vector<std::string> names_of(const std::vector<IsolationLevel>& levels) {
 }
 
 }  // namespace
+
+using transaction_numbers::none;
+
+OrderWitness OrderWitnesses::find(std::uint32_t from, std::uint32_t to,
+                                  const VersionPair& versions) {
+  if (versions.earlier >= history_.versions.size()) return {};
+  if (history_.kind == TransactionHistory::Kind::lists) return reader_of_list(from, to, versions);
+  // What comes first needs no witness.
+  return history_.versions[versions.earlier].position == none ? reader_of_register(from, versions)
+                                                              : OrderWitness{};
+}
+
+// A list that was read with the earlier version and, if at all, the later one behind it.
+const Value* OrderWitnesses::list_that_tells(std::uint32_t reader,
+                                             const VersionPair& versions) const {
+  const auto accesses = history_.accesses_of(reader);
+  const Value& answer = history_.operations[reader].output;
+  if (history_.lives[reader].outcome != Outcome::ok || !answer.is_list()) return nullptr;
+  if (answer.as_list().size() != accesses.size()) return nullptr;
+  for (std::size_t i = 0; i < accesses.size(); ++i) {
+    if (accesses[i].is_write || accesses[i].key != history_.versions[versions.earlier].key) {
+      continue;
+    }
+    const auto told = access_text_from(answer.as_list()[i]);
+    if (!told || !told->value->is_list()) continue;
+    const Value::List& list = told->value->as_list();
+    const auto earlier =
+        std::find(list.begin(), list.end(), *history_.versions[versions.earlier].value);
+    const auto later = std::find(list.begin(), earlier, *history_.versions[versions.later].value);
+    if (earlier != list.end() && later == earlier) return told->value;
+  }
+  return nullptr;
+}
+
+OrderWitness OrderWitnesses::reader_of_list(std::uint32_t from, std::uint32_t to,
+                                            const VersionPair& versions) const {
+  if (list_that_tells(from, versions) != nullptr || list_that_tells(to, versions) != nullptr) {
+    return {};
+  }
+  const std::uint32_t longest =
+      history_.keys[history_.versions[versions.earlier].key].longest_reader;
+  if (longest != none) {
+    if (const Value* list = list_that_tells(longest, versions)) return {{longest}, *list};
+  }
+  for (std::uint32_t reader = 0; reader < history_.size(); ++reader) {
+    if (const Value* list = list_that_tells(reader, versions)) return {{reader}, *list};
+  }
+  return {};
+}
+
+bool OrderWitnesses::reads(std::uint32_t reader, std::uint32_t version) const {
+  const auto accesses = history_.accesses_of(reader);
+  return std::any_of(accesses.begin(), accesses.end(), [&](const auto& access) {
+    return !access.is_write && access.version == version;
+  });
+}
+
+OrderWitness OrderWitnesses::reader_of_register(std::uint32_t from, const VersionPair& versions) {
+  const std::uint32_t writer = history_.versions[versions.earlier].writer;
+  const std::uint32_t other = history_.versions[versions.later].writer;
+  if (!causes_) causes_ = dependency_graph(history_, {true, false, {}, {}, false});
+  std::vector<std::uint32_t> before(causes_->nodes(), none), queue = {writer};
+  before[writer] = writer;
+  for (std::size_t at = 0; at < queue.size(); ++at) {
+    for (const DependencyGraph::Edge edge : causes_->edges_of(queue[at])) {
+      const Dependency kind = edge.dependency();
+      if ((!is_seen(kind) && kind != Dependency::session) || before[edge.to] != none) continue;
+      before[edge.to] = queue[at];
+      queue.push_back(edge.to);
+      if (edge.to != other && !reads(edge.to, versions.later)) continue;
+      OrderWitness witness;
+      if (edge.to != other) witness.shown = *history_.versions[versions.later].value;
+      for (std::uint32_t one = edge.to; one != writer; one = before[one]) {
+        witness.transactions.push_back(one);
+      }
+      if (writer != from) witness.transactions.push_back(writer);
+      std::reverse(witness.transactions.begin(), witness.transactions.end());
+      return witness;
+    }
+  }
+  return {};
+}
 
 NotIsolated isolation_evidence(const TransactionHistory& history, const IsolationAnswer& answer,
                                IsolationLevel level) {

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "checkers/evidence.hpp"
-#include "checkers/transactions/isolation_judge.hpp"
+#include "checkers/transactions/isolation_checker.hpp"
 
 namespace faultrig {
 

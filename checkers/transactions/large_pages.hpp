@@ -1,4 +1,4 @@
-// Room for arrays whose length is known. Memory costs most where it is touched for the first time,
+// Allocates arrays whose length is known. Memory costs most where it is touched for the first time,
 // page by page; in large pages that takes a fraction of the time. Advice only: where the kernel has
 // no large pages, everything works as without it.
 #pragma once

@@ -57,7 +57,7 @@ void find_in_reads(const TransactionHistory& history, PlainFindings& findings);
 // Versions that contradict the assumptions (assumptions.hpp), and keys that a predicate missed.
 void find_in_assumptions(const TransactionHistory& history,
                          const std::vector<std::uint32_t>& contradictions, PlainFindings& findings);
-// Those between two transactions (pair_anomalies.cpp). All of them lie on cycles, so only
+// Those between two transactions (plain_anomalies.cpp). All of them lie on cycles, so only
 // `suspects` are looked at, in the order of their numbers.
 void find_between(const TransactionHistory& history, const std::vector<std::uint32_t>& suspects,
                   PlainFindings& findings);

@@ -4,11 +4,13 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <string>
 #include <string_view>
 #include <utility>
 
 #include "checkers/history/micro_operation.hpp"
 #include "checkers/transactions/access_text.hpp"
+#include "checkers/transactions/transaction_history.hpp"
 
 namespace faultrig {
 namespace {
@@ -178,6 +180,13 @@ class PredicateReader {
   std::map<Value, std::vector<Value>> versions_;  // of a key that somebody wrote; nil: before that
 };
 
+bool is_transaction_text(const Value& value) {
+  return value.is_list() && !value.as_list().empty() &&
+         std::all_of(value.as_list().begin(), value.as_list().end(), [](const Value& text) {
+           return access_text_from(text).has_value() || is_about_predicates(text);
+         });
+}
+
 }  // namespace
 
 bool is_about_predicates(const Value& text) { return predicate_step(text).has_value(); }
@@ -188,6 +197,108 @@ bool sets_up_keys(const Operation& operation) {
 
 PlainTransactions without_predicates(std::span<const Operation> operations) {
   return PredicateReader(operations).read();
+}
+
+bool begins_with(const Value& told, const Value& held) {
+  if (!held.is_list()) return true;
+  const Value::List& first = held.as_list();
+  if (!told.is_list()) return first.empty();
+  const Value::List& list = told.as_list();
+  return list.size() >= first.size() && std::equal(first.begin(), first.end(), list.begin());
+}
+
+void find_start(TransactionHistory& history) {
+  if (history.has_unknown_writes) return;
+  const auto is_unwritten = [](const TransactionHistory::Version& version) {
+    return version.writer == TransactionHistory::none && !version.is_ambiguous;
+  };
+  const auto first = std::find_if(history.versions.begin(), history.versions.end(), is_unwritten);
+  if (first == history.versions.end()) return;
+  const Value& start = *first->value;
+  if (start != Value(0) && start != Value("")) return;
+  const bool is_start_of_all = std::all_of(
+      history.versions.begin(), history.versions.end(),
+      [&](const auto& version) { return is_unwritten(version) == (*version.value == start); });
+  if (!is_start_of_all) return;
+  history.start = &start;
+  for (TransactionHistory::Version& version : history.versions) {
+    if (is_unwritten(version)) version.writer = TransactionHistory::initial;
+  }
+}
+
+void put_init_first(TransactionHistory& history) {
+  if (history.kind != TransactionHistory::Kind::registers) return;
+  for (std::uint32_t i = 0; i < history.size(); ++i) {
+    if (!history.is_committed[i] || !sets_up_keys(history.operations[i])) continue;
+    for (const TransactionHistory::Access& access : history.accesses_of(i)) {
+      TransactionHistory::Key& key = history.keys[access.key];
+      TransactionHistory::Version& version = history.versions[access.version];
+      if (key.order_begin != key.order_end || version.writer != i || version.is_ambiguous) continue;
+      version.position = 0;
+      key.order_begin = static_cast<std::uint32_t>(history.order.size());
+      history.order.push_back(access.version);
+      key.order_end = key.order_begin + 1;
+    }
+  }
+}
+
+// Other operations may stand between them: `create`, `trim`.
+bool has_transactions(std::span<const Operation> operations) {
+  std::set<std::string> names, other_names;
+  for (const Operation& operation : operations) {
+    const Value& request = request_of(operation);
+    if (request.is_nil() || (request.is_list() && request.as_list().empty())) continue;
+    if (sets_up_keys(operation)) continue;
+    (is_transaction_text(request) ? names : other_names).insert(operation.f);
+  }
+  return !names.empty() && std::none_of(names.begin(), names.end(), [&](const std::string& name) {
+    return other_names.contains(name);
+  });
+}
+
+TransactionHistory::Kind kind_of(std::span<const Operation> operations) {
+  using Kind = TransactionHistory::Kind;
+  for (const Operation& operation : operations) {
+    for (const Value* told : {&request_of(operation), &operation.output}) {
+      if (!told->is_list()) continue;
+      for (const Value& text : told->as_list()) {
+        const auto access = access_text_from(text);
+        if (!access) continue;
+        if (access->kind == AccessText::Kind::append) return Kind::lists;
+        if (access->kind == AccessText::Kind::write) return Kind::registers;
+      }
+    }
+  }
+  for (const Operation& operation : operations) {
+    if (!operation.output.is_list()) continue;
+    for (const Value& text : operation.output.as_list()) {
+      const auto access = access_text_from(text);
+      if (access && access->value->is_list()) return Kind::lists;
+    }
+  }
+  return Kind::registers;
+}
+
+bool has_others_between(std::span<const Operation> operations) {
+  std::set<std::string> names, other_names;
+  for (const Operation& operation : operations) {
+    const Value& request = request_of(operation);
+    if (request.is_nil() || operation.outcome == Outcome::fail) continue;
+    (request.is_list() ? names : other_names).insert(operation.f);
+  }
+  return std::any_of(other_names.begin(), other_names.end(),
+                     [&](const std::string& name) { return !names.contains(name); });
+}
+
+bool has_appends(std::span<const Operation> operations) {
+  return std::any_of(operations.begin(), operations.end(), [](const Operation& operation) {
+    const Value& request = request_of(operation);
+    return request.is_list() &&
+           std::any_of(request.as_list().begin(), request.as_list().end(), [](const Value& text) {
+             const auto access = access_text_from(text);
+             return access && access->kind == AccessText::Kind::append;
+           });
+  });
 }
 
 }  // namespace faultrig

@@ -1,14 +1,44 @@
 #include "checkers/transactions/serial_schedule.hpp"
 
 #include <algorithm>
+#include <cstdint>
 #include <span>
 #include <unordered_map>
 #include <utility>
+#include <vector>
 
-#include "checkers/transactions/transaction_times.hpp"
-#include "checkers/transactions/version_times.hpp"
+#include "checkers/transactions/transaction_effects.hpp"
 
 namespace faultrig {
+
+// Which versions of registers come first for reasons of time alone: when a transaction can have
+// taken effect, and from when to when each version was there at least. Cost: n log n.
+
+// As events of the history. What reads a version comes after its writer, which narrows both.
+struct TimeBounds {
+  struct Span {
+    std::int64_t earliest;  // nothing of it lies before; of a version: something lies after
+    std::int64_t latest;    // nothing of it lies after; of a version: something lies before
+  };
+  std::vector<Span> of_transaction, of_version;
+
+  TimeBounds(const TransactionHistory& history, const TransactionEffects& effects);
+
+  // An order of the two that time alone tells.
+  bool is_before(std::uint32_t version, std::uint32_t other) const {
+    return of_version[version].latest < of_version[other].earliest;
+  }
+};
+
+// Versions that transactions left behind, by key, those first that have to be there first.
+struct KeyVersions {
+  std::vector<std::uint32_t> begin, versions;
+  std::vector<std::uint32_t> place;  // of a version, in `versions`
+
+  KeyVersions(const TransactionHistory& history, const TransactionEffects& effects,
+              const TimeBounds& bounds);
+};
+
 namespace {
 
 using transaction_numbers::none;
@@ -358,6 +388,60 @@ bool explains(const TransactionHistory& history, const TransactionEffects& effec
 }
 
 }  // namespace
+
+TimeBounds::TimeBounds(const TransactionHistory& history, const TransactionEffects& effects)
+    : of_transaction(history.size()), of_version(history.versions.size(), {0, Operation::never}) {
+  const auto is_known = [&](const KeyVersion& read) { return read.version < of_version.size(); };
+  for (std::uint32_t i = history.size(); i-- > 0;) {
+    if (!history.is_committed[i]) continue;
+    std::int64_t latest = history.lives[i].end;
+    for (const KeyVersion& write : effects.writes_of(i)) {
+      latest = std::min(latest, of_version[write.version].latest);
+    }
+    of_transaction[i] = {history.lives[i].begin, latest};
+    for (const KeyVersion& write : effects.writes_of(i)) of_version[write.version].latest = latest;
+    for (const KeyVersion& read : effects.reads_of(i)) {
+      if (!is_known(read)) continue;
+      Span& span = of_version[read.version];
+      span.latest = std::min(span.latest, latest);
+    }
+  }
+  for (std::uint32_t i = 0; i < history.size(); ++i) {
+    std::int64_t& earliest = of_transaction[i].earliest;
+    for (const KeyVersion& read : effects.reads_of(i)) {
+      if (!is_known(read)) continue;
+      const std::uint32_t writer = history.versions[read.version].writer;
+      earliest = std::max(earliest, of_transaction[writer].earliest);
+    }
+    const auto include = [&](const KeyVersion& met) {
+      if (!is_known(met)) return;
+      Span& span = of_version[met.version];
+      span.earliest = std::max(span.earliest, earliest);
+    };
+    for (const KeyVersion& write : effects.writes_of(i)) include(write);
+    for (const KeyVersion& read : effects.reads_of(i)) include(read);
+  }
+}
+
+KeyVersions::KeyVersions(const TransactionHistory& history, const TransactionEffects& effects,
+                         const TimeBounds& bounds)
+    : begin(history.keys.size() + 1, 0),
+      versions(effects.writes.size()),
+      place(history.versions.size(), TransactionHistory::none) {
+  for (const KeyVersion& write : effects.writes) ++begin[write.key];
+  std::uint32_t sum = 0;
+  for (std::uint32_t& first : begin) first = sum += first;
+  for (std::size_t i = effects.writes.size(); i-- > 0;) {
+    versions[--begin[effects.writes[i].key]] = effects.writes[i].version;
+  }
+  for (std::size_t key = 0; key < history.keys.size(); ++key) {
+    std::sort(versions.begin() + begin[key], versions.begin() + begin[key + 1],
+              [&](std::uint32_t a, std::uint32_t b) {
+                return bounds.of_version[a].latest < bounds.of_version[b].latest;
+              });
+  }
+  for (std::uint32_t i = 0; i < versions.size(); ++i) place[versions[i]] = i;
+}
 
 std::optional<std::vector<std::uint32_t>> serial_schedule(const TransactionHistory& history,
                                                           const TransactionEffects& effects,

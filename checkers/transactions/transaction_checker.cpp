@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include "checkers/transactions/isolation_checker.hpp"
 #include "checkers/transactions/isolation_evidence.hpp"
-#include "checkers/transactions/isolation_judge.hpp"
 
 namespace faultrig {
 namespace {

@@ -1,5 +1,5 @@
-// Holds transactions on lists or registers against a level of isolation (isolation.hpp). The
-// verdict also tells the weakest levels that are broken and the strongest that hold.
+// Checks transactions on lists or registers against an isolation level (isolation.hpp). The verdict
+// also tells the weakest levels that are broken and the strongest that hold.
 #pragma once
 
 #include <memory>

@@ -3,21 +3,184 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <set>
+#include <span>
 #include <stdexcept>
+#include <unordered_map>
+#include <unordered_set>
 #include <utility>
 
 #include "checkers/history/micro_operation.hpp"
+#include "checkers/history/operation.hpp"
 #include "checkers/transactions/access_text.hpp"
-#include "checkers/transactions/excerpts.hpp"
 #include "checkers/transactions/large_pages.hpp"
 #include "checkers/transactions/predicate_reads.hpp"
-#include "checkers/transactions/repeated_values.hpp"
-#include "checkers/transactions/start_value.hpp"
-#include "checkers/transactions/values_ahead.hpp"
 #include "checkers/transactions/version_table.hpp"
 
 namespace faultrig {
+
+// Has the values of operations fetched from memory some operations before they are read. They are
+// trees that lie all over the memory, and whoever meets them one by one waits most of the time.
+
+class ValuesAhead {
+ public:
+  // The operations are transactions: lists of lists.
+  explicit ValuesAhead(std::span<const Operation> operations) : operations_(operations) {}
+
+  // Before each operation is read, in their order: one level of its tree after the other, so that
+  // what leads to a level is there when its turn comes.
+  void come_to(std::size_t number) const {
+    if (const Operation* far = at(number + 6 * distance)) {
+      fetch(&far->input);
+      fetch(&far->output);
+    }
+    for_lists(number + 5 * distance, [](const Value::List& list) { fetch(&list); });
+    for_lists(number + 4 * distance, [](const Value::List& list) { fetch_items(list); });
+    for_accesses(number + 3 * distance, [](const Value::List& access) { fetch(&access); });
+    for_accesses(number + 2 * distance, [](const Value::List& access) { fetch_items(access); });
+    for_accesses(number + distance, [](const Value::List& access) {
+      if (!access.empty() && access.back().is_list()) fetch(&access.back().as_list());
+    });
+  }
+
+ private:
+  static constexpr std::size_t distance = 3;
+  static constexpr std::size_t line = 64;
+  static constexpr std::size_t most_lines = 4;
+
+  static void fetch(const void* place) { __builtin_prefetch(place); }
+  static void fetch_items(const Value::List& list) {
+    const char* const begin = reinterpret_cast<const char*>(list.data());
+    const std::size_t bytes = list.size() * sizeof(Value);
+    for (std::size_t at = 0; at < bytes && at < most_lines * line; at += line) fetch(begin + at);
+  }
+
+  const Operation* at(std::size_t number) const {
+    return number < operations_.size() ? &operations_[number] : nullptr;
+  }
+
+  template <typename Visit>
+  void for_lists(std::size_t number, const Visit& visit) const {
+    const Operation* const operation = at(number);
+    if (operation == nullptr) return;
+    if (operation->input.is_list()) visit(operation->input.as_list());
+    if (operation->output.is_list()) visit(operation->output.as_list());
+  }
+  template <typename Visit>
+  void for_accesses(std::size_t number, const Visit& visit) const {
+    for_lists(number, [&](const Value::List& list) {
+      for (const Value& access : list) {
+        if (access.is_list()) visit(access.as_list());
+      }
+    });
+  }
+
+  std::span<const Operation> operations_;
+};
+
+// Values that are written more than once to a key.
+//
+// Each write becomes a version of its own, so a repeat that nobody reads costs nothing. A read of
+// such a value from a register is left open, for isolation_checker.cpp. In a list it is a
+// complaint. Cost: linear.
+
+// Requires the repeated versions to be marked as ambiguous, and the orders of lists to be known.
+// `also_read`: elements of lists that fit no order.
+void split_repeated_values(TransactionHistory& history, std::span<const std::uint32_t> also_read,
+                           bool starts_as_nil);
+
+// Transactions that are only a part of a history, such as those in Elle's explanation of a cycle.
+//
+// A cycle among them is a cycle of the whole history. But a value that none of them wrote is no
+// anomaly, since its writer may not be shown: such a read leaves the verdict unknown.
+
+// Whether the file numbers its events, and far more precede the first than its clients and a
+// nemesis can explain.
+bool begins_in_the_middle(std::span<const Operation> operations);
+
+// Turns every read of a value without a writer into a complaint. Cost: linear.
+void excuse_missing_writers(TransactionHistory& history);
+
 namespace {
+
+class RepeatSplitter {
+ public:
+  RepeatSplitter(TransactionHistory& history, std::span<const std::uint32_t> also_read,
+                 bool starts_as_nil)
+      : history_(history),
+        also_read_(also_read.begin(), also_read.end()),
+        starts_as_nil_(starts_as_nil) {
+    for (const TransactionHistory::Version& version : history.versions) {
+      if (version.writer == TransactionHistory::initial) held_keys_.insert(version.key);
+    }
+  }
+
+  void split() {
+    for (std::uint32_t i = 0; i < history_.size(); ++i) {
+      for (auto at = history_.accesses_begin[i]; at < history_.accesses_begin[i + 1]; ++at) {
+        const TransactionHistory::Access& access = history_.accesses[at];
+        if (access.version >= TransactionHistory::initial) continue;
+        if (!history_.versions[access.version].is_ambiguous) continue;
+        access.is_write ? split_write(i, history_.accesses[at]) : open_read(i, at);
+      }
+    }
+    for (const auto& [version, group] : groups_) {
+      std::uint32_t& writer = history_.versions[version].writer;
+      if (writer != TransactionHistory::initial) writer = TransactionHistory::none;
+    }
+  }
+
+ private:
+  bool is_list() const { return history_.kind == TransactionHistory::Kind::lists; }
+
+  std::uint32_t group_of(std::uint32_t version) {
+    const auto [group, is_new] = groups_.try_emplace(version, groups_.size());
+    if (!is_new) return group->second;
+    const TransactionHistory::Version& repeated = history_.versions[version];
+    const bool was_there = repeated.writer == TransactionHistory::initial ||
+                           (repeated.value->is_nil() && !held_keys_.contains(repeated.key));
+    history_.equal_versions.emplace_back(was_there ? 1 : 0, TransactionHistory::initial);
+    return group->second;
+  }
+
+  void split_write(std::uint32_t writer, TransactionHistory::Access& write) {
+    const TransactionHistory::Version repeated = history_.versions[write.version];
+    const bool is_read =
+        repeated.position != TransactionHistory::none || also_read_.contains(write.version);
+    if (is_list() && is_read) {
+      const bool is_first = repeated.writer == writer && has_first_.insert(write.version).second;
+      if (is_first || history_.has_failed(writer)) return;
+      return history_.complain(
+          writer,
+          fmt::format("it appended {} to key {}, which was appended before; a list that is "
+                      "read needs distinct elements",
+                      shown_value(*repeated.value), shown_value(*history_.keys[write.key].name)));
+    }
+    const std::uint32_t group = group_of(write.version);
+    write.version = static_cast<std::uint32_t>(history_.versions.size());
+    history_.equal_versions[group].push_back(write.version);
+    history_.versions.push_back(
+        {repeated.value, write.key, writer, TransactionHistory::none, false, false});
+  }
+
+  void open_read(std::uint32_t reader, std::uint32_t at) {
+    if (is_list()) return;
+    std::uint32_t& version = history_.accesses[at].version;
+    if (starts_as_nil_ || !history_.versions[version].value->is_nil()) {
+      history_.open_reads.push_back({reader, at, group_of(version)});
+    }
+    version = TransactionHistory::none;
+  }
+
+  TransactionHistory& history_;
+  const std::unordered_set<std::uint32_t> also_read_;
+  const bool starts_as_nil_;
+  std::unordered_set<std::uint32_t> held_keys_;  // with a value from the start
+  std::unordered_set<std::uint32_t> has_first_;  // elements whose first append has been passed
+  std::unordered_map<std::uint32_t, std::uint32_t> groups_;  // by the ambiguous version
+};
 
 constexpr std::size_t kept_complaints = 8;
 using transaction_numbers::none;
@@ -373,6 +536,53 @@ class TransactionReader {
 };
 
 }  // namespace
+
+void split_repeated_values(TransactionHistory& history, std::span<const std::uint32_t> also_read,
+                           bool starts_as_nil) {
+  if (std::ranges::none_of(history.versions, &TransactionHistory::Version::is_ambiguous)) return;
+  RepeatSplitter(history, also_read, starts_as_nil).split();
+}
+
+bool begins_in_the_middle(std::span<const Operation> operations) {
+  constexpr std::int64_t max_events_before = 20;
+  std::int64_t first = Operation::never;
+  std::set<ProcessId> clients;
+  for (const Operation& operation : operations) {
+    if (!operation.origin || operation.origin->counts != Origin::Counts::events) return false;
+    for (const std::int64_t index : {operation.invoked_in_file, operation.completed_in_file}) {
+      if (index >= 0) first = std::min(first, index);
+    }
+    if (first <= max_events_before) return false;
+    clients.insert(operation.process);
+  }
+  // A file may leave out the invocations, of which each client has one at first.
+  return first != Operation::never && first > max_events_before + std::ssize(clients);
+}
+
+void excuse_missing_writers(TransactionHistory& history) {
+  constexpr std::uint32_t nobody = TransactionHistory::none;
+  history.has_unknown_writes = true;
+  const auto lacks_writer = [&](std::uint32_t version) {
+    return version < TransactionHistory::initial && history.versions[version].writer == nobody &&
+           !history.versions[version].is_ambiguous;
+  };
+  const auto excuse = [&](std::uint32_t reader, std::uint32_t version) {
+    const TransactionHistory::Version& read = history.versions[version];
+    history.complain(
+        reader, fmt::format("it read {} from key {}, and the file is an excerpt that "
+                            "does not show the writer",
+                            shown_value(*read.value), shown_value(*history.keys[read.key].name)));
+  };
+  for (std::uint32_t reader = 0; reader < history.size(); ++reader) {
+    for (const TransactionHistory::Access& access : history.accesses_of(reader)) {
+      if (!access.is_write && lacks_writer(access.version)) excuse(reader, access.version);
+    }
+  }
+  if (!history.complaints.empty()) return;
+  const auto element = std::ranges::find_if(history.order, lacks_writer);
+  if (element == history.order.end()) return;
+  excuse(history.keys[history.versions[*element].key].longest_reader, *element);
+}
 
 void TransactionHistory::complain(std::uint32_t transaction, std::string words) {
   if (complaints.size() < kept_complaints) {

@@ -9,7 +9,7 @@
 //   registers  ["w", k, v], ["r", k, v]: a read shows its version alone. Reads by a predicate are
 //              reads of registers (predicate_reads.hpp)
 //
-// A value that is written twice to a key is two versions (repeated_values.hpp). Where an answer
+// A value that is written twice to a key is two versions (transaction_history.cpp). Where an answer
 // does not fit its request, a complaint says so and what depends on it is left out. Transactions
 // have the numbers of their operations. Cost: linear in all that was read; a read takes 16 bytes
 // here, however long its list is.

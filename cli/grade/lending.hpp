@@ -1,5 +1,5 @@
-// What the command line lends to those who grade: commands, limits, and what only the live shell
-// can do.
+// What the command line passes to the grader: commands, limits, and what only the live shell can
+// do.
 #pragma once
 
 #include <optional>

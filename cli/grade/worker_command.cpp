@@ -1,4 +1,4 @@
-// What a process of `faultrig grade` does that judges one submission.
+// The worker process of `faultrig grade`, which grades one submission.
 #include <fmt/format.h>
 #include <sys/resource.h>
 #include <unistd.h>

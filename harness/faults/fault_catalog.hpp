@@ -1,5 +1,5 @@
-// The faults there are, with the facts that anybody asks about them. Schedules, the injector, live
-// clocks, reports and the command line look here, so that a new fault is a row of one table.
+// The catalog of faults and their properties. Schedules, the injector, live clocks, reports and the
+// command line look here, so that a new fault is a row of one table.
 //
 // Everything is said for a kind ("partition-leader"); kinds that are alike form a family, which
 // plans name as a whole. What strikes a cluster is in nemesis/, a class for each FaultSubject.

@@ -1,4 +1,4 @@
-// Programs of strangers, such as the work of students: their command begins with a program of ours
+// Untrusted programs, such as students' submissions: their command begins with a program of ours
 // (live/confine), which takes away what they do not need and then becomes them.
 #pragma once
 

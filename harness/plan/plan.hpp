@@ -25,7 +25,7 @@
 #include <utility>
 #include <vector>
 
-#include "checkers/history/file_ending.hpp"
+#include "checkers/history/text_lines.hpp"
 #include "harness/plan/options.hpp"
 #include "harness/plan/plan_values.hpp"
 

@@ -1,5 +1,5 @@
-// What clients asked and got before the first fault struck: the measure of what a system does when
-// nothing is broken.
+// The requests and responses before the first fault was injected: the measure of what a system does
+// when nothing is broken.
 //
 // Cost: a comparison an event, and none that counts once faults have begun.
 #pragma once

@@ -4,7 +4,7 @@
 #include <initializer_list>
 #include <utility>
 
-#include "checkers/history/file_ending.hpp"
+#include "checkers/history/text_lines.hpp"
 #include "harness/node/message.hpp"
 #include "harness/run/refusal.hpp"
 

@@ -1,4 +1,4 @@
-// How a target gets ready, and why it does not, said with what its nodes wrote last.
+// Waits for a target to become ready, and explains a failure with its nodes' last log lines.
 #pragma once
 
 #include <chrono>

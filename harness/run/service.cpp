@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "checkers/history/known_names.hpp"
+#include "checkers/history/short_text.hpp"
 #include "harness/run/refusal.hpp"
 #include "harness/stored_fields.hpp"
 

@@ -1,4 +1,4 @@
-// What clients got of the system, as figures: whether a run tried what it was to try.
+// Figures on how well clients were served, which show whether a run exercised the system.
 //
 // Cost: O(n log f) for n operations and f faults.
 #pragma once

@@ -1,4 +1,4 @@
-// The end of a simulation that would have none by itself.
+// Ends a simulation that would never end by itself.
 #include <fmt/format.h>
 
 #include <algorithm>

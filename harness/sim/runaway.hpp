@@ -1,6 +1,6 @@
-// Whether a simulation gets on. Nodes that answer every message with two, or a timer that fires at
-// once and is set again, make events without end, and virtual time hardly moves: such a run would
-// take all memory and never be over.
+// Detects a simulation that makes no progress. Nodes that answer every message with two, or a timer
+// that fires at once and is set again, make events without end, and virtual time hardly moves: such
+// a run would take all memory and never be over.
 //
 // Counted in events and virtual time, so it does not depend on the machine, and is the same for the
 // same seed. What is allowed is some hundred times what systems need (docs/limits.md): so many

@@ -1,4 +1,4 @@
-// What a plan says of a simulation, understood once for any number of seeds.
+// The simulation settings of a plan, parsed once for any number of seeds.
 //
 // Its table [sim] is about the world: latency_min_us, latency_max_us, near_clients, reorder,
 // sync_min_us, sync_max_us. What it leaves open is as usual, or drawn from the seed when the faults

@@ -7,7 +7,7 @@
 #include <filesystem>
 #include <random>
 
-#include "checkers/history/file_ending.hpp"
+#include "checkers/history/text_lines.hpp"
 #include "harness/backend_traits.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/secret_references.hpp"

@@ -1,4 +1,4 @@
-// What a manifest and a plan say of the clients, for whoever makes one.
+// The client settings from the manifest and the plan.
 #pragma once
 
 #include <cstdint>

@@ -3,7 +3,7 @@
 
 #include <string_view>
 
-#include "checkers/history/file_ending.hpp"
+#include "checkers/history/text_lines.hpp"
 
 namespace faultrig::live {
 

@@ -1,4 +1,5 @@
-// The program of one node in its container: started, killed, paused, seen to end.
+// NodeRunner has nothing to do with runner/, which executes whole runs. It controls the program of
+// one node in its container: started, killed, paused, seen to end.
 //
 // Where the engine's processes are ours to see, the first process of the container is held by a
 // descriptor: a kill is a signal to it, and that it died is seen without asking the engine.

@@ -1,4 +1,4 @@
-// The first file system of a machine: everything that runs in it, as one archive that the kernel
+// The initial file system of a VM: everything that runs in it, as one archive that the kernel
 // unpacks into memory. It is named by its content, so equal images are one file, and no rights are
 // needed to make it.
 //

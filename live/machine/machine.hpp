@@ -1,5 +1,5 @@
-// A command carried out in a machine that repeats: the same image, requests and emulator give the
-// same results, byte for byte, however busy this machine is.
+// Runs a command in a deterministic VM: the same image, requests and emulator give the same
+// results, byte for byte, however busy this machine is.
 //
 // A machine can be kept where it stops itself, and gone on with in as many ways as one likes: each
 // in a second, and with its past for nothing. So a machine boots once for each image, and a cluster

@@ -1,5 +1,5 @@
-// Backend `machine`: the whole of `faultrig run` in one virtual machine that repeats. Outside it
-// has no cluster; inside it is backend `local`, so plans mean there what they mean here.
+// Backend `machine`: the whole of `faultrig run` in one deterministic VM. Outside it has no
+// cluster; inside it is backend `local`, so plans mean there what they mean here.
 #pragma once
 
 #include <chrono>

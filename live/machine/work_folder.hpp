@@ -1,4 +1,4 @@
-// A folder for what nobody needs afterwards; it is gone with this object unless it is kept.
+// A temporary folder, which the destructor removes unless it is kept.
 #pragma once
 
 #include <cstddef>

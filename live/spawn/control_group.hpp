@@ -1,5 +1,5 @@
-// A control group of the kernel's for the processes of a stranger. However many they are, they have
-// so much memory together; where it is spent, one of them ends, and nobody else's.
+// A cgroup for untrusted processes. However many they are, they have so much memory together; where
+// it is spent, one of them ends, and nobody else's.
 //
 // Groups are made only below one that somebody named: a process that picks a place by itself may
 // leave the limits that it was given. Both generations of control groups will do.

@@ -1,6 +1,6 @@
-// Who started whom, by the lists of children that the kernel keeps. It reads some files for each
-// process that it finds, however many others the machine has: on a busy one a look through all of
-// /proc takes seconds, and a simulated run looks often.
+// The children of a process, from the kernel's lists. It reads some files for each process that it
+// finds, however many others the machine has: on a busy one a look through all of /proc takes
+// seconds, and a simulated run looks often.
 //
 // Source: proc(5), /proc/PID/task/TID/children. A child may be missing while another one ends.
 #pragma once

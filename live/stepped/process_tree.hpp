@@ -1,4 +1,4 @@
-// Who started whom on this machine, out of /proc. Reads a file for every process.
+// The process tree of this host, from /proc. Reads a file for every process.
 #pragma once
 
 #include <sys/types.h>

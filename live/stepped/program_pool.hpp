@@ -1,5 +1,5 @@
-// Programs that wait for their next life. A program of stepped nodes forgets everything when it
-// gets `init`, so a run of ten seconds' virtual time need not wait for an interpreter to start.
+// A pool of idle programs, ready to be reused. A program of stepped nodes forgets everything when
+// it gets `init`, so a run of ten seconds' virtual time need not wait for an interpreter to start.
 //
 // A process ends with the thread that started it (PR_SET_PDEATHSIG), and simulations run in threads
 // that come and go, so one thread of the pool's own starts them all. Any thread may call.

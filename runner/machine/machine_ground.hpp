@@ -1,5 +1,5 @@
-// What every command needs that has runs carried out in virtual machines which repeat: the machine
-// for an experiment, and one run in it, from its plan to its folder.
+// The context that every command needs to run in deterministic VMs: the machine for an experiment,
+// and one run in it, from its plan to its folder.
 #pragma once
 
 #include <chrono>

@@ -1,5 +1,5 @@
-// Inside a machine that repeats: the moment at which a run can be kept and gone on with in another
-// way, as often as one likes (live/machine/machine.hpp).
+// Inside a deterministic VM: the moment at which a run can be kept and gone on with in another way,
+// as often as one likes (live/machine/machine.hpp).
 //
 // From there on the plan may be another one in its seed and its faults. The cluster, the clients
 // and what they have seen stay. Nothing before the moment may depend on whether there will be one:

@@ -1,5 +1,5 @@
-// The first phase of resolving an experiment: what nobody said, by the manifest, the backend and
-// the workload.
+// The first phase of resolving an experiment: unset values get their defaults from the manifest,
+// the backend and the workload.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
-// Requests that another node answers. The node that a client has asked hands the body on with a
-// number, and finds the client again by it. No other node and no earlier life uses these numbers,
-// so whoever answers can tell what the network repeats.
+// Requests that are forwarded to another node. The node that a client has asked hands the body on
+// with a number, and finds the client again by it. No other node and no earlier life uses these
+// numbers, so whoever answers can tell what the network repeats.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// How many liars a cluster stands, for systems whose options name the nodes that lie.
+// How many Byzantine nodes a cluster tolerates, for systems whose options name them.
 #pragma once
 
 #include <fmt/format.h>

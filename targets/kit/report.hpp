@@ -1,5 +1,5 @@
-// Tells findings in words: "{} drops {} of key {}", with the parts put in. A node is said by its
-// name, whatever has a to_string() by that.
+// Formats findings: "{} drops {} of key {}", with the parts put in. A node is said by its name,
+// whatever has a to_string() by that.
 #pragma once
 
 #include <fmt/format.h>

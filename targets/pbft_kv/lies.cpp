@@ -1,4 +1,4 @@
-// What a replica says that is no honest one. The part of it that speaks for clients stays honest:
+// The behavior of a Byzantine replica. The part of it that speaks for clients stays honest:
 // it stands for a library on the side of the client.
 #include "targets/pbft_kv/pbft_node.hpp"
 

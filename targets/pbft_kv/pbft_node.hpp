@@ -1,5 +1,5 @@
-// One node of a key-value store that stands liars: of 3f + 1 nodes f may say anything, to everyone
-// something else, or nothing.
+// One node of a key-value store that tolerates Byzantine faults: f of 3f + 1 nodes may say
+// anything, to everyone something else, or nothing.
 //
 // The primary of a view gives each request a slot of the log. A node that has heard of it votes to
 // prepare it; one that has seen the votes of a quorum votes to commit it; and what a quorum wants

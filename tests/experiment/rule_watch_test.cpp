@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "checkers/rules/rule_sets.hpp"
+#include "checkers/rules/rule.hpp"
 #include "experiment/simulated_run.hpp"
 #include "harness/errors.hpp"
 

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "checkers/history/any_history.hpp"
-#include "checkers/history/decoded_text.hpp"
+#include "checkers/history/text/decoded_text.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace faultrig;

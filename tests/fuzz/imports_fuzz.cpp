@@ -6,7 +6,7 @@
 #include <string_view>
 #include <utility>
 
-#include "checkers/history/decoded_text.hpp"
+#include "checkers/history/text/decoded_text.hpp"
 #include "checkers/implied_check.hpp"
 #include "checkers/linearizability/interleavings.hpp"
 #include "checkers/linearizability/linearizability_checker.hpp"

@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "checkers/history/regular_events.hpp"
+#include "checkers/history/imports/regular_events.hpp"
 #include "tests/checkers/history/reader_summary_support.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

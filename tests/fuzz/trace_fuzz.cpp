@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "checkers/rules/rule_judge.hpp"
+#include "checkers/rules/rule_checker.hpp"
 #include "harness/node/trace_event.hpp"
 
 // One of each form.

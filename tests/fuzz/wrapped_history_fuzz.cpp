@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "checkers/history/any_history.hpp"
-#include "checkers/history/decoded_text.hpp"
+#include "checkers/history/text/decoded_text.hpp"
 
 namespace {
 

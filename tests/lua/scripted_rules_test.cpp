@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "checkers/lua/lua_script.hpp"
-#include "checkers/rules/rule_judge.hpp"
+#include "checkers/rules/rule_checker.hpp"
 
 namespace faultrig {
 namespace {

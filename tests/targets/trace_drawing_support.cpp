@@ -8,7 +8,7 @@
 #include <sstream>
 #include <stdexcept>
 
-#include "checkers/rules/rule_judge.hpp"
+#include "checkers/rules/rule_checker.hpp"
 
 namespace faultrig {
 namespace {

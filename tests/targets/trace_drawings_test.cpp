@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "checkers/rules/rule_sets.hpp"
+#include "checkers/rules/rule.hpp"
 #include "harness/plan/manifest.hpp"
 #include "tests/targets/scenario_support.hpp"
 #include "tests/targets/trace_drawing_support.hpp"

@@ -1,5 +1,5 @@
-// Judges a history by the function `judge` of a file of the user's, which sees every operation with
-// its times and its node, and what the nemesis did to whom and when.
+// Checks a history with the function `judge` of a user's file, which sees every operation with its
+// times and its node, and what the nemesis did to whom and when.
 //
 // The function begins with nothing that the clients' functions remember: what it says follows from
 // the stored run alone, so `faultrig check` comes to the same. Cost: that of the function; a

@@ -7,11 +7,10 @@
 #include <optional>
 #include <utility>
 
-#include "checkers/history/file_ending.hpp"
-#include "checkers/history/foreign_words.hpp"
-#include "checkers/history/gathered_fields.hpp"
+#include "checkers/history/foreign/fields.hpp"
+#include "checkers/history/foreign/operation_names.hpp"
 #include "checkers/history/json.hpp"
-#include "checkers/history/loose_fields.hpp"
+#include "checkers/history/short_text.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "checkers/history/text_lines.hpp"
 #include "checkers/history/whole.hpp"

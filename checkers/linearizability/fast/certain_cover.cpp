@@ -1,4 +1,4 @@
-#include "checkers/linearizability/fast/certain_cover.hpp"
+#include "checkers/linearizability/fast/value_lives.hpp"
 
 #include <algorithm>
 

@@ -1,3 +1,17 @@
+// The input and the result of the polynomial procedures.
+#pragma once
+
+#include <cstdint>
+#include <limits>
+#include <span>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "checkers/history/operation.hpp"
+
+namespace faultrig {
+
 // What the polynomial procedures judge: operations on a collection (queue, stack, bag, set, list),
 // freed of models and values: a value is a number, told apart from others and nothing more.
 //
@@ -5,15 +19,6 @@
 // known from the value alone, so that no search is needed (Gibbons and Korach 1997, "Testing shared
 // memories", section 4; Lee and Mathur 2025, "Efficient decrease-and-conquer linearizability
 // monitoring"). The general search is one room up, in search.hpp.
-#pragma once
-
-#include <cstdint>
-#include <limits>
-#include <span>
-
-#include "checkers/history/operation.hpp"
-
-namespace faultrig {
 
 enum class CollectionAction {
   insert,       // enqueue, push, append, add: always succeeds
@@ -41,5 +46,28 @@ struct CollectionOperation {
 
   bool is_certain() const { return completed_at != Operation::never; }
 };
+
+// What a polynomial procedure answers, always with something that can be checked without it: an
+// order to replay, or a contradiction small enough to try every order of.
+// Implemented in fast_verdict.cpp.
+
+struct FastVerdict {
+  // False when the procedure cannot tell; then nothing but `reason` counts. Ask the search.
+  bool is_applicable = false;
+  bool is_linearizable = false;
+  // Why it cannot tell, or the pattern of the contradiction in a few words; a literal.
+  std::string_view reason = {};
+  // Positions of operations, ascending, that no order explains: they alone, once every value whose
+  // insertion is in the history but not among them is dropped from whole reads, are not
+  // linearizable. (Dropping a value, or an observation, from a legal order leaves a legal order.)
+  std::vector<std::uint32_t> contradiction = {};
+  // Positions in an order that is legal and keeps real time: every certain operation once, and
+  // unknown ones that must have happened; the other unknown ones never happen.
+  std::vector<std::uint32_t> order = {};
+};
+
+FastVerdict not_applicable(std::string_view reason);
+FastVerdict contradicted(std::string_view pattern, std::vector<std::uint32_t> positions);
+FastVerdict linearizable_as(std::vector<std::uint32_t> order);
 
 }  // namespace faultrig

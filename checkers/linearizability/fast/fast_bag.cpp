@@ -1,9 +1,8 @@
-#include "checkers/linearizability/fast/fast_bag.hpp"
+#include "checkers/linearizability/fast/procedures.hpp"
 
 #include <algorithm>
 #include <vector>
 
-#include "checkers/linearizability/fast/certain_cover.hpp"
 #include "checkers/linearizability/fast/event_ranks.hpp"
 #include "checkers/linearizability/fast/value_lives.hpp"
 

@@ -1,4 +1,4 @@
-#include "checkers/linearizability/fast/fast_list.hpp"
+#include "checkers/linearizability/fast/procedures.hpp"
 
 #include <algorithm>
 #include <cstdint>

@@ -1,4 +1,4 @@
-#include "checkers/linearizability/fast/fast_queue.hpp"
+#include "checkers/linearizability/fast/procedures.hpp"
 
 #include <algorithm>
 #include <array>
@@ -7,7 +7,6 @@
 #include <utility>
 #include <vector>
 
-#include "checkers/linearizability/fast/certain_cover.hpp"
 #include "checkers/linearizability/fast/event_ranks.hpp"
 #include "checkers/linearizability/fast/value_lives.hpp"
 

@@ -1,4 +1,4 @@
-#include "checkers/linearizability/fast/fast_set.hpp"
+#include "checkers/linearizability/fast/procedures.hpp"
 
 #include <algorithm>
 #include <cstdint>
@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "checkers/linearizability/fast/event_ranks.hpp"
-#include "checkers/linearizability/fast/value_numbers.hpp"
 
 namespace faultrig {
 namespace {

@@ -1,4 +1,4 @@
-#include "checkers/linearizability/fast/fast_set_reads.hpp"
+#include "checkers/linearizability/fast/procedures.hpp"
 
 #include <algorithm>
 #include <cstdint>

@@ -1,12 +1,10 @@
-#include "checkers/linearizability/fast/fast_stack.hpp"
+#include "checkers/linearizability/fast/procedures.hpp"
 
 #include <algorithm>
 #include <utility>
 #include <vector>
 
-#include "checkers/linearizability/fast/certain_cover.hpp"
 #include "checkers/linearizability/fast/event_ranks.hpp"
-#include "checkers/linearizability/fast/minimal_core.hpp"
 #include "checkers/linearizability/fast/stack_peeling.hpp"
 #include "checkers/linearizability/fast/value_lives.hpp"
 

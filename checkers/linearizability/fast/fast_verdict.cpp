@@ -1,4 +1,4 @@
-#include "checkers/linearizability/fast/fast_verdict.hpp"
+#include "checkers/linearizability/fast/collection_operation.hpp"
 
 #include <algorithm>
 

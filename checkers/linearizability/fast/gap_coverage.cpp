@@ -1,4 +1,4 @@
-#include "checkers/linearizability/fast/gap_coverage.hpp"
+#include "checkers/linearizability/fast/stack_peeling.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -19,8 +19,6 @@
 
 #include "checkers/linearizability/fast/collection_operation.hpp"
 #include "checkers/linearizability/fast/event_ranks.hpp"
-#include "checkers/linearizability/fast/fast_verdict.hpp"
-#include "checkers/linearizability/fast/value_numbers.hpp"
 
 namespace faultrig {
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "checkers/linearizability/fast/event_ranks.hpp"
-#include "checkers/linearizability/fast/gap_coverage.hpp"
 
 namespace faultrig {
 namespace {

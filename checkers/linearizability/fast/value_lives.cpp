@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "checkers/linearizability/fast/event_ranks.hpp"
-#include "checkers/linearizability/fast/value_numbers.hpp"
 
 namespace faultrig {
 namespace {

@@ -11,16 +11,110 @@
 // Cost: an insertion compares with all configurations that hold the same state.
 #pragma once
 
+#include <array>
+#include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <limits>
+#include <map>
 #include <vector>
 
-#include "checkers/linearizability/register/slot_set.hpp"
-#include "checkers/linearizability/register/unknown_uses.hpp"
 #include "checkers/models/model.hpp"
 
 namespace faultrig {
+
+// A set of slots, one for each operation that can be in flight at a time: a few machine words, so
+// that a configuration costs what the concurrency costs and not what the history costs.
+
+template <std::size_t Words>
+class SlotSet {
+ public:
+  static constexpr std::uint32_t capacity = Words * 64;
+
+  bool has(std::uint32_t slot) const { return ((words_[slot / 64] >> (slot % 64)) & 1) != 0; }
+  void add(std::uint32_t slot) { words_[slot / 64] |= std::uint64_t{1} << (slot % 64); }
+  void remove(std::uint32_t slot) { words_[slot / 64] &= ~(std::uint64_t{1} << (slot % 64)); }
+  bool is_empty() const {
+    std::uint64_t any = 0;
+    for (std::uint64_t word : words_) any |= word;
+    return any == 0;
+  }
+  bool meets(const SlotSet& other) const {
+    std::uint64_t any = 0;
+    for (std::size_t i = 0; i < Words; ++i) any |= words_[i] & other.words_[i];
+    return any != 0;
+  }
+  bool is_within(const SlotSet& other) const {
+    std::uint64_t outside = 0;
+    for (std::size_t i = 0; i < Words; ++i) outside |= words_[i] & ~other.words_[i];
+    return outside == 0;
+  }
+  int size() const {
+    int count = 0;
+    for (std::uint64_t word : words_) count += std::popcount(word);
+    return count;
+  }
+  // The slots of both; of this and not of the other; of either.
+  friend SlotSet operator&(SlotSet a, const SlotSet& b) {
+    for (std::size_t i = 0; i < Words; ++i) a.words_[i] &= b.words_[i];
+    return a;
+  }
+  friend SlotSet operator-(SlotSet a, const SlotSet& b) {
+    for (std::size_t i = 0; i < Words; ++i) a.words_[i] &= ~b.words_[i];
+    return a;
+  }
+  friend SlotSet operator|(SlotSet a, const SlotSet& b) {
+    for (std::size_t i = 0; i < Words; ++i) a.words_[i] |= b.words_[i];
+    return a;
+  }
+  friend bool operator==(const SlotSet&, const SlotSet&) = default;
+
+  // In ascending order.
+  template <typename Visit>
+  void for_each(Visit visit) const {
+    for (std::size_t i = 0; i < Words; ++i) {
+      for (std::uint64_t left = words_[i]; left != 0; left &= left - 1) {
+        visit(static_cast<std::uint32_t>(i * 64) +
+              static_cast<std::uint32_t>(std::countr_zero(left)));
+      }
+    }
+  }
+
+ private:
+  std::array<std::uint64_t, Words> words_{};
+};
+
+// How many unknown mutations of each kind a configuration has used. An unknown mutation may take
+// effect at any time after its invocation, so those with equal effect are interchangeable and a
+// count says all. The counts of a configuration are interned to one number: most configurations
+// share a few, and comparing numbers comes first.
+//
+// Cost: a new vector of counts for each distinct combination ever used.
+// Implemented in unknown_uses.cpp.
+
+class UnknownUses {
+ public:
+  // Number 0 stands for "none used".
+  UnknownUses() : counts_(1), totals_(1, 0), successors_(1) {}
+
+  std::uint32_t count(std::uint32_t uses, std::uint32_t group) const {
+    const std::vector<std::uint32_t>& counts = counts_[uses];
+    return group < counts.size() ? counts[group] : 0;
+  }
+  std::uint32_t total(std::uint32_t uses) const { return totals_[uses]; }
+  // The number for one more use of `group`.
+  std::uint32_t after_use_of(std::uint32_t group, std::uint32_t uses);
+  // Whether `a` has used no more of any group than `b`.
+  bool is_at_most(std::uint32_t a, std::uint32_t b) const;
+  std::size_t bytes() const { return bytes_; }
+
+ private:
+  std::vector<std::vector<std::uint32_t>> counts_;  // trailing zeros left out
+  std::vector<std::uint32_t> totals_;
+  std::vector<std::map<std::uint32_t, std::uint32_t>> successors_;
+  std::map<std::vector<std::uint32_t>, std::uint32_t> numbers_;
+  std::size_t bytes_ = 0;
+};
 
 template <std::size_t Words>
 struct Configuration {

@@ -14,8 +14,8 @@
 #include <tuple>
 #include <vector>
 
+#include "checkers/linearizability/register/configuration.hpp"
 #include "checkers/linearizability/register/operation.hpp"
-#include "checkers/linearizability/register/slot_set.hpp"
 
 namespace faultrig {
 

@@ -4,6 +4,8 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
+#include <vector>
 
 #include "checkers/history/operation.hpp"
 #include "checkers/models/model.hpp"
@@ -39,5 +41,16 @@ struct RegisterOperation {
   // Needs one state and leaves it: a read, or a cas from a value to itself.
   bool is_look() const { return kind == Kind::read || (kind == Kind::cas && expected == desired); }
 };
+
+// Unknown mutations that cannot matter: nobody looks for what they leave, so an order with one of
+// them (which the next mutation must follow at once, seen by nobody) is as good without it.
+//
+// An unknown cas looks for its premise only if it matters itself; so this goes on until nothing
+// changes any more. Where somebody saw "anything but", any value may be looked for. Cost: O(n)
+// for each link of the longest chain of unknown cas.
+// Implemented in unknown_writes.cpp.
+
+// By position; true for all that are certain.
+std::vector<bool> which_matter(std::span<const RegisterOperation> operations);
 
 }  // namespace faultrig

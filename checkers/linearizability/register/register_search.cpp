@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "checkers/linearizability/register/frontier.hpp"
-#include "checkers/linearizability/register/unknown_writes.hpp"
+#include "checkers/linearizability/register/operation.hpp"
 #include "checkers/linearizability/register/witness.hpp"
 
 namespace faultrig {

@@ -1,4 +1,4 @@
-#include "checkers/linearizability/register/unknown_uses.hpp"
+#include "checkers/linearizability/register/configuration.hpp"
 
 namespace faultrig {
 

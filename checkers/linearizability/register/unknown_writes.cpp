@@ -1,4 +1,4 @@
-#include "checkers/linearizability/register/unknown_writes.hpp"
+#include "checkers/linearizability/register/operation.hpp"
 
 #include <algorithm>
 

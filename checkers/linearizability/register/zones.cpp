@@ -4,7 +4,7 @@
 #include <limits>
 #include <utility>
 
-#include "checkers/linearizability/register/unknown_writes.hpp"
+#include "checkers/linearizability/register/operation.hpp"
 
 namespace faultrig {
 namespace {

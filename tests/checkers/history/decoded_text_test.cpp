@@ -1,5 +1,5 @@
 // Texts as people, Windows and log rotation leave them.
-#include "checkers/history/decoded_text.hpp"
+#include "checkers/history/text/decoded_text.hpp"
 
 #include <gtest/gtest.h>
 #include <zlib.h>

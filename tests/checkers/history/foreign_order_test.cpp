@@ -1,5 +1,5 @@
 // In which order the events of another tool's file happened: indices, lines or times.
-#include "checkers/history/foreign_order.hpp"
+#include "checkers/history/foreign/order.hpp"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>

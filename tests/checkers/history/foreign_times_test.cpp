@@ -1,10 +1,9 @@
 // Times in the spellings of other programs, and the words of their outcomes.
-#include "checkers/history/foreign_times.hpp"
+#include "checkers/history/foreign/times.hpp"
 
 #include <gtest/gtest.h>
 
-#include "checkers/history/foreign_names.hpp"
-#include "checkers/history/foreign_outcomes.hpp"
+#include "checkers/history/foreign/vocabulary.hpp"
 
 namespace faultrig {
 namespace {

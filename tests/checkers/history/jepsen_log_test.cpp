@@ -1,5 +1,5 @@
 // Jepsen's and Maelstrom's lines: history.txt, the console, jepsen.log.
-#include "checkers/history/jepsen_log.hpp"
+#include "checkers/history/imports/jepsen_log.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "checkers/history/known_names.hpp"
+#include "checkers/history/short_text.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>

@@ -1,10 +1,10 @@
 // One record an operation, with the times of call and return; and several files of one history.
-#include "checkers/history/operation_records.hpp"
+#include "checkers/history/imports/operation_records.hpp"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "checkers/history/merged_history.hpp"
+#include "checkers/history/imports/merged_history.hpp"
 
 namespace faultrig {
 namespace {

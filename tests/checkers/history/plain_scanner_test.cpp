@@ -1,5 +1,5 @@
 // The quick reader of plain JSON beside the library: of one opinion, whatever the text is.
-#include "checkers/history/plain_scanner.hpp"
+#include "checkers/history/text/plain_scanner.hpp"
 
 #include <gtest/gtest.h>
 

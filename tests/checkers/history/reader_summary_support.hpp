@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "checkers/history/event_scanner.hpp"
-#include "checkers/history/format_readers.hpp"
+#include "checkers/history/imports/format_readers.hpp"
+#include "checkers/history/imports/regular_events.hpp"
 
 namespace faultrig {
 

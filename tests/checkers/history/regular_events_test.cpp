@@ -1,5 +1,5 @@
 // The fast path against the general reader, on Jepsen's histories and on damaged copies of them.
-#include "checkers/history/regular_events.hpp"
+#include "checkers/history/imports/regular_events.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

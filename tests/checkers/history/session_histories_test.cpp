@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "checkers/history/any_history.hpp"
-#include "checkers/transactions/isolation_judge.hpp"
+#include "checkers/transactions/isolation_checker.hpp"
 
 namespace faultrig {
 namespace {

@@ -1,5 +1,5 @@
 // Every format in every wrapping: what stands around a history changes nothing of it.
-#include "checkers/history/wrapped_history.hpp"
+#include "checkers/history/pasted/wrapped_history.hpp"
 
 #include <gtest/gtest.h>
 

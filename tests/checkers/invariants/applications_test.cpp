@@ -1,7 +1,6 @@
 #include <gtest/gtest.h>
 
-#include "checkers/invariants/exactly_once.hpp"
-#include "checkers/invariants/freshness.hpp"
+#include "checkers/invariants/applications.hpp"
 
 namespace faultrig {
 namespace {

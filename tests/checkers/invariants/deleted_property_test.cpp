@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "checkers/history/timeline.hpp"
-#include "checkers/invariants/deleted.hpp"
+#include "checkers/invariants/convergence.hpp"
 #include "tests/checkers/invariants/object_histories_support.hpp"
 
 namespace faultrig {

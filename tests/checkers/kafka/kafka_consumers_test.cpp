@@ -1,4 +1,4 @@
-#include "checkers/kafka/kafka_consumers.hpp"
+#include "checkers/kafka/kafka.hpp"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>

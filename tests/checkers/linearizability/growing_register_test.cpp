@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "checkers/linearizability/growing_register.hpp"
+#include "checkers/linearizability/decision.hpp"
 #include "checkers/linearizability/model_behind.hpp"
 #include "checkers/linearizability/search.hpp"
 #include "checkers/linearizability/verify_order.hpp"

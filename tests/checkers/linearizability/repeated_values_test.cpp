@@ -11,7 +11,6 @@
 #include "checkers/linearizability/decision.hpp"
 #include "checkers/linearizability/model_behind.hpp"
 #include "checkers/linearizability/queue_by_dequeues.hpp"
-#include "checkers/linearizability/stack_rounds.hpp"
 #include "checkers/linearizability/stack_search.hpp"
 #include "checkers/linearizability/verify_order.hpp"
 #include "tests/checkers/linearizability/fast/collection_support.hpp"

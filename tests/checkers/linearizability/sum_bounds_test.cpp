@@ -1,6 +1,6 @@
 // The bounds of a sum against their stupid twins: one that adds up every moment, one that tries
 // every order.
-#include "checkers/linearizability/sum_bounds.hpp"
+#include "checkers/linearizability/object_parts.hpp"
 
 #include <gtest/gtest.h>
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <random>
 
-#include "checkers/rules/rule_judge.hpp"
+#include "checkers/rules/rule_checker.hpp"
 #include "tests/expected_text.hpp"
 
 namespace faultrig {

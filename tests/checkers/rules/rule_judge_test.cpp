@@ -1,4 +1,4 @@
-#include "checkers/rules/rule_judge.hpp"
+#include "checkers/rules/rule_checker.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>

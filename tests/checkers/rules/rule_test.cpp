@@ -3,8 +3,6 @@
 
 #include <gtest/gtest.h>
 
-#include "checkers/rules/rule_sets.hpp"
-
 namespace faultrig {
 namespace {
 

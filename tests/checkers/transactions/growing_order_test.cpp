@@ -5,8 +5,8 @@
 #include <random>
 #include <vector>
 
-#include "checkers/transactions/event_reach.hpp"
-#include "checkers/transactions/growing_order.hpp"
+#include "checkers/transactions/event_graph.hpp"
+#include "checkers/transactions/order_search.hpp"
 
 namespace faultrig::testing {
 namespace {

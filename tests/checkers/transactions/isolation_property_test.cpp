@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "checkers/history/history.hpp"
+#include "checkers/transactions/isolation_checker.hpp"
 #include "checkers/transactions/isolation_evidence.hpp"
-#include "checkers/transactions/isolation_judge.hpp"
 #include "tests/checkers/transactions/definitions_support.hpp"
 #include "tests/checkers/transactions/random_transactions_support.hpp"
 

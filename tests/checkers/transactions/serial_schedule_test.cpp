@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "checkers/history/history.hpp"
-#include "checkers/transactions/isolation_judge.hpp"
+#include "checkers/transactions/isolation_checker.hpp"
 #include "checkers/transactions/serial_schedule.hpp"
 
 namespace faultrig::testing {

@@ -4,7 +4,7 @@
 
 #include <functional>
 
-#include "checkers/transactions/isolation_judge.hpp"
+#include "checkers/transactions/isolation_checker.hpp"
 #include "tests/checkers/transactions/random_transactions_support.hpp"
 
 namespace faultrig::testing {

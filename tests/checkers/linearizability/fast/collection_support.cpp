@@ -11,12 +11,7 @@
 #include <unordered_set>
 #include <utility>
 
-#include "checkers/linearizability/fast/fast_bag.hpp"
-#include "checkers/linearizability/fast/fast_list.hpp"
-#include "checkers/linearizability/fast/fast_queue.hpp"
-#include "checkers/linearizability/fast/fast_set.hpp"
-#include "checkers/linearizability/fast/fast_set_reads.hpp"
-#include "checkers/linearizability/fast/fast_stack.hpp"
+#include "checkers/linearizability/fast/procedures.hpp"
 #include "tests/checkers/linearizability/fast/collection_state_support.hpp"
 
 namespace faultrig::testing {

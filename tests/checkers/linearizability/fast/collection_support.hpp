@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "checkers/linearizability/fast/collection_operation.hpp"
-#include "checkers/linearizability/fast/fast_verdict.hpp"
 #include "tests/checkers/linearizability/random_history_support.hpp"
 
 namespace faultrig::testing {

@@ -7,10 +7,7 @@
 #include <stdexcept>
 
 #include "checkers/linearizability/fast/event_ranks.hpp"
-#include "checkers/linearizability/fast/gap_coverage.hpp"
-#include "checkers/linearizability/fast/minimal_core.hpp"
 #include "checkers/linearizability/fast/stack_peeling.hpp"
-#include "checkers/linearizability/fast/value_numbers.hpp"
 
 namespace faultrig {
 namespace {

@@ -1,0 +1,112 @@
+// Reads the JSON that programs mostly print, in one pass and without a library: texts of ASCII,
+// whole numbers of at most 18 digits, lists and objects nested at most 8 deep.
+//
+// Every member returns false as soon as the text is anything else, right or wrong, and must not be
+// used after that: the JSON reader (json.hpp) then decides about the whole text.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <iterator>
+#include <string>
+#include <string_view>
+
+#include "checkers/history/short_text.hpp"
+#include "checkers/history/value.hpp"
+
+namespace faultrig {
+
+class PlainScanner {
+ public:
+  explicit PlainScanner(std::string_view text) : at_(text.data()), end_(at_ + text.size()) {}
+
+  bool any(Value& out, int depth = 0);
+  // What follows decides whether the number ends here: `1.5` and `1e3` fail there.
+  bool integer(std::int64_t& out) {
+    const bool negative = take('-');
+    const char* const begin = at_;
+    const char* at = begin;  // in a register, which a member is not
+    std::int64_t number = 0;
+    while (at != end_ && *at >= '0' && *at <= '9') {
+      if (at - begin == maximum_digits) return false;
+      number = number * 10 + (*at++ - '0');
+    }
+    at_ = at;
+    const auto digits = at_ - begin;
+    if (digits == 0 || (*begin == '0' && (digits > 1 || negative))) return false;
+    out = negative ? -number : number;
+    return true;
+  }
+  // Without escapes; valid as long as the text is.
+  bool string(std::string_view& out) {
+    if (!take('"')) return false;
+    out = plain_run();
+    return take('"');
+  }
+  // With the usual escapes.
+  bool string(std::string& out);
+
+  bool take(char expected) {
+    if (at_ == end_ || *at_ != expected) return false;
+    ++at_;
+    return true;
+  }
+  // A text that is known when the program is compiled, so that it is compared as a few numbers.
+  template <std::size_t size>
+  [[gnu::always_inline]] bool take_text(const char (&expected)[size]) {
+    constexpr std::size_t length = size - 1;
+    if (static_cast<std::size_t>(end_ - at_) < length) return false;
+    std::uint64_t differs = 0;
+    if constexpr (length >= 8) {
+      for (std::size_t i = 0; i + 8 < length; i += 8)
+        differs |= word_at<std::uint64_t>(at_ + i) ^ word_at<std::uint64_t>(expected + i);
+      differs |=
+          word_at<std::uint64_t>(at_ + length - 8) ^ word_at<std::uint64_t>(expected + length - 8);
+    } else {
+      differs = few_bytes(at_, length) ^ few_bytes(expected, length);
+    }
+    if (differs == 0) at_ += length;
+    return differs == 0;
+  }
+  void skip_space() {
+    while (at_ != end_ && *at_ == ' ') ++at_;
+  }
+  bool is_at_end() const { return at_ == end_; }
+
+ private:
+  static constexpr int maximum_digits = 18;  // always fits into 64 bits
+
+  bool list(Value& out, int depth);
+  bool map(Value& out, int depth);
+  bool word(std::string_view expected);
+  bool escaped(std::string& out);
+  // As far as characters stand for themselves.
+  std::string_view plain_run() {
+    const char* const begin = at_;
+    while (at_ != end_ && *at_ != '"' && *at_ != '\\') {
+      const auto c = static_cast<unsigned char>(*at_);
+      if (c < 0x20 || c >= 0x7F) break;
+      ++at_;
+    }
+    return {begin, static_cast<std::size_t>(at_ - begin)};
+  }
+
+  const char* at_;
+  const char* end_;
+  Value::List items_;  // of the lists that are open, one after the other
+};
+
+// Whether the whole text is plain; `out` is its value then.
+bool read_plain_json(std::string_view text, Value& out);
+
+// Lists of exactly their size, for readers that do not know it before the last element.
+
+// Moves the elements from `begin` on out of `open`, which keeps its memory for the next list.
+inline Value::List take_from(Value::List& open, std::size_t begin) {
+  const auto first = open.begin() + static_cast<std::ptrdiff_t>(begin);
+  Value::List items(std::make_move_iterator(first), std::make_move_iterator(open.end()));
+  open.erase(first, open.end());
+  return items;
+}
+
+}  // namespace faultrig
