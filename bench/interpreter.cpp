@@ -6,7 +6,7 @@
 #include <deque>
 #include <memory>
 
-#include "harness/generators/workers.hpp"
+#include "harness/generators/combinators.hpp"
 #include "harness/run/interpreter.hpp"
 #include "nemesis/schedule.hpp"
 #include "workloads/register_load.hpp"

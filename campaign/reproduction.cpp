@@ -8,7 +8,7 @@
 #include "checkers/built_in_checks.hpp"
 #include "experiment/run_folder.hpp"
 #include "harness/plan/clock_speed.hpp"
-#include "harness/run/refusal.hpp"
+#include "harness/run/service.hpp"
 #include "nemesis/script.hpp"
 #include "runner/backend.hpp"
 

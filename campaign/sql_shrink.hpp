@@ -15,7 +15,6 @@
 
 #include "checkers/evidence.hpp"
 #include "checkers/transactions/isolation.hpp"
-#include "harness/sql_schedule.hpp"
 #include "harness/transcript.hpp"
 #include "reports/sql_script.hpp"
 #include "runner/cancellation.hpp"

@@ -7,9 +7,9 @@
 #include "campaign/changed_plan.hpp"
 #include "experiment/promises.hpp"
 #include "harness/faults/fault_catalog.hpp"
-#include "harness/log_uniform.hpp"
 #include "harness/plan/clock_speed.hpp"
 #include "harness/plan/secret.hpp"
+#include "harness/random.hpp"
 #include "nemesis/parameters.hpp"
 #include "runner/backend.hpp"
 

@@ -12,7 +12,7 @@
 #include "harness/archives.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
-#include "harness/stored_value.hpp"
+#include "harness/stored_files.hpp"
 #include "live/clients/secrets.hpp"
 #include "live/machine/archive.hpp"
 #include "live/machine/sha256.hpp"

@@ -9,7 +9,7 @@
 
 #include "cli/challenges.hpp"
 #include "harness/errors.hpp"
-#include "harness/node/topology.hpp"
+#include "harness/node/maelstrom_services.hpp"
 #include "runner/bundled.hpp"
 #include "workloads/workload.hpp"
 

@@ -12,9 +12,8 @@
 #include "checkers/history/shown_text.hpp"
 #include "cli/commands.hpp"
 #include "harness/errors.hpp"
-#include "harness/formats.hpp"
 #include "harness/store.hpp"
-#include "harness/stored_value.hpp"
+#include "harness/stored_files.hpp"
 #include "reports/html.hpp"
 
 namespace faultrig {

@@ -11,7 +11,7 @@
 #include "checkers/history/shown_text.hpp"
 #include "cli/commands.hpp"
 #include "experiment/simulated_run.hpp"
-#include "harness/run/history_recorder.hpp"
+#include "harness/run/run_watch.hpp"
 #include "harness/store.hpp"
 #include "reports/story.hpp"
 #include "runner/machine/machine_replay.hpp"

@@ -10,7 +10,7 @@
 #include "harness/errors.hpp"
 #include "harness/plan/plan.hpp"
 #include "harness/plan/toml_reader.hpp"
-#include "harness/run/node_logs.hpp"
+#include "harness/run/message_log.hpp"
 #include "harness/store.hpp"
 
 namespace faultrig {

@@ -1,5 +1,5 @@
 // The program `faultrig_stdio`: runs somebody's program, which speaks over its standard input and
-// output, as one node on the network (harness/plan/stdio_command.hpp has its command line).
+// output, as one node on the network (harness/plan/wrapped_commands.hpp has its command line).
 //
 // It finds out by the answer to `init` which kind it has: a stepped one gets timers, clocks and its
 // disk from the host, like the bundled nodes; any other is a program of the Maelstrom protocol,
@@ -21,8 +21,8 @@
 
 #include "checkers/history/json.hpp"
 #include "harness/errors.hpp"
+#include "harness/node/maelstrom_services.hpp"
 #include "harness/node/planted_bugs.hpp"
-#include "harness/node/topology.hpp"
 #include "live/stepped/protocol.hpp"
 #include "live/stepped/stepped_node.hpp"
 #include "targets/host/flags.hpp"

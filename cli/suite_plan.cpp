@@ -13,7 +13,7 @@
 #include "cli/maelstrom_words.hpp"
 #include "cli/resolve/merge.hpp"
 #include "harness/errors.hpp"
-#include "harness/plan/stdio_command.hpp"
+#include "harness/plan/wrapped_commands.hpp"
 #include "live/compose/compose_name.hpp"
 #include "runner/bundled.hpp"
 

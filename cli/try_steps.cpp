@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "harness/run/refusal.hpp"
+#include "harness/run/service.hpp"
 
 namespace faultrig {
 namespace {

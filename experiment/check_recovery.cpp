@@ -10,7 +10,7 @@
 #include "checkers/built_in_checks.hpp"
 #include "experiment/evidence.hpp"
 #include "harness/faults/fault_catalog.hpp"
-#include "harness/run/refusal.hpp"
+#include "harness/run/service.hpp"
 #include "reports/text.hpp"
 #include "reports/words.hpp"
 

@@ -13,7 +13,7 @@
 #include "checkers/invariants/shown.hpp"
 #include "harness/faults/fault_catalog.hpp"
 #include "harness/generators/run_facts.hpp"
-#include "harness/run/refusal.hpp"
+#include "harness/run/service.hpp"
 #include "nemesis/fault.hpp"
 #include "nemesis/majority.hpp"
 #include "reports/application_story.hpp"

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "checkers/history/json.hpp"
-#include "harness/run/node_logs.hpp"
+#include "harness/run/message_log.hpp"
 
 namespace faultrig {
 namespace {

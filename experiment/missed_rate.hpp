@@ -1,6 +1,6 @@
 // Latency, throughput, availability and messages per operation describe the system only if the
 // harness sent the load that the plan asks for. A slow system that keeps all clients busy is not
-// the harness's delay (harness/run/send_delay.hpp), and still misses its limits.
+// the harness's delay (harness/run/interpreter.hpp), and still misses its limits.
 #pragma once
 
 #include "checkers/verdict.hpp"

@@ -7,7 +7,7 @@
 #include "checkers/built_in_checks.hpp"
 #include "experiment/promises.hpp"
 #include "harness/faults/fault_catalog.hpp"
-#include "harness/run/refusal.hpp"
+#include "harness/run/service.hpp"
 #include "harness/run/supervisor.hpp"
 
 namespace faultrig {

@@ -10,10 +10,9 @@
 #include "checkers/history/json.hpp"
 #include "checkers/history/jsonl.hpp"
 #include "harness/errors.hpp"
-#include "harness/formats.hpp"
 #include "harness/store.hpp"
 #include "harness/stored_fields.hpp"
-#include "harness/stored_value.hpp"
+#include "harness/stored_files.hpp"
 #include "workloads/lua/scripted_judge.hpp"
 
 namespace faultrig {

@@ -4,8 +4,8 @@
 
 #include "harness/backend_traits.hpp"
 #include "harness/errors.hpp"
-#include "harness/plan/secret_references.hpp"
-#include "harness/plan/stdio_command.hpp"
+#include "harness/plan/secret.hpp"
+#include "harness/plan/wrapped_commands.hpp"
 
 namespace faultrig {
 

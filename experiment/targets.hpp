@@ -18,8 +18,8 @@ const SimulatedTarget* find_simulated_target(const TargetManifest& manifest);
 std::vector<std::string> simulated_targets();
 
 // Simulates targets whose programs speak over standard input and output
-// (harness/plan/stdio_command.hpp); set by the program that may start processes, else nullptr. What
-// it returns lives as long as the process; any thread may call.
+// (harness/plan/wrapped_commands.hpp); set by the program that may start processes, else nullptr.
+// What it returns lives as long as the process; any thread may call.
 inline const SimulatedTarget* (*find_program_target)(const TargetManifest& manifest) = nullptr;
 
 // The target's own options: the manifest's defaults, and over them what the plan says. Throws

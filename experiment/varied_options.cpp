@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "harness/log_uniform.hpp"
-#include "harness/plan/secret_references.hpp"
+#include "harness/plan/secret.hpp"
 #include "harness/plan/toml_reader.hpp"
+#include "harness/random.hpp"
 
 namespace faultrig {
 

@@ -1,11 +1,14 @@
-// Writes tar and zip archives and unpacks cpio archives. The .cpp is the one file that includes
-// libarchive. Cost: one pass; an archive that is being written is held in memory.
+// Standard encodings of files and bytes: tar, zip and cpio archives, and Base64.
 #pragma once
 
 #include <filesystem>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
+
+// Writes tar and zip archives and unpacks cpio archives. The .cpp is the one file that includes
+// libarchive. Cost: one pass; an archive that is being written is held in memory.
 
 struct archive;
 
@@ -41,5 +44,15 @@ bool unpack_archive(const std::filesystem::path& file, const std::filesystem::pa
 
 // The content of a file that may be compressed with xz. Throws EnvironmentError.
 std::string read_decompressed(const std::filesystem::path& file);
+
+}  // namespace faultrig
+
+namespace faultrig {
+
+// Base64 (RFC 4648, section 4), computed by OpenSSL. Cost: linear.
+
+std::string to_base64(std::string_view bytes);
+// Nothing if the text is not valid base64.
+std::optional<std::string> from_base64(std::string_view text);
 
 }  // namespace faultrig

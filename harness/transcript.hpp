@@ -1,13 +1,8 @@
-// What the built-in clients sent for each operation, and what came back: `transcript.jsonl` in the
-// run folder. Reports quote it, and `faultrig shrink` replays its SQL. No verdict depends on it.
-//
-//   {"event":12,"sent":[{"at":..., "end":..., "request":"COMMIT", "response":"ok"}, ...]}
-//   {"sql":{"protocol":"postgres", ...}}     written whenever it changes; the last one counts
-//
-// Cost: reading finds the lines, and parses only those that are asked for.
+// What clients sent to the system: the transcript of a run, and schedules of SQL statements.
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -18,6 +13,14 @@
 #include "checkers/history/event.hpp"
 
 namespace faultrig {
+
+// What the built-in clients sent for each operation, and what came back: `transcript.jsonl` in the
+// run folder. Reports quote it, and `faultrig shrink` replays its SQL. No verdict depends on it.
+//
+//   {"event":12,"sent":[{"at":..., "end":..., "request":"COMMIT", "response":"ok"}, ...]}
+//   {"sql":{"protocol":"postgres", ...}}     written whenever it changes; the last one counts
+//
+// Cost: reading finds the lines, and parses only those that are asked for.
 
 inline constexpr std::string_view transcript_file = "transcript.jsonl";
 
@@ -67,5 +70,59 @@ class Transcript {
   std::unordered_map<std::int64_t, std::size_t> offsets_;  // of the lines, by event
   SqlSetup sql_;
 };
+
+// A few SQL transactions with an order for their statements, and what happened when they were sent
+// in that order, one at a time. `faultrig shrink` searches such schedules.
+
+// Statements are sent in the order of `at`, as far as their transactions allow.
+struct SqlTurn {
+  Time at{};
+  Time earliest{}, latest{};  // when the original run sent the statement and got the response
+};
+
+struct ScheduledStep {
+  Value access;      // ["append", 3, 7]
+  std::string form;  // empty: the plainest
+  bool by_index = false;
+  // Not empty. If the form takes more statements than this has turns, they share the last one.
+  std::vector<SqlTurn> turns = {{}};
+};
+
+struct ScheduledTransaction {
+  // `setup` runs before all concurrent transactions, and `check` after them.
+  enum class Role { setup, concurrent, check };
+  Role role = Role::concurrent;
+  std::string node;
+  std::vector<ScheduledStep> steps = {};
+  SqlTurn commit = {};
+};
+
+struct SqlSchedule {
+  std::vector<ScheduledTransaction> transactions;
+  bool has_index = false;
+  bool has_several_tables = false;
+};
+
+struct PlayedStatement {
+  enum class Kind { other, query, update, error };  // `update`: its row count matters
+  std::size_t transaction = 0;
+  std::string text;
+  Kind kind = Kind::other;
+  std::vector<std::string> rows = {};  // with | between the columns
+  std::uint64_t changed = 0;
+  std::string result = {};  // for people: "1 row changed"
+};
+
+struct SqlPlay {
+  // False if a statement waited for a lock or lost its connection. The play ended there.
+  bool is_complete = false;
+  std::vector<std::string> tables;
+  std::vector<std::string> schema;
+  std::vector<PlayedStatement> statements;
+  std::vector<Event> history;  // the process of a transaction is its index
+};
+
+// With `recreate` the tables are created anew, as a script would. Emptying them is faster.
+using PlaySql = std::function<SqlPlay(const SqlSchedule& schedule, bool recreate)>;
 
 }  // namespace faultrig

@@ -13,10 +13,10 @@
 
 #include "checkers/history/whole.hpp"
 #include "checkers/strings.hpp"
-#include "harness/crash/sdk_assertions.hpp"
+#include "harness/crash/crash.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/clock_speed.hpp"
-#include "harness/plan/secret_references.hpp"
+#include "harness/plan/secret.hpp"
 #include "harness/random.hpp"
 #include "live/runner/member_order.hpp"
 #include "live/runner/node_life.hpp"

@@ -6,7 +6,7 @@
 
 #include "harness/backend_traits.hpp"
 #include "harness/errors.hpp"
-#include "harness/plan/stdio_command.hpp"
+#include "harness/plan/wrapped_commands.hpp"
 #include "live/disk/node_disks.hpp"
 #include "live/machine/machine_backend.hpp"
 #include "live/member_tellers.hpp"

@@ -21,8 +21,8 @@
 
 #include "checkers/history/json.hpp"
 #include "harness/errors.hpp"
+#include "harness/node/host_wire.hpp"
 #include "harness/node/maelstrom_services.hpp"
-#include "harness/node/runner_wire.hpp"
 
 namespace faultrig::live {
 namespace {

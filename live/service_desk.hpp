@@ -1,6 +1,6 @@
 // Stands by the nodes of a live run whose programs speak over standard input and output: answers
 // for the services of a Maelstrom network, and hears how the nodes do
-// (harness/node/runner_wire.hpp).
+// (harness/node/host_wire.hpp).
 //
 // It comes to every node as a client does, from the first client machine, so cut and slow links are
 // as real for services as for anybody, and every backend has them. A connection that breaks is made

@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/faults/link.hpp"
+#include "harness/faults/fault_catalog.hpp"
 #include "harness/random.hpp"
 
 namespace faultrig {

@@ -5,7 +5,7 @@
 // milliseconds, from the stream's own chance and do not depend on what clients do: a seed repeats a
 // schedule, and a script can say it exactly. The first operation, begin-faults, fixes the instant
 // that times count from. A stream that waits for service is the exception: its next strike comes
-// when the system can bear one (harness/generators/service_so_far.hpp), and all that follows is as
+// when the system can bear one (harness/generators/run_facts.hpp), and all that follows is as
 // much later. Cost: an offer that is thrown away costs no more than its operation. Source:
 // jepsen/nemesis/combined.clj (flip-flop a family, staggered 0 .. 2 * interval).
 #pragma once

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "harness/cluster.hpp"
+#include "harness/faults/fault_catalog.hpp"
 #include "harness/faults/fault_injector.hpp"
-#include "harness/faults/link.hpp"
 #include "harness/plan/options.hpp"
 #include "harness/random.hpp"
 #include "nemesis/fault.hpp"

@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/faults/link.hpp"
+#include "harness/faults/fault_catalog.hpp"
 #include "harness/generators/generator.hpp"
 #include "harness/node/trace_event.hpp"
 #include "harness/plan/plan.hpp"

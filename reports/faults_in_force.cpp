@@ -10,7 +10,6 @@
 #include <utility>
 
 #include "harness/faults/fault_catalog.hpp"
-#include "harness/faults/link.hpp"
 #include "reports/words.hpp"
 
 namespace faultrig {

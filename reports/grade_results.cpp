@@ -9,8 +9,8 @@
 #include "checkers/history/json.hpp"
 #include "checkers/strings.hpp"
 #include "harness/errors.hpp"
-#include "harness/formats.hpp"
 #include "harness/stored_fields.hpp"
+#include "harness/stored_files.hpp"
 #include "reports/words.hpp"
 
 namespace faultrig {

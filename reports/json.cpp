@@ -4,9 +4,9 @@
 
 #include "checkers/history/json.hpp"
 #include "checkers/history/whole.hpp"
-#include "harness/formats.hpp"
 #include "harness/run/service.hpp"
 #include "harness/stored_fields.hpp"
+#include "harness/stored_files.hpp"
 #include "reports/evidence_words.hpp"
 #include "reports/fault_activity.hpp"
 #include "reports/messages.hpp"

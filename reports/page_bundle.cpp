@@ -3,7 +3,7 @@
 #include <charconv>
 #include <cstddef>
 
-#include "harness/base64.hpp"
+#include "harness/archives.hpp"
 
 #ifdef FAULTRIG_PAGE_BUNDLE
 namespace faultrig::live {  // where cmake/embed.cmake puts them

@@ -1,5 +1,5 @@
-// Bytes made small and fit to stand in a page: gzip (RFC 1952). harness/base64.hpp then makes text
-// of it.
+// Bytes made small and fit to stand in a page: gzip (RFC 1952). harness/archives.hpp then makes
+// text of it.
 #pragma once
 
 #include <string>

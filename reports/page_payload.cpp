@@ -6,7 +6,7 @@
 
 #include "checkers/history/json.hpp"
 #include "checkers/history/shown_text.hpp"
-#include "harness/base64.hpp"
+#include "harness/archives.hpp"
 #include "reports/page_columns.hpp"
 #include "reports/page_packing.hpp"
 #include "reports/words.hpp"

@@ -5,7 +5,6 @@
 #include <string>
 
 #include "checkers/evidence.hpp"
-#include "harness/sql_schedule.hpp"
 #include "harness/transcript.hpp"
 
 namespace faultrig {

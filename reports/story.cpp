@@ -9,7 +9,6 @@
 
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/shown_text.hpp"
-#include "harness/run/refusal.hpp"
 #include "harness/run/service.hpp"
 #include "reports/application_story.hpp"
 #include "reports/chapters.hpp"

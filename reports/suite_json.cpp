@@ -9,7 +9,7 @@
 #include "checkers/history/json.hpp"
 #include "checkers/history/whole.hpp"
 #include "harness/errors.hpp"
-#include "harness/formats.hpp"
+#include "harness/stored_files.hpp"
 
 namespace faultrig {
 namespace {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "checkers/history/shown_text.hpp"
-#include "harness/run/refusal.hpp"
+#include "harness/run/service.hpp"
 #include "reports/text.hpp"
 #include "reports/words.hpp"
 

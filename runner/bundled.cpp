@@ -6,7 +6,7 @@
 
 #include "harness/errors.hpp"
 #include "harness/plan/manifest_services.hpp"
-#include "harness/plan/secret_references.hpp"
+#include "harness/plan/secret.hpp"
 #include "live/compose/compose_name.hpp"
 #include "runner/compose_target.hpp"
 #include "runner/program_target.hpp"

@@ -7,7 +7,7 @@
 #include <functional>
 #include <utility>
 
-#include "harness/run/stop.hpp"
+#include "harness/run/run_record.hpp"
 
 namespace faultrig {
 

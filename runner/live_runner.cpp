@@ -12,7 +12,7 @@
 #include "experiment/sifting.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/manifest_services.hpp"
-#include "harness/plan/stdio_command.hpp"
+#include "harness/plan/wrapped_commands.hpp"
 #include "live/backends.hpp"
 #include "live/clients/catalog.hpp"
 #include "live/clients/json_lines.hpp"

@@ -11,7 +11,7 @@
 #include "harness/node/trace_event.hpp"
 #include "harness/plain_log_line.hpp"
 #include "harness/store.hpp"
-#include "harness/stored_value.hpp"
+#include "harness/stored_files.hpp"
 
 namespace faultrig {
 namespace {

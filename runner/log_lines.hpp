@@ -1,5 +1,5 @@
 // The lines that nodes wrote during a stored run, each with its time on the run's clock:
-// log-times.jsonl says how long every log was at which time (harness/run/node_logs.hpp).
+// log-times.jsonl says how long every log was at which time (harness/run/message_log.hpp).
 #pragma once
 
 #include <cstdint>
@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/run/node_logs.hpp"
+#include "harness/run/message_log.hpp"
 #include "harness/run/run_record.hpp"
 
 namespace faultrig {

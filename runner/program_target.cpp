@@ -13,7 +13,7 @@
 #include "checkers/strings.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/plan.hpp"
-#include "harness/plan/stdio_command.hpp"
+#include "harness/plan/wrapped_commands.hpp"
 #include "harness/store.hpp"
 #include "live/command_words.hpp"
 #include "live/compose/compose_name.hpp"

@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "harness/plan/manifest.hpp"
-#include "harness/run/node_logs.hpp"
+#include "harness/run/message_log.hpp"
 
 namespace faultrig {
 

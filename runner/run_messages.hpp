@@ -6,7 +6,6 @@
 #include <optional>
 
 #include "harness/run/message_log.hpp"
-#include "harness/run/node_logs.hpp"
 #include "harness/transcript.hpp"
 #include "reports/report.hpp"
 

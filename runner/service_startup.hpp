@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/crash/log_follower.hpp"
+#include "harness/crash/exit_cause.hpp"
 #include "harness/plan/log_expression.hpp"
 #include "harness/plan/manifest.hpp"
 #include "harness/run/forwarding_cluster.hpp"

@@ -2,7 +2,7 @@
 
 #include <chrono>
 
-#include "harness/plan/stdio_command.hpp"
+#include "harness/plan/wrapped_commands.hpp"
 #include "live/stepped/lingering.hpp"
 #include "runner/bundled.hpp"
 #include "runner/hints/hints.hpp"

@@ -8,7 +8,7 @@
 #include "experiment/judged_run.hpp"
 #include "experiment/run_folder.hpp"
 #include "harness/store.hpp"
-#include "harness/stored_value.hpp"
+#include "harness/stored_files.hpp"
 #include "reports/html.hpp"
 #include "reports/story.hpp"
 #include "runner/run_messages.hpp"

@@ -3,9 +3,7 @@
 #include "checkers/invariants/activity.hpp"
 #include "checkers/invariants/bank.hpp"
 #include "harness/generators/basics.hpp"
-#include "harness/generators/pace.hpp"
-#include "harness/generators/phases.hpp"
-#include "harness/generators/workers.hpp"
+#include "harness/generators/combinators.hpp"
 #include "workloads/parts.hpp"
 
 namespace faultrig {

@@ -6,7 +6,7 @@
 
 #include "checkers/invariants/shown.hpp"
 #include "harness/generators/run_facts.hpp"
-#include "harness/log_uniform.hpp"
+#include "harness/random.hpp"
 
 namespace faultrig {
 namespace {

@@ -2,10 +2,7 @@
 
 #include "checkers/invariants/activity.hpp"
 #include "checkers/invariants/convergence.hpp"
-#include "harness/generators/pace.hpp"
-#include "harness/generators/phases.hpp"
-#include "harness/generators/transform.hpp"
-#include "harness/generators/workers.hpp"
+#include "harness/generators/combinators.hpp"
 #include "workloads/cart_load.hpp"
 #include "workloads/parts.hpp"
 

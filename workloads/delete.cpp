@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "checkers/invariants/activity.hpp"
-#include "harness/generators/phases.hpp"
+#include "harness/generators/combinators.hpp"
 #include "workloads/delete_load.hpp"
 #include "workloads/final_operations.hpp"
 #include "workloads/parts.hpp"

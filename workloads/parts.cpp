@@ -7,8 +7,7 @@
 #include <utility>
 
 #include "checkers/invariants/convergence.hpp"
-#include "harness/generators/pace.hpp"
-#include "harness/generators/workers.hpp"
+#include "harness/generators/combinators.hpp"
 
 namespace faultrig {
 

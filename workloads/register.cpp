@@ -3,7 +3,7 @@
 #include "checkers/invariants/activity.hpp"
 #include "checkers/linearizability/linearizability_checker.hpp"
 #include "checkers/linearizability/online_register.hpp"
-#include "harness/generators/workers.hpp"
+#include "harness/generators/combinators.hpp"
 #include "workloads/parts.hpp"
 #include "workloads/register_load.hpp"
 

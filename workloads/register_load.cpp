@@ -5,8 +5,7 @@
 #include <map>
 #include <optional>
 
-#include "harness/generators/pace.hpp"
-#include "harness/generators/phases.hpp"
+#include "harness/generators/combinators.hpp"
 #include "workloads/final_operations.hpp"
 #include "workloads/parts.hpp"
 

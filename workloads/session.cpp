@@ -2,7 +2,7 @@
 
 #include "checkers/causal/causal_checker.hpp"
 #include "checkers/invariants/activity.hpp"
-#include "harness/generators/workers.hpp"
+#include "harness/generators/combinators.hpp"
 #include "workloads/parts.hpp"
 #include "workloads/register.hpp"
 #include "workloads/register_load.hpp"

@@ -6,7 +6,7 @@
 
 #include "checkers/invariants/activity.hpp"
 #include "harness/generators/basics.hpp"
-#include "harness/generators/phases.hpp"
+#include "harness/generators/combinators.hpp"
 #include "workloads/final_operations.hpp"
 #include "workloads/parts.hpp"
 

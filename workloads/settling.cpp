@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "harness/generators/run_facts.hpp"
-#include "harness/run/final_mark.hpp"
+#include "harness/run/final_reads.hpp"
 
 namespace faultrig {
 namespace {

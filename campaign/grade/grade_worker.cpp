@@ -17,7 +17,7 @@
 #include "campaign/grade/threaded_work.hpp"
 #include "checkers/strings.hpp"
 #include "harness/errors.hpp"
-#include "harness/node/not_stepped.hpp"
+#include "harness/node/simulated_target.hpp"
 #include "harness/store.hpp"
 
 namespace faultrig {

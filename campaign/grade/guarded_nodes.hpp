@@ -6,7 +6,7 @@
 #include <functional>
 
 #include "harness/node/simulated_target.hpp"
-#include "harness/run/stop.hpp"
+#include "harness/run/run_record.hpp"
 
 namespace faultrig {
 

@@ -30,8 +30,8 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/plan/confined_command.hpp"
 #include "harness/plan/plan.hpp"
+#include "harness/plan/wrapped_commands.hpp"
 
 namespace faultrig {
 

@@ -14,7 +14,7 @@
 #include "checkers/strings.hpp"
 #include "harness/archives.hpp"
 #include "harness/lazy_library.hpp"
-#include "harness/plan/confined_command.hpp"
+#include "harness/plan/wrapped_commands.hpp"
 #include "harness/store.hpp"
 #include "runner/bundled.hpp"
 

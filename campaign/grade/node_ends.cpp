@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/plan/confined_command.hpp"
+#include "harness/plan/wrapped_commands.hpp"
 
 namespace faultrig {
 namespace {

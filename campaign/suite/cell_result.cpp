@@ -12,7 +12,7 @@
 #include "experiment/exit_code.hpp"
 #include "experiment/run_folder.hpp"
 #include "harness/store.hpp"
-#include "harness/stored_value.hpp"
+#include "harness/stored_files.hpp"
 #include "reports/story.hpp"
 #include "runner/bundled.hpp"
 #include "runner/subprocess_runner.hpp"

@@ -11,9 +11,8 @@
 
 #include "checkers/history/json.hpp"
 #include "harness/errors.hpp"
-#include "harness/formats.hpp"
 #include "harness/node/hashing.hpp"
-#include "harness/stored_value.hpp"
+#include "harness/stored_files.hpp"
 #include "reports/suite_json.hpp"
 
 namespace faultrig {

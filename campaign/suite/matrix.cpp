@@ -11,7 +11,6 @@
 #include "checkers/history/json.hpp"
 #include "checkers/strings.hpp"
 #include "harness/plan/plan_fields.hpp"
-#include "harness/plan/setting.hpp"
 #include "harness/plan/spellings.hpp"
 
 namespace faultrig {

@@ -16,7 +16,7 @@
 #include "checkers/history/json.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
-#include "harness/stored_value.hpp"
+#include "harness/stored_files.hpp"
 #include "reports/suite_json.hpp"
 #include "runner/interruption.hpp"
 

@@ -10,7 +10,6 @@
 #include "harness/node/hashing.hpp"
 #include "harness/plan/plan.hpp"
 #include "harness/plan/plan_fields.hpp"
-#include "harness/plan/setting.hpp"
 #include "harness/random.hpp"
 
 namespace faultrig {

@@ -15,7 +15,6 @@
 #include "harness/backend_traits.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/plan_fields.hpp"
-#include "harness/plan/setting.hpp"
 #include "harness/plan/spellings.hpp"
 #include "live/clients/secrets.hpp"
 #include "runner/bundled.hpp"

@@ -1,9 +1,11 @@
-// What a run records about processes that failed: crashes, tracebacks and failed assertions of the
-// system's own SDK. Failures with the same identity are one finding with a count.
+// What a run records about failed processes and failed assertions, and how SDK assertions are read.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -11,6 +13,9 @@
 #include "checkers/history/event.hpp"
 
 namespace faultrig {
+
+// What a run records about processes that failed: crashes, tracebacks and failed assertions of the
+// system's own SDK. Failures with the same identity are one finding with a count.
 
 // All occurrences of one failure. Text is already safe to print.
 struct Crash {
@@ -45,5 +50,42 @@ struct AssertionsRecord {
 
 // The message with every number, address and hexadecimal id replaced by '#'.
 std::string crash_identity(std::string_view message);
+
+// Reads the assertions that programs built with an Antithesis SDK write to the file that
+// ANTITHESIS_SDK_LOCAL_OUTPUT names: one JSON object a line, such as
+//
+//   {"antithesis_assert": {"assert_type": "always", "must_hit": true, "hit": true,
+//    "condition": false, "id": "...", "message": "...", "location": {...}, "details": {...}}}
+//
+// A line with `hit` false declares an assertion. An SDK writes only the first pass and the first
+// failure of each assertion, and truncates the file when a process starts. The format is that of
+// the SDKs for Go and Python (github.com/antithesishq).
+//
+// Reading a line twice changes nothing. Cost: one JSON parse and one lookup for each line.
+
+inline constexpr const char* sdk_output_variable = "ANTITHESIS_SDK_LOCAL_OUTPUT";
+inline constexpr const char* sdk_output_file = "assertions.jsonl";  // in the node's folder
+
+class SdkAssertions {
+ public:
+  // Lines that are not assertions are ignored, torn ones included.
+  void take(const std::string& node, std::string_view line, Time now);
+  // Some of the node's lines were never read.
+  void note_unread(const std::string& node) { unread_.insert(node); }
+  bool has_failure() const { return !failed_.distinct.empty(); }
+  // Nothing if no node reported an assertion.
+  std::optional<AssertionsRecord> record() const;
+
+ private:
+  struct Assertion {
+    std::string label;  // "sometimes: a snapshot is installed"
+    bool must_be_covered = false;
+    bool is_covered = false;
+    std::set<std::string> failed_on;  // nodes
+  };
+  std::map<std::string, Assertion> assertions_;  // by id
+  CrashList failed_;
+  std::set<std::string> unread_;
+};
 
 }  // namespace faultrig

@@ -1,9 +1,9 @@
-#include "harness/faults/fault_evidence.hpp"
+#include "harness/faults/fault_injector.hpp"
 
 #include <algorithm>
 #include <string_view>
 
-#include "harness/faults/link.hpp"
+#include "harness/faults/fault_catalog.hpp"
 
 namespace faultrig {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "checkers/history/json.hpp"
 #include "harness/faults/fault_catalog.hpp"
-#include "harness/formats.hpp"
+#include "harness/stored_files.hpp"
 
 namespace faultrig {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/generators/limits.hpp"
+#include "harness/generators/combinators.hpp"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "harness/generators/pace.hpp"
+#include "harness/generators/combinators.hpp"
 
 #include <algorithm>
 #include <stdexcept>

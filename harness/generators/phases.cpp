@@ -1,4 +1,4 @@
-#include "harness/generators/phases.hpp"
+#include "harness/generators/combinators.hpp"
 
 #include <algorithm>
 

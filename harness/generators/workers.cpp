@@ -1,4 +1,4 @@
-#include "harness/generators/workers.hpp"
+#include "harness/generators/combinators.hpp"
 
 #include <algorithm>
 #include <array>

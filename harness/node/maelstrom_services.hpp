@@ -1,3 +1,22 @@
+// What a Maelstrom network offers to its nodes: services and a topology.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "checkers/history/value.hpp"
+#include "harness/node/message.hpp"
+#include "harness/node/node.hpp"
+#include "harness/random.hpp"
+
+namespace faultrig {
+
 // The services that a Maelstrom network offers to its nodes, each by its name:
 //   lin-kv   a linearizable key-value store: read, write, cas
 //   seq-kv   a sequentially consistent one: who only reads may be shown an old state, though never
@@ -8,20 +27,6 @@
 // One request, one answer; the state of all of them lives here and outlives every node. The carrier
 // of the messages owns this and calls it from one thread. Cost: O(log keys) a request.
 // Source: Maelstrom, doc/services.md and src/maelstrom/service.clj.
-#pragma once
-
-#include <array>
-#include <cstdint>
-#include <deque>
-#include <map>
-#include <string>
-#include <string_view>
-#include <utility>
-
-#include "harness/node/message.hpp"
-#include "harness/random.hpp"
-
-namespace faultrig {
 
 inline constexpr std::array<std::string_view, 4> maelstrom_service_names = {"lin-kv", "seq-kv",
                                                                             "lww-kv", "lin-tso"};
@@ -69,5 +74,19 @@ class MaelstromServices {
   std::map<Value, Replicas> replicas_;        // by key
   std::int64_t next_time_ = 0;                // of lin-tso
 };
+
+// Whom each node is told to talk to: the neighbours that Maelstrom's workload `broadcast` suggests
+// in its message `topology`, by the names of its flag --topology.
+//
+//   grid   as square as can be        line   each with the next       total   each with all
+//   tree2, tree3, tree4   a tree of so many children a node, the first node on top; tree is tree2
+//
+// Pure; cost: O(edges). Source: Maelstrom, src/maelstrom/workload/broadcast.clj.
+
+// All names there are.
+const std::vector<std::string>& topology_names();
+
+// {"n0":["n1"],"n1":["n0"]}; nil for an unknown name.
+Value topology_of(std::string_view name, const std::vector<NodeName>& nodes);
 
 }  // namespace faultrig

@@ -21,6 +21,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -157,5 +158,17 @@ class Node {
   // A copy that goes on independently, for simulation.
   virtual std::unique_ptr<Node> clone() const = 0;
 };
+
+// How a node knows that it joins a system which is there already, in place of beginning one with
+// the others: its disk has nothing but this file when it starts.
+
+inline constexpr const char* joining_file = "joining";
+
+// The body of an answer that says why not, for replicated state that answers without knowing the
+// message: error_reply (message.hpp) is for whoever has it.
+
+inline Value::Map error_body(ErrorCode code, std::string text) {
+  return {{"type", "error"}, {"code", static_cast<std::int64_t>(code)}, {"text", std::move(text)}};
+}
 
 }  // namespace faultrig

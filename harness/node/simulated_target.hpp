@@ -16,11 +16,23 @@
 #include <type_traits>
 #include <vector>
 
+#include "harness/errors.hpp"
 #include "harness/node/config_options.hpp"
 #include "harness/node/node.hpp"
-#include "harness/node/violation.hpp"
 
 namespace faultrig {
+
+// A broken invariant: what must never happen inside a target, whatever clients saw of it.
+
+struct Violation {
+  std::string property;  // "election-safety"
+  std::string what;      // with nodes, terms and indices
+  // Facts about how it came about that tell one defect from another with the same effect:
+  // "restarted between the votes". Words of a fixed list per property.
+  std::vector<std::string> circumstances = {};
+  // It is about what a client was told, as all are that an observer finds in a reply.
+  bool is_about_answer = false;
+};
 
 class ClusterObserver {
  public:
@@ -119,5 +131,11 @@ SimulatedTarget simulated_target_of(std::string name,
   target.name = std::move(name);
   return target;
 }
+
+// The refusal of a program that was to be simulated and keeps its own threads or time.
+
+struct NotStepped : UsageError {
+  using UsageError::UsageError;
+};
 
 }  // namespace faultrig

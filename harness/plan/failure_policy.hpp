@@ -14,7 +14,7 @@ struct FailurePolicy {
   bool restarts = true;                       // a node that crashed
   bool prints_backtrace = true;               // live/backtrace is preloaded where it can be
   bool checks_recovery = true;
-  std::chrono::milliseconds recovery_timeout{};  // 0: the default; see harness/run/recovery.hpp
+  std::chrono::milliseconds recovery_timeout{};  // 0: the default; see harness/run/run_record.hpp
   bool needs_operator = false;                   // after the system has lost its quorum
 };
 

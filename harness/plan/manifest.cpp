@@ -4,14 +4,12 @@
 
 #include <algorithm>
 
-#include "harness/plan/manifest_kubernetes.hpp"
-#include "harness/plan/manifest_life.hpp"
-#include "harness/plan/manifest_operations.hpp"
+#include "harness/plan/manifest_sections.hpp"
 #include "harness/plan/manifest_services.hpp"
 #include "harness/plan/manifest_words.hpp"
 #include "harness/plan/plan_fields.hpp"
-#include "harness/plan/stdio_command.hpp"
 #include "harness/plan/toml_reader.hpp"
+#include "harness/plan/wrapped_commands.hpp"
 #include "harness/store.hpp"
 
 namespace faultrig {

@@ -36,7 +36,7 @@
 //             command = [...] (in containers of such an image instead of node.command)
 //   [[bugs]]  name summary breaks shows source teaches, lies = true
 //   [options] NAME = default      (passed where the command says {NAME})
-//   [vary] [upgrade] [[operator]]   (harness/plan/manifest_operations.hpp)
+//   [vary] [upgrade] [[operator]]   (harness/plan/manifest_sections.hpp)
 //   max_value_bytes = 65536   (the system stores strings of this length as values)
 //   [services.NAME] [invariants]   (instead of [node]; harness/plan/manifest_services.hpp)
 //   [workload] defaults for the options of the first workload

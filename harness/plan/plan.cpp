@@ -7,12 +7,12 @@
 
 #include "checkers/history/whole.hpp"
 #include "harness/backend_traits.hpp"
-#include "harness/formats.hpp"
 #include "harness/plan/plan_fields.hpp"
 #include "harness/plan/plan_tables.hpp"
 #include "harness/plan/spellings.hpp"
 #include "harness/plan/toml_reader.hpp"
 #include "harness/store.hpp"
+#include "harness/stored_files.hpp"
 
 namespace faultrig {
 namespace {

@@ -10,6 +10,7 @@
 #include "harness/plan/options.hpp"
 #include "harness/plan/plan.hpp"
 #include "harness/plan/plan_values.hpp"
+#include "harness/plan/secret.hpp"
 
 namespace faultrig {
 
@@ -28,5 +29,13 @@ std::string text_of(const PlanField& field, const RunPlan& plan);
 
 // "1500ms", "1.5s", "2m", "1h"; throws UsageError naming the flag otherwise.
 std::chrono::milliseconds parse_duration(std::string_view text, std::string_view flag);
+
+// The argument of `--set`: TABLE.KEY=VALUE. Suites keep their cells' options in the same form.
+
+// JSON where it is JSON, else plain text: 5, true, ["a"], word.
+Value setting_value(std::string_view text);
+
+// Returns the setting unchanged if it has no secret.
+std::string replace_secrets_in_setting(const std::string& setting, const SecretReplacer& replace);
 
 }  // namespace faultrig

@@ -1,8 +1,5 @@
-// Passwords and tokens: a type that cannot be printed, and the one definition of what is secret.
-//
-// A value is secret if its key says so, as in `client.password` or `target.api_key`. A part of any
-// other text is secret if it is the password of a URL, or follows `password=`, `--password` or the
-// like. Plans hold only references to secrets; see secret_references.hpp.
+// Passwords and tokens: a type that cannot be printed, and the references that plans hold in their
+// place.
 #pragma once
 
 #include <functional>
@@ -12,8 +9,16 @@
 #include <vector>
 
 #include "checkers/history/value.hpp"
+#include "harness/plan/manifest.hpp"
+#include "harness/plan/plan.hpp"
 
 namespace faultrig {
+
+// Passwords and tokens: a type that cannot be printed, and the one definition of what is secret.
+//
+// A value is secret if its key says so, as in `client.password` or `target.api_key`. A part of any
+// other text is secret if it is the password of a URL, or follows `password=`, `--password` or the
+// like. Plans hold only references to secrets; see this file.
 
 // It has no conversion to text or to a Value and no formatter, so printing one does not compile.
 class Secret {
@@ -47,5 +52,28 @@ std::string secret_stars(const Secret& secret);
 
 // Whether the name of an HTTP header suggests that its value is a credential.
 bool is_secret_header(std::string_view name);
+
+// What a plan has in place of a secret, and how the secret is found again where it is needed.
+//
+//   {secret:FAULTRIG_TARGET_PASSWORD}    an environment variable, which child processes inherit
+//   {secret:.../secrets/1f3a09bc/secret} a private file, for a VM, which has no such environment
+//   {vary:2}                             the second choice that the manifest's [vary] lists
+//
+// live/clients/secrets.hpp makes the first two. A plan may come from anybody, so a reference to
+// any other variable or file is ordinary text.
+
+// `source` is the name of a variable or the path of a file.
+std::string secret_reference(const std::string& source);
+// What a plan stores for one of the option's choices: the choice itself, unless it has a secret.
+Value stored_choice(const VariedOption& option, const Value& choice);
+
+// These replace references by their secrets. They throw UsageError if a secret is not available.
+std::string with_secrets_revealed(std::string_view text);
+Options with_secrets_revealed(Options options);
+// The manifest's options with the plan's values over them. Also refuses unknown options.
+Options revealed_target_options(const RunPlan& plan, const TargetManifest& manifest);
+
+// The private files to which the plan refers.
+std::vector<std::string> secret_files(const RunPlan& plan);
 
 }  // namespace faultrig

@@ -1,4 +1,4 @@
-#include "harness/run/contract_checks.hpp"
+#include "harness/run/interpreter.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

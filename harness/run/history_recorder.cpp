@@ -1,4 +1,4 @@
-#include "harness/run/history_recorder.hpp"
+#include "harness/run/run_watch.hpp"
 
 #include <fmt/format.h>
 

@@ -8,9 +8,8 @@
 #include <utility>
 
 #include "checkers/history/invariant.hpp"
-#include "harness/run/contract_checks.hpp"
-#include "harness/run/own_node.hpp"
-#include "harness/run/refusal.hpp"
+#include "harness/run/leader_routing.hpp"
+#include "harness/run/service.hpp"
 
 namespace faultrig {
 namespace {

@@ -9,6 +9,7 @@
 // offered for later waits until its time or until an event makes the generator change its mind.
 #pragma once
 
+#include <algorithm>
 #include <functional>
 #include <optional>
 #include <set>
@@ -16,12 +17,37 @@
 #include <variant>
 #include <vector>
 
+#include "checkers/history/event.hpp"
+#include "harness/client.hpp"
+#include "harness/faults/fault_injector.hpp"
 #include "harness/generators/generator.hpp"
 #include "harness/generators/run_facts.hpp"
 #include "harness/run/leader_routing.hpp"
-#include "harness/run/send_delay.hpp"
 
 namespace faultrig {
+
+// Measures how much of its request rate the harness itself lost: the time in which a request was
+// due and a client was free, but the driver did not come back to send it. Time in which all clients
+// wait for a slow system does not count. A delay shorter than the mean gap between requests costs
+// no request, so only the excess counts. Cost: a subtraction for each turn of the driver.
+
+class SendDelay {
+ public:
+  explicit SendDelay(Duration mean_gap) : mean_gap_(mean_gap) {}
+
+  // The driver should come back at that time.
+  void expect_turn(Time due) { due_ = due; }
+  void note_turn(Time now) {
+    if (due_) total_ += std::max(now - *due_ - mean_gap_, Duration{});
+    due_.reset();
+  }
+  Duration total() const { return total_; }
+
+ private:
+  Duration mean_gap_;
+  std::optional<Time> due_;
+  Duration total_{};
+};
 
 struct InterpreterOptions {
   int workers = 1;                 // client workers, at least 1
@@ -31,7 +57,7 @@ struct InterpreterOptions {
   // all are kept and judged. The first rest is some 2 ms long, each further one in a row twice
   // that, up to some 100 ms: what is soon over is seen soon. Chance keeps clients out of step.
   bool refused_rest = false;
-  // Holds the generator to its contract (contract_checks.hpp).
+  // Holds the generator to its contract.
   bool checks_offers = false;
   // Clients may leave a node that refuses them (leader_routing.hpp). Takes effect with tell().
   bool follows_leader = false;
@@ -151,5 +177,52 @@ class Interpreter {
   std::int64_t next_index_ = 0;
   Time last_time_{};
 };
+
+// Checks where strangers plug in: what holds a generator, a codec and a fault injector to their
+// contracts. What breaks one is a bug in a workload or a nemesis, not in the
+// tested system, so they throw std::logic_error, saying who did what. After Jepsen's `Validate`.
+// Cost: a few comparisons a call.
+// Implemented in contract_checks.cpp.
+
+// An operation is for a free worker, has an f, and is not for a time gone by; a pending generator
+// that wants to be woken names a time to come. `context` is what it was asked with.
+void check_offer(const Offer& offer, const GeneratorContext& context);
+
+// A request is a map with a `type`; an ok has no error, and fail and info have one.
+class CheckedCodec final : public ClientCodec {
+ public:
+  // `codec` must outlive this.
+  explicit CheckedCodec(const ClientCodec& codec) : codec_(codec) {}
+  Value request(const Invocation& invocation) const override;
+  Completion reply(const Invocation& invocation, const Value& body) const override;
+  bool is_idempotent(const Invocation& invocation) const override;
+
+ private:
+  const ClientCodec& codec_;
+};
+
+// A nemesis operation is ok, or says why not: fail when nothing was done, info when part of it may
+// be in force. Records are numbered 1, 2 ... in order; none is open after heal.
+class CheckedInjector final : public FaultInjector {
+ public:
+  // `injector` must outlive this.
+  explicit CheckedInjector(FaultInjector& injector) : injector_(injector) {}
+  Completion apply(const Invocation& operation, Time now) override;
+  void heal(Time now) override;
+  void heal_within(const std::vector<std::string>& core, Time now) override {
+    injector_.heal_within(core, now);
+  }
+  void tend(Time now) override { injector_.tend(now); }
+  std::vector<CrashSite> crash_sites() const override { return injector_.crash_sites(); }
+  std::string unsettled() const override { return injector_.unsettled(); }
+  std::set<std::string> outside() const override { return injector_.outside(); }
+  const std::vector<FaultRecord>& records() const override { return injector_.records(); }
+
+ private:
+  FaultInjector& injector_;
+};
+
+// Throws std::logic_error naming `who` when the outcome and the error do not fit together.
+void check_completion(const Completion& completion, const std::string& who);
 
 }  // namespace faultrig

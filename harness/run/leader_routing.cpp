@@ -1,6 +1,6 @@
 #include "harness/run/leader_routing.hpp"
 
-#include "harness/run/refusal.hpp"
+#include "harness/run/service.hpp"
 
 namespace faultrig {
 

@@ -1,3 +1,17 @@
+// Chooses the node to which each client sends its requests.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/client.hpp"
+
+namespace faultrig {
+
 // Chooses the node that each client asks in a system whose followers refuse requests.
 //
 // In the main phase a client follows the leader that a refusal names. It returns to its own node
@@ -10,16 +24,6 @@
 // last.
 //
 // Cost: a few comparisons for each operation.
-#pragma once
-
-#include <array>
-#include <cstdint>
-#include <map>
-#include <string>
-
-#include "harness/client.hpp"
-
-namespace faultrig {
 
 enum class Routing { own_node, follow_hints, final_reads };
 
@@ -52,5 +56,17 @@ class LeaderRouting {
   std::string last_server_;
   std::array<FollowerAnswers, 2> followers_;  // to writes, to reads
 };
+
+// The node to which a client sends its requests, unless a leader hint leads it elsewhere.
+
+// Clients take the nodes in turn. One whose node is left out takes the next that is not.
+inline const std::string& own_node(int worker, const std::vector<std::string>& nodes,
+                                   const std::set<std::string>& left_out) {
+  std::size_t index = static_cast<std::size_t>(worker) % nodes.size();
+  for (std::size_t tries = 1; tries < nodes.size() && left_out.contains(nodes[index]); ++tries) {
+    index = (index + 1) % nodes.size();
+  }
+  return nodes[index];
+}
 
 }  // namespace faultrig

@@ -1,10 +1,7 @@
-// What nodes and clients said to each other in a run, and what nodes traced, for whoever draws it.
-//
-// A simulation fills it while it runs (harness/sim); of a live run it is read from a capture. It
-// ends at an instant and keeps the last messages before that, so it stays small however long a run
-// is: about 150 bytes a message beside the bodies, which are shared with the nodes.
+// The messages and log lines of a run, on the run's clock.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -16,9 +13,16 @@
 #include <vector>
 
 #include "checkers/history/event.hpp"
+#include "harness/cluster.hpp"
 #include "harness/node/message.hpp"
 
 namespace faultrig {
+
+// What nodes and clients said to each other in a run, and what nodes traced, for whoever draws it.
+//
+// A simulation fills it while it runs (harness/sim); of a live run it is read from a capture. It
+// ends at an instant and keeps the last messages before that, so it stays small however long a run
+// is: about 150 bytes a message beside the bodies, which are shared with the nodes.
 
 struct SeenMessage {
   std::string from, to;         // a node or a client: "n1", "c7"
@@ -89,6 +93,33 @@ class MessageLog {
   Number dropped_ = 0;  // of the earliest
   std::deque<SeenMessage> messages_;
   std::deque<SeenMark> marks_;
+};
+
+// What the nodes of a run wrote, line by line and on the run's own clock; and who led them.
+//
+// `log-times.jsonl` in the run folder says how long each log was at which time; a line has the time
+// at which its end was first seen, so it is up to a tenth of a second late.
+
+inline constexpr std::string_view log_times_file = "log-times.jsonl";
+inline constexpr std::array<const char*, 2> node_log_names = {"log.txt", "trace.jsonl"};
+
+struct LogLine {
+  Time at{};
+  NodeName node;
+  std::string text;
+};
+
+// A node said that it leads from now on; the others may not know yet.
+struct LeaderChange {
+  Time at{};
+  NodeName node;
+  std::int64_t term = 0;  // 0 where it named none
+};
+
+struct NodeLogs {
+  std::vector<LogLine> lines;         // in order of time
+  std::string left_out;               // what had no room, in a sentence; empty when all is there
+  std::vector<LeaderChange> leaders;  // where the target tells who leads
 };
 
 }  // namespace faultrig

@@ -1,12 +1,16 @@
 #include "harness/run/progress_probe.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <initializer_list>
 #include <utility>
 
 #include "checkers/history/text_lines.hpp"
+#include "harness/generators/basics.hpp"
+#include "harness/generators/combinators.hpp"
 #include "harness/node/message.hpp"
-#include "harness/run/refusal.hpp"
+#include "harness/run/service.hpp"
 
 namespace faultrig {
 namespace {
@@ -16,6 +20,8 @@ bool failed_with(const Event& event, std::initializer_list<ErrorCode> codes) {
            return error_word(*event.error) == error_name(static_cast<std::int64_t>(code));
          });
 }
+
+constexpr Duration between_questions = std::chrono::milliseconds(100);
 
 }  // namespace
 
@@ -60,6 +66,35 @@ void ProgressProbe::conclude(const CalmBefore& calm, RunRecord& run) const {
   } else {
     run.progress = record_;
   }
+}
+
+void CalmBefore::see(const Event& event, const ClientCodec& codec) {
+  if (event.type == EventType::invoke) {
+    if (asked_) return;
+    Invocation invocation;
+    invocation.f = event.f;
+    invocation.key = event.key;
+    invocation.value = event.value;
+    if (codec.is_idempotent(invocation)) asked_ = event;
+  } else if (event.error && (is_refusal(*event.error) || transport_failure_of(*event.error))) {
+    ++unserved_;
+  } else {
+    ++served_;
+  }
+}
+
+std::string CalmBefore::why_unjudged(std::chrono::milliseconds timeout) {
+  return fmt::format(
+      "progress cannot be checked: even before the first fault, most requests were refused or "
+      "exceeded their timeout of {} ms; raise --timeout, unless the network is too slow for the "
+      "system itself",
+      timeout.count());
+}
+
+GeneratorPtr CalmBefore::question() const {
+  if (!asked_) return nullptr;
+  return clients(
+      delay(between_questions, repeat(operation(asked_->f, asked_->value, asked_->key))));
 }
 
 }  // namespace faultrig

@@ -1,4 +1,4 @@
-#include "harness/run/recovery.hpp"
+#include "harness/run/run_record.hpp"
 
 #include <fmt/format.h>
 
@@ -8,7 +8,7 @@
 #include "harness/plan/clock_speed.hpp"
 #include "harness/plan/failure_policy.hpp"
 #include "harness/plan/plan.hpp"
-#include "harness/run/refusal.hpp"
+#include "harness/run/service.hpp"
 
 namespace faultrig {
 

@@ -1,7 +1,4 @@
-// Finds nodes that have stopped responding. A deadlocked follower keeps its port open while the
-// others serve the clients, so only its timeouts give it away. A refusal counts as a response.
-//
-// Cost: a lookup for each completed operation.
+// Finds nodes that have stopped responding, and takes the stacks of their threads.
 #pragma once
 
 #include <map>
@@ -9,8 +6,14 @@
 
 #include "checkers/history/event.hpp"
 #include "harness/cluster.hpp"
+#include "harness/run/run.hpp"
 
 namespace faultrig {
+
+// Finds nodes that have stopped responding. A deadlocked follower keeps its port open while the
+// others serve the clients, so only its timeouts give it away. A refusal counts as a response.
+//
+// Cost: a lookup for each completed operation.
 
 class Responsiveness {
  public:
@@ -26,5 +29,12 @@ class Responsiveness {
   };
   std::map<NodeName, LastOutcomes> nodes_;
 };
+
+// Takes the stacks of the nodes' threads at the end of a run in which the system was stuck.
+
+// Does nothing unless a check of recovery has failed or an observer names a stuck node. Otherwise
+// it kills every running node, the stuck ones first, since the cause may be in any of them. The
+// dumps are stored as nodes/NAME/threads.txt, and their summaries in the record.
+void take_stacks_if_stuck(RunParts& parts, RunRecord& record);
 
 }  // namespace faultrig

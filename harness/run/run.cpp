@@ -1,5 +1,5 @@
 #include "harness/run/run.hpp"
-#include "harness/run/own_node.hpp"
+#include "harness/run/leader_routing.hpp"
 
 #include <fmt/format.h>
 
@@ -9,21 +9,16 @@
 #include <exception>
 #include <stdexcept>
 
-#include "harness/generators/limits.hpp"
-#include "harness/generators/pace.hpp"
-#include "harness/generators/phases.hpp"
+#include "harness/generators/combinators.hpp"
 #include "harness/generators/run_facts.hpp"
 #include "harness/plan/clock_speed.hpp"
-#include "harness/run/awaited_effect.hpp"
-#include "harness/run/calm_before.hpp"
-#include "harness/run/contract_checks.hpp"
-#include "harness/run/history_recorder.hpp"
-#include "harness/run/last_word.hpp"
+#include "harness/run/final_reads.hpp"
+#include "harness/run/interpreter.hpp"
 #include "harness/run/progress_probe.hpp"
 #include "harness/run/readiness.hpp"
 #include "harness/run/responsiveness.hpp"
 #include "harness/run/run_watch.hpp"
-#include "harness/run/stuck_nodes.hpp"
+#include "harness/run/service.hpp"
 #include "harness/run/supervisor.hpp"
 
 namespace faultrig {

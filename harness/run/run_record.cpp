@@ -1,8 +1,8 @@
 #include "harness/run/run_record.hpp"
 
-#include "harness/formats.hpp"
-#include "harness/node/runner_wire.hpp"
+#include "harness/node/host_wire.hpp"
 #include "harness/stored_fields.hpp"
+#include "harness/stored_files.hpp"
 
 namespace faultrig {
 namespace {

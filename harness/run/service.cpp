@@ -4,7 +4,8 @@
 #include <iterator>
 
 #include "checkers/history/short_text.hpp"
-#include "harness/run/refusal.hpp"
+#include "harness/faults/fault_catalog.hpp"
+#include "harness/node/message.hpp"
 #include "harness/stored_fields.hpp"
 
 namespace faultrig {
@@ -15,6 +16,21 @@ bool is_heard_of(const Operation& operation) {
   if (operation.outcome == Outcome::ok) return true;
   if (!operation.error) return operation.outcome == Outcome::fail;
   return !transport_failure_of(*operation.error) && error_word(*operation.error) != cut_off_word;
+}
+
+constexpr int most_in_vain = 3;
+constexpr Duration long_enough = std::chrono::seconds(5);
+
+bool may_still_come(const std::string& word, const std::vector<FaultRecord>& faults, Time now) {
+  int in_vain = 0;
+  for (const FaultRecord& fault : faults) {
+    const std::string& ordered = fault.asked_kind.empty() ? fault.kind : fault.asked_kind;
+    if (fault.family != word && ordered != word) continue;
+    if (fault.took_effect) return false;  // it has come
+    if (!fault.ended && now - fault.started >= long_enough) return false;
+    if (fault.ended) ++in_vain;
+  }
+  return in_vain < most_in_vain;
 }
 
 }  // namespace
@@ -128,6 +144,39 @@ std::uint64_t updates_under_faults(const ServiceRecord& service) {
   std::uint64_t sum = 0;
   for (const auto& [name, kind] : service.kinds) sum += kind.updates ? kind.under_faults : 0;
   return sum;
+}
+
+std::string_view error_word(std::string_view error) { return error.substr(0, error.find(':')); }
+
+std::optional<TransportFailure> transport_failure_of(std::string_view error) {
+  using enum TransportFailure;
+  for (const TransportFailure failure : {not_sent, timed_out, broken}) {
+    if (error_word(error) == word_of(failure)) return failure;
+  }
+  return std::nullopt;
+}
+
+bool is_refusal(std::string_view error) {
+  if (const auto failure = transport_failure_of(error)) {
+    return failure != TransportFailure::timed_out;
+  }
+  const std::string_view word = error_word(error);
+  constexpr ErrorCode codes[] = {ErrorCode::node_not_found, ErrorCode::not_supported,
+                                 ErrorCode::temporarily_unavailable, ErrorCode::malformed_request,
+                                 ErrorCode::crash};
+  return std::any_of(std::begin(codes), std::end(codes), [&](ErrorCode code) {
+    return word == error_name(static_cast<std::int64_t>(code));
+  });
+}
+
+std::string awaited_effect(const std::vector<std::string>& words,
+                           const std::vector<FaultRecord>& faults, Time now) {
+  if (std::ranges::count(words, swarm_word) > 0) {
+    return std::ranges::any_of(faults, &FaultRecord::took_effect) ? "" : std::string(swarm_word);
+  }
+  const auto awaited = std::ranges::find_if(
+      words, [&](const std::string& word) { return may_still_come(word, faults, now); });
+  return awaited == words.end() ? "" : *awaited;
 }
 
 }  // namespace faultrig

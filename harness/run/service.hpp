@@ -1,6 +1,5 @@
-// Figures on how well clients were served, which show whether a run exercised the system.
-//
-// Cost: O(n log f) for n operations and f faults.
+// What clients got from the system: success rates, refusals, and whether the faults have had an
+// effect.
 #pragma once
 
 #include <cstdint>
@@ -13,9 +12,14 @@
 #include <vector>
 
 #include "checkers/history/operation.hpp"
+#include "harness/client.hpp"
 #include "harness/faults/fault_injector.hpp"
 
 namespace faultrig {
+
+// Figures on how well clients were served, which show whether a run exercised the system.
+//
+// Cost: O(n log f) for n operations and f faults.
 
 // The figures of one kind of operation.
 struct KindService {
@@ -73,5 +77,28 @@ std::uint64_t updates_under_faults(const ServiceRecord& service);  // that succe
 
 Value to_value(const ServiceRecord& service);
 ServiceRecord service_record_from(const Value& stored);
+
+// Reads the `error` of an operation. The history format puts a code first: "timed-out: after 1 s".
+// harness/client.hpp writes these codes.
+
+// The code of an operation that was still in flight when the run stopped.
+inline constexpr std::string_view cut_off_word = "cut off";
+
+// The code that the error begins with; a view of `error`.
+std::string_view error_word(std::string_view error);
+// Why no answer came; nothing for any other error.
+std::optional<TransportFailure> transport_failure_of(std::string_view error);
+// Whether the node did no work for the client: nothing was sent, the connection broke, or the node
+// said that it cannot serve. A timeout is no refusal, nor is an answer such as "another value".
+bool is_refusal(std::string_view error);
+
+// Whether a run should go on since faults that its plan asks for have had no effect yet.
+
+// The first of a plan's words (a family or a kind) none of whose faults took effect, though one
+// still may: not where several have come and gone without any, nor where one has been in force for
+// some seconds, whose effect healing will show. A swarm is awaited until any fault of it took
+// effect. Empty where there is nothing to wait for.
+std::string awaited_effect(const std::vector<std::string>& words,
+                           const std::vector<FaultRecord>& faults, Time now);
 
 }  // namespace faultrig

@@ -12,9 +12,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/crash/crash.hpp"
 #include "harness/crash/exit_cause.hpp"
-#include "harness/crash/log_follower.hpp"
-#include "harness/crash/sdk_assertions.hpp"
 #include "harness/plan/manifest.hpp"
 #include "harness/run/forwarding_cluster.hpp"
 #include "harness/run/run_record.hpp"

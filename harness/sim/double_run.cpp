@@ -1,4 +1,4 @@
-#include "harness/sim/double_run.hpp"
+#include "harness/sim/trace_digest.hpp"
 
 #include <fmt/format.h>
 

@@ -6,7 +6,7 @@
 #include <stdexcept>
 
 #include "checkers/history/json.hpp"
-#include "harness/node/joining.hpp"
+#include "harness/node/node.hpp"
 
 namespace faultrig::sim {
 

@@ -20,17 +20,15 @@
 #include <variant>
 #include <vector>
 
-#include "harness/chance_turn.hpp"
 #include "harness/client.hpp"
 #include "harness/cluster.hpp"
+#include "harness/node/host_wire.hpp"
 #include "harness/node/maelstrom_services.hpp"
-#include "harness/node/message_counts.hpp"
 #include "harness/node/simulated_target.hpp"
 #include "harness/node/trace_event.hpp"
+#include "harness/rng_reseeding.hpp"
 #include "harness/run/message_log.hpp"
-#include "harness/sim/clock.hpp"
-#include "harness/sim/disk.hpp"
-#include "harness/sim/double_run.hpp"
+#include "harness/sim/devices.hpp"
 #include "harness/sim/event_queue.hpp"
 #include "harness/sim/network.hpp"
 #include "harness/sim/node_contract.hpp"
@@ -246,7 +244,7 @@ class Simulation {
   void note_violations(std::size_t node, bool is_in_reply = false);
   void breach(std::size_t node, const std::string& what);
 
-  // giving_up.cpp
+  // runaway.cpp
   bool gets_on(const Scheduled& next);
   void note_packets();
   std::string name_of(const Scheduled& event) const;

@@ -10,7 +10,7 @@
 #include "checkers/history/text_lines.hpp"
 #include "harness/backend_traits.hpp"
 #include "harness/errors.hpp"
-#include "harness/plan/secret_references.hpp"
+#include "harness/plan/secret.hpp"
 #include "harness/store.hpp"
 #include "live/clients/answers.hpp"
 #include "live/clients/command.hpp"

@@ -8,7 +8,7 @@
 
 #include "checkers/history/json.hpp"
 #include "checkers/history/whole.hpp"
-#include "harness/base64.hpp"
+#include "harness/archives.hpp"
 #include "live/clients/conversation.hpp"
 #include "live/clients/etcd_revisions.hpp"
 #include "live/clients/etcd_transactions.hpp"

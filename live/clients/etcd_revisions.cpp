@@ -2,7 +2,7 @@
 
 #include "checkers/history/json.hpp"
 #include "checkers/history/whole.hpp"
-#include "harness/base64.hpp"
+#include "harness/archives.hpp"
 #include "live/clients/conversation.hpp"
 
 namespace faultrig::live {

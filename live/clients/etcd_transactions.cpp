@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "checkers/history/json.hpp"
-#include "harness/base64.hpp"
+#include "harness/archives.hpp"
 #include "live/clients/conversation.hpp"
 
 namespace faultrig::live {

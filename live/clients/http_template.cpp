@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <cctype>
 
-#include "harness/base64.hpp"
+#include "harness/archives.hpp"
 #include "harness/plan/manifest.hpp"
 #include "live/clients/login.hpp"
 #include "live/url_text.hpp"

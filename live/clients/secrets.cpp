@@ -11,8 +11,8 @@
 #include <random>
 #include <vector>
 
-#include "harness/plan/secret_references.hpp"
-#include "harness/plan/setting.hpp"
+#include "harness/plan/plan_fields.hpp"
+#include "harness/plan/secret.hpp"
 #include "harness/store.hpp"
 #include "live/switch/descriptor.hpp"
 #include "live/url_text.hpp"

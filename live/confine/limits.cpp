@@ -10,7 +10,7 @@
 #include <cstdlib>
 #include <cstring>
 
-#include "harness/plan/confined_command.hpp"
+#include "harness/plan/wrapped_commands.hpp"
 
 namespace faultrig::live {
 namespace {

@@ -1,4 +1,4 @@
-// What a confined program is told to make do with (harness/plan/confined_command.hpp), and how it
+// What a confined program is told to make do with (harness/plan/wrapped_commands.hpp), and how it
 // is held to it.
 #pragma once
 

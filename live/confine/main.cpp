@@ -19,7 +19,7 @@
 #include <cstdlib>
 #include <cstring>
 
-#include "harness/plan/confined_command.hpp"
+#include "harness/plan/wrapped_commands.hpp"
 #include "live/confine/limits.hpp"
 #include "live/confine/view.hpp"
 

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "harness/client.hpp"
-#include "harness/log_uniform.hpp"
+#include "harness/random.hpp"
 
 namespace faultrig::live {
 namespace {

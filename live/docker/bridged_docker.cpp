@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <map>
 
-#include "harness/crash/sdk_assertions.hpp"
+#include "harness/crash/crash.hpp"
 #include "harness/errors.hpp"
 #include "live/agent/agent_links.hpp"
 #include "live/connectivity.hpp"

@@ -13,8 +13,8 @@
 #include "checkers/history/json.hpp"
 #include "harness/archives.hpp"
 #include "harness/node/hashing.hpp"
-#include "harness/runs_folder.hpp"
 #include "harness/store.hpp"
+#include "harness/stored_files.hpp"
 #include "live/docker/ignored_files.hpp"
 #include "live/url_text.hpp"
 

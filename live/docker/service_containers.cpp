@@ -8,7 +8,7 @@
 #include <cerrno>
 #include <set>
 
-#include "harness/crash/sdk_assertions.hpp"
+#include "harness/crash/crash.hpp"
 #include "harness/store.hpp"
 #include "live/disk/node_disks.hpp"
 #include "live/docker/images.hpp"

@@ -6,7 +6,7 @@
 
 #include "harness/backend_traits.hpp"
 #include "harness/faults/fault_catalog.hpp"
-#include "harness/plan/manifest_kubernetes.hpp"
+#include "harness/plan/manifest_sections.hpp"
 #include "harness/plan/toml_reader.hpp"
 #include "harness/store.hpp"
 #include "live/kubernetes/pod_actions.hpp"

@@ -15,8 +15,8 @@
 
 #include "checkers/history/json.hpp"
 #include "harness/errors.hpp"
-#include "harness/node/joining.hpp"
 #include "harness/node/message.hpp"
+#include "harness/node/node.hpp"
 #include "harness/run/member_log.hpp"
 #include "harness/store.hpp"
 #include "live/ipv4.hpp"

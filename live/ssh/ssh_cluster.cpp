@@ -8,7 +8,7 @@
 #include <random>
 #include <stdexcept>
 
-#include "harness/crash/sdk_assertions.hpp"
+#include "harness/crash/crash.hpp"
 #include "harness/errors.hpp"
 #include "live/agent/agent.hpp"
 #include "live/agent/agent_links.hpp"

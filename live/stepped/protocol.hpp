@@ -21,8 +21,8 @@
 #include <variant>
 
 #include "harness/node/end_cause.hpp"
+#include "harness/node/host_wire.hpp"
 #include "harness/node/node.hpp"
-#include "harness/node/runner_wire.hpp"
 #include "harness/node/simulated_target.hpp"
 
 namespace faultrig::live {

@@ -8,7 +8,7 @@
 #include "checkers/history/json.hpp"
 #include "harness/client.hpp"
 #include "harness/errors.hpp"
-#include "harness/node/not_stepped.hpp"
+#include "harness/node/simulated_target.hpp"
 #include "live/stepped/lingering.hpp"
 #include "live/stepped/protocol.hpp"
 

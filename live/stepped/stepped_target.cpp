@@ -13,7 +13,7 @@
 
 #include "checkers/history/shown_text.hpp"
 #include "harness/errors.hpp"
-#include "harness/plan/stdio_command.hpp"
+#include "harness/plan/wrapped_commands.hpp"
 #include "live/node_commands.hpp"
 #include "live/stepped/stepped_node.hpp"
 

@@ -6,7 +6,7 @@
 
 #include "checkers/history/json.hpp"
 #include "harness/descriptor.hpp"
-#include "harness/run/node_logs.hpp"
+#include "harness/run/message_log.hpp"
 #include "harness/store.hpp"
 #include "runner/log_lines.hpp"
 

@@ -9,7 +9,7 @@
 #include "checkers/history/json.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
-#include "harness/stored_value.hpp"
+#include "harness/stored_files.hpp"
 #include "live/machine/guest_wire.hpp"
 #include "live/machine/machine_backend.hpp"
 #include "live/machine/sha256.hpp"

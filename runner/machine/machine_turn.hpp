@@ -11,8 +11,8 @@
 #include <string>
 
 #include "experiment/conduct.hpp"
-#include "harness/chance_turn.hpp"
 #include "harness/faults/roles.hpp"
+#include "harness/rng_reseeding.hpp"
 #include "harness/run/run_observer.hpp"
 #include "runner/experiment.hpp"
 

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "experiment/log_watch.hpp"
-#include "harness/run/refusal.hpp"
+#include "harness/run/service.hpp"
 #include "runner/log_lines.hpp"
 
 namespace faultrig {

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "harness/node/error_body.hpp"
+#include "harness/node/node.hpp"
 
 namespace faultrig::events {
 namespace {

@@ -1,6 +1,6 @@
 // The messages of one node, on their way out and in: to and from other nodes, clients, the services
 // of the run and the node itself. Counts them, and tells the runner how the node does
-// (harness/node/runner_wire.hpp).
+// (harness/node/host_wire.hpp).
 //
 // What is for a service waits until that has greeted the node; what is for somebody unknown is
 // dropped, as messages may be. Where the run asks for latency (latency_variable), messages to nodes
@@ -13,7 +13,7 @@
 #include <functional>
 #include <optional>
 
-#include "harness/node/runner_wire.hpp"
+#include "harness/node/host_wire.hpp"
 #include "targets/host/host.hpp"
 #include "targets/host/listener.hpp"
 #include "targets/host/peer_links.hpp"

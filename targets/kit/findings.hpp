@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/node/violation.hpp"
+#include "harness/node/simulated_target.hpp"
 
 namespace faultrig {
 

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "harness/node/error_body.hpp"
+#include "harness/node/node.hpp"
 
 namespace faultrig {
 

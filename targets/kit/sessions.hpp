@@ -35,7 +35,7 @@
 #include <vector>
 
 #include "checkers/history/short_text.hpp"
-#include "harness/node/error_body.hpp"
+#include "harness/node/node.hpp"
 #include "targets/kit/field_forms.hpp"
 
 namespace faultrig {

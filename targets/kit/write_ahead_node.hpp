@@ -17,7 +17,7 @@
 #include <utility>
 #include <variant>
 
-#include "harness/node/error_body.hpp"
+#include "harness/node/node.hpp"
 #include "targets/kit/cluster_node.hpp"
 
 namespace faultrig {

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "harness/node/joining.hpp"
+#include "harness/node/node.hpp"
 
 namespace faultrig::raft_kv {
 

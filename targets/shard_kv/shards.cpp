@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "harness/node/error_body.hpp"
+#include "harness/node/node.hpp"
 #include "targets/kit/registers.hpp"
 
 namespace faultrig::shard_kv {

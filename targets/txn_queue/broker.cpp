@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "harness/node/error_body.hpp"
+#include "harness/node/node.hpp"
 
 namespace faultrig::txn_queue {
 namespace {

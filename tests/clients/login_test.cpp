@@ -3,7 +3,7 @@
 
 #include <span>
 
-#include "harness/plan/secret_references.hpp"
+#include "harness/plan/secret.hpp"
 #include "harness/store.hpp"
 #include "live/clients/catalog.hpp"
 #include "live/clients/etcd.hpp"

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "checkers/history/json.hpp"
-#include "harness/base64.hpp"
+#include "harness/archives.hpp"
 #include "harness/errors.hpp"
 #include "harness/random.hpp"
 #include "live/clients/conversation.hpp"

@@ -1,12 +1,12 @@
-#include "runner/read_logs.hpp"
 #include "harness/run/run_record.hpp"
+#include "runner/read_logs.hpp"
 
 #include <gtest/gtest.h>
 
 #include <fstream>
 #include <set>
 
-#include "harness/node/runner_wire.hpp"
+#include "harness/node/host_wire.hpp"
 #include "runner/captured_messages.hpp"
 
 namespace faultrig {

@@ -8,7 +8,7 @@
 #include "checkers/history/jsonl.hpp"
 #include "checkers/invariants/activity.hpp"
 #include "experiment/simulated_run.hpp"
-#include "harness/run/history_recorder.hpp"
+#include "harness/run/run_watch.hpp"
 
 namespace faultrig {
 namespace {

@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <string_view>
 
+#include "harness/crash/crash.hpp"
 #include "harness/crash/exit_cause.hpp"
-#include "harness/crash/sdk_assertions.hpp"
 #include "harness/crash/thread_dump.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

@@ -7,7 +7,7 @@
 #include <filesystem>
 
 #include "harness/errors.hpp"
-#include "harness/plan/confined_command.hpp"
+#include "harness/plan/wrapped_commands.hpp"
 #include "live/spawn/control_group.hpp"
 #include "tests/end_to_end/program_support.hpp"
 

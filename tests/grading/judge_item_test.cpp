@@ -11,7 +11,7 @@
 #include "campaign/grade/judge_tests.hpp"
 #include "campaign/grade/patience.hpp"
 #include "experiment/targets.hpp"
-#include "harness/node/runner_wire.hpp"
+#include "harness/node/host_wire.hpp"
 #include "harness/plan/plan.hpp"
 #include "runner/bundled.hpp"
 #include "runner/simulation_runner.hpp"

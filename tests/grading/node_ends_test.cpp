@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/plan/confined_command.hpp"
+#include "harness/plan/wrapped_commands.hpp"
 
 namespace faultrig {
 namespace {

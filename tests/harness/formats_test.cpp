@@ -1,4 +1,4 @@
-#include "harness/formats.hpp"
+#include "harness/stored_files.hpp"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -6,8 +6,8 @@
 #include "checkers/history/json.hpp"
 #include "checkers/history/jsonl.hpp"
 #include "harness/plan/plan.hpp"
-#include "harness/run/history_recorder.hpp"
 #include "harness/run/run_record.hpp"
+#include "harness/run/run_watch.hpp"
 #include "tests/expected_text.hpp"
 
 namespace faultrig {

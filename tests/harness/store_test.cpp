@@ -11,7 +11,7 @@
 #include <set>
 #include <thread>
 
-#include "harness/runs_folder.hpp"
+#include "harness/stored_files.hpp"
 
 namespace faultrig {
 namespace {

@@ -141,7 +141,7 @@ TEST(IncludeRules, heavy_libraries_stay_in_their_place) {
       {"nlohmann/", {"checkers/history/json.cpp"}},
       {"zlib.h", {"checkers/history/text/decoded_text.cpp", "reports/page_packing.cpp", "tests/"}},
       {"archive", {"harness/archives.cpp"}},
-      {"openssl/", {"harness/base64.cpp", "live/machine/sha256.cpp", "live/clients/tls.cpp"}},
+      {"openssl/", {"harness/archives.cpp", "live/machine/sha256.cpp", "live/clients/tls.cpp"}},
       {"graphviz/", {"reports/cycle_graph.cpp"}},
       {"toml++/", {"harness/plan/toml_reader.cpp"}},
       {"regex", {"harness/plan/log_expression.cpp", "tests/"}},

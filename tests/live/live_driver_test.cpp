@@ -9,8 +9,7 @@
 
 #include "checkers/history/history.hpp"
 #include "harness/generators/basics.hpp"
-#include "harness/generators/pace.hpp"
-#include "harness/generators/workers.hpp"
+#include "harness/generators/combinators.hpp"
 #include "live/clients/json_lines.hpp"
 #include "live/leader_hint.hpp"
 #include "tests/harness/generators/limit_support.hpp"

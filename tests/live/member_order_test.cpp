@@ -3,7 +3,7 @@
 
 #include <filesystem>
 
-#include "harness/node/joining.hpp"
+#include "harness/node/node.hpp"
 #include "harness/run/member_log.hpp"
 #include "harness/store.hpp"
 #include "live/runner/member_order.hpp"

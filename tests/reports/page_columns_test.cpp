@@ -5,7 +5,7 @@
 
 #include <map>
 
-#include "harness/base64.hpp"
+#include "harness/archives.hpp"
 #include "harness/random.hpp"
 #include "reports/page_packing.hpp"
 #include "reports/words.hpp"

@@ -1,4 +1,4 @@
-#include "harness/sim/clock.hpp"
+#include "harness/sim/devices.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>

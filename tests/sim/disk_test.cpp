@@ -1,4 +1,4 @@
-#include "harness/sim/disk.hpp"
+#include "harness/sim/devices.hpp"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>

@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "checkers/guarded_check.hpp"
-#include "harness/generators/limits.hpp"
+#include "harness/generators/combinators.hpp"
 #include "harness/run/interpreter.hpp"
 #include "workloads/bank.hpp"
 #include "workloads/workload.hpp"

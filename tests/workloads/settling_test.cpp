@@ -8,8 +8,8 @@
 #include <optional>
 #include <set>
 
-#include "harness/generators/limits.hpp"
-#include "harness/run/final_mark.hpp"
+#include "harness/generators/combinators.hpp"
+#include "harness/run/final_reads.hpp"
 #include "harness/run/interpreter.hpp"
 #include "tests/workloads/store_support.hpp"
 #include "workloads/workload.hpp"

@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "checkers/guarded_check.hpp"
-#include "harness/generators/limits.hpp"
+#include "harness/generators/combinators.hpp"
 #include "harness/run/interpreter.hpp"
 
 namespace faultrig {

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "checkers/invariants/findings.hpp"
-#include "harness/faults/link.hpp"
+#include "harness/faults/fault_catalog.hpp"
 #include "workloads/lua/scripted_clients.hpp"
 #include "workloads/lua/workload_words.hpp"
 

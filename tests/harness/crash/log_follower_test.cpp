@@ -1,4 +1,4 @@
-#include "harness/crash/log_follower.hpp"
+#include "harness/crash/exit_cause.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>

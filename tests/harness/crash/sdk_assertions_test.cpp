@@ -1,4 +1,4 @@
-#include "harness/crash/sdk_assertions.hpp"
+#include "harness/crash/crash.hpp"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>

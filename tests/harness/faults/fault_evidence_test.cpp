@@ -1,4 +1,4 @@
-#include "harness/faults/fault_evidence.hpp"
+#include "harness/faults/fault_injector.hpp"
 
 #include <gtest/gtest.h>
 

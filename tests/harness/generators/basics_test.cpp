@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "harness/generators/pace.hpp"
+#include "harness/generators/combinators.hpp"
 #include "tests/harness/generators/generator_support.hpp"
 
 namespace faultrig {

@@ -7,10 +7,7 @@
 #include <vector>
 
 #include "harness/generators/basics.hpp"
-#include "harness/generators/limits.hpp"
-#include "harness/generators/pace.hpp"
-#include "harness/generators/phases.hpp"
-#include "harness/generators/workers.hpp"
+#include "harness/generators/combinators.hpp"
 #include "tests/harness/generators/generator_support.hpp"
 
 namespace faultrig {

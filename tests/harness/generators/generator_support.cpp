@@ -6,7 +6,6 @@
 #include <stdexcept>
 
 #include "harness/generators/basics.hpp"
-#include "harness/run/contract_checks.hpp"
 #include "harness/run/interpreter.hpp"
 
 namespace faultrig {

@@ -1,10 +1,8 @@
-#include "harness/generators/limits.hpp"
+#include "harness/generators/combinators.hpp"
 
 #include <gtest/gtest.h>
 
 #include "harness/generators/basics.hpp"
-#include "harness/generators/pace.hpp"
-#include "harness/generators/workers.hpp"
 #include "tests/harness/generators/generator_support.hpp"
 
 namespace faultrig {

@@ -1,13 +1,10 @@
-#include "harness/generators/phases.hpp"
+#include "harness/generators/combinators.hpp"
 
 #include <gtest/gtest.h>
 
 #include <algorithm>
 
 #include "harness/generators/basics.hpp"
-#include "harness/generators/limits.hpp"
-#include "harness/generators/pace.hpp"
-#include "harness/generators/workers.hpp"
 #include "tests/harness/generators/generator_support.hpp"
 
 namespace faultrig {

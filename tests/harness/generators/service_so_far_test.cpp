@@ -1,4 +1,4 @@
-#include "harness/generators/service_so_far.hpp"
+#include "harness/generators/run_facts.hpp"
 
 #include <gtest/gtest.h>
 

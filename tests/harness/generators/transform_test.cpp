@@ -1,4 +1,4 @@
-#include "harness/generators/transform.hpp"
+#include "harness/generators/combinators.hpp"
 
 #include <gtest/gtest.h>
 

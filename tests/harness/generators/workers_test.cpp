@@ -1,12 +1,10 @@
-#include "harness/generators/workers.hpp"
+#include "harness/generators/combinators.hpp"
 
 #include <gtest/gtest.h>
 
 #include <map>
 
 #include "harness/generators/basics.hpp"
-#include "harness/generators/pace.hpp"
-#include "harness/generators/phases.hpp"
 #include "tests/harness/generators/generator_support.hpp"
 
 namespace faultrig {

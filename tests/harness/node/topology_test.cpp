@@ -1,4 +1,4 @@
-#include "harness/node/topology.hpp"
+#include "harness/node/maelstrom_services.hpp"
 
 #include <gtest/gtest.h>
 

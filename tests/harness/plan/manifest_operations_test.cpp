@@ -2,8 +2,8 @@
 
 #include <set>
 
-#include "harness/log_uniform.hpp"
 #include "harness/plan/manifest.hpp"
+#include "harness/random.hpp"
 
 namespace faultrig {
 namespace {

@@ -6,8 +6,7 @@
 #include <ostream>
 #include <type_traits>
 
-#include "harness/plan/secret_references.hpp"
-#include "harness/plan/setting.hpp"
+#include "harness/plan/plan_fields.hpp"
 
 namespace faultrig {
 namespace {

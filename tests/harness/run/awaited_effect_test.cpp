@@ -1,4 +1,4 @@
-#include "harness/run/awaited_effect.hpp"
+#include "harness/run/service.hpp"
 
 #include <gtest/gtest.h>
 

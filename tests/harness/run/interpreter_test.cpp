@@ -5,9 +5,7 @@
 
 #include "checkers/history/history.hpp"
 #include "harness/generators/basics.hpp"
-#include "harness/generators/pace.hpp"
-#include "harness/generators/phases.hpp"
-#include "harness/generators/workers.hpp"
+#include "harness/generators/combinators.hpp"
 #include "tests/harness/generators/generator_support.hpp"
 
 namespace faultrig {

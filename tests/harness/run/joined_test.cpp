@@ -1,4 +1,4 @@
-#include "harness/run/joined.hpp"
+#include "harness/run/run.hpp"
 
 #include <gtest/gtest.h>
 

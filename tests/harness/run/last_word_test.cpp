@@ -1,4 +1,4 @@
-#include "harness/run/last_word.hpp"
+#include "harness/run/final_reads.hpp"
 
 #include <gtest/gtest.h>
 

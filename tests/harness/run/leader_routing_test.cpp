@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "harness/generators/basics.hpp"
-#include "harness/generators/pace.hpp"
+#include "harness/generators/combinators.hpp"
 #include "harness/run/interpreter.hpp"
 
 namespace faultrig {

@@ -7,8 +7,7 @@
 
 #include "harness/errors.hpp"
 #include "harness/generators/basics.hpp"
-#include "harness/generators/pace.hpp"
-#include "harness/generators/workers.hpp"
+#include "harness/generators/combinators.hpp"
 #include "harness/plan/manifest.hpp"
 #include "harness/run/run.hpp"
 #include "tests/harness/run/run_support.hpp"

@@ -7,8 +7,7 @@
 
 #include "checkers/history/jsonl.hpp"
 #include "harness/generators/basics.hpp"
-#include "harness/generators/pace.hpp"
-#include "harness/generators/workers.hpp"
+#include "harness/generators/combinators.hpp"
 
 namespace faultrig {
 

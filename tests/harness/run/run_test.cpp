@@ -5,8 +5,7 @@
 
 #include "checkers/history/json.hpp"
 #include "harness/generators/basics.hpp"
-#include "harness/generators/phases.hpp"
-#include "harness/generators/workers.hpp"
+#include "harness/generators/combinators.hpp"
 #include "tests/harness/run/run_support.hpp"
 
 namespace faultrig {

@@ -4,9 +4,7 @@
 
 #include "checkers/history/json.hpp"
 #include "harness/generators/basics.hpp"
-#include "harness/generators/pace.hpp"
-#include "harness/generators/phases.hpp"
-#include "harness/generators/workers.hpp"
+#include "harness/generators/combinators.hpp"
 #include "tests/expected_text.hpp"
 #include "tests/harness/run/run_support.hpp"
 

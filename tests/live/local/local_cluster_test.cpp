@@ -7,7 +7,7 @@
 
 #include "harness/errors.hpp"
 #include "harness/generators/basics.hpp"
-#include "harness/generators/workers.hpp"
+#include "harness/generators/combinators.hpp"
 #include "live/clients/json_lines.hpp"
 #include "live/live_driver.hpp"
 #include "tests/harness/generators/limit_support.hpp"

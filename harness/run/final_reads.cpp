@@ -1,8 +1,6 @@
-#include "harness/run/last_word.hpp"
+#include "harness/run/final_reads.hpp"
 
 #include <utility>
-
-#include "harness/run/final_mark.hpp"
 
 namespace faultrig {
 
