@@ -10,7 +10,7 @@
 #include "harness/plan/clock_speed.hpp"
 #include "harness/plan/secret.hpp"
 #include "harness/random.hpp"
-#include "nemesis/parameters.hpp"
+#include "nemesis/fault.hpp"
 #include "runner/backend.hpp"
 
 namespace faultrig {

@@ -15,7 +15,7 @@
 #include "harness/generators/run_facts.hpp"
 #include "harness/run/service.hpp"
 #include "nemesis/fault.hpp"
-#include "nemesis/majority.hpp"
+#include "nemesis/subject.hpp"
 #include "reports/application_story.hpp"
 #include "reports/words.hpp"
 

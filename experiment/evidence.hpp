@@ -9,7 +9,7 @@
 #include "harness/client.hpp"
 #include "harness/run/run_record.hpp"
 #include "harness/run/service.hpp"
-#include "nemesis/majority.hpp"
+#include "nemesis/subject.hpp"
 
 namespace faultrig {
 

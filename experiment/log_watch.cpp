@@ -7,7 +7,7 @@
 
 #include "checkers/history/shown_text.hpp"
 #include "harness/store.hpp"
-#include "nemesis/triggers.hpp"
+#include "nemesis/waits.hpp"
 
 namespace faultrig {
 namespace {

@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "harness/plan/plan.hpp"
-#include "nemesis/scene.hpp"
 #include "nemesis/schedule.hpp"
 #include "nemesis/swarm.hpp"
+#include "nemesis/targets.hpp"
 
 namespace faultrig {
 

@@ -16,7 +16,7 @@
 
 #include "checkers/history/event.hpp"
 #include "harness/cluster.hpp"
-#include "nemesis/parameters.hpp"
+#include "nemesis/fault.hpp"
 
 namespace faultrig {
 

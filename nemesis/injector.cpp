@@ -6,13 +6,11 @@
 #include <stdexcept>
 #include <utility>
 
-#include "nemesis/actions.hpp"
-#include "nemesis/clocks.hpp"
 #include "nemesis/crash_points.hpp"
-#include "nemesis/disks.hpp"
 #include "nemesis/links.hpp"
+#include "nemesis/members.hpp"
+#include "nemesis/node_faults.hpp"
 #include "nemesis/processes.hpp"
-#include "nemesis/stalls.hpp"
 
 namespace faultrig {
 namespace {

@@ -1,4 +1,4 @@
-#include "nemesis/majority.hpp"
+#include "nemesis/subject.hpp"
 
 #include <algorithm>
 #include <string_view>

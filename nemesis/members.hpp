@@ -1,3 +1,18 @@
+// The faults that operators cause: membership changes, and the commands that a manifest declares.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/cluster.hpp"
+#include "nemesis/subject.hpp"
+#include "nemesis/targets.hpp"
+
+namespace faultrig {
+
 // Injects membership changes: a node leaves, joins, is replaced by an empty one.
 //
 // Idea: the faults in force say who is to be a member, and one node after the other is brought
@@ -13,19 +28,6 @@
 // whether such a request will still take effect. So after the fault each of those nodes is replaced
 // in the usual way, which makes it a member for certain.
 // Source: Ongaro's dissertation, sections 4.1 and 4.2; etcd's page on reconfiguration at runtime.
-#pragma once
-
-#include <map>
-#include <optional>
-#include <set>
-#include <string>
-#include <vector>
-
-#include "harness/cluster.hpp"
-#include "nemesis/subject.hpp"
-#include "nemesis/targets.hpp"
-
-namespace faultrig {
 
 class StruckMembers final : public Subject {
  public:
@@ -95,5 +97,50 @@ class StruckMembers final : public Subject {
   Time now_{};
   std::string answer_;  // to the last one
 };
+
+// The fault `operator`: a command or request from the manifest, such as a step-down or a
+// compaction.
+//
+// It runs once, beside the run, and may outlast its fault. Its result is the evidence. A failed
+// action is only a fault without effect, because a correct system may refuse it.
+
+class OperatorActions final : public Subject {
+ public:
+  // All must outlive this.
+  OperatorActions(Cluster& cluster, Aim& aim, const Presence& presence)
+      : cluster_(cluster), aim_(aim), presence_(presence) {}
+
+  FaultOrder aim(const FaultDescription& fault, const FaultOrder& order,
+                 FaultRecord& record) override;
+  Damage damage_of(const FaultRecord&) const override { return {}; }
+  void strike(FaultRecord& record, Time now) override;
+  void prove(FaultRecord&, Time) override {}
+  void release(const FaultRecord&, Time, Refusals&) override {}
+  void spare(const std::vector<std::string>&, Time, std::vector<FaultRecord>&, Refusals&) override {
+    cancel_all();
+  }
+  void settle(const std::string&, Time, Refusals&) override {}
+  void clear(Time, Refusals&) override { cancel_all(); }
+  std::vector<int> tend(std::vector<FaultRecord>& records) override;
+
+ private:
+  struct Running {
+    int record = 0;
+    NodeName node;
+    bool is_cancelled = false;  // the next tend() ends it
+  };
+  void cancel_all();
+
+  Cluster& cluster_;
+  Aim& aim_;
+  const Presence& presence_;
+  std::map<int, Running> running_;  // by the cluster's id of the action
+};
+
+// "succeeded: OUTPUT" or "failed: OUTPUT".
+std::string describe(const ActionResult& result);
+
+// One warning for each action that was run and never succeeded.
+std::vector<std::string> failed_actions(const std::vector<FaultRecord>& records);
 
 }  // namespace faultrig

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "nemesis/actions.hpp"
 #include "nemesis/injector.hpp"
+#include "nemesis/members.hpp"
 #include "nemesis/orders.hpp"
 #include "nemesis/script.hpp"
 

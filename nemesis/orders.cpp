@@ -8,7 +8,7 @@
 #include "harness/plan/manifest_services.hpp"
 #include "harness/plan/spellings.hpp"
 #include "nemesis/crash_points.hpp"
-#include "nemesis/parameters.hpp"
+#include "nemesis/fault.hpp"
 #include "nemesis/service_links.hpp"
 #include "nemesis/targets.hpp"
 

@@ -6,7 +6,7 @@
 
 #include "harness/plan/options.hpp"
 #include "nemesis/fault.hpp"
-#include "nemesis/scene.hpp"
+#include "nemesis/targets.hpp"
 
 namespace faultrig {
 

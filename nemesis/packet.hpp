@@ -12,7 +12,7 @@
 #include <string_view>
 
 #include "harness/link_rules.hpp"
-#include "nemesis/parameters.hpp"
+#include "nemesis/fault.hpp"
 
 namespace faultrig {
 

@@ -1,4 +1,4 @@
-#include "nemesis/parameters.hpp"
+#include "nemesis/fault.hpp"
 
 #include <algorithm>
 #include <bit>

@@ -8,7 +8,7 @@
 #include <tuple>
 
 #include "harness/generators/run_facts.hpp"
-#include "nemesis/parameters.hpp"
+#include "nemesis/fault.hpp"
 #include "nemesis/targets.hpp"
 
 namespace faultrig {

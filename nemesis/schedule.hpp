@@ -18,7 +18,7 @@
 
 #include "harness/generators/generator.hpp"
 #include "nemesis/fault.hpp"
-#include "nemesis/triggers.hpp"
+#include "nemesis/waits.hpp"
 
 namespace faultrig {
 

@@ -5,8 +5,8 @@
 
 #include <algorithm>
 
+#include "nemesis/fault.hpp"
 #include "nemesis/orders.hpp"
-#include "nemesis/parameters.hpp"
 #include "nemesis/schedule.hpp"
 #include "nemesis/waits.hpp"
 

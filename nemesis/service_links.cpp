@@ -7,8 +7,8 @@
 #include <set>
 
 #include "harness/plan/manifest_services.hpp"
+#include "nemesis/fault.hpp"
 #include "nemesis/packet.hpp"
-#include "nemesis/parameters.hpp"
 
 namespace faultrig {
 namespace {

@@ -15,7 +15,7 @@
 #include "harness/plan/options.hpp"
 #include "harness/random.hpp"
 #include "nemesis/fault.hpp"
-#include "nemesis/scene.hpp"
+#include "nemesis/targets.hpp"
 
 namespace faultrig {
 

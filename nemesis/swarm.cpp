@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "nemesis/parameters.hpp"
+#include "nemesis/fault.hpp"
 #include "nemesis/targets.hpp"
 
 namespace faultrig {

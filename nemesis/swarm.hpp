@@ -18,8 +18,8 @@
 
 #include "harness/cluster.hpp"
 #include "harness/plan/options.hpp"
-#include "nemesis/scene.hpp"
 #include "nemesis/schedule.hpp"
+#include "nemesis/targets.hpp"
 
 namespace faultrig {
 

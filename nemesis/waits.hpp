@@ -1,3 +1,23 @@
+// Lets a fault or a script step wait for something to happen in the system.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/faults/fault_catalog.hpp"
+#include "harness/generators/generator.hpp"
+#include "harness/node/trace_event.hpp"
+#include "harness/plan/options.hpp"
+#include "harness/plan/plan.hpp"
+#include "nemesis/targets.hpp"
+
+namespace faultrig {
+
 // Script steps that wait for the system, so that a scenario works whatever timeouts the nodes use.
 //
 // A script has its own clock, which all its faults and scripted operations follow. A `wait` step
@@ -6,21 +26,6 @@
 // of active faults. A wait that times out ends the script: the scenario did not come about.
 //
 // Cost: the condition is polled every millisecond while the clock is stopped.
-#pragma once
-
-#include <chrono>
-#include <cstdint>
-#include <optional>
-#include <string>
-#include <vector>
-
-#include "harness/faults/fault_catalog.hpp"
-#include "harness/generators/generator.hpp"
-#include "harness/node/trace_event.hpp"
-#include "harness/plan/plan.hpp"
-#include "nemesis/scene.hpp"
-
-namespace faultrig {
 
 // The run traces this event, with the field `what`, if a script ended at one of its waits.
 inline constexpr const char* unmet_wait_event = "faultrig.unmet_wait";
@@ -99,6 +104,45 @@ class ScriptClock {
   std::optional<Time> base_;  // when the script began
   Duration delay_{};          // how long the clock has been stopped by finished waits
   std::optional<Time> timed_out_;
+};
+
+// Triggers let a fault wait for a moment inside the system, such as the election of a leader.
+//
+// A trigger is `leader`, the name of an event, or `log:` and a regular expression for a log line.
+// The run passes every event to a TriggerLog, which counts them; a schedule polls those counts.
+// Source: the state-guided fault injection of Mallory (Meng et al., 2023). Cost: one comparison for
+// each event and trigger.
+
+inline constexpr std::string_view log_trigger_prefix = "log:";
+
+struct Trigger {
+  std::string name;  // empty: none
+  // After this time a fault of a random schedule is injected without its trigger.
+  std::chrono::milliseconds timeout{3'000};
+  friend bool operator==(const Trigger&, const Trigger&) = default;
+};
+
+// Reads `trigger` and `trigger_timeout_ms`. Throws UsageError for a trigger that cannot fire there.
+Trigger read_trigger(const Options& options, const Trigger& fallback, const FaultScene& scene);
+
+class TriggerLog {
+ public:
+  struct Firings {
+    std::uint64_t count = 0;
+    NodeName node;  // of the last one
+    bool has_started_fault = false;
+  };
+
+  void watch(const Trigger& trigger);
+  std::vector<std::string> names() const;
+  // A log line arrives as an event that has the name of its trigger.
+  void observe(const TraceEvent& event, const std::string& leader_event);
+  // Requires a trigger that is watched.
+  const Firings& firings(const Trigger& trigger) const { return firings_.at(trigger.name); }
+  void note_fault(const Trigger& trigger) { firings_.at(trigger.name).has_started_fault = true; }
+
+ private:
+  std::map<std::string, Firings, std::less<>> firings_;
 };
 
 }  // namespace faultrig

@@ -4,8 +4,8 @@
 
 #include <set>
 
-#include "nemesis/actions.hpp"
 #include "nemesis/injector.hpp"
+#include "nemesis/members.hpp"
 #include "tests/nemesis/cluster_support.hpp"
 
 namespace faultrig {

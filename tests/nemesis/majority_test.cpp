@@ -1,5 +1,5 @@
 // What the default schedule leaves of a cluster, held against a plain search over all majorities.
-#include "nemesis/majority.hpp"
+#include "nemesis/subject.hpp"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>

@@ -6,7 +6,7 @@
 #include <map>
 #include <set>
 
-#include "nemesis/parameters.hpp"
+#include "nemesis/fault.hpp"
 #include "nemesis/targets.hpp"
 
 namespace faultrig {

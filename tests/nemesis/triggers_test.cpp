@@ -1,4 +1,4 @@
-#include "nemesis/triggers.hpp"
+#include "nemesis/waits.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

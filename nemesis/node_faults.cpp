@@ -1,0 +1,322 @@
+#include "nemesis/node_faults.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "nemesis/fault.hpp"
+
+namespace faultrig {
+namespace {
+
+bool refuses(const DiskRule& rule) { return rule.is_full || rule.is_broken; }
+
+}  // namespace
+
+FaultOrder StruckClocks::aim(const FaultDescription&, const FaultOrder& order,
+                             FaultRecord& record) {
+  const std::vector<std::string> words = aim_.words_of(order);
+  const ResolvedTargets struck = aim_.resolve(words);
+  record.targets = struck.nodes;
+  record.detail = fmt::format("{}: {}", aim_.detail_of(words, struck),
+                              clock_words(order.kind, order.parameters));
+  strikes_[record.id] = {{struck.nodes.begin(), struck.nodes.end()},
+                         clock_push(order.kind, order.parameters, record.started)};
+  return {"", order.kind, record.targets, amounts_of(order.kind, order.parameters), {}, {}};
+}
+
+void StruckClocks::strike(FaultRecord& record, Time now) {
+  const Strike& strike = strikes_.at(record.id);
+  Refusals refused;
+  for (const std::string& node : strike.nodes) set_clock(node, now, refused);
+  if (!refused.empty()) throw EnvironmentError(refused.front());
+  if (!strike.push.shows_at_once()) return;
+  for (FaultEvidence& seen : read(strike, record, now)) record.evidence.push_back(std::move(seen));
+}
+
+// Other faults push the same clocks: what they do is taken off what is read.
+std::vector<FaultEvidence> StruckClocks::read(const Strike& strike, FaultRecord& record, Time now) {
+  // A clock that jumps to and fro is looked at again: it may have swung back before it was read.
+  constexpr int most_looks = 10'000;
+  std::vector<FaultEvidence> lines;
+  const std::chrono::nanoseconds own = strike.push.reach(now);
+  for (const std::string& node : strike.nodes) {
+    const std::chrono::nanoseconds others = wanted(node, now).offset - strike.push.at(now).offset;
+    std::chrono::nanoseconds seen{};
+    bool moved = false;
+    const int looks = strike.push.period.count() > 0 ? most_looks : 1;
+    for (int look = 0; look < looks && !moved; ++look) {
+      seen = cluster_.clocks().clock_offset(node);
+      const std::chrono::nanoseconds share = seen - others;
+      // Half of it will do: no clock is read at the very instant it is set.
+      moved = own.count() > 0 ? share * 2 >= own : own.count() < 0 && share * 2 <= own;
+    }
+    if (moved) record.took_effect = true;
+    lines.push_back({node, fmt::format("clock {}{}", offset_words(seen),
+                                       moved || own.count() == 0 ? "" : ", not where it was set")});
+  }
+  return lines;
+}
+
+void StruckClocks::prove(FaultRecord& record, Time now) {
+  const Strike& strike = strikes_.at(record.id);
+  if (!strike.push.shows_at_once()) {
+    for (const FaultEvidence& seen : read(strike, record, now)) {
+      record.evidence.push_back({seen.target, seen.what + " at the end"});
+    }
+  }
+  if (record.evidence.empty()) record.evidence.push_back({"", "no clock was changed"});
+}
+
+void StruckClocks::release(const FaultRecord& record, Time now, Refusals& refused) {
+  const auto strike = strikes_.extract(record.id);
+  if (strike.empty()) return;
+  for (const std::string& node : strike.mapped().nodes) set_clock(node, now, refused);
+}
+
+// What a drift has done shows only on the clock that it has moved, which is about to be set right;
+// so all are read before any fault lets go.
+void StruckClocks::spare(const std::vector<std::string>& core, Time now,
+                         std::vector<FaultRecord>& records, Refusals& refused) {
+  for (const auto& [id, strike] : strikes_) {
+    const bool leaves_some = std::ranges::any_of(
+        core, [&nodes = strike.nodes](const std::string& node) { return nodes.contains(node); });
+    if (!leaves_some || strike.push.shows_at_once()) continue;
+    FaultRecord& record = records.at(static_cast<std::size_t>(id) - 1);
+    attempt(refused, [&, &held = strike] {
+      for (const FaultEvidence& seen : read(held, record, now)) {
+        record.evidence.push_back({seen.target, seen.what + " when a majority was healed"});
+      }
+    });
+  }
+  for (auto& entry : strikes_) {
+    for (const std::string& node : core) entry.second.nodes.erase(node);
+  }
+}
+
+void StruckClocks::settle(const std::string& node, Time now, Refusals& refused) {
+  if (skewed_.contains(node)) set_clock(node, now, refused);
+}
+
+void StruckClocks::clear(Time now, Refusals& refused) {
+  for (const std::string& node : std::set<std::string>(skewed_)) set_clock(node, now, refused);
+}
+
+ClockSetting StruckClocks::wanted(const std::string& node, Time now) const {
+  ClockSetting wanted;
+  for (const auto& entry : strikes_) {
+    if (entry.second.nodes.contains(node)) wanted = wanted + entry.second.push.at(now);
+  }
+  return wanted;
+}
+
+// Ordered even when nothing differs: a drift that goes on has moved the clock meanwhile.
+void StruckClocks::set_clock(const std::string& node, Time now, Refusals& refused) {
+  attempt(refused, [&] {
+    const bool is_skewed = std::ranges::any_of(
+        strikes_, [&](const auto& entry) { return entry.second.nodes.contains(node); });
+    skewed_.insert(node);  // also when the call is refused half-way
+    cluster_.clocks().set_clock(node, wanted(node, now));
+    if (!is_skewed) skewed_.erase(node);
+  });
+}
+
+std::uint64_t StruckDisks::Strike::disturbed(const DiskCounters& now,
+                                             const DiskCounters& then) const {
+  const std::uint64_t count = refuses(rule) ? now.refused : now.delayed;
+  const std::uint64_t before = refuses(rule) ? then.refused : then.delayed;
+  return count > before ? count - before : 0;
+}
+
+FaultOrder StruckDisks::aim(const FaultDescription&, const FaultOrder& order, FaultRecord& record) {
+  const std::vector<std::string> words = aim_.words_of(order);
+  const ResolvedTargets struck = aim_.resolve(words);
+  Amounts amounts = amounts_of(order.kind, order.parameters);
+  record.targets = struck.nodes;
+  Strike& strike = strikes_[record.id] = {};
+  for (const std::string& node : struck.nodes) strike.before[node] = {};
+  std::string what;
+  if (order.kind == "disk-full") {
+    strike.rule.is_full = true;
+    what = "no file can grow";
+  } else if (order.kind == "disk-error") {
+    strike.rule.is_broken = true;
+    what = "reads and writes fail";
+  } else {
+    strike.rule.sync_delay = std::chrono::milliseconds(amounts["sync_delay_ms"]);
+    what = fmt::format("synced writes take {} ms longer", amounts["sync_delay_ms"]);
+  }
+  record.detail = fmt::format("{}: {}", aim_.detail_of(words, struck), what);
+  return {"", order.kind, record.targets, std::move(amounts), {}, {}};
+}
+
+// Few programs go on without their disk.
+Damage StruckDisks::damage_of(const FaultRecord& record) const {
+  Damage damage;
+  const Strike& strike = strikes_.at(record.id);
+  if (!refuses(strike.rule)) return damage;
+  for (const auto& entry : strike.before) damage.held.insert(entry.first);
+  return damage;
+}
+
+void StruckDisks::strike(FaultRecord& record, Time) {
+  Strike& strike = strikes_.at(record.id);
+  for (auto& [node, before] : strike.before) before = cluster_.disks().disk_counters(node);
+  Refusals refused;
+  for (const auto& entry : strike.before) set_disk(entry.first, refused);
+  if (!refused.empty()) throw EnvironmentError(refused.front());
+}
+
+void StruckDisks::prove(FaultRecord& record, Time) {
+  const Strike& strike = strikes_.at(record.id);
+  for (const auto& [node, before] : strike.before) {
+    const std::uint64_t count = strike.disturbed(cluster_.disks().disk_counters(node), before);
+    if (count > 0) record.took_effect = true;
+    std::string seen = refuses(strike.rule) ? count_words(count, "call") + " failed"
+                                            : count_words(count, "synced write") + " delayed";
+    const NodeStatus status = cluster_.status(node);
+    if (status.state == NodeState::exited) seen += fmt::format(", it ended ({})", status.how);
+    record.evidence.push_back({node, seen});
+  }
+  if (record.evidence.empty()) record.evidence.push_back({"", "affected no node"});
+}
+
+void StruckDisks::release(const FaultRecord& record, Time, Refusals& refused) {
+  const auto strike = strikes_.extract(record.id);
+  if (strike.empty()) return;
+  for (const auto& entry : strike.mapped().before) set_disk(entry.first, refused);
+}
+
+void StruckDisks::spare(const std::vector<std::string>& core, Time,
+                        std::vector<FaultRecord>& records, Refusals& refused) {
+  for (auto& [id, strike] : strikes_) {
+    FaultRecord& record = records.at(static_cast<std::size_t>(id) - 1);
+    attempt(refused, [&, &struck = strike, &before = strike.before] {
+      for (const std::string& node : core) {
+        const auto slowed = before.find(node);
+        if (slowed == before.end()) continue;
+        if (struck.disturbed(cluster_.disks().disk_counters(node), slowed->second) > 0)
+          record.took_effect = true;
+        before.erase(slowed);
+      }
+    });
+  }
+}
+
+void StruckDisks::settle(const std::string& node, Time, Refusals& refused) {
+  if (ruled_.contains(node)) set_disk(node, refused);
+}
+
+void StruckDisks::clear(Time, Refusals& refused) {
+  for (const std::string& node : std::set<std::string>(ruled_)) set_disk(node, refused);
+  // Some end a while after their disk has failed them.
+  for (const std::string& node : std::set<std::string>(failed_)) {
+    attempt(refused, [&] {
+      revive(node);
+      failed_.erase(node);
+    });
+  }
+}
+
+void StruckDisks::set_disk(const std::string& node, Refusals& refused) {
+  DiskRule wanted;
+  for (const auto& entry : strikes_) {
+    if (!entry.second.before.contains(node)) continue;
+    const DiskRule& rule = entry.second.rule;
+    wanted.sync_delay += rule.sync_delay;
+    wanted.is_full = wanted.is_full || rule.is_full;
+    wanted.is_broken = wanted.is_broken || rule.is_broken;
+  }
+  attempt(refused, [&] {
+    ruled_.insert(node);
+    cluster_.disks().set_disk(node, wanted);
+    if (refuses(wanted)) {
+      failed_.insert(node);
+      presence_.with_failing_disk.insert(node);
+    } else {
+      presence_.with_failing_disk.erase(node);
+    }
+    if (wanted == DiskRule{}) ruled_.erase(node);
+    if (!refuses(wanted) && failed_.contains(node)) revive(node);
+  });
+}
+
+// Where another fault holds it down it was stopped, and did not end by itself.
+void StruckDisks::revive(const std::string& node) {
+  if (cluster_.status(node).state == NodeState::exited) cluster_.start(node);
+}
+
+FaultOrder ThreadStalls::aim(const FaultDescription&, const FaultOrder& order,
+                             FaultRecord& record) {
+  const std::vector<std::string> words = aim_.words_of(order);
+  const ResolvedTargets targets = aim_.resolve(words);
+  Amounts amounts = amounts_of(order.kind, order.parameters);
+  record.targets = targets.nodes;
+  Active& fault = active_[record.id] = {};
+  fault.rule = {static_cast<int>(amounts["percent"]), std::chrono::milliseconds(amounts["max_ms"])};
+  for (const std::string& node : targets.nodes) fault.counts_before[node] = 0;
+  record.detail =
+      fmt::format("{}: threads stall for up to {} ms after {} % of their system calls",
+                  aim_.detail_of(words, targets), amounts["max_ms"], amounts["percent"]);
+  return {"", order.kind, record.targets, std::move(amounts), {}, {}};
+}
+
+void ThreadStalls::strike(FaultRecord& record, Time) {
+  for (auto& [node, before] : active_.at(record.id).counts_before) {
+    before = cluster_.stalls().stall_count(node);
+    apply(node);
+  }
+}
+
+void ThreadStalls::prove(FaultRecord& record, Time) {
+  for (const auto& [node, before] : active_.at(record.id).counts_before) {
+    add_evidence(node, before, record);
+  }
+  if (record.evidence.empty()) record.evidence.push_back({"", "affected no node"});
+}
+
+void ThreadStalls::release(const FaultRecord& record, Time now, Refusals& refused) {
+  const auto fault = active_.extract(record.id);
+  if (fault.empty()) return;
+  for (const auto& [node, before] : fault.mapped().counts_before) settle(node, now, refused);
+}
+
+void ThreadStalls::spare(const std::vector<std::string>& core, Time,
+                         std::vector<FaultRecord>& records, Refusals& refused) {
+  for (auto& [id, fault] : active_) {
+    FaultRecord& record = records.at(static_cast<std::size_t>(id) - 1);
+    for (const std::string& node : core) {
+      const auto spared = fault.counts_before.extract(node);
+      if (!spared.empty()) attempt(refused, [&] { add_evidence(node, spared.mapped(), record); });
+    }
+  }
+}
+
+void ThreadStalls::settle(const std::string& node, Time, Refusals& refused) {
+  if (stalled_.contains(node)) attempt(refused, [&] { apply(node); });
+}
+
+void ThreadStalls::clear(Time now, Refusals& refused) {
+  for (const std::string& node : std::set<std::string>(stalled_)) settle(node, now, refused);
+}
+
+void ThreadStalls::apply(const std::string& node) {
+  StallRule wanted;
+  for (const auto& [id, fault] : active_) {
+    if (!fault.counts_before.contains(node)) continue;
+    wanted.percent = std::max(wanted.percent, fault.rule.percent);
+    wanted.max_length = std::max(wanted.max_length, fault.rule.max_length);
+  }
+  stalled_.insert(node);
+  cluster_.stalls().set_stalls(node, wanted);
+  if (wanted.percent == 0) stalled_.erase(node);
+}
+
+void ThreadStalls::add_evidence(const std::string& node, std::uint64_t before,
+                                FaultRecord& record) {
+  const std::uint64_t count = cluster_.stalls().stall_count(node) - before;
+  if (count > 0) record.took_effect = true;
+  record.evidence.push_back({node, count_words(count, "stall")});
+}
+
+}  // namespace faultrig
