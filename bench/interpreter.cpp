@@ -9,7 +9,7 @@
 #include "harness/generators/combinators.hpp"
 #include "harness/run/interpreter.hpp"
 #include "nemesis/schedule.hpp"
-#include "workloads/register_load.hpp"
+#include "workloads/register.hpp"
 
 namespace {
 

@@ -15,7 +15,7 @@
 #include "reports/page_frame.hpp"
 #include "reports/words.hpp"
 #include "runner/error_exit.hpp"
-#include "workloads/lua/scripted_judge.hpp"
+#include "workloads/lua/scripted_checker.hpp"
 
 namespace faultrig {
 namespace {

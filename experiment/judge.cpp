@@ -8,7 +8,7 @@
 #include "experiment/check_recovery.hpp"
 #include "experiment/judge_faults.hpp"
 #include "experiment/judge_invariants.hpp"
-#include "workloads/lua/scripted_judge.hpp"
+#include "workloads/lua/scripted_checker.hpp"
 
 namespace faultrig {
 

@@ -11,7 +11,7 @@
 #include "experiment/leader_faults.hpp"
 #include "experiment/missed_rate.hpp"
 #include "experiment/service_limits.hpp"
-#include "workloads/lua/scripted_judge.hpp"
+#include "workloads/lua/scripted_checker.hpp"
 
 namespace faultrig {
 namespace {

@@ -8,7 +8,7 @@
 #include "experiment/judge.hpp"
 #include "harness/run/run_record.hpp"
 #include "harness/run/service.hpp"
-#include "workloads/lua/figures.hpp"
+#include "workloads/lua/scripted_checker.hpp"
 #include "workloads/workload.hpp"
 
 namespace faultrig {

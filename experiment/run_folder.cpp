@@ -13,7 +13,7 @@
 #include "harness/store.hpp"
 #include "harness/stored_fields.hpp"
 #include "harness/stored_files.hpp"
-#include "workloads/lua/scripted_judge.hpp"
+#include "workloads/lua/scripted_checker.hpp"
 
 namespace faultrig {
 

@@ -1,9 +1,8 @@
-#include "workloads/cart.hpp"
+#include "workloads/eventual.hpp"
 
 #include "checkers/invariants/activity.hpp"
 #include "checkers/invariants/convergence.hpp"
 #include "harness/generators/combinators.hpp"
-#include "workloads/cart_load.hpp"
 #include "workloads/parts.hpp"
 
 namespace faultrig {

@@ -1,12 +1,10 @@
-#include "workloads/causal_register.hpp"
+#include "workloads/causal.hpp"
 
 #include "checkers/causal/causal_checker.hpp"
 #include "checkers/invariants/activity.hpp"
 #include "harness/generators/combinators.hpp"
-#include "workloads/causal_register_load.hpp"
 #include "workloads/parts.hpp"
 #include "workloads/register.hpp"
-#include "workloads/register_load.hpp"
 
 namespace faultrig {
 namespace {

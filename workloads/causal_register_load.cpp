@@ -1,4 +1,4 @@
-#include "workloads/causal_register_load.hpp"
+#include "workloads/causal.hpp"
 
 #include <vector>
 

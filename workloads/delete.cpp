@@ -1,10 +1,9 @@
-#include "workloads/delete.hpp"
+#include "workloads/eventual.hpp"
 
 #include <algorithm>
 
 #include "checkers/invariants/activity.hpp"
 #include "harness/generators/combinators.hpp"
-#include "workloads/delete_load.hpp"
 #include "workloads/final_operations.hpp"
 #include "workloads/parts.hpp"
 #include "workloads/register.hpp"

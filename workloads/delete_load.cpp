@@ -1,4 +1,4 @@
-#include "workloads/delete_load.hpp"
+#include "workloads/eventual.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -4,8 +4,6 @@
 #include <map>
 #include <utility>
 
-#include "workloads/settling.hpp"
-
 namespace faultrig {
 namespace {
 

@@ -4,7 +4,7 @@
 //
 // Reads that are marked as final come when the nodes are at rest. Where a run does not know when
 // that is (harness/generators/run_facts.hpp), the same reads go round without the mark until they
-// show nothing new any more (settling.hpp). Cost: an offer looks at each worker.
+// show nothing new any more. Cost: an offer looks at each worker.
 #pragma once
 
 #include <functional>
@@ -34,5 +34,22 @@ struct FinalPhase {
 GeneratorPtr final_operations(FinalPhase phase);
 // Every client does this operation until it is ok, at once and for as long as it is let.
 GeneratorPtr probe_with(OperationSpec operation);
+
+// What clients do between healing and the reads that count: one client a node reads again and again
+// until the nodes are at rest.
+//
+// They are when every node has answered and none has said anything new for as long as the run calls
+// unrest, or as soon as nothing can be missing. A node that does not answer is waited for with the
+// patience of the phase, and nodes that go on changing for three times that. A node that has not
+// answered by then is not asked for the last word: it may have begun to serve a moment ago.
+// Cost: an offer looks at each node.
+// Implemented in settling.cpp.
+
+// Whether such a phase has to find out when the nodes are at rest.
+bool has_to_settle(const FinalPhase& phase, const GeneratorContext& context);
+
+// Then goes on as final_operations would, without its quiet time.
+GeneratorPtr settle_before(std::shared_ptr<const FinalPhase> phase,
+                           const GeneratorContext& context);
 
 }  // namespace faultrig

@@ -5,7 +5,6 @@
 #include "checkers/linearizability/online_register.hpp"
 #include "harness/generators/combinators.hpp"
 #include "workloads/parts.hpp"
-#include "workloads/register_load.hpp"
 
 namespace faultrig {
 namespace {

@@ -1,4 +1,4 @@
-#include "workloads/register_load.hpp"
+#include "workloads/register.hpp"
 
 #include <algorithm>
 #include <deque>

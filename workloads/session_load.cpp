@@ -1,4 +1,4 @@
-#include "workloads/session_load.hpp"
+#include "workloads/causal.hpp"
 
 #include <deque>
 #include <vector>

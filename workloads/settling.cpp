@@ -1,4 +1,4 @@
-#include "workloads/settling.hpp"
+#include "workloads/final_operations.hpp"
 
 #include <algorithm>
 #include <optional>

@@ -39,7 +39,7 @@ class KeptKeys {
   std::int64_t newest_;
 };
 
-// Retired keys, each as a whole, once they have been read again (register_load.hpp).
+// Retired keys, each as a whole, once they have been read again (register.hpp).
 Sieve register_sieve(const KeptKeys& kept);
 // Everything: each read is judged alone.
 Sieve bank_sieve();

@@ -1,10 +1,4 @@
-// Workloads `append` and `txn`: transactions that read and write a few keys, lists or registers.
-//
-// Bodies are Maelstrom's: {type: txn, txn: [["r", k, null], ["append", k, v]]} -> {type: txn_ok,
-// txn: [["r", k, [...]], ["append", k, v]]}, with ["w", k, v] and single values for registers. A
-// key that nobody wrote reads as null, a list also as []. A transaction that was not carried out is
-// a definite error (30 for a conflict). Judged by a level of isolation
-// (checkers/transactions/isolation.hpp): strict-serializable, unless --promise names another.
+// Workloads `append`, `txn` and `predicate`: transactions over a few keys or rows.
 #pragma once
 
 #include <optional>
@@ -14,6 +8,14 @@
 #include "workloads/workload.hpp"
 
 namespace faultrig {
+
+// Workloads `append` and `txn`: transactions that read and write a few keys, lists or registers.
+//
+// Bodies are Maelstrom's: {type: txn, txn: [["r", k, null], ["append", k, v]]} -> {type: txn_ok,
+// txn: [["r", k, [...]], ["append", k, v]]}, with ["w", k, v] and single values for registers. A
+// key that nobody wrote reads as null, a list also as []. A transaction that was not carried out is
+// a definite error (30 for a conflict). Judged by a level of isolation
+// (checkers/transactions/isolation.hpp): strict-serializable, unless --promise names another.
 
 class TransactionCodec : public ClientCodec {
  public:
@@ -35,5 +37,19 @@ inline constexpr const char* txn_summary =
 // level of isolation.
 WorkloadMaker read_append_workload(const RunPlan& plan);
 WorkloadMaker read_txn_workload(const RunPlan& plan);
+
+// Workload `predicate`: transactions that insert rows, delete them, and select them by their value,
+// which reveals phantoms. The steps are those of Elle's closed predicates:
+//
+//   ["insert", key, value]   ["delete", key, null]   ["rp", ["=", value], {key: value, ...}]
+//
+// A key is inserted once and deleted at most once, and only a few rows share a value. The bodies
+// are those of `txn`. A transaction whose delete finds no row must fail.
+
+inline constexpr const char* predicate_summary =
+    "transactions that insert and delete rows, and select them by value";
+
+// Throws UsageError for an unknown option, and for a model that is not an isolation level.
+WorkloadMaker read_predicate_workload(const RunPlan& plan);
 
 }  // namespace faultrig

@@ -4,7 +4,7 @@
 
 #include <functional>
 
-#include "workloads/lua/scripted_clients.hpp"
+#include "workloads/lua/scripted_workload.hpp"
 
 namespace faultrig {
 namespace {

@@ -8,7 +8,7 @@
 #include "checkers/lua/lua_script.hpp"
 #include "experiment/simulated_run.hpp"
 #include "harness/errors.hpp"
-#include "workloads/lua/scripted_judge.hpp"
+#include "workloads/lua/scripted_checker.hpp"
 
 namespace faultrig {
 namespace {

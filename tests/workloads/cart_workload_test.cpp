@@ -1,4 +1,4 @@
-#include "workloads/cart.hpp"
+#include "workloads/eventual.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "workloads/lua/figures.hpp"
+#include "workloads/lua/scripted_checker.hpp"
 
 #include <gtest/gtest.h>
 

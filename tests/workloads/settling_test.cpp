@@ -1,6 +1,6 @@
 // When the last word of replicas is asked for that lag: a whole workload in virtual time against
 // nodes that hear of each other late.
-#include "workloads/settling.hpp"
+#include "workloads/final_operations.hpp"
 
 #include <gtest/gtest.h>
 

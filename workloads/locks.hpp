@@ -1,0 +1,59 @@
+// Workloads in which clients acquire and release locks, with or without fencing tokens.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <utility>
+
+#include "harness/client.hpp"
+#include "workloads/workload.hpp"
+
+namespace faultrig {
+
+// Workload `lock`: clients acquire and release locks, each of which one client holds at a time.
+//
+//   {type: acquire, key: 3, owner: 1} -> {type: acquire_ok, token: 7}; somebody holds it: error 22
+//   {type: release, key: 3, owner: 1} -> {type: release_ok}; this owner does not: error 22
+//
+// Each acquire of a lock gives a larger token than all before it, so that what the lock guards can
+// refuse a holder that was thought dead. Judged by linearizability against the model fenced-lock.
+// A client that does not know whether it got a lock releases it.
+
+class LockCodec : public ClientCodec {
+ public:
+  Value request(const Invocation& invocation) const override;
+  Completion reply(const Invocation& invocation, const Value& body) const override;
+  bool is_idempotent(const Invocation&) const override { return false; }
+};
+
+inline constexpr const char* lock_summary = "locks with tokens: acquire, release";
+
+// Throws UsageError for an option that is unknown or out of range.
+WorkloadMaker read_lock_workload(const RunPlan& plan);
+
+// Clients take locks, write to what a lock guards, and free it.
+//
+// Requests: {"type":"acquire","key":1} -> {"type":"acquire_ok","token":7}; {"type":"write","key":1,
+// "token":7,"value":3}; {"type":"release","key":1,"token":7}; {"type":"read","key":1} -> {"type":
+// "read_ok","value":3}. A client comes with the last token
+// that it was given, however long ago, as one does that was paused and knows nothing of it.
+
+inline constexpr const char* fencing_summary =
+    "acquire locks, write to the resources they guard, release them";
+
+class FencingCodec final : public ClientCodec {
+ public:
+  Value request(const Invocation& invocation) const override;
+  Completion reply(const Invocation& invocation, const Value& body) const override;
+  bool is_idempotent(const Invocation& invocation) const override { return invocation.f == "read"; }
+
+ private:
+  using Tokens = std::map<std::pair<WorkerId, Value>, std::int64_t>;
+  std::int64_t token_of(const Invocation& invocation) const;
+  std::shared_ptr<Tokens> tokens_ = std::make_shared<Tokens>();  // kept up to date by reply()
+};
+
+WorkloadMaker read_fencing_workload(const RunPlan& plan);
+
+}  // namespace faultrig
