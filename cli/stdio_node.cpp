@@ -27,8 +27,8 @@
 #include "live/stepped/stepped_node.hpp"
 #include "targets/host/flags.hpp"
 #include "targets/host/host.hpp"
-#include "targets/host/log_line.hpp"
 #include "targets/host/plain_program.hpp"
+#include "targets/host/trace_file.hpp"
 
 namespace faultrig {
 namespace {

@@ -40,7 +40,7 @@ set(max_batch 64)  # files; a compiler then needs up to 2 GB
 function(faultrig_batches target)
   cmake_parse_arguments(PARSE_ARGV 1 batches "ACROSS_FOLDERS" "" "")
   if(batches_ACROSS_FOLDERS)
-    set_target_properties(${target} PROPERTIES UNITY_BUILD ${FAULTRIG_BATCHES} UNITY_BUILD_BATCH_SIZE 40)
+    set_target_properties(${target} PROPERTIES UNITY_BUILD ${FAULTRIG_BATCHES} UNITY_BUILD_BATCH_SIZE 23)
     return()
   endif()
   set_target_properties(${target} PROPERTIES UNITY_BUILD ${FAULTRIG_BATCHES} UNITY_BUILD_MODE GROUP)

@@ -1,11 +1,133 @@
-#include "targets/algorand_kv/algorand_node.hpp"
-
+// A key-value store on the agreement of Algorand: nodes with a fifth of the coins may lie. There is
+// no fixed leader and no fixed quorum: each step has a committee that is drawn by lot.
+//
+// In each period all propose, and the lowest lot leads. After 2 lambda a node soft-votes that
+// proposal. A quorum of soft votes lets it cert-vote, and a quorum of those decides. After 4 lambda
+// it next-votes what the next period is to begin with: the block that may have been decided, or
+// none. A node that does not get on repeats its votes and the quorums that it knows.
+//
+// Source: Chen, Gorbunov, Micali, Vlachos, "Algorand Agreement: Super Fast and Partition Resilient
+// Byzantine Agreement" (2018), section 3.
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <bit>
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
 #include <utility>
+#include <variant>
+#include <vector>
+
+#include "harness/node/simulated_target.hpp"
+#include "harness/random.hpp"
+#include "targets/algorand_kv/bugs.hpp"
+#include "targets/algorand_kv/options.hpp"
+#include "targets/kit/ledger.hpp"
+#include "targets/kit/option_checks.hpp"
+#include "targets/kit/write_ahead_node.hpp"
 
 namespace faultrig::algorand_kv {
+
+// Committees that are drawn by lot. Every step has its own: each coin of a node wins a seat with
+// the chance of a quarter. A hash stands for the verifiable random function, so anybody can check
+// what a node claims, but here anybody could also know it beforehand.
+//
+// Source: Gilad, Hemo, Micali, Vlachos, Zeldovich, "Algorand: Scaling Byzantine Agreements for
+// Cryptocurrencies" (2017), section 5. Cost: two draws for 64 coins.
+
+struct Lots {
+  std::int64_t seed = 0;   // the hash of the block before
+  std::int64_t coins = 0;  // of each node
+
+  Random chance_of(NodeNumber node, std::int64_t period, std::int64_t step) const {
+    return Random(field_digest(std::pair(std::pair(seed, node), std::pair(period, step))));
+  }
+  std::int64_t seats_of(NodeNumber node, std::int64_t period, std::int64_t step) const {
+    Random chance = chance_of(node, period, step);
+    std::int64_t seats = 0;
+    for (std::int64_t left = coins; left > 0; left -= 64) {
+      const std::uint64_t half = chance.next();
+      const std::uint64_t won = half & chance.next();
+      seats += std::popcount(left >= 64 ? won : won >> (64 - left));
+    }
+    return seats;
+  }
+  // More than so many thousandths of the seats that a committee has on average.
+  bool exceeds(std::int64_t seats, std::int64_t thousandths, std::int64_t nodes) const {
+    return 4'000 * seats > thousandths * nodes * coins;
+  }
+};
+
+using namespace ledger;
+
+struct Cast {  // the record of a vote of its own
+  static constexpr std::string_view type = "cast";
+  Ballot ballot;
+  static constexpr auto fields = std::tuple(field("ballot", &Cast::ballot));
+};
+using PeerMessage = std::variant<HandedOn, Votes, Behind, Decisions>;
+using Record = std::variant<Cast, Votes, Decisions>;  // Votes: a quorum
+
+class AlgorandNode final : public WriteAheadNode<AlgorandNode, PeerMessage, Record> {
+ public:
+  explicit AlgorandNode(Config config = {}, BugSet bugs = {}) : config_(config), bugs_(bugs) {}
+  std::string describe() const override;
+
+ private:
+  friend ClusterNode;
+  friend WriteAheadNode;
+  enum Timer : TimerId { again = 1, soft_time, next_time };
+  enum Step : std::int64_t { proposal, soft, cert, next };
+
+  struct Period {
+    std::int64_t number = 1;
+    std::optional<Block> start = {};  // of the quorum that ended the period before
+    bool has_begun = false;
+    std::vector<Ballot> cast = {};
+  };
+  struct Height {
+    bool is_wanted = false, is_slow = false;
+    Period period;
+    Tally tally, quorums;
+  };
+
+  void on_start(const Start& start);
+  void on_request(const Message& request);
+  void on_timer(TimerId timer);
+  void handle(Place from, const HandedOn& request);
+  void handle(Place from, const Votes& votes);
+  void handle(Place from, const Behind& behind);
+  void handle(Place from, const Decisions& decisions);
+  void apply(const Cast& own);
+  void apply(const Votes& quorum);
+  void apply(const Decisions& decisions);
+
+  void go_on();
+  void begin_period();
+  void soft_vote();
+  void next_vote();
+  void cast(Step step, const std::optional<Block>& block);
+  void say(const Ballot& ballot);
+  void stand_for_two();
+  void say_again();
+
+  Lots lots() const;
+  bool is_true(const Votes& votes) const;
+  bool is_quorum(const Votes& votes) const;
+  const Ballot* own(Step step) const;
+  const Votes* soft_quorum() const;
+  bool may_start_afresh() const;
+  bool is(std::int64_t liar) const { return liar == place() + 1; }
+  bool lies() const { return is(config_.silent) || is(config_.equivocates) || is(config_.boasts); }
+
+  Config config_;
+  BugSet bugs_;
+  Ledger ledger_;
+  Height open_;
+};
+
 namespace {
 
 constexpr std::int64_t threshold = 685;  // thousandths of an average committee
@@ -15,6 +137,26 @@ constexpr std::int64_t next_committees = 8;
 constexpr std::int64_t few_coins = 2;
 
 }  // namespace
+
+// algorand_kv for a simulation (harness/node/simulated_target.hpp).
+
+SimulatedTarget simulated_target() {
+  SimulatedTarget target =
+      simulated_target_of<AlgorandNode>("algorand_kv", config_options(), bugs_named);
+  target.check = [](const NodeSettings& settings, const Surroundings& around) {
+    const Config config = config_from(settings, config_options(), "algorand_kv");
+    std::set<std::int64_t> liars = {config.silent, config.equivocates, config.boasts};
+    liars.erase(0);
+    if (5 * liars.size() > around.nodes) {
+      throw UsageError(fmt::format("{} of {} nodes are to lie", liars.size(), around.nodes),
+                       fmt::format("committees of this size are safe while liars have a fifth of "
+                                   "the coins at most (Gilad et al., 2017): --nodes {}",
+                                   5 * liars.size()));
+    }
+    check_liars(liars, around.nodes, "`silent`, `equivocates` and `boasts`");
+  };
+  return target;
+}
 
 std::string AlgorandNode::describe() const {
   return fmt::format("height {}, period {}", ledger_.height(), open_.period.number);

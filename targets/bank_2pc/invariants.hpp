@@ -17,7 +17,7 @@
 
 #include "harness/node/simulated_target.hpp"
 #include "targets/bank_2pc/bank_node.hpp"
-#include "targets/kit/findings.hpp"
+#include "targets/kit/observers.hpp"
 
 namespace faultrig::bank_2pc {
 
@@ -58,7 +58,7 @@ class Invariants final : public ClusterObserver {
   };
   using Facts = std::vector<std::string>;  // circumstances of a violation
 
-  // invariants/commitment.cpp
+  // targets/bank_2pc/invariants.cpp
   static Facts facts_of(const BankNode& node, const Course& course);
   void check_votes(const BankNode& node, const TxId& tx, const Course& course, const char* who);
   void on_vote(const BankNode& node, const Deed& deed, Course& course);
@@ -67,7 +67,7 @@ class Invariants final : public ClusterObserver {
   void check_restart(const BankNode& node);
   void check_locks(const BankNode& node, const Prepare& prepare, const char* when);
 
-  // invariants/money.cpp
+  // targets/bank_2pc/invariants.cpp
   void on_decision(const Deed& deed, const std::string& request);
   void check_read(const Message& reply, const Value& balances);
   void check_balances(const BankNode& node, const TxId& tx);

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "harness/random.hpp"
-#include "targets/kit/parts.hpp"
+#include "targets/kit/fields.hpp"
 
 namespace faultrig {
 

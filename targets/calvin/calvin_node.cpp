@@ -1,7 +1,118 @@
-#include "targets/calvin/calvin_node.hpp"
+// A bank whose transactions get their order first, so that they need no agreement on a commit. Each
+// node collects the requests of its clients in a batch for each epoch. The batches of an epoch, by
+// the numbers of their nodes, are the order for all.
+//
+// Each node then executes its part of every transaction in that order. The owner of the paying
+// account tells what it has read; with that the other owner comes to the same outcome, and nothing
+// but the transaction's own logic may abort it. The disk has inputs only, and a restart executes
+// them again.
+//
+// Source: Thomson, Diamond, Weng, Ren, Shao, Abadi, "Calvin: Fast Distributed Transactions for
+// Partitioned Database Systems" (2012).
+#include <algorithm>
+#include <deque>
+#include <map>
+#include <optional>
+#include <string>
+#include <tuple>
+#include <variant>
+#include <vector>
+
+#include "targets/calvin/bugs.hpp"
+#include "targets/calvin/options.hpp"
+#include "targets/kit/accounts.hpp"
+#include "targets/kit/fields.hpp"
+#include "targets/kit/write_ahead_node.hpp"
 
 namespace faultrig::calvin {
+
+using Epoch = std::int64_t;  // from 1
+
+struct Transaction {
+  std::int64_t number = 0;
+  Place origin = 0;
+  std::optional<MoneyOrder> order;  // nothing: it reads all accounts
+  static constexpr auto fields =
+      std::tuple(field("number", &Transaction::number), field("order", &Transaction::order),
+                 field("origin", &Transaction::origin));
+};
+struct Batch {
+  static constexpr std::string_view type = "batch";
+  Epoch epoch = 0;
+  Place sequencer = 0;
+  std::vector<Transaction> transactions;
+  static constexpr auto fields =
+      std::tuple(field("epoch", &Batch::epoch, 1), field("sequencer", &Batch::sequencer),
+                 field("transactions", &Batch::transactions));
+};
+struct Seen {  // what a transaction has read on one node
+  static constexpr std::string_view type = "seen";
+  std::int64_t number = 0;
+  AccountBalances balances;
+  static constexpr auto fields = std::tuple(field("balances", &Seen::balances, -largest_field),
+                                            field("number", &Seen::number));
+};
+using WantBatch = NumberMessage<"want_batch">;  // of this epoch
+using WantSeen = NumberMessage<"want_seen">;    // of this transaction
+using PeerMessage = std::variant<Batch, Seen, WantBatch, WantSeen>;
+using Record = std::variant<Batch, Seen>;
+
+class CalvinNode final : public WriteAheadNode<CalvinNode, PeerMessage, Record> {
+ public:
+  explicit CalvinNode(Config config = {}, BugSet bugs = {}) : config_(config), bugs_(bugs) {}
+  std::string describe() const override { return "epoch " + std::to_string(ordered_); }
+
+ private:
+  friend ClusterNode;
+  friend WriteAheadNode;
+  struct Client {
+    Message request;
+    Transaction transaction;
+    NodeTime since{};
+    std::map<Place, AccountBalances> seen = {};
+  };
+
+  // Sequencer
+  void on_start(const Start& start);
+  void on_timer(TimerId timer);
+  void on_request(const Message& request);
+  void handle(Place from, const Batch& batch);
+  void handle(Place from, const WantBatch& want);
+  void apply(const Batch& batch);
+  void close_up_to(Epoch epoch);
+  void ask_again();
+  bool has_batch(Epoch epoch, Place sequencer) const;
+
+  void handle(Place from, const Seen& seen);
+  void handle(Place from, const WantSeen& want);
+  void apply(const Seen& seen);
+  void execute_ready();
+  bool execute(const Transaction& transaction);
+  void tell_client(Place from, const Seen& seen);
+  Place owner_of(std::int64_t account) const { return account % cluster_size(); }
+
+  Config config_;
+  BugSet bugs_;
+  std::int64_t last_number_ = 0;
+  std::map<std::int64_t, Client> clients_;
+  std::vector<Transaction> collected_;
+  std::vector<Batch> own_;                      // by epoch
+  std::map<Epoch, std::vector<Batch>> epochs_;  // that are not ordered yet; as they came
+  Epoch ordered_ = 0;
+  std::deque<Transaction> queue_;  // ordered and not executed
+  NodeTime waits_since_{};         // when an epoch was closed or a transaction executed
+  AccountBalances balances_;
+  std::map<std::int64_t, AccountBalances> seen_here_, seen_elsewhere_;  // by transaction
+};
+
 namespace {
+
+constexpr TimerId epoch_timer = 1, resend_timer = 2;
+constexpr Epoch most_ahead = 4;  // epochs that a node closes beyond the ordered ones
+// No epoch is ordered without this node's batch, so one that is further ahead makes no sense.
+constexpr Epoch most_behind = 1'000;
+constexpr std::size_t longest_queue = 100;
+constexpr std::chrono::milliseconds patience(800), short_patience(100);
 
 // The logic of a transfer, which every node that has a part in it runs on the same input.
 bool is_covered(const MoneyOrder& order, const AccountBalances& seen) {
@@ -10,6 +121,124 @@ bool is_covered(const MoneyOrder& order, const AccountBalances& seen) {
 }
 
 }  // namespace
+
+// The order of transactions. A node closes an epoch when it has requests, or hears that another
+// has closed it; so an idle bank is silent.
+
+void CalvinNode::on_start(const Start& start) {
+  balances_ = Accounts::of(config_).first_balances(place(), cluster_size());
+  last_number_ = replay(start).between(1, std::int64_t{1} << 52);
+  set_timer(epoch_timer, config_.epoch_ms);
+  set_timer(resend_timer, config_.resend_ms);
+}
+
+void CalvinNode::on_request(const Message& request) {
+  const Transaction transaction{++last_number_, place(),
+                                Accounts::of(config_).order_in(request.body)};
+  if (!transaction.order && request.body.string_or("type", "") != "read") {
+    return refuse(request, ErrorCode::not_supported, "only read, and transfer between accounts");
+  }
+  if (queue_.size() + collected_.size() >= longest_queue) {
+    return refuse(request, ErrorCode::temporarily_unavailable, "too many transactions wait");
+  }
+  clients_.emplace(transaction.number, Client{request, transaction, now()});
+  if (!transaction.order && bugs_.has(Bug::det_read_outside_order)) {
+    return post_to_all(WantSeen{transaction.number});
+  }
+  collected_.push_back(transaction);
+}
+
+void CalvinNode::close_up_to(Epoch epoch) {
+  if (epoch > std::ssize(own_) + most_behind) return;
+  while (std::ssize(own_) < epoch) {
+    const Batch batch{std::ssize(own_) + 1, place(), std::exchange(collected_, {})};
+    waits_since_ = now();
+    keep(batch, !bugs_.has(Bug::det_batch_not_logged));
+    post_to_all(batch);
+  }
+}
+
+bool CalvinNode::has_batch(Epoch epoch, Place sequencer) const {
+  const auto batches = epochs_.find(epoch);
+  return epoch <= ordered_ ||
+         (batches != epochs_.end() &&
+          std::ranges::count(batches->second, sequencer, &Batch::sequencer) > 0);
+}
+
+void CalvinNode::handle(Place from, const Batch& batch) {
+  if (from == place() || from != batch.sequencer) return;
+  if (!has_batch(batch.epoch, from)) keep(batch);
+  close_up_to(batch.epoch);
+}
+
+void CalvinNode::handle(Place from, const WantBatch& want) {
+  if (want.number >= 1 && want.number <= std::ssize(own_)) {
+    return post(from, own_[static_cast<std::size_t>(want.number - 1)]);
+  }
+  close_up_to(want.number);
+}
+
+void CalvinNode::apply(const Batch& batch) {
+  if (batch.sequencer == place()) own_.push_back(batch);
+  epochs_[batch.epoch].push_back(batch);
+  while (std::ssize(epochs_[ordered_ + 1]) == cluster_size()) {
+    std::vector<Batch> batches = std::move(epochs_.extract(++ordered_).mapped());
+    if (!bugs_.has(Bug::det_order_nondeterministic)) {
+      std::ranges::sort(batches, {}, &Batch::sequencer);
+    }
+    std::uint64_t order = 0;
+    for (const Batch& each : batches) {
+      queue_.insert(queue_.end(), each.transactions.begin(), each.transactions.end());
+      for (const Transaction& one : each.transactions) order = combine(order, field_digest(one));
+    }
+    announce("calvin.order", {{"epoch", ordered_}, {"order", order >> 12}});
+  }
+  execute_ready();
+}
+
+void CalvinNode::on_timer(TimerId timer) {
+  if (timer == resend_timer) return ask_again();
+  set_timer(epoch_timer, config_.epoch_ms);
+  const Epoch next = std::ssize(own_) + 1;
+  if (!collected_.empty() && next <= ordered_ + most_ahead) close_up_to(next);
+}
+
+void CalvinNode::ask_again() {
+  set_timer(resend_timer, config_.resend_ms);
+  const bool is_tired = now() - waits_since_ > short_patience;
+  for (Epoch epoch = ordered_ + 1; epoch <= std::ssize(own_); ++epoch) {
+    for (Place node = 0; node < cluster_size(); ++node) {
+      if (has_batch(epoch, node)) continue;
+      post(node, WantBatch{epoch});
+      if (is_tired && bugs_.has(Bug::det_skips_late_batch)) keep(Batch{epoch, node, {}});
+    }
+  }
+  for (const Transaction& waiting : queue_) {
+    if (!waiting.order || owner_of(waiting.order->to) != place()) continue;
+    if (seen_elsewhere_.contains(waiting.number)) continue;
+    post(owner_of(waiting.order->from), WantSeen{waiting.number});
+  }
+  if (is_tired && !queue_.empty() && bugs_.has(Bug::det_local_abort)) {
+    keep(Seen{queue_.front().number, {}});
+  }
+  std::erase_if(clients_, [this](const auto& entry) {
+    const NodeTime waited = now() - entry.second.since;
+    if (waited >= patience) decline(entry.second.request, ErrorCode::timeout, "a node is away");
+    if (waited >= std::chrono::milliseconds(config_.resend_ms)) post_to_all(WantSeen{entry.first});
+    return waited >= patience;
+  });
+}
+
+// calvin for a simulation (harness/node/simulated_target.hpp).
+
+SimulatedTarget simulated_target() {
+  SimulatedTarget target = simulated_target_of<CalvinNode>("calvin", config_options(), bugs_named);
+  target.check = [](const NodeSettings& settings, const Surroundings& around) {
+    check_accounts(Accounts::of(config_from(settings, config_options(), "calvin")), settings,
+                   around);
+  };
+  return target;
+}
 
 void CalvinNode::execute_ready() {
   while (!queue_.empty() && execute(queue_.front())) {

@@ -15,7 +15,7 @@
 
 #include "harness/node/simulated_target.hpp"
 #include "targets/causal_kv/causal_node.hpp"
-#include "targets/kit/report.hpp"
+#include "targets/kit/observers.hpp"
 
 namespace faultrig::causal_kv {
 
@@ -70,13 +70,13 @@ class Invariants final : public ClusterObserver {
   void follow_shown(const Step& step);
   void check_exchange(const Step& step);
 
-  // order_invariants.cpp: of a write that a node has taken into its log; `step.seen` is from before
+  // invariant_checks.cpp: of a write that a node has taken into its log; `step.seen` is from before
   void check_own(const Step& step, const SharedWrite& write);
   void check_dependencies(const Step& step, const Write& write);
   void check_delivered(const Step& step, const SharedWrite& write);
   void check_order(const Step& step, const Write& write, const VectorClock& after);
 
-  // promise_invariants.cpp
+  // invariant_checks.cpp
   void check_survived(const Step& step);
 
   Findings findings_;

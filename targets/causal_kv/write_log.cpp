@@ -1,4 +1,4 @@
-#include "targets/causal_kv/write_log.hpp"
+#include "targets/causal_kv/store.hpp"
 
 #include <algorithm>
 

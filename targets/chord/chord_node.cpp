@@ -1,10 +1,170 @@
-#include "targets/chord/chord_node.hpp"
-
+// A hash ring on which nodes find the owner of a key in few steps, though each knows few others:
+// the next ones on the ring, and fingers to nodes at half of the ring, a quarter, an eighth ...
+//
+// Again and again a node asks its successor who is around it. So it learns of nodes that have come
+// in between, and of those behind when the successor dies. Now and then it looks for its own place
+// through any other node, so rings that a partition has made grow together again.
+//
+// A value never changes. Its owner gives copies to the next nodes before it answers, and hands it
+// on when another node has become the owner.
+//
+// Source: Stoica et al., "Chord: A Scalable Peer-to-peer Lookup Service for Internet Applications"
+// (2001); Zave, "Reasoning about Identifier Spaces: How to Make Chord Correct" (2017).
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
+#include <map>
+#include <set>
+#include <string>
+#include <tuple>
+#include <variant>
+#include <vector>
+
+#include "targets/chord/bugs.hpp"
+#include "targets/chord/options.hpp"
+#include "targets/chord/ring.hpp"
+#include "targets/kit/cluster_node.hpp"
+#include "targets/kit/fields.hpp"
+#include "targets/kit/option_checks.hpp"
 
 namespace faultrig::chord {
+
+// What chord nodes say to each other and write to their disks.
+//
+//   step -> next               on the way to the owner of a position
+//   neighbours -> known        a node asks its successor who is around it, and shows itself
+//   fetch -> found             what is stored under a key
+//   store -> stored            a value for its owner, or a copy
+//   copies                     values for a node that may have come later
+
+inline constexpr Place nobody = -1;
+
+struct Step {
+  static constexpr std::string_view type = "step";
+  std::int64_t number = 0;
+  Position position = 0;
+  static constexpr auto fields =
+      std::tuple(field("number", &Step::number), field("position", &Step::position));
+};
+struct Next {
+  static constexpr std::string_view type = "next";
+  std::int64_t number = 0;
+  Place node = 0;
+  bool is_owner = false;  // else it is closer, and knows more
+  static constexpr auto fields =
+      std::tuple(field("is_owner", &Next::is_owner), field("node", &Next::node),
+                 field("number", &Next::number));
+};
+using Neighbours = NumberMessage<"neighbours">;
+struct Known {
+  static constexpr std::string_view type = "known";
+  Place predecessor = nobody;
+  std::vector<Place> successors;
+  static constexpr auto fields = std::tuple(field("predecessor", &Known::predecessor, nobody),
+                                            field("successors", &Known::successors));
+};
+struct Fetch {
+  static constexpr std::string_view type = "fetch";
+  std::int64_t number = 0;
+  Value key;
+  static constexpr auto fields =
+      std::tuple(field("key", &Fetch::key), field("number", &Fetch::number));
+};
+struct Found {
+  static constexpr std::string_view type = "found";
+  std::int64_t number = 0;
+  Value value;
+  static constexpr auto fields =
+      std::tuple(field("number", &Found::number), field("value", &Found::value));
+};
+struct Store {
+  static constexpr std::string_view type = "store";
+  std::int64_t number = 0;
+  Value key, value;
+  bool is_copy = false;
+  static constexpr auto fields =
+      std::tuple(field("is_copy", &Store::is_copy), field("key", &Store::key),
+                 field("number", &Store::number), field("value", &Store::value));
+};
+using Stored = NumberMessage<"stored">;
+struct Copies {  // of values that the receiver should have
+  static constexpr std::string_view type = "copies";
+  std::map<Value, Value> values;
+  static constexpr auto fields = std::tuple(field("values", &Copies::values));
+};
+using PeerMessage =
+    std::variant<Step, Next, Neighbours, Known, Fetch, Found, Store, Stored, Copies>;
+
+class ChordNode final : public ClusterNode<ChordNode, PeerMessage, Store, Place> {
+ public:
+  explicit ChordNode(Config config = {}, BugSet bugs = {}) : config_(config), bugs_(bugs) {}
+  std::string describe() const override;
+
+ private:
+  friend ClusterNode;
+  struct Search {  // for the owner of a position: for a client, a finger, or the own place
+    Position position = 0;
+    std::optional<Message> client;
+    int finger = -1;
+    Place asked = 0;
+    std::int64_t hops = 0;
+    NodeTime since{}, tried{};
+    bool is_found = false;
+  };
+  struct Copying {  // of a value that a client has stored
+    Store store;
+    Place asked_by = 0;
+    std::set<Place> done;
+  };
+
+  void on_start(const Start& start);
+  void on_timer(TimerId timer);
+  void handle(Place from, const Step& step);
+  void handle(Place from, const Next& next);
+  void handle(Place from, const Neighbours& question);
+  void handle(Place from, const Known& known);
+  Position place_on_ring(Place node) const;
+  void look_around();
+  void drop_dead_successor();
+  void adopt(Place successor);
+  void search(Position position, std::optional<Message> client, int finger, Place first);
+  void ask(std::int64_t number, Place node);
+  void try_again();
+  std::vector<Place> neighbours() const;  // successors and fingers
+  bool lies_between(Position from, Position it, Position to) const;
+  std::size_t list_length() const {
+    return bugs_.has(Bug::chord_no_successor_list) ? 1 : static_cast<std::size_t>(config_.copies);
+  }
+
+  // Storage
+  void on_request(const Message& request);
+  void on_safe(const Store& store, Place asked_by);
+  void handle(Place from, const Fetch& fetch);
+  void handle(Place from, const Found& found);
+  void handle(Place from, const Store& store);
+  void handle(Place from, const Stored& stored);
+  void reach_owner(std::int64_t number, Search& search);
+  void handle(Place from, const Copies& copies);
+  void copy_on(bool sends);
+  void hand_over();
+  std::vector<Place> copy_holders() const;
+
+  Config config_;
+  BugSet bugs_;
+  std::vector<Position> positions_;  // of all nodes
+  Random chance_{0};
+  std::int64_t last_number_ = 0, beats_ = 0;
+  std::vector<Place> successors_;
+  NodeTime successor_heard_{};
+  Place predecessor_ = nobody;
+  NodeTime predecessor_heard_{};
+  std::map<int, Place> fingers_;
+  std::map<std::int64_t, Search> searches_;
+  std::map<Value, Value> values_;
+  std::map<std::int64_t, Copying> copying_;
+};
+
 namespace {
 
 constexpr TimerId tick = 1;
@@ -14,6 +174,127 @@ constexpr std::int64_t most_rounds = 3;  // of a search around a ring that is br
 constexpr int own_place = ring_bits;     // in place of a finger
 
 }  // namespace
+
+// Values: where they lie, and who gets them next.
+
+void ChordNode::on_request(const Message& request) {
+  const std::string type = request.body.string_or("type", "");
+  const Value* const key = request.body.find("key");
+  const bool is_whole = type == "get" || (type == "put" && request.body.find("value") != nullptr);
+  if (!is_whole || key == nullptr) {
+    return refuse(request, ErrorCode::not_supported, "only put (key, value) and get (key)");
+  }
+  search(position_of(*key), request, -1, place());
+}
+
+void ChordNode::reach_owner(std::int64_t number, Search& search) {
+  const Value& body = search.client->body;
+  const Value key = *body.find("key");
+  if (body.string_or("type", "") == "get") return tell(search.asked, Fetch{number, key});
+  tell(search.asked, Store{number, key, *body.find("value")});
+}
+
+void ChordNode::handle(Place from, const Fetch& fetch) {
+  const auto value = values_.find(fetch.key);
+  tell(from, Found{fetch.number, value == values_.end() ? Value() : value->second});
+}
+
+void ChordNode::handle(Place, const Found& found) {
+  const auto search = searches_.find(found.number);
+  if (search == searches_.end() || !search->second.client) return;
+  answer(*search->second.client,
+         {{"type", "get_ok"}, {"hops", search->second.hops}, {"value", found.value}});
+  searches_.erase(search);
+}
+
+void ChordNode::handle(Place from, const Store& store) {
+  if (values_.contains(store.key)) return on_safe(store, from);
+  add(store, from);
+}
+
+// A client's value goes on to the next nodes before the client hears of it.
+void ChordNode::on_safe(const Store& store, Place asked_by) {
+  values_.emplace(store.key, store.value);
+  if (!store.is_copy) {
+    copying_.try_emplace(store.number, Copying{store, asked_by, {}});
+    copy_on(true);
+  } else if (store.number != 0) {
+    tell(asked_by, Stored{store.number});
+  }
+}
+
+void ChordNode::handle(Place from, const Stored& stored) {
+  if (const auto copying = copying_.find(stored.number); copying != copying_.end()) {
+    copying->second.done.insert(from);
+    return copy_on(false);
+  }
+  const auto search = searches_.find(stored.number);
+  if (search == searches_.end() || !search->second.client) return;
+  accept(*search->second.client);
+  searches_.erase(search);
+}
+
+std::vector<Place> ChordNode::copy_holders() const {
+  std::vector<Place> holders = successors_;
+  std::erase(holders, place());
+  const auto most = static_cast<std::size_t>(config_.copies - 1);
+  if (holders.size() > most) holders.resize(most);
+  return holders;
+}
+
+// A node that has just started, or is cut off, knows too few others. Its clients wait until it
+// does.
+void ChordNode::copy_on(bool sends) {
+  const std::vector<Place> holders = copy_holders();
+  const auto others = static_cast<std::size_t>(std::min(config_.copies, cluster_size()) - 1);
+  const std::size_t needed = std::min(others, list_length());
+  std::vector<std::pair<Place, std::int64_t>> done;
+  for (const auto& [number, copying] : copying_) {
+    const Store copy{number, copying.store.key, copying.store.value, true};
+    bool is_done = copying.done.size() >= needed;
+    for (const Place holder : holders) {
+      if (copying.done.contains(holder)) continue;
+      is_done = false;
+      if (sends) send(holder, copy);
+    }
+    if (is_done) done.emplace_back(copying.asked_by, number);
+  }
+  for (const auto& [asked_by, number] : done) {
+    copying_.erase(number);
+    tell(asked_by, Stored{number});
+  }
+}
+
+// A node that has come in between becomes the owner of some values, and the next nodes need the
+// values of this one.
+void ChordNode::hand_over() {
+  if (bugs_.has(Bug::chord_no_key_transfer) || predecessor_ == nobody) return;
+  Copies own, others;
+  for (const auto& [key, value] : values_) {
+    const bool is_own =
+        lies_between(place_on_ring(predecessor_), position_of(key), place_on_ring(place()));
+    (is_own ? own : others).values[key] = value;
+  }
+  for (const Place holder : copy_holders()) send(holder, own);
+  // Where that is not their owner, it is closer to it.
+  if (predecessor_ != place()) send(predecessor_, others);
+}
+
+void ChordNode::handle(Place from, const Copies& copies) {
+  for (const auto& [key, value] : copies.values) {
+    if (!values_.contains(key)) handle(from, Store{0, key, value, true});
+  }
+}
+
+// chord for a simulation (harness/node/simulated_target.hpp).
+
+SimulatedTarget simulated_target() {
+  SimulatedTarget target = simulated_target_of<ChordNode>("chord", config_options(), bugs_named);
+  expect_order<Config>(target, config_options(),
+                       {"beat_ms", &Config::beat_ms, "dead_ms", &Config::dead_ms,
+                        "a node that is there would count as dead"});
+  return target;
+}
 
 std::string ChordNode::describe() const {
   return fmt::format("at {}, next {}, {} values", place_on_ring(place()),

@@ -1,15 +1,151 @@
-#include "targets/clocks/clock_node.hpp"
-
+// Nodes that stamp events with three clocks, so that a stamp tells what came before it: Lamport's
+// clock orders causes before effects, the vector clock also says when two events know nothing of
+// each other, and the hybrid clock does the first with numbers close to the time of day.
+//
+// A client's request is an event here, which follows the one that its stamp names. The node sends
+// its stamp to a random peer, whose arrival is an event there, and so is the answer here.
+//
+// Stamps are on the disk before anybody sees them, so clocks go on after a restart. A stamp from
+// further ahead than `offset_ms` is refused: one wrong clock would carry all others away.
+//
+// A node also tells the time of the first node's clock, as an interval that surely has it.
+//
+// Source: Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System" (1978);
+// Mattern, "Virtual Time and Global States" (1989); Kulkarni et al., "Logical Physical Clocks"
+// (2014).
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <numeric>
+#include <optional>
+#include <string>
+#include <tuple>
+#include <variant>
+#include <vector>
+
+#include "harness/node/simulated_target.hpp"
+#include "targets/clocks/bugs.hpp"
+#include "targets/clocks/options.hpp"
+#include "targets/kit/cluster_node.hpp"
+#include "targets/kit/handed_on.hpp"
+#include "targets/kit/true_time.hpp"
 
 namespace faultrig::clocks {
+
+struct Stamp {
+  Place node = 0;
+  std::int64_t lamport = 0;
+  std::vector<std::int64_t> vector = {};  // events of each node that it knows of
+  std::int64_t time = -largest_field;     // milliseconds, and ...
+  std::int64_t count = 0;                 // ... events within one
+  static constexpr auto fields = std::tuple(
+      field("count", &Stamp::count), field("lamport", &Stamp::lamport), field("node", &Stamp::node),
+      field("time", &Stamp::time, -largest_field), field("vector", &Stamp::vector));
+};
+
+struct Carry {
+  static constexpr std::string_view type = "carry";
+  std::int64_t number = 0;
+  Stamp stamp;
+  static constexpr auto fields =
+      std::tuple(field("number", &Carry::number), field("stamp", &Carry::stamp));
+};
+struct Back {
+  static constexpr std::string_view type = "back";
+  std::int64_t number = 0;
+  std::optional<Stamp> stamp;  // of its arrival; nothing: the time of the other was refused
+  static constexpr auto fields =
+      std::tuple(field("number", &Back::number), field("stamp", &Back::stamp));
+};
+using PeerMessage = std::variant<Carry, Back, AskTime, TimeAnswer>;
+
+// What happens once a stamp is on the disk.
+struct Next {
+  enum class Step { ask_peer, answer_peer, answer_client } step = Step::ask_peer;
+  std::int64_t number = 0;  // of the client's request
+  Place peer = 0;
+};
+
+class ClockNode final : public ClusterNode<ClockNode, PeerMessage, Stamp, Next> {
+ public:
+  explicit ClockNode(Config config = {}, BugSet bugs = {}) : config_(config), bugs_(bugs) {}
+  std::string describe() const override;
+
+ private:
+  friend ClusterNode;
+  void on_start(const Start& start);
+  void on_timer(TimerId timer);
+  void on_request(const Message& request);
+  void on_safe(const Stamp& stamp, const Next& next);
+  void handle(Place from, const Carry& carry);
+  void handle(Place from, const Back& back);
+
+  std::int64_t milliseconds() const;
+  bool is_believed(const Stamp& stamp) const;
+  void stamp_event(const Stamp* cause, Next next);
+  void answer_client(std::int64_t number);
+
+  // Intervals
+  void tell_time(const Message& request);
+  void handle(Place from, const AskTime& ask);
+  void handle(Place from, const TimeAnswer& told);
+
+  Config config_;
+  BugSet bugs_;
+  Random chance_{0};
+  Stamp last_;
+  WaitingClients clients_;
+  std::map<std::int64_t, std::vector<Stamp>> chains_;  // of their requests so far
+  TrueTime true_time_{bugs_.has(Bug::truetime_no_drift) ? 1 : config_.clock_ratio};
+  std::optional<NodeTime> last_sync_;
+};
+
 namespace {
 
 constexpr TimerId tick = 1;
 
 }  // namespace
+
+// What time it is, as an interval. The true time is that of the first node's monotonic clock. The
+// others ask for it when clients ask them, and answer at once by what they have heard before.
+//
+// Source: Corbett et al., "Spanner: Google's Globally-Distributed Database" (2012), section 3.
+
+void ClockNode::tell_time(const Message& request) {
+  TimeInterval interval{now().count(), now().count()};
+  if (place() != 0) {
+    if (!last_sync_ || now() - *last_sync_ >= std::chrono::milliseconds(config_.sync_ms)) {
+      last_sync_ = now();
+      send(0, AskTime{now().count()});
+    }
+    if (!true_time_.is_known()) {
+      return refuse(request, ErrorCode::temporarily_unavailable,
+                    "this node does not know the time yet");
+    }
+    interval = true_time_.now(now().count());
+  }
+  if (bugs_.has(Bug::truetime_epsilon_zero)) {
+    interval.earliest = interval.latest = std::midpoint(interval.earliest, interval.latest);
+  }
+  answer(request,
+         {{"type", "now_ok"}, {"earliest", interval.earliest}, {"latest", interval.latest}});
+}
+
+void ClockNode::handle(Place from, const AskTime& ask) {
+  if (place() == 0) send(from, TimeAnswer{ask.asked, now().count()});
+}
+
+void ClockNode::handle(Place, const TimeAnswer& told) {
+  const std::int64_t own = now().count();
+  if (told.asked > own) return;
+  true_time_.learn(bugs_.has(Bug::truetime_no_round_trip) ? own : told.asked, own, told.time);
+}
+
+// clocks for a simulation (harness/node/simulated_target.hpp).
+
+SimulatedTarget simulated_target() {
+  return simulated_target_of<ClockNode>("clocks", config_options(), bugs_named);
+}
 
 std::string ClockNode::describe() const {
   return fmt::format("lamport {}, time {}.{}", last_.lamport, last_.time, last_.count);

@@ -10,13 +10,77 @@
 
 #include <optional>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include "targets/crdt_store/bugs.hpp"
-#include "targets/crdt_store/messages.hpp"
+#include "targets/crdt_store/objects.hpp"
 #include "targets/crdt_store/options.hpp"
 
 namespace faultrig::crdt_store {
+
+// What crdt_store nodes say to each other and write to their disks.
+//
+// By state: State is answered by Ack once it is safe, so that a sender knows what its peer has. By
+// operation: News of an operation goes to all; Digest says what a node has, and Missing answers
+// with what it lacks.
+
+enum class Action : std::int64_t { count, insert, put, write, erase };
+
+// What a client wants, and what of the present it takes away.
+struct Update {
+  std::int64_t action = 0;  // of the enumeration
+  Value key;
+  Value value;
+  std::set<Tag> removed;
+  static constexpr auto fields =
+      std::tuple(field("action", &Update::action, 0, 4), field("key", &Update::key),
+                 field("removed", &Update::removed), field("value", &Update::value));
+  bool is(Action one) const { return action == static_cast<std::int64_t>(one); }
+};
+
+// An update on its way to all nodes, each of which applies it once, after all that it comes after.
+struct Operation {
+  static constexpr std::string_view type = "operation";
+  Tag tag;
+  std::int64_t stamp = 0;
+  Slots after;  // how many operations of each node had been delivered to its own
+  Update update;
+  static constexpr auto fields =
+      std::tuple(field("after", &Operation::after), field("stamp", &Operation::stamp),
+                 field("tag", &Operation::tag), field("update", &Operation::update));
+};
+
+struct State {
+  static constexpr std::string_view type = "state";
+  std::int64_t number = 0;  // of the sender's latest change in it
+  Objects objects;
+  static constexpr auto fields =
+      std::tuple(field("number", &State::number), field("objects", &State::objects));
+};
+struct Ack {
+  static constexpr std::string_view type = "ack";
+  std::int64_t number = 0;
+  static constexpr auto fields = std::tuple(field("number", &Ack::number));
+};
+struct News {
+  static constexpr std::string_view type = "news";
+  Operation operation;
+  static constexpr auto fields = std::tuple(field("operation", &News::operation));
+};
+struct Digest {
+  static constexpr std::string_view type = "digest";
+  Slots clock;
+  static constexpr auto fields = std::tuple(field("clock", &Digest::clock));
+};
+struct Missing {
+  static constexpr std::string_view type = "missing";
+  std::vector<Operation> operations;
+  static constexpr auto fields = std::tuple(field("operations", &Missing::operations));
+};
+
+using PeerMessage = std::variant<State, Ack, News, Digest, Missing>;
+using LogRecord = std::variant<Objects, Operation>;
 
 struct Waiting {  // for a record to be safe
   std::optional<Message> request = std::nullopt;
@@ -40,19 +104,19 @@ class CrdtNode final : public ClusterNode<CrdtNode, PeerMessage, LogRecord, Wait
   void take(const LogRecord& record);
   MergeRules rules() const;
 
-  // client_requests.cpp
+  // Client requests
   void on_request(const Message& message);
   void read(const Message& request, const Value& body);
   std::optional<Update> update_in(const Value& body) const;
 
-  // by_state.cpp
+  // By state
   Objects delta_of(const Update& update);
   void take_delta(const Objects& delta);
   void send_state(Place peer);
   void handle(Place from, const State& message);
   void handle(Place from, const Ack& message);
 
-  // by_operation.cpp
+  // By operation
   void begin_operation(Update update, const Message& request);
   void handle(Place from, const News& message);
   void handle(Place from, const Digest& message);

@@ -12,7 +12,7 @@
 
 #include "harness/node/simulated_target.hpp"
 #include "targets/crdt_store/crdt_node.hpp"
-#include "targets/kit/findings.hpp"
+#include "targets/kit/observers.hpp"
 
 namespace faultrig::crdt_store {
 

@@ -14,7 +14,7 @@
 
 #include "harness/node/simulated_target.hpp"
 #include "targets/dynamo/dynamo_node.hpp"
-#include "targets/kit/report.hpp"
+#include "targets/kit/observers.hpp"
 
 namespace faultrig::dynamo {
 
@@ -44,7 +44,7 @@ class Invariants final : public ClusterObserver {
     bool is_own_copy = false;  // the node had it when it began to read
   };
 
-  // disk_invariants.cpp
+  // invariant_checks.cpp
   void follow_disk(const DynamoNode& node);
   void check_lost(const DynamoNode& node, const Value& key, const Held& before, Held& now);
   void report_lost(const DynamoNode& node, const Value& key, std::optional<NodeIndex> owner,
@@ -58,7 +58,7 @@ class Invariants final : public ClusterObserver {
   // Some deletion supersedes it.
   bool is_deleted(const Value& key, const Version& version) const;
 
-  // client_invariants.cpp
+  // invariant_checks.cpp
   void check_made(const DynamoNode& node, const Operation& operation);
   void on_begun(const DynamoNode& node, const Message& request);
   void on_write(const DynamoNode& node, const Operation& operation);

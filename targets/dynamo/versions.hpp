@@ -22,7 +22,7 @@
 #include <string>
 #include <vector>
 
-#include "targets/kit/field_forms.hpp"
+#include "targets/kit/fields.hpp"
 
 namespace faultrig::dynamo {
 

@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "targets/kit/cluster_node.hpp"
-#include "targets/kit/small_structs.hpp"
+#include "targets/kit/fields.hpp"
 
 namespace faultrig::epaxos_kv {
 

@@ -1,15 +1,189 @@
-#include "targets/file_cache/cache_node.hpp"
-
+// Files on one server, and nodes that keep copies of what they have read. A copy comes with a
+// lease: while that lasts, the node answers reads alone, and the server changes the file only after
+// the node has said that it has forgotten it. If the node does not answer, the server waits until
+// the lease is over. So nobody reads what was replaced.
+//
+// A node uses half of the lease, from the moment at which it asked: clocks may run up to twice as
+// fast as others. A server that has started again has forgotten who has copies, and waits for as
+// long as a lease lasts before it changes anything.
+//
+// Source: Gray and Cheriton, "Leases: An Efficient Fault-Tolerant Mechanism for Distributed File
+// Cache Consistency" (1989); Howard et al., "Scale and Performance in a Distributed File System"
+// (1988), which has the callbacks.
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <deque>
+#include <map>
+#include <set>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <variant>
+
+#include "harness/node/simulated_target.hpp"
+#include "targets/file_cache/bugs.hpp"
+#include "targets/file_cache/options.hpp"
+#include "targets/kit/cluster_node.hpp"
+#include "targets/kit/handed_on.hpp"
+#include "targets/kit/registers.hpp"
 
 namespace faultrig::file_cache {
+
+// What file_cache nodes say to each other and write to their disks. What clients ask goes to the
+// server as handed_on; the result of a write comes as handed_back (targets/kit/handed_on.hpp).
+//
+//   grant                  the content of a file, which may be kept for a while
+//   recall -> forgotten    it is about to change
+
+struct Grant {
+  static constexpr std::string_view type = "grant";
+  std::int64_t number = 0;  // of the request
+  Value file;
+  std::int64_t version = 0;
+  Value answer;  // to a read
+  static constexpr auto fields =
+      std::tuple(field("answer", &Grant::answer), field("file", &Grant::file),
+                 field("number", &Grant::number), field("version", &Grant::version));
+};
+struct Recall {
+  static constexpr std::string_view type = "recall";
+  Value file;
+  std::int64_t version = 0;  // this one and all before
+  static constexpr auto fields =
+      std::tuple(field("file", &Recall::file), field("version", &Recall::version));
+};
+struct Forgotten {
+  static constexpr std::string_view type = "forgotten";
+  Value file;
+  std::int64_t version = 0;
+  static constexpr auto fields =
+      std::tuple(field("file", &Forgotten::file), field("version", &Forgotten::version));
+};
+using PeerMessage = std::variant<HandedOn, HandedBack, Grant, Recall, Forgotten>;
+
+// A write that was carried out.
+using Written = HandedOn;
+
+class CacheNode final : public ClusterNode<CacheNode, PeerMessage, Written, Place> {
+ public:
+  explicit CacheNode(Config config = {}, BugSet bugs = {}) : config_(config), bugs_(bugs) {}
+  std::string describe() const override;
+
+ private:
+  friend ClusterNode;
+  static constexpr Place server = 0;
+  struct Copy {
+    Value answer;
+    NodeTime until{};
+  };
+  struct Job {
+    Place asked_by = 0;
+    HandedOn request;
+  };
+  struct File {
+    std::int64_t version = 1;
+    std::map<Place, NodeTime> leases;  // who has a copy, and until when
+    std::deque<Job> jobs;              // in order; the first is under way
+    bool is_writing = false;           // it is on its way to the disk
+  };
+
+  void on_start(const Start& start);
+  void on_timer(TimerId timer);
+  void on_request(const Message& request);
+  void on_safe(const Written& written, Place asked_by);
+  void handle(Place from, const HandedBack& back);
+  void handle(Place from, const Grant& grant);
+  void handle(Place from, const Recall& recall);
+  NodeTime lease_clock() const;
+
+  // Server
+  void handle(Place from, const HandedOn& request);
+  void handle(Place from, const Forgotten& forgotten);
+  void go_on(const Value& name, File& file);
+  bool may_write(const Value& name, File& file);
+
+  Config config_;
+  BugSet bugs_;
+  WaitingClients clients_;
+  std::map<std::int64_t, NodeTime> asked_;  // when a read went out
+  std::map<Value, Copy> copies_;
+  std::map<Value, std::int64_t> recalled_;  // versions that come too late
+
+  RegisterMap contents_;
+  std::map<Value, File> files_;
+  std::set<std::int64_t> requests_;  // that have come already
+  NodeTime begun_{};
+};
+
 namespace {
 
 constexpr TimerId tick = 1;
 
 }  // namespace
+
+// The node that has the files.
+
+void CacheNode::handle(Place from, const HandedOn& request) {
+  const Value* const name = request.body.find("key");
+  if (place() != server || name == nullptr || !requests_.insert(request.number).second) return;
+  File& file = files_[*name];
+  file.jobs.push_back({from, request});
+  go_on(*name, file);
+}
+
+void CacheNode::handle(Place from, const Forgotten& forgotten) {
+  const auto file = files_.find(forgotten.file);
+  if (file == files_.end() || forgotten.version != file->second.version) return;
+  file->second.leases.erase(from);
+  go_on(file->first, file->second);
+}
+
+// Whether nobody reads an old copy any more. Asks for those that are still there.
+bool CacheNode::may_write(const Value& name, File& file) {
+  const NodeTime lease = std::chrono::milliseconds(config_.lease_ms);
+  if (now() - begun_ < lease && !bugs_.has(Bug::fc_restart_forgets_leases)) return false;
+  std::erase_if(file.leases, [&](const auto& entry) { return entry.second <= now(); });
+  for (const auto& [node, until] : file.leases) send(node, Recall{name, file.version});
+  return file.leases.empty() || bugs_.has(Bug::fc_write_does_not_wait);
+}
+
+void CacheNode::go_on(const Value& name, File& file) {
+  while (!file.jobs.empty() && !file.is_writing) {
+    const Job job = file.jobs.front();
+    const HandedOn& request = job.request;
+    if (request.body.string_or("type", "") != "read") {
+      if (!may_write(name, file)) return;
+      file.is_writing = true;
+      return add(request, job.asked_by);
+    }
+    file.jobs.pop_front();
+    const Value content(carry_out(contents_, request.body));
+    if (job.asked_by == place()) {  // it needs no copy
+      handle(place(), HandedBack{request.number, content});
+      continue;
+    }
+    file.leases[job.asked_by] = now() + std::chrono::milliseconds(config_.lease_ms);
+    send(job.asked_by, Grant{request.number, name, file.version, content});
+  }
+}
+
+void CacheNode::on_safe(const Written& written, Place asked_by) {
+  const Value name = *written.body.find("key");
+  File& file = files_[name];
+  const HandedBack back{written.number, Value(carry_out(contents_, written.body))};
+  ++file.version;
+  file.is_writing = false;
+  file.jobs.pop_front();
+  tell(asked_by, back);
+  go_on(name, file);
+}
+
+// file_cache for a simulation (harness/node/simulated_target.hpp).
+
+SimulatedTarget simulated_target() {
+  return simulated_target_of<CacheNode>("file_cache", config_options(), bugs_named);
+}
 
 std::string CacheNode::describe() const {
   return fmt::format("{} copies, {} files", copies_.size(), contents_.size());

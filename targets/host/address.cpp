@@ -1,4 +1,4 @@
-#include "targets/host/address.hpp"
+#include "targets/host/flags.hpp"
 
 #include <arpa/inet.h>
 #include <fmt/format.h>

@@ -16,7 +16,7 @@
 #include <thread>
 
 #include "harness/errors.hpp"
-#include "targets/host/log_line.hpp"
+#include "targets/host/trace_file.hpp"
 
 namespace faultrig::host {
 namespace {

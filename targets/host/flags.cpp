@@ -6,7 +6,6 @@
 
 #include "checkers/history/whole.hpp"
 #include "harness/errors.hpp"
-#include "targets/host/address.hpp"
 
 namespace faultrig::host {
 

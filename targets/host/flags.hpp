@@ -42,4 +42,15 @@ class Flags {
 // One line a flag.
 std::string help_of(const std::vector<Flag>& flags);
 
+// "10.77.1.1:7000" taken apart.
+// Implemented in address.cpp.
+
+struct Address {
+  std::string ip;
+  std::uint16_t port = 0;
+};
+
+// Throws UsageError when the text is not NUMERIC-ADDRESS:PORT.
+Address parse_address(const std::string& text);
+
 }  // namespace faultrig::host

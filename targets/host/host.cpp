@@ -8,7 +8,6 @@
 
 #include "harness/errors.hpp"
 #include "targets/host/disk.hpp"
-#include "targets/host/log_line.hpp"
 #include "targets/host/mail.hpp"
 #include "targets/host/trace_file.hpp"
 

@@ -8,8 +8,8 @@
 
 #include "checkers/history/json.hpp"
 #include "harness/errors.hpp"
-#include "targets/host/address.hpp"
-#include "targets/host/log_line.hpp"
+#include "targets/host/flags.hpp"
+#include "targets/host/trace_file.hpp"
 
 namespace faultrig::host {
 

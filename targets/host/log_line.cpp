@@ -1,4 +1,4 @@
-#include "targets/host/log_line.hpp"
+#include "targets/host/trace_file.hpp"
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>

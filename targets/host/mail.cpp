@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "harness/node/maelstrom_services.hpp"
-#include "targets/host/log_line.hpp"
+#include "targets/host/trace_file.hpp"
 
 namespace faultrig::host {
 namespace {

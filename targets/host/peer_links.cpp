@@ -7,8 +7,8 @@
 #include <array>
 #include <boost/asio.hpp>
 
-#include "targets/host/address.hpp"
-#include "targets/host/log_line.hpp"
+#include "targets/host/flags.hpp"
+#include "targets/host/trace_file.hpp"
 
 namespace faultrig::host {
 

@@ -9,7 +9,6 @@
 
 #include "checkers/history/json.hpp"
 #include "harness/errors.hpp"
-#include "targets/host/log_line.hpp"
 
 namespace faultrig::host {
 

@@ -1,3 +1,14 @@
+// The output of a hosted node: its trace file and its log lines.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "harness/node/node.hpp"
+
+namespace faultrig::host {
+
 // The trace file: one JSON object a line, {"t":ns,"node":"n1","seq":17,"event":"raft.commit",...}.
 //
 // `t` is CLOCK_MONOTONIC in nanoseconds. `seq` counts from 1 without a gap within one life of the
@@ -6,14 +17,6 @@
 // until flush(), which the host calls after each step, before what the step did leaves the process.
 // So a killed process leaves no act without its line: at most the beginning of a line about what
 // was never done; the next life closes that one before its own first.
-#pragma once
-
-#include <cstdint>
-#include <string>
-
-#include "harness/node/node.hpp"
-
-namespace faultrig::host {
 
 class TraceFile {
  public:
@@ -38,5 +41,11 @@ class TraceFile {
   bool has_failed_ = false;
   std::string lines_;
 };
+
+// Log lines on standard error: time, node, text.
+// Implemented in log_line.cpp.
+
+// "2026-01-31T12:00:00.123Z n1 listening on 127.0.0.1:7000". One write, so lines never mix.
+void log_line(std::string_view node, std::string_view text);
 
 }  // namespace faultrig::host

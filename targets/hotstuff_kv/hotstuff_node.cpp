@@ -1,16 +1,321 @@
-#include "targets/hotstuff_kv/hotstuff_node.hpp"
-
+// A key-value store on chained HotStuff: of 3f + 1 nodes f may lie. In each view a leader proposes
+// a block on top of the highest certified one, and the votes for it are the certificate in the
+// next. A node that votes locks the block two below. Three certified blocks of views in a row
+// commit the first of them.
+//
+// A leader keeps four views, which is what a commit takes; with one view each, a single silent node
+// of four would stop all commits.
+//
+// Source: Yin, Malkhi, Reiter, Gueta, Abraham, "HotStuff: BFT Consensus with Linearity and
+// Responsiveness" (2019).
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
+#include <map>
+#include <optional>
 #include <ranges>
+#include <set>
+#include <string>
+#include <tuple>
+#include <variant>
+#include <vector>
+
+#include "targets/hotstuff_kv/bugs.hpp"
+#include "targets/hotstuff_kv/options.hpp"
+#include "targets/kit/fields.hpp"
+#include "targets/kit/handed_on.hpp"
+#include "targets/kit/option_checks.hpp"
+#include "targets/kit/registers.hpp"
+#include "targets/kit/write_ahead_node.hpp"
 
 namespace faultrig::hotstuff_kv {
+
+// Blocks and certificates, and what hotstuff_kv nodes say to each other and write to their disks.
+//
+//   request            of a client, to all: any leader may put it into a block
+//   block -> vote      a leader's proposal; votes go to the leader of the next view
+//   wish               for another leader, with the highest certificate of its sender
+//   fetch -> blocks    ancestors that a node has missed
+//
+// A seal stands for a signature. It is a hash with the number of its node, so any program could
+// make it; the liars of this system forge none.
+
+using View = std::int64_t;
+using Hash = std::int64_t;  // of a block; 0 is the first, which has view 0 and needs no votes
+
+inline Hash shortened(std::uint64_t digest) { return static_cast<Hash>(digest >> 12) + 1; }
+inline Hash seal_of(NodeNumber voter, View view, Hash block) {
+  return shortened(field_digest(std::pair(voter, std::pair(view, block))));
+}
+
+struct Certificate {
+  View view = 0;
+  Hash block = 0;
+  std::map<NodeNumber, Hash> seals;
+  static constexpr auto fields =
+      std::tuple(field("block", &Certificate::block), field("seals", &Certificate::seals),
+                 field("view", &Certificate::view));
+
+  // Whether so many have voted for it.
+  bool has(std::size_t quorum) const {
+    const auto is_true = [this](const auto& seal) {
+      return seal.second == seal_of(seal.first, view, block);
+    };
+    return block == 0 ? view == 0 : seals.size() >= quorum && std::ranges::all_of(seals, is_true);
+  }
+};
+
+struct Block {
+  static constexpr std::string_view type = "block";
+  View view = 0;
+  Certificate parent;
+  std::vector<HandedOn> requests;
+  std::int64_t variant = 0;  // tells a liar's blocks of one view apart
+  static constexpr auto fields =
+      std::tuple(field("parent", &Block::parent), field("requests", &Block::requests),
+                 field("variant", &Block::variant), field("view", &Block::view));
+
+  Hash hash() const { return shortened(field_digest(*this)); }
+};
+struct Vote {  // also its record
+  static constexpr std::string_view type = "vote";
+  View view = 0;
+  Hash block = 0;
+  Hash seal = 0;
+  static constexpr auto fields = std::tuple(field("block", &Vote::block),
+                                            field("seal", &Vote::seal), field("view", &Vote::view));
+};
+struct Wish {
+  static constexpr std::string_view type = "wish";
+  View view = 0;
+  Certificate highest;
+  static constexpr auto fields =
+      std::tuple(field("highest", &Wish::highest), field("view", &Wish::view));
+};
+struct Fetch {
+  static constexpr std::string_view type = "fetch";
+  Hash block = 0;
+  View above = 0;  // its sender has committed so far
+  static constexpr auto fields =
+      std::tuple(field("above", &Fetch::above), field("block", &Fetch::block));
+};
+struct Blocks {
+  static constexpr std::string_view type = "blocks";
+  std::vector<Block> blocks;  // parents first
+  static constexpr auto fields = std::tuple(field("blocks", &Blocks::blocks));
+};
+using PeerMessage = std::variant<HandedOn, Block, Vote, Wish, Fetch, Blocks>;
+
+using Proposed = NumberMessage<"proposed">;  // in this view
+using Record = std::variant<Block, Vote, Proposed>;
+
+class HotstuffNode final : public WriteAheadNode<HotstuffNode, PeerMessage, Record> {
+ public:
+  explicit HotstuffNode(Config config = {}, BugSet bugs = {}) : config_(config), bugs_(bugs) {}
+  std::string describe() const override;
+
+ private:
+  friend ClusterNode;
+  friend WriteAheadNode;
+  static constexpr TimerId tick = 1;
+  static constexpr View views_of_a_leader = 4;
+  struct Stored {
+    Block block;
+    std::int64_t height = 0;
+  };
+
+  void on_start(const Start& start);
+  void on_request(const Message& request);
+  void apply(const Block& block);
+  void apply(const Vote& vote);
+  void apply(const Proposed& proposed) { proposed_ = proposed.number; }
+  void handle(Place from, const HandedOn& request);
+  void handle(Place from, const Block& block);
+  void handle(Place from, const Fetch& fetch);
+  void handle(Place from, const Blocks& fetched);
+  void store(const Block& block);
+  void vote_if_safe();
+  void commit(Hash hash);
+  const Block& block_at(Hash hash) const { return blocks_.at(hash).block; }
+  Hash parent_of(Hash hash) const { return block_at(hash).parent.block; }
+
+  // Leader
+  void on_timer(TimerId timer);
+  void handle(Place from, const Vote& vote);
+  void handle(Place from, const Wish& wish);
+  void learn(const Certificate& certificate);
+  void enter(View view);
+  View wished_by(std::size_t nodes) const;
+  void propose(bool may_be_empty);
+  void propose_two(Block block);
+  Certificate old_certificate();
+  Place leader_of(View view) const { return view / views_of_a_leader % cluster_size(); }
+  std::size_t most_liars() const { return static_cast<std::size_t>(cluster_size() - 1) / 3; }
+  std::size_t quorum() const;
+  bool is(std::int64_t liar) const { return liar == place() + 1; }
+  bool lies() const { return is(config_.silent) || is(config_.equivocates) || is(config_.forks); }
+
+  Config config_;
+  BugSet bugs_;
+  Random chance_{0};
+  std::map<Hash, Stored> blocks_ = {{0, {}}};  // each with all its ancestors
+  Certificate highest_;
+  View voted_ = 0, locked_ = 0, proposed_ = 0;
+  Hash committed_ = 0;
+  std::optional<Block> proposal_;  // that waits for its parent or its view
+
+  View view_ = 1;
+  NodeTime due_{};             // of the next wish
+  std::int64_t failures_ = 0;  // wishes since the last commit
+  std::map<Place, View> wishes_;
+  std::map<std::pair<View, Hash>, Certificate> votes_;
+
+  std::map<std::int64_t, std::pair<HandedOn, NodeTime>> pending_;  // by number, and since when
+  std::set<std::int64_t> executed_;
+  RegisterMap values_;
+  WaitingClients clients_;
+};
+
 namespace {
+
+constexpr std::chrono::seconds patience(2);  // with a request
+constexpr std::size_t most_requests = 200;   // in a block
 
 constexpr std::size_t most_fetched = 200;
 
 }  // namespace
+
+// Who leads, and what a leader proposes. Nodes leave a leader together: one joins the wish of f + 1
+// others, of whom one is honest, and follows that of a quorum.
+
+void HotstuffNode::on_timer(TimerId) {
+  set_timer(tick, config_.tick_ms);
+  const NodeTime late = now() - patience;
+  for (const Message& client : clients_.take_late(late)) {
+    decline(client, ErrorCode::timeout, "no block with the request was committed in time");
+  }
+  std::erase_if(pending_, [&](const auto& entry) { return entry.second.second < late; });
+  if (!blocks_.contains(highest_.block)) {
+    post(chance_.between(0, cluster_size() - 1), Fetch{highest_.block, block_at(committed_).view});
+  }
+  propose(true);
+  if (now() < due_ || is(config_.silent)) return;
+  ++failures_;
+  due_ = now() + std::chrono::milliseconds(config_.view_ms);
+  const View next = (view_ / views_of_a_leader + 1) * views_of_a_leader;
+  post_to_all(Wish{std::max(next, wishes_[place()]), highest_});
+}
+
+// Each failure gives the next leader longer, so that a slow network is not taken for a bad leader.
+void HotstuffNode::enter(View view) {
+  if (view <= view_) return;
+  view_ = view;
+  due_ =
+      now() + std::chrono::milliseconds(config_.view_ms) * std::min<std::int64_t>(failures_ + 1, 5);
+}
+
+void HotstuffNode::learn(const Certificate& certificate) {
+  if (certificate.view > highest_.view) highest_ = certificate;
+  enter(certificate.view + 1);
+}
+
+// The highest view that so many have wished for, or for a later one.
+View HotstuffNode::wished_by(std::size_t nodes) const {
+  std::vector<View> views;
+  for (const auto& [node, view] : wishes_) views.push_back(view);
+  std::ranges::sort(views, std::greater());
+  return views.size() < nodes ? 0 : views[nodes - 1];
+}
+
+void HotstuffNode::handle(Place from, const Wish& wish) {
+  if (!wish.highest.has(quorum())) return;
+  learn(wish.highest);
+  wishes_[from] = std::max(wishes_[from], wish.view);
+  const View joined = wished_by(most_liars() + 1);
+  if (joined > wishes_[place()] && !is(config_.silent)) {
+    wishes_[place()] = joined;
+    post_to_all(Wish{joined, highest_});
+  }
+  enter(wished_by(quorum()));
+  vote_if_safe();
+  propose(false);
+}
+
+void HotstuffNode::handle(Place from, const Vote& vote) {
+  if (vote.view < highest_.view || vote.seal != seal_of(from, vote.view, vote.block)) return;
+  votes_.erase(votes_.begin(), votes_.lower_bound({highest_.view, 0}));
+  Certificate& certificate = votes_[{vote.view, vote.block}];
+  certificate.view = vote.view;
+  certificate.block = vote.block;
+  const bool is_new = certificate.seals.emplace(from, vote.seal).second;
+  if (!is_new || certificate.seals.size() != quorum()) return;
+  announce("hotstuff.certify", {{"block", vote.block}, {"view", vote.view}});
+  learn(certificate);
+  propose(false);
+}
+
+// While requests are not committed, blocks follow each other at once; else one comes each tick.
+void HotstuffNode::propose(bool may_be_empty) {
+  if (leader_of(view_) != place() || proposed_ >= view_ || is(config_.silent)) return;
+  const bool may_begin = highest_.view + 1 == view_ || wished_by(quorum()) >= view_;
+  if (!may_begin || !blocks_.contains(highest_.block) || (pending_.empty() && !may_be_empty))
+    return;
+  const bool forks = is(config_.forks) && view_ % views_of_a_leader == 0;
+  Block block{view_, forks ? old_certificate() : highest_, {}, 0};
+  std::set<std::int64_t> on_the_way;
+  for (Hash hash = block.parent.block; block_at(hash).view > block_at(committed_).view;
+       hash = parent_of(hash)) {
+    for (const HandedOn& request : block_at(hash).requests) on_the_way.insert(request.number);
+  }
+  for (const auto& [number, waiting] : pending_) {
+    if (block.requests.size() == most_requests) break;
+    if (!on_the_way.contains(number)) block.requests.push_back(waiting.first);
+  }
+  keep(Proposed{view_}, !bugs_.has(Bug::hotstuff_vote_state_volatile));
+  if (is(config_.equivocates)) return propose_two(std::move(block));
+  post_to_all(std::move(block));
+}
+
+// --- lies ---
+
+// Everybody gets both, and every other node the second one first.
+void HotstuffNode::propose_two(Block block) {
+  for (const std::int64_t turn : {0, 1}) {
+    for (Place node = 0; node < cluster_size(); ++node) {
+      block.variant = (node + turn) % 2;
+      post(node, block);
+    }
+  }
+}
+
+// Two blocks back, which locks allow; below what is committed; or no certificate at all.
+Certificate HotstuffNode::old_certificate() {
+  constexpr int depths[] = {2, 2, 5, 0};
+  const int depth = depths[chance_.below(std::size(depths))];
+  if (depth == 0) return {};
+  Certificate old = highest_;
+  for (int step = 0; step < depth; ++step) old = block_at(old.block).parent;
+  return old;
+}
+
+// hotstuff_kv for a simulation (harness/node/simulated_target.hpp).
+
+SimulatedTarget simulated_target() {
+  SimulatedTarget target =
+      simulated_target_of<HotstuffNode>("hotstuff_kv", config_options(), bugs_named);
+  expect_order<Config>(target, config_options(),
+                       {"tick_ms", &Config::tick_ms, "view_ms", &Config::view_ms,
+                        "an honest leader must propose before the others give it up"});
+  target.check = [check_order = target.check](const NodeSettings& settings,
+                                              const Surroundings& around) {
+    check_order(settings, around);
+    const Config config = config_from(settings, config_options(), "hotstuff_kv");
+    check_liars({config.silent, config.equivocates, config.forks}, around.nodes,
+                "`silent`, `equivocates` and `forks`");
+  };
+  return target;
+}
 
 std::string HotstuffNode::describe() const {
   return fmt::format("view {}, locked {}, committed {}", view_, locked_, block_at(committed_).view);

@@ -1,4 +1,4 @@
-#include "targets/kit/crc32c.hpp"
+#include "targets/kit/record_file.hpp"
 
 #include <array>
 #include <cstddef>

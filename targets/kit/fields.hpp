@@ -15,7 +15,9 @@
 // Cost: linear in the content.
 #pragma once
 
+#include <algorithm>
 #include <concepts>
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -23,6 +25,7 @@
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <type_traits>
 #include <typeinfo>
 #include <utility>
 #include <variant>
@@ -292,6 +295,164 @@ void handle_message(const Message& message, const Handle& handle) {
   }
   const std::optional<PeerMessage> read = BodyReader<PeerMessage>::read(message.wire_body());
   if (read) std::visit(handle, *read);
+}
+
+// More that can be a field of a message or a record (fields.hpp):
+// - a tuple, said as a list of its parts;
+// - a struct with fields that says `static constexpr bool is_row = true;`, said likewise: [7, 2];
+// - a class that says itself as a Value. It has `Value to_value() const`, `static std::optional<T>
+//   from_value(const Value&)`, which gives nothing for what to_value never says, and `std::uint64_t
+//   digest() const`, equal for equal contents.
+
+// A part of a list, with the bounds of its numbers.
+template <typename T>
+struct ListPart {
+  T& part;
+  std::int64_t low;
+  std::int64_t high;
+  bool take(const Value& value) const {
+    std::optional<T> read = field_from<T>(value, low, high);
+    if (!read) return false;
+    part = *std::move(read);
+    return true;
+  }
+};
+// False when the value is no list of just these parts.
+template <typename... Parts>
+bool take_list(const Value& value, const ListPart<Parts>&... parts) {
+  if (!value.is_list() || value.as_list().size() != sizeof...(Parts)) return false;
+  const Value* next = value.as_list().data();
+  return (parts.take(*next++) && ...);
+}
+
+template <typename... Parts>
+struct FieldForm<std::tuple<Parts...>> {
+  using Tuple = std::tuple<Parts...>;
+  static Value to(const Tuple& tuple) {
+    const auto list = [](const Parts&... part) { return Value::list({field_value(part)...}); };
+    return std::apply(list, tuple);
+  }
+  static std::optional<Tuple> from(const Value& value, std::int64_t low, std::int64_t high) {
+    Tuple tuple;
+    const auto take = [&](Parts&... part) {
+      return take_list(value, ListPart<Parts>{part, low, high}...);
+    };
+    return std::apply(take, tuple) ? std::optional(std::move(tuple)) : std::nullopt;
+  }
+  static std::uint64_t digest(const Tuple& tuple) {
+    std::uint64_t sum = 0;
+    std::apply([&](const Parts&... part) { ((sum = combine(sum, field_digest(part))), ...); },
+               tuple);
+    return sum;
+  }
+};
+
+template <typename T>
+concept IsRow = HasFields<T> && T::is_row;
+
+template <IsRow T>
+struct FieldForm<T> {
+  static Value to(const T& content) { return field_value(parts_of(content)); }
+  static std::optional<T> from(const Value& value, std::int64_t = 0, std::int64_t = 0) {
+    T content;
+    const auto take = [&]<typename... M>(const FieldOf<T, M>&... each) {
+      return take_list(value, ListPart<M>{content.*each.member, each.low, each.high}...);
+    };
+    return std::apply(take, T::fields) ? std::optional(std::move(content)) : std::nullopt;
+  }
+  static std::uint64_t digest(const T& content) { return field_digest(parts_of(content)); }
+
+ private:
+  static auto parts_of(const T& content) {
+    return std::apply([&](const auto&... each) { return std::tuple(content.*each.member...); },
+                      T::fields);
+  }
+};
+
+template <typename T>
+concept ValueClass = requires(const T& content, const Value& value) {
+  { content.to_value() } -> std::same_as<Value>;
+  { T::from_value(value) } -> std::same_as<std::optional<T>>;
+  { content.digest() } -> std::same_as<std::uint64_t>;
+};
+
+template <ValueClass T>
+struct FieldForm<T> {
+  static Value to(const T& content) { return content.to_value(); }
+  static std::optional<T> from(const Value& value, std::int64_t, std::int64_t) {
+    return T::from_value(value);
+  }
+  static std::uint64_t digest(const T& content) { return content.digest(); }
+};
+
+// Structs with fields that say little: messages that are a number and no more,
+//
+//   using Ping = NumberMessage<"ping">;
+//
+// and the Record of a node that writes nothing down.
+
+// A text that tells types apart.
+template <std::size_t size>
+struct TypeName {
+  char text[size] = {};
+  constexpr TypeName(const char (&letters)[size]) { std::copy_n(letters, size, text); }
+};
+
+template <TypeName name>
+struct NumberMessage {
+  static constexpr std::string_view type = name.text;
+  std::int64_t number = 0;
+  static constexpr auto fields = std::tuple(field("number", &NumberMessage::number));
+};
+
+struct NoRecord {
+  static constexpr auto fields = std::tuple();
+};
+
+// The content of structs with fields (fields.hpp) as one row of parts, in the order of their lists
+// and without names: for bytes on a disk, and for hashes.
+//
+// - `pour(content, sink)` tells a sink every part: number(n) or text(s), and before the items of a
+//   list size(n).
+// - `draw<Content>(source)` makes the content again of what the source gives back: number(low,
+//   high), text() and size(). Its good() is false once something was wrong.
+//
+// Bools and enumerations are numbers. Cost: linear in the content.
+
+template <typename T, typename Sink>
+void pour(const T& content, Sink& sink) {
+  if constexpr (HasFields<T>) {
+    std::apply([&](const auto&... each) { (pour(content.*each.member, sink), ...); }, T::fields);
+  } else if constexpr (std::is_same_v<T, std::string>) {
+    sink.text(content);
+  } else if constexpr (std::is_integral_v<T> || std::is_enum_v<T>) {
+    sink.number(static_cast<std::int64_t>(content));
+  } else {
+    sink.size(content.size());
+    for (const auto& item : content) pour(item, sink);
+  }
+}
+
+template <typename T, typename Source>
+T draw(Source& source, std::int64_t low = 0, std::int64_t high = largest_field) {
+  T content{};
+  if constexpr (HasFields<T>) {
+    const auto fill = [&]<typename M>(const FieldOf<T, M>& one) {
+      content.*one.member = draw<M>(source, one.low, one.high);
+    };
+    std::apply([&](const auto&... each) { (fill(each), ...); }, T::fields);
+  } else if constexpr (std::is_same_v<T, std::string>) {
+    content = source.text();
+  } else if constexpr (std::is_same_v<T, bool>) {
+    content = source.number(0, 1) == 1;
+  } else if constexpr (std::is_integral_v<T> || std::is_enum_v<T>) {
+    content = static_cast<T>(source.number(low, high));
+  } else {
+    for (std::size_t left = source.size(); left > 0 && source.good(); --left) {
+      content.push_back(draw<typename T::value_type>(source, low, high));
+    }
+  }
+  return content;
 }
 
 }  // namespace faultrig

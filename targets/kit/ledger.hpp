@@ -14,9 +14,9 @@
 #include <utility>
 #include <vector>
 
+#include "targets/kit/fields.hpp"
 #include "targets/kit/handed_on.hpp"
 #include "targets/kit/registers.hpp"
-#include "targets/kit/small_structs.hpp"
 
 namespace faultrig::ledger {
 

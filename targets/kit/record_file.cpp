@@ -2,8 +2,6 @@
 
 #include <cstdint>
 
-#include "targets/kit/crc32c.hpp"
-
 namespace faultrig {
 namespace {
 

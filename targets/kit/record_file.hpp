@@ -9,6 +9,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <optional>
 #include <string>
@@ -38,5 +39,14 @@ void append_record(std::string& out, WritePayload write) {
 // when it has taken it. Total: any bytes give the longest good beginning.
 std::optional<TornTail> read_records(std::string_view bytes,
                                      const std::function<std::string(std::string_view)>& take);
+
+// CRC-32C (Castagnoli), as in iSCSI (RFC 3720, appendix B.4). By the processor's own instruction
+// where it has one, some three bytes a cycle; else eight bytes a turn by eight tables: Kounavis and
+// Berry, "A Systematic Approach to Building High Performance Software-Based CRC Generators" (2005).
+// Implemented in crc32c.cpp.
+
+std::uint32_t crc32c(std::string_view bytes);
+// The same on any machine.
+std::uint32_t crc32c_by_tables(std::string_view bytes);
 
 }  // namespace faultrig

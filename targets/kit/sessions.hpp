@@ -36,7 +36,7 @@
 
 #include "checkers/history/short_text.hpp"
 #include "harness/node/node.hpp"
-#include "targets/kit/field_forms.hpp"
+#include "targets/kit/fields.hpp"
 
 namespace faultrig {
 

@@ -1,16 +1,275 @@
-#include "targets/mutex/mutex_node.hpp"
-
+// Locks without a server: a node that wants one asks all others, and has it when all have agreed.
+// A node that wants it as well agrees at once if its own request is later, by the stamps of
+// Lamport's clock, and else when it has had the lock. So a holder is alone, and locks are had in
+// the order of the stamps, which are the tokens that clients get.
+//
+// Options choose two other ways to the same end: Lamport's queue and a token.
+//
+// Nothing works while a node is away; that is the price. What a node has agreed to, holds, and how
+// far its clock has come is on its disk, so it may crash at any time. Lost messages are sent again.
+//
+// Source: Ricart and Agrawala, "An Optimal Algorithm for Mutual Exclusion in Computer Networks"
+// (1981); Lamport, "Time, Clocks, and the Ordering of Events" (1978).
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <deque>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <tuple>
+#include <variant>
+
+#include "harness/errors.hpp"
+#include "harness/node/simulated_target.hpp"
+#include "targets/kit/cluster_node.hpp"
+#include "targets/mutex/bugs.hpp"
+#include "targets/mutex/options.hpp"
 
 namespace faultrig::mutex {
+
+// What mutex nodes say to each other and write to their disks.
+//
+//   want -> grant     a node asks all others for a lock, by the stamp of its request
+//   free -> freed     a client gives a lock back; whether it was held there
+//   standing          Lamport's algorithm: the answer to a want, and the release
+//   token             the token of a lock goes to another node
+
+struct Want {
+  static constexpr std::string_view type = "want";
+  Value key;
+  std::int64_t stamp = 0;
+  static constexpr auto fields = std::tuple(field("key", &Want::key), field("stamp", &Want::stamp));
+};
+struct Grant {
+  static constexpr std::string_view type = "grant";
+  Value key;
+  std::int64_t stamp = 0;  // of the request that it answers
+  static constexpr auto fields =
+      std::tuple(field("key", &Grant::key), field("stamp", &Grant::stamp));
+};
+struct Free {
+  static constexpr std::string_view type = "free";
+  std::int64_t id = 0;
+  Value key, owner;
+  static constexpr auto fields =
+      std::tuple(field("id", &Free::id), field("key", &Free::key), field("owner", &Free::owner));
+};
+struct Freed {
+  static constexpr std::string_view type = "freed";
+  std::int64_t id = 0;
+  bool was_held = false;
+  static constexpr auto fields =
+      std::tuple(field("id", &Freed::id), field("was_held", &Freed::was_held));
+};
+struct Standing {  // what its sender wanted when its clock showed that
+  static constexpr std::string_view type = "standing";
+  Value key;
+  std::int64_t clock = 0;
+  std::int64_t stamp = 0;  // 0: nothing
+  static constexpr auto fields =
+      std::tuple(field("clock", &Standing::clock), field("key", &Standing::key),
+                 field("stamp", &Standing::stamp));
+};
+struct Token {  // also the record of who gives it and of who gets it
+  static constexpr std::string_view type = "token";
+  Value key;
+  std::int64_t hops = 0;
+  Place at = 0;
+  std::int64_t clock = 0;
+  static constexpr auto fields = std::tuple(field("at", &Token::at), field("clock", &Token::clock),
+                                            field("hops", &Token::hops), field("key", &Token::key));
+};
+using PeerMessage = std::variant<Want, Grant, Free, Freed, Standing, Token>;
+
+struct Ticked {  // the clock has come so far
+  static constexpr std::string_view type = "ticked";
+  std::int64_t clock = 0;
+  static constexpr auto fields = std::tuple(field("clock", &Ticked::clock));
+};
+struct Taken {
+  static constexpr std::string_view type = "taken";
+  Value key, owner;
+  std::int64_t stamp = 0;
+  static constexpr auto fields = std::tuple(
+      field("key", &Taken::key), field("owner", &Taken::owner), field("stamp", &Taken::stamp));
+};
+struct Left {
+  static constexpr std::string_view type = "left";
+  Value key;
+  std::int64_t id = 0;  // of the release, so that the network may repeat it
+  static constexpr auto fields = std::tuple(field("id", &Left::id), field("key", &Left::key));
+};
+using Record = std::variant<Ticked, Taken, Left, Token>;
+
+// What waits for a record to be safe: a message to a node, or an answer to a client.
+struct Waiting {
+  std::optional<PeerMessage> message;
+  std::optional<Place> to;  // nothing: all others
+  std::optional<Message> client;
+};
+
+class MutexNode final : public ClusterNode<MutexNode, PeerMessage, Record, Waiting> {
+ public:
+  explicit MutexNode(Config config = {}, BugSet bugs = {}) : config_(config), bugs_(bugs) {}
+  std::string describe() const override;
+
+ private:
+  friend ClusterNode;
+  struct Client {
+    Message message;
+    NodeTime since{};
+  };
+  struct Lock {
+    std::optional<Value> owner;  // who has it, at this node
+    std::int64_t stamp = 0;  // of the request under way, or of the one by which it is had; 0: none
+    std::set<Place> granted;
+    std::map<Place, std::int64_t> deferred;  // stamps of those who get their answer later
+    std::deque<Client> clients;
+  };
+  struct Release {
+    Client client;
+    std::set<Place> missing;  // who has not said whether it was held there
+  };
+
+  void on_start(const Start& start);
+  void on_timer(TimerId timer);
+  void on_request(const Message& request);
+  void on_safe(const Record& record, const Waiting& waiting);
+  void handle(Place from, const Want& want);
+  void handle(Place from, const Grant& grant);
+  void handle(Place from, const Free& free);
+  void handle(Place from, const Freed& freed);
+
+  void ask_for(const Value& key, Lock& lock);
+  void enter_if_granted(const Value& key, Lock& lock);
+  void let_go(const Value& key, Lock& lock);
+  bool comes_first(const Lock& lock, Place other, std::int64_t stamp) const;
+  void see(std::int64_t stamp) { clock_ = std::max(clock_, stamp); }
+
+  // Lamport
+  void handle(Place from, const Standing& standing);
+  void tell_standing(const Value& key, std::optional<Place> to);
+  void look_at_queue(const Value& key, Lock& lock);
+
+  // Token
+  void handle(Place from, const Token& token);
+  bool has_token(const Value& key) { return tokens_[key].at == place(); }
+  void serve_with_token(const Value& key, Lock& lock);
+  void pass_token(const Value& key, Lock& lock);
+  void miss_token(const Value& key);
+
+  Config config_;
+  BugSet bugs_;
+  std::int64_t clock_ = 0;
+  std::map<Value, Lock> locks_;
+  std::map<std::int64_t, Release> releases_;
+  std::set<std::int64_t> freed_;  // releases that took effect here
+  std::int64_t last_release_ = 0;
+  std::map<Value, std::map<Place, Standing>> queues_;  // the latest word of each other node
+  std::map<Value, Token> tokens_;  // as last seen here; each begins at the first node
+};
+
 namespace {
 
 constexpr TimerId tick = 1;
 constexpr std::int64_t most_nodes = 128;  // stamps of two nodes may be equal, tokens may not
 
 }  // namespace
+
+// Lamport's algorithm. Every node answers a request at once and keeps all requests in a queue. It
+// has the lock when its own request is the earliest, and it has heard from everybody since.
+//
+// The paper needs links that keep the order. Here each message says all that its sender wants, so
+// the one with the highest clock counts.
+//
+// Source: Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System" (1978).
+
+void MutexNode::tell_standing(const Value& key, std::optional<Place> to) {
+  const auto lock = locks_.find(key);
+  const Standing standing{key, ++clock_, lock == locks_.end() ? 0 : lock->second.stamp};
+  add(Ticked{clock_}, {standing, to, {}});
+}
+
+void MutexNode::handle(Place from, const Standing& standing) {
+  see(standing.clock);
+  Standing& known = queues_[standing.key][from];
+  if (standing.clock > known.clock) known = standing;
+  if (bugs_.has(Bug::lamport_mutex_needs_fifo)) known.stamp = standing.stamp;
+  const auto lock = locks_.find(standing.key);
+  if (lock == locks_.end() || lock->second.owner || lock->second.stamp == 0) return;
+  enter_if_granted(standing.key, lock->second);
+}
+
+// Those who are known not to come first count as having agreed.
+void MutexNode::look_at_queue(const Value& key, Lock& lock) {
+  lock.granted.clear();
+  for (Place other = 0; other < cluster_size(); ++other) {
+    const Standing& known = queues_[key][other];
+    const bool has_answered = known.clock > lock.stamp || bugs_.has(Bug::lamport_mutex_no_ack_wait);
+    const bool wins_tie = place() < other || bugs_.has(Bug::lamport_mutex_no_tiebreak);
+    const bool is_later =
+        known.stamp == 0 || known.stamp > lock.stamp || (known.stamp == lock.stamp && wins_tie);
+    if (other != place() && has_answered && is_later) lock.granted.insert(other);
+  }
+}
+
+// A lock by a token. A node that wants it tells all; a holder that does not need the token gives it
+// to the next such node in a circle, so that nobody is passed over for long. The token counts its
+// hops: it may be sent again, and an old copy is worth nothing.
+//
+// Source: Suzuki and Kasami, "A Distributed Mutual Exclusion Algorithm" (1985), with a circle in
+// place of the queue in the token.
+
+// Somebody has asked for it.
+void MutexNode::serve_with_token(const Value& key, Lock& lock) {
+  if (has_token(key)) return pass_token(key, lock);
+  // It may have been lost on its way from here.
+  const Token& last = tokens_[key];
+  if (last.hops > 0) add(Ticked{clock_}, {last, last.at, {}});
+}
+
+void MutexNode::pass_token(const Value& key, Lock& lock) {
+  if (!has_token(key) || lock.owner || lock.deferred.empty()) return;
+  auto next = lock.deferred.upper_bound(place());
+  if (next == lock.deferred.end() || bugs_.has(Bug::token_lowest_first))
+    next = lock.deferred.begin();
+  const Token token = tokens_[key] = {key, tokens_[key].hops + 1, next->first, clock_};
+  lock.deferred.erase(next);
+  const bool is_written = !bugs_.has(Bug::token_pass_forgotten);
+  add(is_written ? Record(token) : Record(Ticked{clock_}), {token, token.at, {}});
+}
+
+void MutexNode::handle(Place, const Token& token) {
+  const bool is_new = token.hops > tokens_[token.key].hops ||
+                      (!has_token(token.key) && bugs_.has(Bug::token_old_copy_counts));
+  if (token.at != place() || !is_new) return;
+  tokens_[token.key] = token;
+  see(token.clock);
+  add(token);
+  Lock& lock = locks_[token.key];
+  if (!lock.owner) enter_if_granted(token.key, lock);
+  pass_token(token.key, lock);
+}
+
+// A client has waited in vain.
+void MutexNode::miss_token(const Value& key) {
+  if (bugs_.has(Bug::token_duplicated)) tokens_[key].at = place();
+}
+
+// mutex for a simulation (harness/node/simulated_target.hpp).
+
+SimulatedTarget simulated_target() {
+  SimulatedTarget target = simulated_target_of<MutexNode>("mutex", config_options(), bugs_named);
+  target.check = [](const NodeSettings& settings, const Surroundings&) {
+    const Config config = config_from(settings, config_options(), "mutex");
+    if (config.lamport == 0 || config.token == 0) return;
+    throw UsageError("`lamport` and `token` are both set",
+                     "choose one: a lock is had by the order of all requests, or by its token");
+  };
+  return target;
+}
 
 std::string MutexNode::describe() const {
   const auto held = std::ranges::count_if(

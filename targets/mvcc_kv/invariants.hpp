@@ -23,7 +23,7 @@
 #include <vector>
 
 #include "harness/node/simulated_target.hpp"
-#include "targets/kit/findings.hpp"
+#include "targets/kit/observers.hpp"
 #include "targets/mvcc_kv/mvcc_node.hpp"
 
 namespace faultrig::mvcc_kv {

@@ -17,7 +17,7 @@
 #include <vector>
 
 #include "harness/node/simulated_target.hpp"
-#include "targets/kit/findings.hpp"
+#include "targets/kit/observers.hpp"
 #include "targets/pb_kv/pb_node.hpp"
 
 namespace faultrig::pb_kv {

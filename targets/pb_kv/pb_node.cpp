@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <utility>
+
 namespace faultrig::pb_kv {
 namespace {
 
@@ -131,6 +134,187 @@ void PbNode::on_safe(const Record& record, const Written& written) {
   safe_ = written.operations;
   if (!written.is_last) return;
   if (is_backup()) tell(view_.primary, Have{fed_in_, safe_});
+  answer_waiters();
+}
+
+ViewService::ViewService(std::chrono::milliseconds dead_after, Defects defects, ServiceState state,
+                         NodeTime now)
+    : dead_after_(dead_after), defects_(defects), state_(std::move(state)) {
+  for (const auto& [server, life] : state_.lives) heard_[server] = now;
+}
+
+void ViewService::ping(Place server, std::int64_t life, std::int64_t complete, NodeTime now) {
+  const View& view = state_.view;
+  std::int64_t& known = state_.lives[server];
+  const bool has_restarted = known != 0 && known != life && !defects_.overlooks_restarts;
+  known = life;
+  heard_[server] = now;
+  if (view.number == 0) return begin_view(server, nobody);
+  if (server == view.primary && complete == view.number) state_.is_complete = true;
+  // It does not know any more what it had agreed on with the other one. Its disk has all that was
+  // answered, so the primary stays what it is.
+  const bool has_part = server == view.primary || server == view.backup;
+  if (has_restarted && has_part) begin_view(view.primary, view.backup);
+}
+
+void ViewService::look(NodeTime now) {
+  const View& view = state_.view;
+  if (view.number == 0) return;
+  const bool has_backup = view.backup != nobody && is_alive(view.backup, now);
+  if (!is_alive(view.primary, now)) {
+    const bool may_take_over = state_.is_complete || defects_.promotes_anybody;
+    if (has_backup && may_take_over) begin_view(view.backup, spare(now));
+    return;
+  }
+  if (has_backup) return;
+  const Place other = spare(now);
+  if (other != view.backup) begin_view(view.primary, other);
+}
+
+bool ViewService::is_alive(Place server, NodeTime now) const {
+  const auto heard = heard_.find(server);
+  return heard != heard_.end() && now - heard->second < dead_after_;
+}
+
+Place ViewService::spare(NodeTime now) const {
+  for (const auto& [server, heard] : heard_) {
+    const bool has_part = server == state_.view.primary || server == state_.view.backup;
+    if (!has_part && is_alive(server, now)) return server;
+  }
+  return nobody;
+}
+
+void ViewService::begin_view(Place primary, Place backup) {
+  state_.view = {state_.view.number + 1, primary, backup};
+  state_.is_complete = false;
+}
+
+// Clients' requests, at the node that was asked. It names each, hands it on to the primary and asks
+// again while there is no answer. An error of its own tells the truth about effects: 11 when nobody
+// was ever asked, 0 when the primary may have carried it out.
+
+void PbNode::on_request(const Message& message) {
+  const RegisterProblem problem = problem_of_register_request(message.body);
+  if (!problem.text.empty()) return refuse(message, problem.code, problem.text);
+  if (message.type() == "read" && is_backup() && bugs_.has(Bug::pb_backup_serves_clients)) {
+    Store copy = store_;
+    return answer(message, copy.apply({0, "", message.body}).as_map());
+  }
+  const std::string id = fmt::format("{}.{:x}.{}", name(), life_, ++requests_taken_);
+  requests_[id] = {message, now(), now(), false};
+  ask_primary(id);
+}
+
+void PbNode::ask_primary(const std::string& id) {
+  Request& request = requests_.at(id);
+  request.asked = now();
+  if (view_.primary == nobody) return;
+  request.was_asked = true;
+  tell(view_.primary, Ask{id, request.message.body});
+}
+
+void PbNode::handle(Place, const Answer& message) {
+  const auto at = requests_.find(message.id);
+  if (at == requests_.end() || !message.body.is_map()) return;
+  answer(at->second.message, message.body.as_map());
+  requests_.erase(at);
+}
+
+// A primary may answer its own requests at once, so these are looked for first.
+void PbNode::ask_again(NodeTime asked_before) {
+  std::erase_if(requests_, [&](const auto& entry) {
+    const Request& request = entry.second;
+    if (now() - request.since < std::chrono::milliseconds(config_.request_ms)) return false;
+    request.was_asked ? refuse(request.message, ErrorCode::timeout, "no answer")
+                      : refuse(request.message, ErrorCode::temporarily_unavailable,
+                               "nobody knows who the primary is");
+    return true;
+  });
+  std::vector<std::string> late;
+  for (const auto& [id, request] : requests_) {
+    if (request.asked <= asked_before) late.push_back(id);
+  }
+  for (const std::string& id : late) {
+    if (requests_.contains(id)) ask_primary(id);
+  }
+}
+
+// Primary and backup.
+
+Value PbNode::take(const Operation& operation, bool is_last) {
+  add(operation, {fed_in_, store_.size() + 1, is_last});
+  return store_.apply(operation);
+}
+
+void PbNode::handle(Place from, const Ask& message) {
+  if (!is_primary()) return;  // and is asked again when it has heard of the view
+  if (const Value* answer = store_.answer_to(message.id)) {
+    waiters_.push_back({answer->integer_or("place", 0), from, message.id, *answer});
+  } else {
+    Value fresh = take({view_.number, message.id, message.body}, true);
+    waiters_.push_back({store_.size(), from, message.id, std::move(fresh)});
+    feed_backup(store_.size() - 1);
+  }
+  answer_waiters();
+}
+
+bool PbNode::is_safe(const Waiter& waiter) const {
+  if (bugs_.has(Bug::pb_stale_primary_reads) && waiter.answer.string_or("type", "") == "read_ok")
+    return true;
+  const bool needs_backup = has_complete_backup_ && !bugs_.has(Bug::pb_ack_before_backup);
+  return safe_ >= waiter.place && (!needs_backup || at_backup_ >= waiter.place);
+}
+
+void PbNode::answer_waiters() {
+  std::erase_if(waiters_, [&](const Waiter& waiter) {
+    if (!is_safe(waiter)) return false;
+    tell(waiter.node, Answer{waiter.id, waiter.answer});
+    return true;
+  });
+}
+
+void PbNode::feed_backup(std::int64_t place) {
+  if (view_.backup == nobody) return;
+  const auto first = store_.operations().begin();
+  const std::int64_t end = std::min(store_.size(), place + config_.batch_operations);
+  tell(view_.backup, Append{view_.number, place, {first + place, first + end}});
+}
+
+void PbNode::handle(Place from, const Append& message) {
+  const bool is_of_this_view = message.view == view_.number && is_backup();
+  if (!is_of_this_view && !bugs_.has(Bug::pb_accepts_old_view_forward)) return;
+  // A backup begins with nothing: what it had may be of a primary that was left alone.
+  if (is_of_this_view && !is_fed()) {
+    if (message.place != 0) return;
+    fed_in_ = view_.number;
+    store_ = Store();
+    safe_ = 0;
+    add(Emptied{fed_in_});
+  }
+  const bool has_gap = message.place > store_.size() && !bugs_.has(Bug::pb_forward_reorder);
+  const std::int64_t end = message.place + std::ssize(message.operations);
+  const std::int64_t size = store_.size();
+  for (std::int64_t place = std::max(message.place, size); !has_gap && place < end; ++place) {
+    const Operation& operation =
+        message.operations[static_cast<std::size_t>(place - message.place)];
+    take(operation, place + 1 == end);
+    const bool is_of_the_past = operation.view != message.view;
+    if (is_of_the_past && bugs_.has(Bug::pb_transfer_without_dedup))
+      store_.forget_answer_to(operation.id);
+  }
+  // What is new is confirmed when the disk has it.
+  if (end <= safe_) tell(from, Have{message.view, safe_});
+}
+
+void PbNode::handle(Place, const Have& message) {
+  if (!is_primary() || message.view != view_.number) return;
+  // Only news is answered with more: a network that copies packets would else make two of each, and
+  // of these four. What is lost is sent again by the timer.
+  const bool is_news = message.operations > at_backup_;
+  at_backup_ = std::max(at_backup_, message.operations);
+  const std::int64_t all = bugs_.has(Bug::pb_op_during_transfer) ? when_begun_ : store_.size();
+  if (is_news && !has_complete_backup_ && at_backup_ < all) feed_backup(at_backup_);
+  if (at_backup_ >= all) has_complete_backup_ = true;
   answer_waiters();
 }
 

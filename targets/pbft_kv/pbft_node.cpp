@@ -1,16 +1,347 @@
-#include "targets/pbft_kv/pbft_node.hpp"
-
+// One node of a key-value store that tolerates Byzantine faults: f of 3f + 1 nodes may say
+// anything, to everyone something else, or nothing.
+//
+// The primary of a view gives each request a slot of the log. A node that has heard of it votes to
+// prepare it; one that has seen the votes of a quorum votes to commit it; and what a quorum wants
+// to commit is executed. Any two quorums share an honest node, so no slot gets two requests. If a
+// request is not executed in time, the nodes change to the next view, whose primary takes over what
+// was prepared. The node that speaks for a client believes what f + 1 replicas answer.
+//
+// A node that was away asks for the next view, since it has forgotten its votes in the old one.
+//
+// Source: Castro and Liskov, "Practical Byzantine Fault Tolerance" (1999).
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "targets/kit/observers.hpp"
+#include "targets/kit/option_checks.hpp"
+#include "targets/kit/registers.hpp"
+#include "targets/pbft_kv/bugs.hpp"
+#include "targets/pbft_kv/options.hpp"
+#include "targets/pbft_kv/proofs.hpp"
 
 namespace faultrig::pbft_kv {
+
+class PbftNode final
+    : public ClusterNode<PbftNode, PeerMessage, Record, std::optional<PeerMessage>> {
+ public:
+  explicit PbftNode(Config config = {}, BugSet bugs = {}) : config_(config), bugs_(bugs) {}
+  std::string describe() const override;
+
+  // For observers.
+  bool lies() const { return is(config_.silent) || is(config_.equivocates) || is(config_.forges); }
+  const std::vector<Certified>& entries() const { return entries_; }  // executed, from slot 1
+
+ private:
+  friend ClusterNode;
+  struct Client {
+    Message message;
+    Request request;
+    NodeTime since{};
+    std::map<Place, Value> answers;
+  };
+  struct Pending {  // a request that was not executed yet
+    Request request;
+    NodeTime since{};
+  };
+  struct Tally {
+    Seals seals;
+    std::size_t votes = 0;
+  };
+  struct Flight {  // a slot in this view
+    std::optional<Request> request;
+    std::map<std::pair<bool, Digest>, Tally> tallies;  // votes to prepare and to commit
+    bool is_prepared = false;
+    NodeTime since{};
+  };
+
+  void on_start(const Start& start);
+  void on_timer(TimerId timer);
+  void on_request(const Message& request);
+  void on_safe(const Record& record, const std::optional<PeerMessage>& waiting);
+  void handle(Place from, const Request& request);
+  void handle(Place from, const HandedBack& reply);
+  void handle(Place from, const Propose& propose);
+  void handle(Place from, const Vote& vote);
+  void handle(Place from, const Entries& entries);
+  void propose_pending();
+  void propose(Slot slot, const Request& request);
+  void count(Place from, const Vote& vote);
+  void look_at(Slot slot);
+  void execute();
+  void apply(const Certified& entry);
+  void answer_client(const Request& request);
+  void repeat_what_is_late();
+
+  // Views
+  void handle(Place from, const Status& status);
+  void handle(Place from, const Change& change);
+  void handle(Place from, const NewView& view);
+  void look_at_primary();
+  void start_change(std::int64_t view);
+  void leave_view(std::int64_t view);
+  void begin_if_ready();
+  void begin_view();
+  std::size_t wanting(std::int64_t view) const;  // nodes that want this view or a later one
+
+  // Lies
+  void say(const PeerMessage& message);  // to all others
+  void say_two_things(const PeerMessage& message);
+  void answer_falsely(const Request& request);
+
+  void tell(Place to, const PeerMessage& message);  // also itself
+  void tell_all(const PeerMessage& message);        // also itself
+  bool is(std::int64_t number) const { return number == place() + 1; }
+  std::size_t liars() const { return static_cast<std::size_t>(cluster_size() - 1) / 3; }
+  std::size_t quorum() const {
+    if (bugs_.has(Bug::pbft_quorum_too_small)) return liars() + 1;
+    return (static_cast<std::size_t>(cluster_size()) + liars()) / 2 + 1;
+  }
+  Place primary() const { return view_ % cluster_size(); }
+  Slot executed() const { return static_cast<Slot>(entries_.size()); }
+  bool is_open(Slot slot) const {
+    const Slot last = std::max(executed(), base_);
+    return slot > last && slot <= last + window;
+  }
+  Vote vote(bool is_commit, Slot slot, const Request& request) const {
+    return sealed_vote(place(), is_commit, view_, slot, digest_of(request));
+  }
+  static constexpr Slot window = 200;
+
+  Config config_;
+  BugSet bugs_;
+  std::int64_t last_number_ = 0;
+  std::map<std::int64_t, Client> clients_;  // of this node, by the numbers of their requests
+
+  RegisterMap values_;
+  std::vector<Certified> entries_;
+  std::map<std::int64_t, Value> answers_;  // to requests that were executed
+  std::map<Slot, Certified> committed_;    // and not executed: one before is missing
+  std::map<Slot, Certified> prepared_;     // and not executed: the latest of each slot
+  std::map<std::int64_t, Pending> pending_;
+  Slot executed_last_tick_ = 0, executed_long_ago_ = 0;
+
+  std::int64_t view_ = 0;
+  std::int64_t safe_view_ = -1;  // that is on the disk
+  bool is_changing_ = true;      // to this view
+  std::int64_t changes_in_a_row_ = 0;
+  NodeTime since_{};                 // of the view; of a change: since a quorum has wanted it
+  std::map<Place, Change> changes_;  // the latest of each node
+  std::optional<NewView> new_view_;
+  Slot base_ = 0;                 // up to here the log was closed before this view
+  std::map<Slot, Digest> bound_;  // what this view took over
+  std::map<Slot, Flight> flights_;
+  std::set<std::int64_t> proposed_;
+  Slot next_ = 1;
+};
+
 namespace {
+
+constexpr Slot most_entries = 200;  // in one message
+
+// pbft_kv for a simulation (harness/node/simulated_target.hpp), and what it promises inside: honest
+// nodes execute the same request in each slot.
+
+class HonestWatch final : public StepWatch {
+ public:
+  void after_step(std::size_t stepped, std::span<const Node* const> nodes) override {
+    const auto* node = static_cast<const PbftNode*>(nodes[stepped]);
+    if (node == nullptr || node->lies()) return;
+    std::size_t& seen = seen_[stepped];
+    seen = std::min(seen, node->entries().size());  // it may have started again
+    for (; seen < node->entries().size(); ++seen) {
+      const Digest digest = digest_of(node->entries()[seen].request);
+      if (seen == first_.size()) first_.emplace_back(digest, stepped);
+      if (first_[seen].first == digest) continue;
+      findings_.report("one-request",
+                       fmt::format("n{} and n{} have executed different requests in slot {}",
+                                   first_[seen].second + 1, stepped + 1, seen + 1));
+    }
+  }
+
+ private:
+  std::vector<std::pair<Digest, std::size_t>> first_;  // of each slot, and who came first
+  std::map<std::size_t, std::size_t> seen_;
+};
 
 constexpr TimerId tick = 1;
 constexpr NodeTime client_patience = std::chrono::seconds(5);
 
 }  // namespace
+
+// The behavior of a Byzantine replica. The part of it that speaks for clients stays honest:
+// it stands for a library on the side of the client.
+
+void PbftNode::say(const PeerMessage& message) {
+  if (is(config_.silent)) return;
+  if (is(config_.equivocates)) return say_two_things(message);
+  send_to_all(message);
+}
+
+// In the first view one node hears everything, so it commits what others have only prepared, and
+// another one hears of another request for the slot. A new view is told of nothing, and helped to
+// put something else there. Votes come twice.
+void PbftNode::say_two_things(const PeerMessage& message) {
+  const Place favoured = place() == 0 ? 1 : 0;
+  const Place deceived = cluster_size() - (place() == cluster_size() - 1 ? 2 : 1);
+  if (const auto* vote_said = std::get_if<Vote>(&message)) {
+    if (vote_said->is_commit && view_ == 0) return send(favoured, message);
+  }
+  const auto* truth = std::get_if<Propose>(&message);
+  if (truth == nullptr) return send_to_all(message);
+
+  Request other;
+  for (const auto& [number, pending] : pending_) {
+    if (number != truth->request.number) other = pending.request;
+  }
+  for (Place peer = 0; peer < cluster_size(); ++peer) {
+    const bool is_deceived = view_ == 0 ? peer == deceived : peer != favoured;
+    if (!is_deceived && peer != place()) send(peer, *truth);
+    if (!is_deceived || peer == place()) continue;
+    send(peer, Propose{view_, truth->slot, other, vote(false, truth->slot, other).seal});
+    for (const bool is_commit : {false, false, true, true}) {
+      send(peer, vote(is_commit, truth->slot, other));
+    }
+  }
+}
+
+void PbftNode::answer_falsely(const Request& request) {
+  const std::string type = request.body.string_or("type", "");
+  Value::Map answer = {{"type", type + "_ok"}};
+  if (type == "read") answer.emplace_back("value", -1);
+  tell(request.origin, HandedBack{request.number, Value(std::move(answer))});
+}
+
+// Another primary when requests take too long, and what nodes learn late.
+
+void PbftNode::handle(Place from, const Status& status) {
+  if (is(config_.equivocates)) return;  // it helps nobody
+  // What was executed just now is on its way to the other node as well.
+  if (status.executed < executed_long_ago_) {
+    const auto first = entries_.begin() + status.executed;
+    const Slot count = std::min(most_entries, executed() - status.executed);
+    tell(from, Entries{std::vector<Certified>(first, first + count)});
+  }
+  if (status.view < view_ && !is_changing_ && new_view_) tell(from, *new_view_);
+}
+
+std::size_t PbftNode::wanting(std::int64_t view) const {
+  return static_cast<std::size_t>(std::ranges::count_if(
+      changes_, [&](const auto& entry) { return entry.second.view >= view; }));
+}
+
+void PbftNode::look_at_primary() {
+  // Each view gets twice the time of the one before.
+  const NodeTime patience =
+      std::chrono::milliseconds(config_.view_ms << std::min<std::int64_t>(changes_in_a_row_, 5));
+  if (!is_changing_) {
+    const bool is_late = std::ranges::any_of(pending_, [&](const auto& entry) {
+      return now() - std::max(entry.second.since, since_) > patience;
+    });
+    if (is_late) start_change(view_ + 1);
+    return;
+  }
+  const auto own = changes_.find(place());
+  if (own != changes_.end()) say(own->second);
+  // Alone it gets nowhere, and would run away from the others.
+  if (wanting(view_) < quorum()) {
+    since_ = now();
+  } else if (now() - since_ > patience) {
+    start_change(view_ + 1);
+  }
+}
+
+void PbftNode::leave_view(std::int64_t view) {
+  view_ = view;
+  is_changing_ = true;
+  since_ = now();
+  new_view_.reset();
+  flights_.clear();
+  proposed_.clear();
+}
+
+void PbftNode::start_change(std::int64_t view) {
+  leave_view(view);
+  ++changes_in_a_row_;
+  Change change{view_, place(), {}, {}, 0};
+  if (!is(config_.equivocates)) {
+    if (!entries_.empty()) change.last = entries_.back();
+    for (const auto& [slot, prepared] : prepared_) change.prepared.push_back(prepared);
+  }
+  add(Entered{view_}, sealed_change(std::move(change)));
+}
+
+void PbftNode::handle(Place from, const Change& change) {
+  const auto known = changes_.find(from);
+  const bool is_old = known != changes_.end() && known->second.view > change.view;
+  if (from != change.node || is_old || !is_sound(change, quorum())) return;
+  changes_[from] = change;
+  // One of f + 1 who want to go on is honest.
+  if (wanting(view_ + 1) > liars()) {
+    std::int64_t next = change.view;
+    for (const auto& [node, one] : changes_) {
+      if (one.view > view_) next = std::min(next, one.view);
+    }
+    if (next > view_) return start_change(next);
+  }
+  if (!is_changing_ || new_view_ || safe_view_ != view_ || primary() != place()) return;
+  NewView view{view_, {}};
+  for (const auto& [node, one] : changes_) {
+    if (one.view == view_) view.changes.push_back(one);
+  }
+  if (view.changes.size() >= quorum()) tell_all(view);
+}
+
+void PbftNode::handle(Place, const NewView& view) {
+  if (view.view < view_ || (view.view == view_ && !is_changing_)) return;
+  if (view.view == 0 || !is_sound(view, quorum())) return;
+  if (view.view > view_) {
+    leave_view(view.view);
+    add(Entered{view_});
+  }
+  new_view_ = view;
+  begin_if_ready();
+}
+
+// A vote must not be forgotten, so the view is on the disk before the first one.
+void PbftNode::begin_if_ready() {
+  if (is_changing_ && safe_view_ == view_ && (view_ == 0 || new_view_)) begin_view();
+}
+
+void PbftNode::begin_view() {
+  is_changing_ = false;
+  since_ = now();
+  trace("pbft.view", {{"view", view_}});
+  Beginning beginning = new_view_ ? beginning_of(new_view_->changes) : Beginning{};
+  if (bugs_.has(Bug::pbft_viewchange_drops_prepared)) beginning.requests.clear();
+  base_ = beginning.base;
+  bound_.clear();
+  for (const auto& [slot, request] : beginning.requests) bound_[slot] = digest_of(request);
+  next_ = std::max(executed(), bound_.empty() ? base_ : bound_.rbegin()->first) + 1;
+  if (primary() != place()) return;
+  for (const auto& [slot, request] : beginning.requests) {
+    proposed_.insert(request.number);
+    propose(slot, request);
+  }
+  propose_pending();
+}
+
+SimulatedTarget simulated_target() {
+  SimulatedTarget target =
+      simulated_target_of<PbftNode, HonestWatch>("pbft_kv", config_options(), bugs_named);
+  target.check = [](const NodeSettings& settings, const Surroundings& around) {
+    const Config config = config_from(settings, config_options(), "pbft_kv");
+    check_liars({config.silent, config.equivocates, config.forges}, around.nodes,
+                "`silent`, `equivocates` and `forges`");
+  };
+  return target;
+}
 
 std::string PbftNode::describe() const {
   return fmt::format("{} view {}, {} executed, {} requests wait",

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "targets/kit/word_option.hpp"
+#include "targets/kit/option_checks.hpp"
 
 namespace faultrig::raft_kv {
 

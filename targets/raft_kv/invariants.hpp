@@ -24,7 +24,7 @@
 #include <utility>
 #include <vector>
 
-#include "targets/kit/findings.hpp"
+#include "targets/kit/observers.hpp"
 #include "targets/raft_kv/raft_node.hpp"
 
 namespace faultrig::raft_kv {
@@ -121,26 +121,26 @@ class Invariants final : public ClusterObserver {
     findings_.report(property, fmt::format(what, std::forward<Parts>(parts)...), std::move(facts));
   }
 
-  // invariants/elections.cpp
+  // invariants/leadership.cpp
   void check_elections(const Step& step);
   void check_one_leader(const RaftNode& node);
   void check_one_vote(const Step& step);
   void check_promises(const Step& step);
 
-  // invariants/logs.cpp
+  // invariants/log_safety.cpp
   static LogChange change_between(const Log& before, const Log& now);
   static void follow(Log& before, const Log& now, const LogChange& change);
   void check_log(const Step& step, const LogChange& change);
   void check_appended(const RaftNode& node, Index index);
   void check_cut(const Step& step, const LogChange& change);
 
-  // invariants/members.cpp
+  // invariants/leadership.cpp
   void forget(std::size_t place);
   void check_members(const Step& step, const LogChange& change);
   void check_change(const Step& step, Index index);
   std::vector<NodeNumber> members_after(const RaftNode& node) const;
 
-  // invariants/commits.cpp
+  // invariants/log_safety.cpp
   void check_commits(const Step& step);
   const Committed& committed_at(Index index) const {
     return committed_[static_cast<std::size_t>(index - 1)];
@@ -153,7 +153,7 @@ class Invariants final : public ClusterObserver {
   void check_committed(const Step& step, Index index);
   std::string who_committed(const RaftNode& node, const Entry* entry, Index index) const;
 
-  // invariants/states.cpp
+  // invariants/log_safety.cpp
   void replay_commits();
   void check_state(const Step& step);
   Facts how_it_differs(const Step& step, const State& found) const;

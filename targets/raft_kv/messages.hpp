@@ -14,7 +14,7 @@
 #include <variant>
 #include <vector>
 
-#include "targets/kit/field_forms.hpp"
+#include "targets/kit/fields.hpp"
 #include "targets/raft_kv/log.hpp"
 
 namespace faultrig::raft_kv {

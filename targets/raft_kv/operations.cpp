@@ -1,4 +1,4 @@
-#include "targets/raft_kv/operations.hpp"
+#include "targets/raft_kv/log.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -3,7 +3,7 @@
 //
 // The data are of several types, each apart from the others: registers by key, a set that only
 // grows, a counter, a queue, and the ids given out, which are numbers in a row. What clients do
-// with them is in operations.hpp. What is empty costs nothing in a snapshot. Cost: O(log n) an
+// with them is in log.hpp. What is empty costs nothing in a snapshot. Cost: O(log n) an
 // operation, a read of the whole set is linear; digests are kept up to date.
 #pragma once
 

@@ -8,19 +8,95 @@
 // "The Idempotency-Key HTTP Header Field"; Brooker, "Exponential Backoff and Jitter" (2015).
 #pragma once
 
+#include <cstdint>
 #include <initializer_list>
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
+#include <tuple>
+#include <variant>
 
+#include "harness/node/node.hpp"
 #include "targets/kit/cluster_node.hpp"
-#include "targets/rpc_gateway/breaker.hpp"
 #include "targets/rpc_gateway/bugs.hpp"
-#include "targets/rpc_gateway/messages.hpp"
 #include "targets/rpc_gateway/options.hpp"
 
 namespace faultrig::rpc_gateway {
+
+// Calls between rpc_gateway nodes, and what the ledger writes to its disk.
+
+// One request of a client, however often it is sent. It names the gateway, since each counts its
+// own, and its life, since a restarted one counts anew.
+struct CallId {
+  Place gateway = 0;
+  std::int64_t life = 0;
+  std::int64_t number = 0;
+  static constexpr auto fields =
+      std::tuple(field("gateway", &CallId::gateway), field("life", &CallId::life),
+                 field("number", &CallId::number));
+  friend auto operator<=>(const CallId&, const CallId&) = default;
+};
+
+struct Call {
+  static constexpr std::string_view type = "call";
+  CallId id;
+  std::int64_t settled = 0;  // calls of this gateway below are over and will not come again
+  std::int64_t amount = 0;   // 0 only asks for the balance
+  static constexpr auto fields =
+      std::tuple(field("amount", &Call::amount, -largest_field), field("id", &Call::id),
+                 field("settled", &Call::settled));
+};
+struct Result {
+  static constexpr std::string_view type = "result";
+  std::int64_t life = 0;    // of the gateway that has called ...
+  std::int64_t number = 0;  // ... and the number that it gave the call
+  std::int64_t balance = 0;
+  bool is_refused = false;
+  static constexpr auto fields = std::tuple(
+      field("balance", &Result::balance, -largest_field), field("is_refused", &Result::is_refused),
+      field("life", &Result::life), field("number", &Result::number));
+};
+
+using PeerMessage = std::variant<Call, Result>;
+
+// A circuit breaker: closed it lets calls through, open it refuses them, and half-open it lets one
+// through to see. Time is handed in. Source: Nygard, "Release It!" (2007), chapter 5.
+
+class Breaker {
+ public:
+  Breaker(std::int64_t failures, std::chrono::nanoseconds pause, BugSet bugs)
+      : failures_(failures), pause_(pause), bugs_(bugs) {}
+
+  // Asked before every attempt; an attempt that is let through must be followed by one of the
+  // others, or by time.
+  bool lets_through(NodeTime now) {
+    if (seen_ < failures_) return true;
+    if (now < closed_until_) return false;
+    if (bugs_.has(Bug::breaker_halfopen_flood)) return true;
+    if (bugs_.has(Bug::breaker_halfopen_stuck) && is_probing_) return false;
+    is_probing_ = true;
+    closed_until_ = now + pause_;  // the next probe, should this one get lost
+    return true;
+  }
+  void succeeded() {
+    seen_ = 0;
+    is_probing_ = false;
+  }
+  void failed(NodeTime now) {
+    if (++seen_ == failures_) closed_until_ = now + pause_;
+  }
+  bool is_closed() const { return seen_ < failures_; }
+
+ private:
+  std::int64_t failures_;
+  std::chrono::nanoseconds pause_;
+  BugSet bugs_;
+  std::int64_t seen_ = 0;  // attempts without an answer, in a row
+  NodeTime closed_until_{};
+  bool is_probing_ = false;
+};
 
 class GatewayNode final : public ClusterNode<GatewayNode, PeerMessage, Call, Place> {
  public:

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "harness/node/simulated_target.hpp"
-#include "targets/kit/findings.hpp"
+#include "targets/kit/observers.hpp"
 #include "targets/rpc_gateway/gateway_node.hpp"
 
 namespace faultrig::rpc_gateway {

@@ -5,15 +5,200 @@
 // the others, which changes nothing. The leader of a group brings about what the master says.
 #pragma once
 
+#include <algorithm>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
 #include <string>
+#include <tuple>
+#include <utility>
 #include <variant>
 #include <vector>
 
-#include "targets/shard_kv/master.hpp"
-#include "targets/shard_kv/part.hpp"
-#include "targets/shard_kv/shards.hpp"
+#include "harness/node/node.hpp"
+#include "targets/kit/paxos/node.hpp"
+#include "targets/shard_kv/bugs.hpp"
+#include "targets/shard_kv/options.hpp"
 
 namespace faultrig::shard_kv {
+
+// The shard master, which all nodes replicate: which group has which shard. Groups leave and join,
+// as in the labs of MIT: who leaves gives its shards to the others, who joins gets its share.
+
+struct Assignment {
+  std::int64_t group = 0;
+  std::int64_t since = 0;  // number of the change that made it so
+  static constexpr auto fields =
+      std::tuple(field("group", &Assignment::group), field("since", &Assignment::since));
+};
+
+struct Master {
+  using Config = shard_kv::Config;
+  using Bugs = BugSet;
+
+  Master(const Config& config, Bugs)
+      : groups(config.groups), shards(static_cast<std::size_t>(config.shards)) {
+    for (std::size_t i = 0; i < shards.size(); ++i) {
+      shards[i].group = static_cast<std::int64_t>(i) % config.groups;
+    }
+  }
+  static paxos::Faults faults(Bugs) { return {}; }
+  static std::string problem_of(const Value&) { return ""; }
+  // {"type":"move","shard":s,"to":g}; a move to where the shard is, or to a group that has left,
+  // changes nothing. {"type":"leave_group" or "join_group","group":g}; the last group cannot leave.
+  Value::Map execute(const Value& request, std::int64_t) {
+    const std::string type = request.string_or("type", "");
+    if (type != "move") return change_groups(type == "join_group", request.integer_or("group", -1));
+    const auto shard = static_cast<std::size_t>(request.integer_or("shard", 0));
+    const std::int64_t group = request.integer_or("to", 0);
+    const bool is_there = group >= 0 && group < groups && !left.contains(group);
+    if (is_there && shard < shards.size() && shards[shard].group != group) {
+      shards[shard] = {group, ++changes};
+    }
+    return {{"type", "move_ok"}};
+  }
+
+  std::int64_t groups = 1;
+  std::vector<Assignment> shards;
+  std::int64_t changes = 0;
+  std::set<std::int64_t> left;  // groups that have no shards and get none
+  static constexpr auto fields =
+      std::tuple(field("changes", &Master::changes), field("shards", &Master::shards));
+
+ private:
+  std::int64_t count_of(std::int64_t group) const {
+    return std::ranges::count(shards, group, &Assignment::group);
+  }
+  // The group that is there with the most shards, or the fewest; of equals the first.
+  std::int64_t fullest(bool reversed) const {
+    std::int64_t best = -1;
+    for (std::int64_t group = 0; group < groups; ++group) {
+      if (left.contains(group)) continue;
+      const bool is_better = best < 0 || (reversed ? count_of(group) < count_of(best)
+                                                   : count_of(group) > count_of(best));
+      if (is_better) best = group;
+    }
+    return best;
+  }
+  Value::Map change_groups(bool joins, std::int64_t group) {
+    const bool is_known = group >= 0 && group < groups && left.contains(group) == joins;
+    if (!is_known || (!joins && std::ssize(left) + 1 >= groups)) return {{"type", "move_ok"}};
+    if (!joins) left.insert(group);
+    for (Assignment& shard : shards) {
+      if (joins || shard.group != group) continue;
+      shard = {fullest(true), ++changes};
+    }
+    if (joins) left.erase(group);
+    while (joins && count_of(fullest(false)) > count_of(group) + 1) {
+      const auto taken = std::ranges::find(shards, fullest(false), &Assignment::group);
+      *taken = {group, ++changes};
+    }
+    return {{"type", "move_ok"}};
+  }
+};
+
+// A node within a node: a member of one Paxos group, whose messages, timers and files are kept
+// apart from those of the other groups that its machine belongs to.
+
+// A message between members of group `part`.
+class PartBody final : public NativeBody {
+ public:
+  PartBody(std::int64_t part, Message inner)
+      : part_(part), inner_(std::move(inner)), digest_(inner_.native->digest() + 31 * part) {}
+  std::int64_t part() const { return part_; }
+  const Message& inner() const { return inner_; }
+  Value to_value() const override {
+    return Value::map({{"body", inner_.wire_body()}, {"part", part_}, {"type", "part"}});
+  }
+  std::uint64_t digest() const override { return digest_; }
+
+ private:
+  std::int64_t part_;
+  Message inner_;
+  std::uint64_t digest_;
+};
+
+// Whose writes the disk will speak of, in their order.
+using Writes = std::vector<std::pair<std::int64_t, PersistId>>;
+
+inline constexpr TimerId timers_of_part = 4;
+
+// One step of `node`, which is one of these members; its effects handed on as those of part number
+// `part` of this machine. Answers to `nobody` are dropped.
+template <typename Inner>
+void step_part(Inner& node, std::int64_t part, const Clocks& clocks, const Input& input,
+               const std::vector<NodeName>& members, Writes& writes, PersistId& last,
+               Effects& effects) {
+  Effects own;
+  node.step(clocks, input, own);
+  for (const Effect& effect : own.all()) {
+    if (const auto* to_peer = std::get_if<PeerSendEffect>(&effect)) {
+      const Message message = to_peer->message(members);
+      effects.send(
+          {message.src, message.dest, Value(), std::make_shared<const PartBody>(part, message)});
+    } else if (const auto* send = std::get_if<SendEffect>(&effect)) {
+      if (send->message.dest != "nobody") effects.send(send->message);
+    } else if (const auto* set = std::get_if<SetTimerEffect>(&effect)) {
+      effects.set_timer(set->timer + timers_of_part * static_cast<TimerId>(part + 1), set->after);
+    } else if (const auto* cancel = std::get_if<CancelTimerEffect>(&effect)) {
+      effects.cancel_timer(cancel->timer + timers_of_part * static_cast<TimerId>(part + 1));
+    } else if (const auto* write = std::get_if<DiskWrite>(&effect)) {
+      DiskWrite outer = *write;
+      outer.file = std::to_string(part) + "-" + outer.file;
+      outer.id = ++last;
+      writes.emplace_back(part, write->id);
+      effects.persist(std::move(outer));
+    } else if (const auto* trace = std::get_if<TraceEffect>(&effect)) {
+      Value::Map fields = trace->fields.as_map();
+      fields.emplace_back("part", part);
+      effects.trace(trace->event, std::move(fields));
+    }
+  }
+}
+
+// The machine of one group: the shards that it has, and those that it is giving away.
+//
+// A shard moves in four steps, each a command in the log of a group, and each done once for a
+// change of the master however often it is asked for: the old group stops serving it (leave), the
+// new one takes over its values (install), and then the old one forgets them (drop). In between
+// nobody serves it.
+
+struct Shard {
+  std::int64_t since = 0;   // the change by which it came here
+  bool is_leaving = false;  // and by which it leaves, and where to
+  std::int64_t change = 0;
+  std::int64_t to = 0;
+  std::map<Value, Value> values;
+  static constexpr auto fields = std::tuple(
+      field("change", &Shard::change), field("is_leaving", &Shard::is_leaving),
+      field("since", &Shard::since), field("to", &Shard::to), field("values", &Shard::values));
+};
+
+struct Shards {
+  using Config = shard_kv::Config;
+  using Bugs = BugSet;
+
+  Shards(const Config& config, Bugs bugs) : config_(config), bugs_(bugs) {}
+  static paxos::Faults faults(Bugs) { return {}; }
+  static std::string problem_of(const Value& request);
+  static bool is_move(const std::string& type);  // a command of a node's own
+  Value::Map execute(const Value& request, std::int64_t milliseconds);
+
+  // What the group begins with.
+  void own(std::int64_t shard) { shards.emplace(shard, Shard{}); }
+
+  std::map<std::int64_t, Shard> shards = {};
+  std::map<std::int64_t, std::int64_t> latest = {};  // change of each shard that was here
+  static constexpr auto fields =
+      std::tuple(field("latest", &Shards::latest), field("shards", &Shards::shards));
+
+ private:
+  Value::Map move(const std::string& type, const Value& request);
+
+  Config config_;
+  Bugs bugs_;
+};
 
 struct Transfer {  // the values of a shard, to a member of its new group
   static constexpr std::string_view type = "transfer";

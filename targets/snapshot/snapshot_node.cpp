@@ -1,12 +1,222 @@
-#include "targets/snapshot/snapshot_node.hpp"
-
+// A bank whose accounts lie on many nodes. Money travels between them in letters, and a read shows
+// all accounts as they were in one consistent cut, though nobody stands still for it: who begins a
+// snapshot records its own accounts and sends a marker along every channel; who gets its first
+// marker does the same; and what comes over a channel before its marker was on its way and belongs
+// to the snapshot.
+//
+// Source: Chandy and Lamport, "Distributed Snapshots" (1985).
 #include <fmt/format.h>
 
+#include <deque>
+#include <map>
 #include <numeric>
+#include <set>
+#include <string>
+#include <tuple>
+#include <variant>
+#include <vector>
 
+#include "harness/node/simulated_target.hpp"
 #include "targets/kit/accounts.hpp"
+#include "targets/kit/cluster_node.hpp"
+#include "targets/snapshot/bugs.hpp"
+#include "targets/snapshot/options.hpp"
 
 namespace faultrig::snapshot {
+
+// What snapshot nodes say to each other and write to their disks.
+//
+//   ask -> told        a transfer, handed on to the node that has the account it is taken from
+//   letter -> have     money or a marker, in order and once; how many letters have come
+//   cut                what a node has recorded for a snapshot, for the node that began it
+
+using Balances = std::map<std::int64_t, std::int64_t>;  // by account
+
+struct Ask {
+  static constexpr std::string_view type = "ask";
+  std::string id;
+  std::int64_t from = 0, to = 0, amount = 0;
+  static constexpr auto fields =
+      std::tuple(field("amount", &Ask::amount), field("from", &Ask::from), field("id", &Ask::id),
+                 field("to", &Ask::to));
+};
+struct Told {
+  static constexpr std::string_view type = "told";
+  std::string id;
+  bool is_done = false;  // false: there was too little money
+  static constexpr auto fields =
+      std::tuple(field("id", &Told::id), field("is_done", &Told::is_done));
+};
+// One of a numbered series from one node to another.
+struct Letter {
+  static constexpr std::string_view type = "letter";
+  std::int64_t number = 0;
+  std::int64_t account = 0, amount = 0;  // money for that account; or, where `snapshot` is not ...
+  std::string snapshot;  // ... empty, a marker, and the account is the node that has begun it
+  static constexpr auto fields =
+      std::tuple(field("account", &Letter::account), field("amount", &Letter::amount),
+                 field("number", &Letter::number), field("snapshot", &Letter::snapshot));
+};
+struct Have {
+  static constexpr std::string_view type = "have";
+  std::int64_t letters = 0;
+  static constexpr auto fields = std::tuple(field("letters", &Have::letters));
+};
+struct Cut {
+  static constexpr std::string_view type = "cut";
+  std::string snapshot;
+  Balances balances;  // with what was on its way to these accounts
+  static constexpr auto fields =
+      std::tuple(field("balances", &Cut::balances), field("snapshot", &Cut::snapshot));
+};
+using PeerMessage = std::variant<Ask, Told, Letter, Have, Cut>;
+
+// What a node must not forget: what left it, what came, and what moved within it.
+struct Sent {
+  static constexpr std::string_view type = "sent";
+  Place to = 0;
+  Letter letter;
+  std::int64_t from = 0;  // the account that the money left
+  std::string id;         // of the transfer
+  static constexpr auto fields = std::tuple(field("from", &Sent::from), field("id", &Sent::id),
+                                            field("letter", &Sent::letter), field("to", &Sent::to));
+};
+struct Got {
+  static constexpr std::string_view type = "got";
+  Place from = 0;
+  Letter letter;
+  static constexpr auto fields =
+      std::tuple(field("from", &Got::from), field("letter", &Got::letter));
+};
+struct Moved {
+  static constexpr std::string_view type = "moved";
+  std::string id;
+  std::int64_t from = 0, to = 0, amount = 0;
+  static constexpr auto fields =
+      std::tuple(field("amount", &Moved::amount), field("from", &Moved::from),
+                 field("id", &Moved::id), field("to", &Moved::to));
+};
+// Nothing of its own: what was recorded may be told when all records before it are safe.
+struct Recorded {
+  static constexpr std::string_view type = "recorded";
+  std::string snapshot;
+  static constexpr auto fields = std::tuple(field("snapshot", &Recorded::snapshot));
+};
+using Record = std::variant<Sent, Got, Moved, Recorded>;
+
+// Letters between nodes that come once and in order, whatever the network loses, repeats or swaps
+// and whoever restarts: the channels that Chandy and Lamport assume. Both ends keep their letters
+// on the disk; what has no answer is sent again. Pure; the node sends and writes.
+
+class Links {
+ public:
+  // The number of the next letter for that node.
+  std::int64_t next(Place to) { return ++written_[to]; }
+  // It is on the disk, and may be sent.
+  void keep(Place to, Letter letter) {
+    written_[to] = std::max(written_[to], letter.number);
+    unanswered_[to].push_back(std::move(letter));
+  }
+  void answered(Place to, std::int64_t letters) {
+    std::deque<Letter>& waiting = unanswered_[to];
+    while (!waiting.empty() && waiting.front().number <= letters) waiting.pop_front();
+  }
+  const std::map<Place, std::deque<Letter>>& unanswered() const { return unanswered_; }
+
+  // Whether it is the next one from there; then it counts as come.
+  bool takes(Place from, std::int64_t number) {
+    std::int64_t& come = come_[from];
+    if (number != come + 1) return false;
+    come = number;
+    return true;
+  }
+  std::int64_t come(Place from) { return come_[from]; }
+  // It is on the disk. Only that is answered: the other end forgets the letter then.
+  void is_safe(Place from, std::int64_t number) { safe_[from] = std::max(safe_[from], number); }
+  std::int64_t safe(Place from) { return safe_[from]; }
+
+ private:
+  std::map<Place, std::int64_t> written_, come_, safe_;  // numbers, by the other end
+  std::map<Place, std::deque<Letter>> unanswered_;
+};
+
+// Who waits for a record to be safe.
+struct Waiting {
+  Place asked_by = 0;
+  bool is_transfer = false;  // whose node is then told
+  Cut cut = {};              // what was recorded, and for whom
+  Place cut_for = 0;
+};
+
+class SnapshotNode final : public ClusterNode<SnapshotNode, PeerMessage, Record, Waiting> {
+ public:
+  explicit SnapshotNode(Config config = {}, BugSet bugs = {}) : config_(config), bugs_(bugs) {}
+  std::string describe() const override;
+
+  // For invariants: money in the accounts of this node and on its way from it.
+  const Balances& balances() const { return balances_; }
+
+ private:
+  friend ClusterNode;
+  struct Recording {
+    std::map<std::string, Place> snapshots;  // for which it is: one, and who has begun it
+    Balances balances;
+    std::set<Place> open;  // channels whose marker has not come
+    NodeTime since{};
+  };
+  struct Transfer {
+    Message message;
+    NodeTime since{};
+  };
+  struct Reading {  // a snapshot that this node has begun for its clients
+    std::vector<Message> readers;
+    Balances balances;
+    std::set<Place> missing;
+    NodeTime since{};
+  };
+
+  void on_start(const Start& start);
+  void on_timer(TimerId timer);
+  void on_request(const Message& request);
+  void on_safe(const Record& record, const Waiting& waiting);
+  void handle(Place from, const Ask& ask);
+  void handle(Place from, const Told& told);
+  void handle(Place from, const Letter& letter);
+  void handle(Place from, const Have& have);
+  void handle(Place from, const Cut& cut);
+
+  // Snapshots
+  void begin_snapshot();
+  void record(const std::string& snapshot, Place begun_by);
+  void send_markers(const std::string& snapshot, Place begun_by);
+  void take_marker(Place from, const Letter& marker);
+  void record_money(Place from, const Letter& letter);
+  void close_if_complete(const std::string& snapshot);
+  void give_up_late_ones();
+
+  // Under which the recording of a snapshot is kept.
+  std::string place_of(const std::string& snapshot) const {
+    return bugs_.has(Bug::snap_mixes_snapshots) ? "" : snapshot;
+  }
+  void apply(const Record& record);
+  void post(Place to, Letter letter, std::int64_t from_account, const Ask& ask, Place asked_by);
+  Place home_of(std::int64_t account) const { return account % cluster_size(); }
+
+  Config config_;
+  BugSet bugs_;
+  Balances balances_;
+  Links links_;
+  std::set<std::string> done_;                 // transfers, by their ids
+  std::map<std::string, Transfer> transfers_;  // of clients of this node
+  std::vector<Message> readers_;               // who wait for the next snapshot
+  std::map<std::string, Reading> readings_;
+  std::map<std::string, Recording> recordings_;
+  std::set<std::string> seen_;  // snapshots for which it has sent markers, over restarts
+  std::vector<std::pair<std::string, Place>> late_markers_;  // of a planted bug
+  std::string life_;                                         // in front of ids
+  std::int64_t last_id_ = 0;
+};
+
 namespace {
 
 constexpr TimerId tick = 1;
@@ -18,6 +228,110 @@ std::int64_t sum_of(const Balances& balances) {
 }
 
 }  // namespace
+
+// Markers and what is recorded between them.
+
+// One for all who wait: it begins after each of them has asked.
+void SnapshotNode::begin_snapshot() {
+  const std::string snapshot = fmt::format("{}-{}", life_, ++last_id_);
+  Reading& reading = readings_[snapshot];
+  reading.readers.swap(readers_);
+  reading.since = now();
+  for (Place node = 0; node < cluster_size(); ++node) reading.missing.insert(node);
+  record(snapshot, place());
+  close_if_complete(snapshot);
+}
+
+void SnapshotNode::record(const std::string& snapshot, Place begun_by) {
+  seen_.insert(snapshot);
+  Recording& recording = recordings_[place_of(snapshot)];
+  const bool is_shared = !recording.open.empty();
+  recording.snapshots.emplace(snapshot, begun_by);
+  if (!is_shared) recording.balances = balances_;
+  recording.since = now();
+  for (Place node = 0; node < cluster_size(); ++node) {
+    if (node != place()) recording.open.insert(node);
+  }
+  // Nothing else may go out between the recording and the markers.
+  if (bugs_.has(Bug::snap_marker_late)) {
+    late_markers_.emplace_back(snapshot, begun_by);
+  } else {
+    send_markers(snapshot, begun_by);
+  }
+}
+
+void SnapshotNode::send_markers(const std::string& snapshot, Place begun_by) {
+  for (Place node = 0; node < cluster_size(); ++node) {
+    if (node != place()) post(node, {0, begun_by, 0, snapshot}, 0, {}, 0);
+  }
+}
+
+void SnapshotNode::take_marker(Place from, const Letter& marker) {
+  const std::string& snapshot = marker.snapshot;
+  if (seen_.insert(snapshot).second) record(snapshot, marker.account);
+  const auto recording = recordings_.find(place_of(snapshot));
+  if (recording == recordings_.end()) return;  // forgotten by a restart, or given up
+  recording->second.open.erase(from);
+  if (bugs_.has(Bug::snap_one_marker_closes_all)) recording->second.open.clear();
+  close_if_complete(snapshot);
+}
+
+// What comes before the marker of its channel was on its way when the cut was made.
+void SnapshotNode::record_money(Place from, const Letter& letter) {
+  if (bugs_.has(Bug::snap_forgets_channels)) return;
+  for (auto& [snapshot, recording] : recordings_) {
+    const bool is_on_its_way =
+        recording.open.contains(from) || bugs_.has(Bug::snap_records_after_marker);
+    if (is_on_its_way) recording.balances[letter.account] += letter.amount;
+  }
+}
+
+void SnapshotNode::close_if_complete(const std::string& snapshot) {
+  const auto recording = recordings_.find(place_of(snapshot));
+  if (recording == recordings_.end() || !recording->second.open.empty()) return;
+  for (const auto& [name, begun_by] : recording->second.snapshots) {
+    add(Recorded{name}, {0, false, Cut{name, recording->second.balances}, begun_by});
+  }
+  recordings_.erase(recording);
+}
+
+void SnapshotNode::handle(Place from, const Cut& cut) {
+  const auto reading = readings_.find(cut.snapshot);
+  if (reading == readings_.end() || reading->second.missing.erase(from) == 0) return;
+  for (const auto& [account, balance] : cut.balances) reading->second.balances[account] = balance;
+  if (!reading->second.missing.empty()) return;
+  Value::Map balances;
+  for (const auto& [account, balance] : reading->second.balances) {
+    balances.emplace_back(std::to_string(account), balance);
+  }
+  for (const Message& reader : reading->second.readers) {
+    answer(reader, {{"type", "read_ok"}, {"balances", Value(balances)}});
+  }
+  readings_.erase(reading);
+  if (readings_.empty() && !readers_.empty()) begin_snapshot();
+}
+
+// A node that has restarted has forgotten what it recorded, so its snapshots never end.
+void SnapshotNode::give_up_late_ones() {
+  const NodeTime patience = std::chrono::milliseconds(config_.patience_ms);
+  std::erase_if(readings_, [&](const auto& entry) {
+    if (now() - entry.second.since < patience) return false;
+    for (const Message& reader : entry.second.readers) {
+      refuse(reader, ErrorCode::temporarily_unavailable, "the snapshot did not come to its end");
+    }
+    return true;
+  });
+  const auto is_old = [&](const auto& entry) { return now() - entry.second.since > 3 * patience; };
+  std::erase_if(recordings_, is_old);
+  std::erase_if(transfers_, is_old);  // their clients have given up
+  if (readings_.empty() && !readers_.empty()) begin_snapshot();
+}
+
+// snapshot for a simulation (harness/node/simulated_target.hpp).
+
+SimulatedTarget simulated_target() {
+  return simulated_target_of<SnapshotNode>("snapshot", config_options(), bugs_named);
+}
 
 std::string SnapshotNode::describe() const {
   return fmt::format("{} in {} accounts, {} snapshots recorded", sum_of(balances_),

@@ -1,15 +1,299 @@
-#include "targets/spanner/spanner_node.hpp"
-
+// Transactions over keys that lie on many nodes, in the order of their stamps, which is also the
+// order in which they happened. A stamp is a time that has not come yet anywhere, and a transaction
+// is done when it has passed everywhere. So whoever begins later gets a later stamp, without asking
+// anybody, and reads as of now need no locks.
+//
+// Those that write lock their keys and commit in two phases. A key that is locked is refused, so
+// nobody waits for anybody in a cycle. A node that finds a lock that was left behind asks the
+// coordinator; what it does not know was undone.
+//
+// Source: Corbett et al., "Spanner: Google's Globally-Distributed Database" (2012).
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
+#include <set>
+#include <string>
+#include <tuple>
+#include <variant>
+#include <vector>
+
+#include "harness/node/simulated_target.hpp"
+#include "targets/kit/cluster_node.hpp"
+#include "targets/kit/fields.hpp"
+#include "targets/kit/true_time.hpp"
+#include "targets/spanner/bugs.hpp"
+#include "targets/spanner/options.hpp"
 
 namespace faultrig::spanner {
+
+// What spanner nodes say to each other and write to their disks.
+//
+//   ask_time -> time        of the first node's clock
+//   prepare -> prepared     lock these keys; what was read, and from which stamp on it may commit
+//   ask_fate, outcome       how a transaction has ended: its stamp, or 0 for one that was undone
+//   read -> values          as of a stamp, without locks
+
+using Stamp = std::int64_t;  // nanoseconds of the first node's clock
+
+struct Access {
+  static constexpr bool is_row = true;
+  std::int64_t place = 0;  // in the transaction
+  bool is_write = false;
+  Value key, value;
+  static constexpr auto fields =
+      std::tuple(field("place", &Access::place), field("is_write", &Access::is_write),
+                 field("key", &Access::key), field("value", &Access::value));
+};
+using Accesses = std::vector<Access>;
+
+struct Prepare {
+  static constexpr std::string_view type = "prepare";
+  std::int64_t transaction = 0;
+  Accesses accesses;
+  static constexpr auto fields = std::tuple(field("accesses", &Prepare::accesses),
+                                            field("transaction", &Prepare::transaction));
+};
+struct Prepared {
+  static constexpr std::string_view type = "prepared";
+  std::int64_t transaction = 0;
+  Stamp stamp = 0;  // 0: a key is locked
+  Accesses accesses;
+  static constexpr auto fields =
+      std::tuple(field("accesses", &Prepared::accesses), field("stamp", &Prepared::stamp),
+                 field("transaction", &Prepared::transaction));
+};
+struct AskFate {
+  static constexpr std::string_view type = "ask_fate";
+  std::int64_t transaction = 0;
+  static constexpr auto fields = std::tuple(field("transaction", &AskFate::transaction));
+};
+struct Outcome {
+  static constexpr std::string_view type = "outcome";
+  std::int64_t transaction = 0;
+  Stamp stamp = 0;
+  static constexpr auto fields =
+      std::tuple(field("stamp", &Outcome::stamp), field("transaction", &Outcome::transaction));
+};
+struct Read {
+  static constexpr std::string_view type = "read";
+  std::int64_t transaction = 0;
+  Stamp stamp = 0;
+  Accesses accesses;
+  static constexpr auto fields =
+      std::tuple(field("accesses", &Read::accesses), field("stamp", &Read::stamp),
+                 field("transaction", &Read::transaction));
+};
+struct Values {
+  static constexpr std::string_view type = "values";
+  std::int64_t transaction = 0;
+  Accesses accesses;
+  static constexpr auto fields =
+      std::tuple(field("accesses", &Values::accesses), field("transaction", &Values::transaction));
+};
+using PeerMessage =
+    std::variant<AskTime, TimeAnswer, Prepare, Prepared, AskFate, Outcome, Read, Values>;
+
+struct Locked {
+  static constexpr std::string_view type = "locked";
+  Place coordinator = 0;
+  Prepared prepared;
+  static constexpr auto fields =
+      std::tuple(field("coordinator", &Locked::coordinator), field("prepared", &Locked::prepared));
+};
+struct Decided {  // by the coordinator
+  static constexpr std::string_view type = "decided";
+  Outcome outcome;
+  static constexpr auto fields = std::tuple(field("outcome", &Decided::outcome));
+};
+struct Promised {  // nothing here will commit up to this stamp
+  static constexpr std::string_view type = "promised";
+  Stamp stamp = 0;
+  static constexpr auto fields = std::tuple(field("stamp", &Promised::stamp));
+};
+using Record = std::variant<Locked, Outcome, Decided, Promised>;
+
+struct Waiting {  // for a record to be safe
+  std::optional<PeerMessage> message;
+  Place to = 0;
+};
+
+class SpannerNode final : public ClusterNode<SpannerNode, PeerMessage, Record, Waiting> {
+ public:
+  explicit SpannerNode(Config config = {}, BugSet bugs = {}) : config_(config), bugs_(bugs) {}
+  std::string describe() const override;
+
+ private:
+  friend ClusterNode;
+  struct Transaction {  // of a client of this node
+    Message client;
+    NodeTime since{};
+    Accesses accesses;
+    std::set<Place> nodes;
+    std::set<Place> missing;  // that have not answered
+    Stamp stamp = 0;
+    bool is_decided = false;
+  };
+  struct Lock {
+    Locked locked;
+    NodeTime since{};
+  };
+  struct Reader {
+    Place from = 0;
+    Read read;
+    NodeTime since{};
+  };
+
+  void on_start(const Start& start);
+  void on_timer(TimerId timer);
+  void on_request(const Message& request);
+  void on_safe(const Record& record, const Waiting& waiting);
+  void handle(Place from, const AskTime& ask);
+  void handle(Place from, const TimeAnswer& time);
+  void handle(Place from, const Prepared& prepared);
+  void handle(Place from, const AskFate& ask);
+  void handle(Place from, const Values& values);
+  TimeInterval time() const;
+  bool knows_time() const { return place() == 0 || true_time_.is_known(); }
+  void begin(std::int64_t number);
+  void take_values(Transaction& transaction, const Accesses& accesses);
+  void answer_client(Transaction& transaction);
+  void undo(std::int64_t number, std::string_view why);
+  void finish_what_has_passed();
+
+  // Shard
+  void handle(Place from, const Prepare& prepare);
+  void handle(Place from, const Outcome& outcome);
+  void handle(Place from, const Read& read);
+  void apply(const Outcome& outcome);
+  void answer_readers();
+  void ask_for_fates();
+  const Value& value_at(const Value& key, Stamp stamp) const;
+  Place home_of(const Value& key) const {
+    return static_cast<Place>(stable_hash(key) % static_cast<std::uint64_t>(cluster_size()));
+  }
+
+  Config config_;
+  BugSet bugs_;
+  TrueTime true_time_{config_.clock_ratio};
+  NodeTime last_sync_{};
+  std::int64_t last_number_ = 0;
+  std::map<std::int64_t, Transaction> transactions_;
+  std::map<std::int64_t, Stamp> decided_;  // that have committed
+
+  std::map<Value, std::map<Stamp, Value>> values_;
+  std::map<std::int64_t, Lock> locks_;  // by transaction
+  std::map<Value, std::int64_t> locked_;
+  std::set<std::int64_t> ended_;  // transactions that had locks here
+  std::vector<Reader> readers_;   // who wait for a lock
+  Stamp promised_ = 0;
+};
+
 namespace {
 
 constexpr TimerId tick = 1;
 
 }  // namespace
+
+// The keys of a node, their locks and their versions.
+
+const Value& SpannerNode::value_at(const Value& key, Stamp stamp) const {
+  static const Value none;
+  const auto versions = values_.find(key);
+  if (versions == values_.end()) return none;
+  const auto next = versions->second.upper_bound(stamp);
+  return next == versions->second.begin() ? none : std::prev(next)->second;
+}
+
+void SpannerNode::handle(Place from, const Prepare& prepare) {
+  const std::int64_t number = prepare.transaction;
+  if (ended_.contains(number) || locks_.contains(number)) return;  // the network repeats itself
+  const auto is_taken = [&](const Access& access) { return locked_.contains(access.key); };
+  if (!knows_time() || std::ranges::any_of(prepare.accesses, is_taken)) {
+    ended_.insert(number);
+    return tell(from, Prepared{number, 0, {}});
+  }
+  Prepared prepared{number, std::max(promised_ + 1, time().latest), prepare.accesses};
+  promised_ = prepared.stamp;
+  std::map<Value, Value> written;
+  for (Access& access : prepared.accesses) {
+    locked_[access.key] = number;
+    if (access.is_write) {
+      written[access.key] = access.value;
+    } else {
+      const auto own = written.find(access.key);
+      access.value = own == written.end() ? value_at(access.key, largest_field) : own->second;
+    }
+  }
+  const Locked locked{from, prepared};
+  locks_[number] = {locked, now()};
+  add(locked, {prepared, from});
+}
+
+void SpannerNode::apply(const Outcome& outcome) {
+  ended_.insert(outcome.transaction);
+  const auto lock = locks_.find(outcome.transaction);
+  if (lock == locks_.end()) return;
+  for (const Access& access : lock->second.locked.prepared.accesses) {
+    locked_.erase(access.key);
+    if (access.is_write && outcome.stamp > 0) values_[access.key][outcome.stamp] = access.value;
+  }
+  locks_.erase(lock);
+}
+
+void SpannerNode::handle(Place, const Outcome& outcome) {
+  if (!locks_.contains(outcome.transaction)) {
+    ended_.insert(outcome.transaction);  // it may come before the question
+    return;
+  }
+  apply(outcome);
+  add(outcome);
+  answer_readers();
+}
+
+void SpannerNode::ask_for_fates() {
+  std::vector<std::pair<Place, std::int64_t>> left_behind;
+  for (auto& [number, lock] : locks_) {
+    if (now() - lock.since < std::chrono::milliseconds(config_.request_ms) / 4) continue;
+    lock.since = now();
+    left_behind.emplace_back(lock.locked.coordinator, number);
+  }
+  for (const auto& [coordinator, number] : left_behind) tell(coordinator, AskFate{number});
+}
+
+void SpannerNode::handle(Place from, const Read& read) {
+  readers_.push_back({from, read, now()});
+  answer_readers();
+}
+
+// A transaction that is prepared may commit before the stamp of a read, and then belongs to it.
+void SpannerNode::answer_readers() {
+  std::vector<Reader> readers;
+  readers.swap(readers_);
+  for (Reader& reader : readers) {
+    const Stamp stamp = reader.read.stamp;
+    const auto may_change = [&](const Access& access) {
+      const auto lock = locked_.find(access.key);
+      return lock != locked_.end() && locks_.at(lock->second).locked.prepared.stamp <= stamp;
+    };
+    const bool waits = std::ranges::any_of(reader.read.accesses, may_change);
+    if (waits && !bugs_.has(Bug::spanner_reads_past_locks)) {
+      if (now() - reader.since < std::chrono::seconds(2)) readers_.push_back(std::move(reader));
+      continue;
+    }
+    Values values{reader.read.transaction, reader.read.accesses};
+    for (Access& access : values.accesses) access.value = value_at(access.key, stamp);
+    // What commits from now on gets a later stamp, also after a restart.
+    promised_ = std::max(promised_, stamp);
+    add(Promised{promised_}, {values, reader.from});
+  }
+}
+
+// spanner for a simulation (harness/node/simulated_target.hpp).
+
+SimulatedTarget simulated_target() {
+  return simulated_target_of<SpannerNode>("spanner", config_options(), bugs_named);
+}
 
 std::string SpannerNode::describe() const {
   return fmt::format("{} transactions, {} with locks, {} keys", transactions_.size(), locks_.size(),

@@ -1,18 +1,321 @@
-#include "targets/tablets/tablet_node.hpp"
-
+// A key-value store whose keys lie in tablets, ranges that split and move between servers. The
+// first node is the master, and keeps the log; the others serve tablets.
+//
+// A server has its tablet in memory and answers from there. A write goes into the log first, which
+// takes it only from the present owner; so nothing is lost with a server, and the next owner begins
+// with what the log says. Reads need a lease. The master gives a tablet away when the old owner has
+// heard that it is none any more, or when its lease is over.
+//
+// Source: Chang et al., "Bigtable: A Distributed Storage System for Structured Data" (2006).
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <deque>
+#include <map>
+#include <set>
+#include <string>
+#include <tuple>
+#include <variant>
+#include <vector>
 
+#include "harness/errors.hpp"
 #include "harness/node/node.hpp"
+#include "targets/kit/cluster_node.hpp"
+#include "targets/kit/fields.hpp"
+#include "targets/kit/handed_on.hpp"
+#include "targets/kit/option_checks.hpp"
+#include "targets/kit/registers.hpp"
+#include "targets/tablets/bugs.hpp"
+#include "targets/tablets/options.hpp"
 
 namespace faultrig::tablets {
+
+// What tablets nodes say to each other and write to their disks.
+//
+//   beat -> table          a node is there; who has which tablet, and a lease for those who do
+//   ask -> handed_back     a client's request, for the owner of its key
+//   load -> content        a new owner takes over what was written
+//   append -> appended     a write goes into the log before anybody sees it
+
+inline constexpr Place nobody = -1;
+inline constexpr std::int64_t positions = 65'536;  // of keys, by their hashes
+
+struct Tablet {  // from its first position to that of the next one
+  static constexpr bool is_row = true;
+  std::int64_t first = 0;
+  std::int64_t epoch = 0;  // grows with every change of it
+  Place owner = nobody;
+  std::int64_t life = 0;  // of the owner: what it had in memory ends with that
+  static constexpr auto fields =
+      std::tuple(field("first", &Tablet::first), field("epoch", &Tablet::epoch),
+                 field("owner", &Tablet::owner, nobody), field("life", &Tablet::life));
+};
+struct Beat {
+  static constexpr std::string_view type = "beat";
+  std::int64_t asked = 0;  // by the clock of the sender
+  std::int64_t life = 0;
+  std::int64_t version = 0;  // of the table that it goes by
+  static constexpr auto fields = std::tuple(
+      field("asked", &Beat::asked), field("life", &Beat::life), field("version", &Beat::version));
+};
+struct Table {
+  static constexpr std::string_view type = "table";
+  std::int64_t asked = 0;
+  std::int64_t version = 0;
+  std::vector<Tablet> tablets;
+  static constexpr auto fields =
+      std::tuple(field("asked", &Table::asked), field("tablets", &Table::tablets),
+                 field("version", &Table::version));
+};
+struct Ask {
+  static constexpr std::string_view type = "ask";
+  std::int64_t number = 0, epoch = 0;
+  Value body;
+  static constexpr auto fields = std::tuple(field("body", &Ask::body), field("epoch", &Ask::epoch),
+                                            field("number", &Ask::number));
+};
+struct Load {
+  static constexpr std::string_view type = "load";
+  std::int64_t epoch = 0;
+  static constexpr auto fields = std::tuple(field("epoch", &Load::epoch));
+};
+struct Content {
+  static constexpr std::string_view type = "content";
+  std::int64_t epoch = 0;
+  std::map<Value, Value> registers;
+  static constexpr auto fields =
+      std::tuple(field("epoch", &Content::epoch), field("registers", &Content::registers));
+};
+struct Append {
+  static constexpr std::string_view type = "append";
+  std::int64_t epoch = 0, number = 0;
+  Value body;
+  static constexpr auto fields =
+      std::tuple(field("body", &Append::body), field("epoch", &Append::epoch),
+                 field("number", &Append::number));
+};
+struct Appended {
+  static constexpr std::string_view type = "appended";
+  std::int64_t epoch = 0, number = 0;
+  static constexpr auto fields =
+      std::tuple(field("epoch", &Appended::epoch), field("number", &Appended::number));
+};
+using PeerMessage = std::variant<Beat, Table, Ask, HandedBack, Load, Content, Append, Appended>;
+using Record = std::variant<Table, Append>;
+
+class TabletNode final : public ClusterNode<TabletNode, PeerMessage, Record, Place> {
+ public:
+  explicit TabletNode(Config config = {}, BugSet bugs = {}) : config_(config), bugs_(bugs) {}
+  std::string describe() const override;
+
+ private:
+  friend ClusterNode;
+  static constexpr Place master = 0;
+  struct Request {
+    Place from = 0;
+    Ask ask;
+  };
+  struct Served {  // a tablet of this server
+    bool is_loaded = false;
+    RegisterMap registers;
+    std::deque<Request> requests;  // in order; the first may be on its way to the log
+    std::set<std::int64_t> numbers;
+  };
+
+  void on_start(const Start& start);
+  void on_timer(TimerId timer);
+  void on_request(const Message& request);
+  void on_safe(const Record& record, Place waiting);
+  void handle(Place from, const Table& table);
+  void handle(Place from, const Ask& ask);
+  void handle(Place from, const HandedBack& back);
+  void handle(Place from, const Content& content);
+  void handle(Place from, const Appended& appended);
+  void go_on(std::int64_t epoch);
+
+  // Master
+  void handle(Place from, const Beat& beat);
+  void handle(Place from, const Load& load);
+  void handle(Place from, const Append& append);
+  void begin_as_master();
+  void look_after_tablets();
+  void change_something(std::vector<Tablet>& tablets, std::int64_t last_epoch);
+  void give(Tablet& tablet);          // to a server that is there, if any is
+  bool has_left(Place server) const;  // it goes by the present table, or has no lease any more
+
+  const Tablet* tablet_of(const Value& key) const;
+  const Tablet* tablet_with(std::int64_t epoch) const;
+
+  Config config_;
+  BugSet bugs_;
+  Random chance_{0};
+  Table table_;
+  WaitingClients clients_;
+  std::map<std::int64_t, Served> served_;  // by epoch, which no two tablets share
+  NodeTime lease_until_{};
+  std::int64_t life_ = 0;
+
+  // The master.
+  bool is_writing_ = false;  // the next table is on its way to the disk
+  std::map<Place, NodeTime> granted_;
+  std::map<Place, Beat> beats_;            // the last of each server
+  std::map<std::int64_t, Place> leaving_;  // old owners, by the first position of the tablet
+  NodeTime changed_{};
+  RegisterMap log_;                      // what all writes have come to
+  std::map<std::int64_t, bool> writes_;  // by number; whether they are on the disk
+  std::set<std::int64_t> split_off_;     // first positions of new tablets
+};
+
 namespace {
 
 constexpr TimerId tick = 1;
 constexpr NodeTime client_patience = std::chrono::milliseconds(900);
 
 }  // namespace
+
+// The node that says who has which tablet, and keeps the log.
+
+void TabletNode::begin_as_master() {
+  // Leases from before a restart may last.
+  for (Place server = 1; server < cluster_size(); ++server) granted_[server] = now();
+  changed_ = now();
+  if (!table_.tablets.empty()) return;
+  is_writing_ = true;
+  add(Table{0, 1, {{0, 1, nobody}}});
+}
+
+void TabletNode::on_safe(const Record& record, Place asked_by) {
+  if (const auto* table = std::get_if<Table>(&record)) {
+    table_ = *table;
+    is_writing_ = false;
+    return;
+  }
+  const auto& append = std::get<Append>(record);
+  carry_out(log_, append.body);
+  writes_[append.number] = true;
+  tell(asked_by, Appended{append.epoch, append.number});
+}
+
+void TabletNode::handle(Place from, const Beat& beat) {
+  if (place() != master || table_.tablets.empty() || is_writing_) return;
+  granted_[from] = now();
+  beats_[from] = beat;
+  send(from, Table{beat.asked, table_.version, table_.tablets});
+}
+
+bool TabletNode::has_left(Place server) const {
+  const auto beat = beats_.find(server);
+  if (beat != beats_.end() && beat->second.version >= table_.version) return true;
+  const auto granted = granted_.find(server);
+  const NodeTime lease = std::chrono::milliseconds(config_.lease_ms);
+  return granted == granted_.end() || now() - granted->second > lease;
+}
+
+void TabletNode::give(Tablet& tablet) {
+  std::vector<Place> alive;
+  for (const auto& [server, beat] : beats_) {
+    const NodeTime silent = now() - granted_[server];
+    if (silent < std::chrono::milliseconds(config_.lease_ms) / 2) alive.push_back(server);
+  }
+  if (alive.empty()) return;
+  tablet.owner = chance_.pick(alive);
+  tablet.life = beats_[tablet.owner].life;
+}
+
+void TabletNode::look_after_tablets() {
+  if (is_writing_ || table_.tablets.empty()) return;
+  std::vector<Tablet> tablets = table_.tablets;
+  std::int64_t last = 0;
+  for (const Tablet& tablet : tablets) last = std::max(last, tablet.epoch);
+  const std::int64_t before = last;
+  for (Tablet& tablet : tablets) {
+    if (tablet.owner != nobody) {
+      const auto beat = beats_.find(tablet.owner);
+      const bool has_restarted = beat != beats_.end() && beat->second.life != tablet.life;
+      const NodeTime silent = now() - granted_[tablet.owner];
+      if (!has_restarted && silent <= std::chrono::milliseconds(config_.lease_ms)) continue;
+      tablet.owner = nobody;
+    } else {
+      const auto old = leaving_.find(tablet.first);
+      if (old != leaving_.end() && !has_left(old->second)) continue;
+      give(tablet);
+      if (tablet.owner == nobody) continue;
+      leaving_.erase(tablet.first);
+    }
+    tablet.epoch = ++last;
+  }
+  const NodeTime pause = std::chrono::milliseconds(config_.change_ms);
+  if (last == before && now() - changed_ < pause) return;
+  if (last == before) change_something(tablets, last);
+  is_writing_ = true;
+  add(Table{0, table_.version + 1, std::move(tablets)});
+}
+
+// Some tablet is taken from its owner, and split where there are few.
+void TabletNode::change_something(std::vector<Tablet>& tablets, std::int64_t last_epoch) {
+  changed_ = now();
+  const std::size_t chosen = chance_.below(tablets.size());
+  Tablet& tablet = tablets[chosen];
+  const bool is_last = chosen + 1 == tablets.size();
+  const std::int64_t middle =
+      (tablet.first + (is_last ? positions : tablets[chosen + 1].first)) / 2;
+  const bool splits = std::ssize(tablets) < config_.most_tablets && middle > tablet.first;
+  for (const std::int64_t first : {tablet.first, middle}) {
+    if (tablet.owner != nobody && (first == tablet.first || splits)) leaving_[first] = tablet.owner;
+  }
+  tablet.owner = nobody;
+  tablet.epoch = last_epoch + 1;
+  if (bugs_.has(Bug::tablet_double_assign)) give(tablet);
+  if (!splits) return;
+  split_off_.insert(middle);
+  const Tablet upper{middle, last_epoch + 2, tablet.owner, tablet.life};
+  tablets.insert(tablets.begin() + static_cast<std::ptrdiff_t>(chosen) + 1, upper);
+}
+
+// --- the log ---
+
+void TabletNode::handle(Place from, const Load& load) {
+  const Tablet* const tablet = tablet_with(load.epoch);
+  if (place() != master || is_writing_ || tablet == nullptr || tablet->owner != from) return;
+  Content content{load.epoch, {}};
+  for (const auto& [key, value] : log_) {
+    if (tablet_of(key) == tablet) content.registers[key] = value;
+  }
+  const bool is_new = split_off_.erase(tablet->first) > 0;
+  if (is_new && bugs_.has(Bug::tablet_split_loses_half)) content.registers.clear();
+  send(from, content);
+}
+
+// The former owner may not know yet that it owns the tablet no more.
+void TabletNode::handle(Place from, const Append& append) {
+  if (place() != master || is_writing_) return;
+  const auto known = writes_.find(append.number);
+  if (known != writes_.end()) {
+    if (known->second) send(from, Appended{append.epoch, append.number});
+    return;
+  }
+  const Tablet* const tablet = tablet_with(append.epoch);
+  const bool is_owner = tablet != nullptr && tablet->owner == from;
+  if (!is_owner && !bugs_.has(Bug::tablet_no_fence)) return;
+  writes_[append.number] = false;
+  add(append, from);
+}
+
+// tablets for a simulation (harness/node/simulated_target.hpp).
+
+SimulatedTarget simulated_target() {
+  SimulatedTarget target = simulated_target_of<TabletNode>("tablets", config_options(), bugs_named);
+  expect_order<Config>(target, config_options(),
+                       {"beat_ms", &Config::beat_ms, "lease_ms", &Config::lease_ms,
+                        "a server that is there would lose its tablets"});
+  target.check = [order = target.check](const NodeSettings& settings, const Surroundings& around) {
+    order(settings, around);
+    if (around.nodes > 1) return;
+    throw UsageError("one node serves no tablets",
+                     "the first node is the master: --nodes 2 at least");
+  };
+  return target;
+}
 
 std::string TabletNode::describe() const {
   return fmt::format("table {} of {} tablets, serves {}", table_.version, table_.tablets.size(),

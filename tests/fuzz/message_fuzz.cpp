@@ -10,7 +10,7 @@
 
 #include "checkers/history/json.hpp"
 #include "harness/node/message.hpp"
-#include "targets/causal_kv/messages.hpp"
+#include "targets/causal_kv/causal_node.hpp"
 #include "targets/dynamo/messages.hpp"
 #include "targets/raft_kv/messages.hpp"
 #include "tests/targets/raft_kv/peer_messages_support.hpp"

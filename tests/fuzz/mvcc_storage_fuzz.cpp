@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "targets/mvcc_kv/commit_log.hpp"
+#include "targets/mvcc_kv/mvcc_node.hpp"
 #include "tests/fuzz/framed.hpp"
 
 namespace faultrig::mvcc_kv {

@@ -9,7 +9,7 @@
 #include <map>
 
 #include "harness/node/simulated_target.hpp"
-#include "targets/kit/findings.hpp"
+#include "targets/kit/observers.hpp"
 #include "targets/kit/paxos/node.hpp"
 
 namespace faultrig::paxos {

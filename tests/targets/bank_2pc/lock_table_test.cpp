@@ -1,4 +1,4 @@
-#include "targets/bank_2pc/lock_table.hpp"
+#include "targets/bank_2pc/bank_node.hpp"
 
 #include <gtest/gtest.h>
 

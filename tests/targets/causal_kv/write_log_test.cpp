@@ -1,12 +1,11 @@
 // Clocks, the log and the store: the parts of a node, each against a stupid twin.
-#include "targets/causal_kv/write_log.hpp"
+#include "targets/causal_kv/store.hpp"
 
 #include <gtest/gtest.h>
 
 #include <algorithm>
 
 #include "harness/random.hpp"
-#include "targets/causal_kv/store.hpp"
 
 namespace faultrig::causal_kv {
 namespace {

@@ -8,7 +8,7 @@
 #include <set>
 
 #include "harness/random.hpp"
-#include "targets/dynamo/merkle_tree.hpp"
+#include "targets/dynamo/messages.hpp"
 #include "targets/dynamo/ring.hpp"
 
 namespace faultrig::dynamo {

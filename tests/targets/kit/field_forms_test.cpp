@@ -1,4 +1,4 @@
-#include "targets/kit/field_forms.hpp"
+#include "targets/kit/fields.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "targets/kit/parts.hpp"
+#include "targets/kit/fields.hpp"
 
 #include <gtest/gtest.h>
 

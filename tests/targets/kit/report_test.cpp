@@ -1,4 +1,4 @@
-#include "targets/kit/report.hpp"
+#include "targets/kit/observers.hpp"
 
 #include <gtest/gtest.h>
 

@@ -8,7 +8,7 @@
 #include "checkers/history/json.hpp"
 #include "harness/node/hashing.hpp"
 #include "harness/random.hpp"
-#include "targets/kit/crc32c.hpp"
+#include "targets/kit/record_file.hpp"
 
 namespace faultrig {
 namespace {

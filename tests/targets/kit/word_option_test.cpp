@@ -1,4 +1,4 @@
-#include "targets/kit/word_option.hpp"
+#include "targets/kit/option_checks.hpp"
 
 #include <gtest/gtest.h>
 

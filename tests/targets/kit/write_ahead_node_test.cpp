@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "targets/kit/small_structs.hpp"
+#include "targets/kit/fields.hpp"
 
 namespace faultrig {
 namespace {

@@ -1,5 +1,5 @@
 // The log, its file, and messages: what is read back is what was written, from any bytes.
-#include "targets/mvcc_kv/commit_log.hpp"
+#include "targets/mvcc_kv/mvcc_node.hpp"
 
 #include <gtest/gtest.h>
 
@@ -8,7 +8,6 @@
 #include "checkers/history/json.hpp"
 #include "harness/random.hpp"
 #include "targets/kit/value_bytes.hpp"
-#include "targets/mvcc_kv/messages.hpp"
 
 namespace faultrig::mvcc_kv {
 namespace {

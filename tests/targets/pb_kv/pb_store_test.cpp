@@ -1,4 +1,4 @@
-#include "targets/pb_kv/store.hpp"
+#include "targets/pb_kv/pb_node.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // The rules of the view service, one by one, and under random failures.
-#include "targets/pb_kv/view_service.hpp"
+#include "targets/pb_kv/pb_node.hpp"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
 #include "tests/targets/raft_kv/scenario_support.hpp"
 
-#include "targets/kit/word_option.hpp"
+#include "targets/kit/option_checks.hpp"
 #include "tests/targets/raft_kv/test_cluster_support.hpp"
 
 namespace faultrig::raft_kv {

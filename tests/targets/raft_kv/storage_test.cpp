@@ -5,7 +5,7 @@
 #include <limits>
 
 #include "harness/random.hpp"
-#include "targets/kit/crc32c.hpp"
+#include "targets/kit/record_file.hpp"
 #include "tests/targets/raft_kv/peer_messages_support.hpp"
 #include "tests/targets/raft_kv/test_cluster_support.hpp"
 

@@ -1,0 +1,74 @@
+// Helpers for the observers that check the invariants of a simulated cluster.
+#pragma once
+
+#include <fmt/format.h>
+
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "harness/node/simulated_target.hpp"
+
+namespace faultrig {
+
+// What an observer of a cluster has found: the first violation of each property, in the order of
+// discovery. The parts of an observer share one.
+
+class Findings {
+ public:
+  void report(Violation violation) {
+    if (reported_.insert(violation.property).second) violations_.push_back(std::move(violation));
+  }
+  void report(std::string property, std::string what, std::vector<std::string> circumstances = {}) {
+    report({std::move(property), std::move(what), std::move(circumstances)});
+  }
+  bool has(const std::string& property) const { return reported_.contains(property); }
+  const std::vector<Violation>& violations() const { return violations_; }
+
+ private:
+  std::vector<Violation> violations_;
+  std::set<std::string> reported_;
+};
+
+// Formats findings: "{} drops {} of key {}", with the parts put in. A node is said by its name,
+// whatever has a to_string() by that.
+
+template <typename T>
+auto in_words(const T& part) {
+  if constexpr (requires { part.name(); }) {
+    return part.name();
+  } else if constexpr (requires { part.to_string(); }) {
+    return part.to_string();
+  } else {
+    return part;
+  }
+}
+
+// The text with each {} in it replaced by the next part.
+template <typename... Parts>
+std::string tell(std::string_view text, const Parts&... parts) {
+  return fmt::format(fmt::runtime(text), in_words(parts)...);
+}
+
+template <typename... Parts>
+void report(Findings& findings, std::string property, std::vector<std::string> circumstances,
+            std::string_view text, const Parts&... parts) {
+  findings.report(std::move(property), tell(text, parts...), std::move(circumstances));
+}
+
+// An observer that looks at nodes alone, not at what clients ask: it says in after_step() what must
+// hold, and reports to findings_ what does not.
+
+class StepWatch : public ClusterObserver {
+ public:
+  void on_request(const Message&) override {}
+  void on_reply(const Message&) override {}
+  const std::vector<Violation>& violations() const override { return findings_.violations(); }
+
+ protected:
+  Findings findings_;
+};
+
+}  // namespace faultrig
