@@ -11,8 +11,8 @@
 
 #include "live/agent/requests.hpp"
 #include "live/spawn/launcher.hpp"
-#include "live/ssh/remote_agent.hpp"
 #include "live/ssh/session.hpp"
+#include "live/ssh/ssh_machine.hpp"
 #include "tests/ssh/hosts_support.hpp"
 
 namespace faultrig::live {

@@ -15,7 +15,7 @@
 #include <string>
 
 #include "checkers/budget.hpp"
-#include "live/time_limit.hpp"
+#include "live/host/time_limit.hpp"
 
 namespace faultrig {
 

@@ -9,9 +9,9 @@
 #include "checkers/history/json.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
-#include "live/compose/applications.hpp"
 #include "live/compose/client_choice.hpp"
 #include "live/compose/compose_file.hpp"
+#include "live/compose/known_systems.hpp"
 #include "runner/bundled.hpp"
 
 namespace faultrig {

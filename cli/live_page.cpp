@@ -14,7 +14,7 @@
 
 #include "cli/runs_site.hpp"
 #include "harness/errors.hpp"
-#include "live/web_server.hpp"
+#include "live/http/web_server.hpp"
 #include "reports/runs_page.hpp"
 
 namespace faultrig {

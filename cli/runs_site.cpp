@@ -14,7 +14,7 @@
 #include "experiment/run_folder.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
-#include "live/url_text.hpp"
+#include "live/http/message.hpp"
 #include "reports/html.hpp"
 #include "runner/read_logs.hpp"
 

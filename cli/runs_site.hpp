@@ -8,7 +8,7 @@
 #include <string>
 
 #include "cli/run_summaries.hpp"
-#include "live/web_server.hpp"
+#include "live/http/web_server.hpp"
 
 namespace faultrig {
 

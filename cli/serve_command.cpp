@@ -7,7 +7,7 @@
 
 #include "cli/runs_site.hpp"
 #include "harness/errors.hpp"
-#include "live/web_server.hpp"
+#include "live/http/web_server.hpp"
 #include "runner/interruption.hpp"
 
 namespace faultrig {

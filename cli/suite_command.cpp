@@ -24,7 +24,7 @@
 #include "harness/errors.hpp"
 #include "harness/plan/plan_fields.hpp"
 #include "harness/store.hpp"
-#include "live/folder_lock.hpp"
+#include "live/host/folder_lock.hpp"
 #include "reports/words.hpp"
 #include "runner/child_processes.hpp"
 #include "runner/error_exit.hpp"

@@ -12,7 +12,7 @@
 namespace faultrig {
 namespace {
 
-// What the runner on a node says (live/runner/node_life.hpp).
+// What the runner on a node says (live/node/node_life.hpp).
 constexpr const char* says_ready = "^faultrig: ready$";
 constexpr const char* says_leader = "^faultrig: leader (\\d+)( \\(term\\))?$";
 constexpr const char* says_position = "^faultrig: position (\\d+)$";

@@ -13,7 +13,7 @@
 namespace faultrig {
 namespace {
 
-constexpr std::string_view status_prefix = "faultrig: status ";  // see live/runner/node_life.hpp
+constexpr std::string_view status_prefix = "faultrig: status ";  // see live/node/node_life.hpp
 constexpr std::size_t max_kept_votes = 1'000, max_kept_states = 50'000, max_quoted_bytes = 240;
 
 std::optional<LogExpression> expression_if_given(const std::string& text) {

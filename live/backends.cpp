@@ -4,7 +4,6 @@
 
 #include "live/docker/docker_cluster.hpp"
 #include "live/docker/docker_options.hpp"
-#include "live/docker/docker_probes.hpp"
 #include "live/kubernetes/agent_pods.hpp"
 #include "live/kubernetes/kubernetes_cluster.hpp"
 #include "live/kubernetes/kubernetes_options.hpp"

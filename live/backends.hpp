@@ -11,8 +11,8 @@
 #include "harness/plan/manifest.hpp"
 #include "harness/plan/plan.hpp"
 #include "harness/store.hpp"
+#include "live/client_network.hpp"
 #include "live/journal.hpp"
-#include "live/live_cluster.hpp"
 #include "live/probes.hpp"
 
 namespace faultrig::live {

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/cluster.hpp"
 #include "live/clock/run_time.hpp"
 
 namespace faultrig::live {
@@ -38,5 +39,17 @@ class ClientNetwork {
     return -1;
   }
 };
+
+// A cluster of real processes, together with the network over which its clients reach it.
+
+class LiveCluster : public Cluster, public ClusterDiagnostics, public ClientNetwork {
+ public:
+  // The name that the node's platform knows it by, such as "pod db-0"; empty if there is none.
+  virtual std::string platform_name(const NodeName& /*node*/) { return ""; }
+};
+
+// Why a cluster of containers or remote hosts does not support an operator's faults.
+inline constexpr const char* needs_local_backend =
+    "it needs programs that run on this host, as with `--backend local`";
 
 }  // namespace faultrig::live

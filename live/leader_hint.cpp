@@ -1,4 +1,4 @@
-#include "live/leader_hint.hpp"
+#include "live/live_driver.hpp"
 
 #include <string_view>
 

@@ -9,8 +9,6 @@
 #include <stdexcept>
 #include <utility>
 
-#include "live/leader_hint.hpp"
-
 namespace faultrig::live {
 namespace {
 

@@ -18,8 +18,8 @@
 #include "harness/plan/clock_speed.hpp"
 #include "harness/plan/secret.hpp"
 #include "harness/random.hpp"
-#include "live/runner/member_order.hpp"
-#include "live/runner/node_life.hpp"
+#include "live/node/member_order.hpp"
+#include "live/node/node_life.hpp"
 
 namespace faultrig::live {
 namespace {

@@ -11,7 +11,7 @@
 #include "harness/plan/manifest.hpp"
 #include "harness/plan/plan.hpp"
 #include "live/client_network.hpp"
-#include "live/spawn/node_program.hpp"
+#include "live/spawn/wire.hpp"
 
 namespace faultrig::live {
 
@@ -34,7 +34,7 @@ std::vector<NodeProgram> node_programs(const RunPlan& plan, const TargetManifest
                                        const std::filesystem::path& programs);
 
 // In the same order, the programs that tell the system that these nodes join or leave it, each run
-// on the machine of its node (live/runner/member_order.hpp).
+// on the machine of its node (live/node/member_order.hpp).
 std::vector<NodeProgram> member_programs(const RunPlan& plan, const TargetManifest& manifest,
                                          const std::vector<NodePlace>& places,
                                          const std::filesystem::path& programs,

@@ -14,7 +14,7 @@
 #include "harness/errors.hpp"
 #include "live/clock/node_clock.hpp"
 #include "live/disk/node_disk.hpp"
-#include "live/own_programs.hpp"
+#include "live/host/programs.hpp"
 #include "live/spawn/launcher.hpp"
 #include "live/spawn/posix.hpp"
 #include "live/spawn/server.hpp"

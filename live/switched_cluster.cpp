@@ -11,7 +11,7 @@
 #include "harness/errors.hpp"
 #include "harness/plan/clock_speed.hpp"
 #include "live/connectivity.hpp"
-#include "live/listening_sockets.hpp"
+#include "live/host/listening_sockets.hpp"
 #include "live/switch/fast_tcp.hpp"
 
 namespace faultrig::live {

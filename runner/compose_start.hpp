@@ -9,8 +9,8 @@
 #include "harness/plan/manifest.hpp"
 #include "harness/plan/plan.hpp"
 #include "harness/store.hpp"
+#include "live/client_network.hpp"
 #include "live/clients/client_run.hpp"
-#include "live/live_cluster.hpp"
 #include "live/node_client.hpp"
 #include "runner/cancellation.hpp"
 

@@ -9,7 +9,6 @@
 #include "checkers/strings.hpp"
 #include "harness/backend_traits.hpp"
 #include "live/clients/catalog.hpp"
-#include "live/compose/applications.hpp"
 #include "live/compose/compose_file.hpp"
 #include "live/compose/known_systems.hpp"
 #include "live/docker/docker_cluster.hpp"

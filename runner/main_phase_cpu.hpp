@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "harness/run/run_observer.hpp"
-#include "live/spawn/cpu_waits.hpp"
+#include "live/spawn/cpu_usage.hpp"
 
 namespace faultrig {
 

@@ -7,7 +7,7 @@
 #include <iterator>
 
 #include "harness/plan/plan.hpp"
-#include "live/command_words.hpp"
+#include "live/host/command_words.hpp"
 #include "runner/program_target.hpp"
 
 namespace faultrig {

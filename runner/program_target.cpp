@@ -15,8 +15,8 @@
 #include "harness/plan/plan.hpp"
 #include "harness/plan/wrapped_commands.hpp"
 #include "harness/store.hpp"
-#include "live/command_words.hpp"
 #include "live/compose/compose_name.hpp"
+#include "live/host/command_words.hpp"
 #include "runner/shell_words.hpp"
 #include "workloads/workload.hpp"
 

@@ -20,7 +20,7 @@
 #include "harness/errors.hpp"
 #include "harness/plan/manifest_words.hpp"
 #include "harness/random.hpp"
-#include "live/child_command.hpp"
+#include "live/host/programs.hpp"
 #include "live/machine/machine_backend.hpp"
 #include "live/node_commands.hpp"
 #include "live/switch/descriptor.hpp"

@@ -8,7 +8,7 @@
 
 #include "harness/plan/manifest_services.hpp"
 #include "harness/run/readiness.hpp"
-#include "live/runner/node_life.hpp"
+#include "live/node/node_life.hpp"
 
 namespace faultrig {
 namespace {

@@ -17,7 +17,7 @@
 #include "harness/errors.hpp"
 #include "harness/plan/plan_fields.hpp"
 #include "harness/plan/wrapped_commands.hpp"
-#include "live/own_programs.hpp"
+#include "live/host/programs.hpp"
 #include "live/spawn/control_group.hpp"
 #include "runner/bundled.hpp"
 #include "runner/machine/graded_work.hpp"

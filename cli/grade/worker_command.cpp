@@ -15,7 +15,7 @@
 #include "cli/grade/lending.hpp"
 #include "experiment/targets.hpp"
 #include "harness/plan/plan_fields.hpp"
-#include "live/spawn/orphans.hpp"
+#include "live/spawn/process_stat.hpp"
 #include "live/stepped/stepped_target.hpp"
 #include "runner/memory_limit.hpp"
 

@@ -17,4 +17,12 @@ namespace faultrig::live {
 int serve_agent(const AgentPlace& place, ClockState& clock, int in, int out,
                 std::chrono::milliseconds lease = agent_lease);
 
+// An ordinary user may make PID and mount namespaces inside a user namespace of its own, in which
+// it is root; the network stays the host's, so links cannot be cut from there.
+// Implemented in user_namespace.cpp.
+
+// Enters a user namespace when this process may not make namespaces as it is. Call before any
+// thread exists. Throws EnvironmentError with the remedy.
+void gain_namespace_rights();
+
 }  // namespace faultrig::live

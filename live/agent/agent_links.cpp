@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "live/agent/link_shape.hpp"
+#include "live/agent/protocol.hpp"
 
 namespace faultrig::live {
 namespace {

@@ -1,4 +1,4 @@
-#include "live/agent/clock_texts.hpp"
+#include "live/agent/protocol.hpp"
 
 #include <fmt/format.h>
 

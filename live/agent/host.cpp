@@ -11,15 +11,14 @@
 
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
-#include "live/agent/clock_texts.hpp"
 #include "live/agent/followed_file.hpp"
 #include "live/agent/host_probes.hpp"
-#include "live/agent/own_kernel.hpp"
+#include "live/agent/protocol.hpp"
 #include "live/agent/requests.hpp"
 #include "live/agent/serving.hpp"
 #include "live/ipv4.hpp"
-#include "live/log_limit.hpp"
-#include "live/member_tellers.hpp"
+#include "live/node/logs.hpp"
+#include "live/node/member_tellers.hpp"
 
 namespace faultrig::live {
 namespace {

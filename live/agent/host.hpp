@@ -11,7 +11,7 @@
 #include "live/agent/protocol.hpp"
 #include "live/agent/requests.hpp"
 #include "live/agent/undo.hpp"
-#include "live/clock/node_clocks.hpp"
+#include "live/clock/node_clock.hpp"
 #include "live/spawn/server.hpp"
 
 namespace faultrig::live {

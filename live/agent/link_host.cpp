@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "harness/errors.hpp"
-#include "live/agent/link_shape.hpp"
+#include "live/agent/protocol.hpp"
 #include "live/agent/requests.hpp"
 #include "live/connectivity.hpp"
 

@@ -1,4 +1,4 @@
-#include "live/agent/link_shape.hpp"
+#include "live/agent/protocol.hpp"
 
 #include <fmt/format.h>
 

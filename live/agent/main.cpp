@@ -16,9 +16,8 @@
 #include "live/agent/agent.hpp"
 #include "live/agent/pod_programs.hpp"
 #include "live/agent/protocol.hpp"
-#include "live/agent/user_namespace.hpp"
-#include "live/runner/member_order.hpp"
-#include "live/runner/node_life.hpp"
+#include "live/node/member_order.hpp"
+#include "live/node/node_life.hpp"
 
 namespace faultrig::live {
 namespace {

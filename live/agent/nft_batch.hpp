@@ -14,7 +14,7 @@
 
 #include "harness/random.hpp"
 #include "live/switch/descriptor.hpp"
-#include "live/switch/netlink_message.hpp"
+#include "live/switch/netlink.hpp"
 #include "live/switch/switch.hpp"
 
 namespace faultrig::live {

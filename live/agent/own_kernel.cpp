@@ -1,4 +1,4 @@
-#include "live/agent/own_kernel.hpp"
+#include "live/agent/host_probes.hpp"
 
 #include <fcntl.h>
 #include <linux/magic.h>

@@ -17,7 +17,6 @@
 #include "harness/errors.hpp"
 #include "live/ipv4.hpp"
 #include "live/switch/netlink.hpp"
-#include "live/switch/netlink_message.hpp"
 #include "live/switch/network_namespace.hpp"
 
 namespace faultrig::live {

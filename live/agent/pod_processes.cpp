@@ -6,6 +6,7 @@
 #include <sched.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -173,6 +174,18 @@ int run_in_container(const std::filesystem::path& container,
   ::alarm(container_command_seconds);
   ::execvp(arguments[0], arguments.data());
   ::_exit(127);
+}
+
+ResumeOnExit::ResumeOnExit(int pid) {
+  std::array<int, 2> ends{};
+  if (::pipe2(ends.data(), O_CLOEXEC) != 0) throw EnvironmentError("cannot make", "a pipe", errno);
+  ends_ = {Descriptor(ends[0]), Descriptor(ends[1])};
+  for (const int end : ends) {
+    const bool is_armed = ::fcntl(end, F_SETSIG, SIGCONT) == 0 &&
+                          ::fcntl(end, F_SETOWN, pid) == 0 && ::fcntl(end, F_SETFL, O_ASYNC) == 0;
+    if (is_armed || errno == ESRCH) continue;  // a process that has exited needs nothing
+    throw EnvironmentError("cannot prepare", "to resume a paused process", errno);
+  }
 }
 
 }  // namespace faultrig::live

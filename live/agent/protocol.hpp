@@ -12,7 +12,9 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/cluster.hpp"
 #include "harness/errors.hpp"
+#include "harness/link_rules.hpp"
 
 namespace faultrig::live {
 
@@ -83,5 +85,29 @@ class AgentReader {
 AgentMessage refusal(const EnvironmentError& error);
 // Throws what the answer says, with `where` ("on host 10.0.0.1 (node n1)") behind the object.
 void expect_done(const AgentMessage& answer, const std::string& where);
+
+// A clock setting as texts of the protocol, and back.
+// Implemented in clock_texts.cpp.
+
+std::vector<std::string> to_texts(const ClockSetting& setting);
+// Throws EnvironmentError for what no control process sends.
+ClockSetting clock_setting_of(const std::vector<std::string>& texts);
+
+// What the control process and an agent say to each other about one link's packets, beyond cuts:
+// the texts of AgentVerb::shape, of a share ("5/100") and of counters.
+// Implemented in link_shape.cpp.
+
+std::string to_text(Ratio share);
+// Throws EnvironmentError (EPROTO) for what no control process writes.
+Ratio ratio_of(const std::string& text);
+
+// What is done where packets leave: all of a rule but blocks and loss.
+std::vector<std::string> link_shape(const LinkRule& rule);
+LinkRule link_shape_of(const std::vector<std::string>& texts);
+
+std::vector<std::string> to_texts(const LinkCounters& counters);
+LinkCounters link_counters_of(const std::vector<std::string>& texts);
+// The counters of a link that is shaped at one end and cut at the other.
+LinkCounters joined(const LinkCounters& leaving, const LinkCounters& arriving);
 
 }  // namespace faultrig::live

@@ -6,7 +6,7 @@
 
 #include "checkers/history/whole.hpp"
 #include "harness/errors.hpp"
-#include "live/agent/link_shape.hpp"
+#include "live/agent/protocol.hpp"
 #include "live/ipv4.hpp"
 #include "live/spawn/wire.hpp"
 

@@ -46,7 +46,7 @@ class RecordCodec {
       texts(item.*members...);
     }
   }
-  // The texts of link_shape.hpp.
+  // The texts of protocol.hpp.
   void shape(LinkRule& rule);
 
   bool is_at_end() const { return is_reading_ && next_ == message_.texts.size(); }
@@ -204,7 +204,7 @@ struct ShapeRequest {
   }
 };
 
-// link_shape.hpp has the texts of the answer.
+// protocol.hpp has the texts of the answer.
 struct CountersRequest {
   FilterSide side = FilterSide::from;
   std::string name;

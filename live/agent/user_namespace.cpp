@@ -1,4 +1,4 @@
-#include "live/agent/user_namespace.hpp"
+#include "live/agent/agent.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>

@@ -34,7 +34,7 @@ struct ClientSettings {
   std::map<std::string, std::string> hosts = {};    // more host names, each with its node
   std::filesystem::path folder = {};                // of the manifest
   std::shared_ptr<ClientRun> run = std::make_shared<ClientRun>();
-  // Filled in by with_login() of login.hpp; each is empty unless it is given.
+  // Filled in by with_login() of this file; each is empty unless it is given.
   std::shared_ptr<const TlsContext> tls = {};
   std::string user = {}, password = {}, token = {};
   std::optional<std::uint64_t> seed = {};  // of the run; without one, clients vary nothing
@@ -50,5 +50,19 @@ inline NodeAddress client_address(const ClientPlace& place, const ClientSettings
   return {place.network.address_of(node).ip,
           own == settings.ports.end() ? settings.port : own->second};
 }
+
+// The options for TLS and logins, which are the same for every protocol.
+
+const std::vector<std::string>& tls_options();
+// `key`, `key`_env and `key`_file for each of the keys.
+std::vector<std::string> secret_options(const std::vector<std::string>& keys);
+
+// A secret of the options, which the run masks from now on. Throws UsageError.
+std::optional<std::string> client_secret(const ClientSettings& settings, const std::string& key);
+
+// The settings with `tls`, `user`, `password` and `token` filled in. Throws UsageError.
+ClientSettings with_login(ClientSettings settings);
+// For protocols that have no default user. Throws UsageError.
+void expect_user_for_password(const ClientSettings& settings);
 
 }  // namespace faultrig::live

@@ -3,21 +3,110 @@
 #include <fmt/format.h>
 
 #include <map>
+#include <set>
 #include <string>
+#include <string_view>
 #include <tuple>
+#include <utility>
 
 #include "checkers/history/json.hpp"
+#include "checkers/history/value.hpp"
 #include "checkers/history/whole.hpp"
 #include "harness/archives.hpp"
+#include "live/clients/client_settings.hpp"
 #include "live/clients/conversation.hpp"
-#include "live/clients/etcd_revisions.hpp"
-#include "live/clients/etcd_transactions.hpp"
 #include "live/clients/http_exchange.hpp"
-#include "live/clients/login.hpp"
-#include "live/clients/outcomes/outcomes.hpp"
+#include "live/clients/outcomes.hpp"
 
 namespace faultrig::live {
+
+// Translates the requests of the workload `watch` into those of etcd's JSON gateway, and its
+// responses back. The gateway writes bytes in base64 and 64-bit integers as strings, and leaves out
+// every field that is zero.
+
+class EtcdRevisions {
+ public:
+  // `prefix` goes before every key.
+  EtcdRevisions(std::string prefix, bool is_serializable)
+      : prefix_(std::move(prefix)), is_serializable_(is_serializable) {}
+
+  // The path and the body.
+  std::pair<std::string, Value> request(const Value& body) const;
+  // These throw StrangeAnswer and JsonError.
+  Value reply(const Value& body, const Value& response) const;
+  // The stream has one message on each line, and may end inside the last one.
+  Value watch_reply(std::string_view stream) const;
+
+ private:
+  Value::Map arguments(std::string_view kind, const Value& input) const;
+  Value branch(const Value& steps) const;
+  Value::Map key_value(const Value& stored) const;
+  Value::Map result(std::string_view kind, const Value& response) const;
+  Value event(const Value& change) const;
+
+  std::string prefix_;
+  bool is_serializable_;
+};
+
+// Transactions and locks in etcd's `txn` requests, without I/O.
+//
+// etcd can neither append nor write a key twice in one request. So a transaction that writes first
+// reads all of its keys, and then writes the results if none of these keys has changed.
+
+// The `txn` request that reads the keys of the steps. Keys in etcd begin with `prefix`.
+Value etcd_snapshot_request(const std::string& prefix, const Value& steps, bool is_serializable);
+
+struct EtcdCommit {
+  Value steps;    // with their reads filled in
+  Value request;  // nil if there is nothing to write
+};
+// `snapshot` is the response to that request. Throws StrangeAnswer and JsonError.
+EtcdCommit etcd_commit(const std::string& prefix, const Value& steps, const Value& snapshot);
+
+// The `txn` requests for the `lock` workload. `lease` is its ID, or nil.
+Value etcd_acquire_request(const std::string& key, const Value& owner, const Value& lease);
+Value etcd_release_request(const std::string& key, const Value& owner);
+
 namespace {
+
+const Value::List& gateway_list(const Value& map, std::string_view name) {
+  static const Value::List empty;
+  const Value& list = field(map, name);
+  return list.is_list() ? list.as_list() : empty;
+}
+
+std::int64_t gateway_integer(const Value& map, std::string_view name) {
+  const auto number = whole<std::int64_t>(map.string_or(name, "0"));
+  if (!number) throw StrangeAnswer("expected an integer as " + std::string(name));
+  return *number;
+}
+
+std::string gateway_bytes(const Value& map, std::string_view name) {
+  auto bytes = from_base64(map.string_or(name, ""));
+  if (!bytes) throw StrangeAnswer("expected base64 as " + std::string(name));
+  return std::move(*bytes);
+}
+
+std::set<Value> keys_of_steps(const Value& steps) {
+  std::set<Value> keys;
+  for (const Value& step : steps.as_list()) keys.insert(step.as_list().at(1));
+  return keys;
+}
+
+Value etcd_comparison(const std::string& key, const char* target, const char* name, Value value) {
+  return Value::map(
+      {{"key", to_base64(key)}, {"target", target}, {"result", "EQUAL"}, {name, std::move(value)}});
+}
+
+Value etcd_put(const std::string& key, const Value& value, const Value& lease = {}) {
+  Value::Map put = {{"key", to_base64(key)}, {"value", to_base64(value.to_string())}};
+  if (!lease.is_nil()) put.emplace_back("lease", lease);
+  return Value::map({{"requestPut", std::move(put)}});
+}
+
+Value etcd_guarded(Value::List comparisons, Value::List requests) {
+  return Value::map({{"compare", std::move(comparisons)}, {"success", std::move(requests)}});
+}
 
 namespace asio = boost::asio;
 
@@ -363,6 +452,195 @@ class EtcdConversation final : public Conversation {
 };
 
 }  // namespace
+
+Value::Map EtcdRevisions::arguments(std::string_view kind, const Value& input) const {
+  Value::Map fields = {{"key", to_base64(prefix_ + input.string_or("key", ""))}};
+  if (const Value* end = input.find("end")) {
+    fields.emplace_back("range_end", to_base64(prefix_ + end->as_string()));
+  }
+  if (kind == "put") fields.emplace_back("value", to_base64(field(input, "value").to_string()));
+  if (kind == "range") {
+    fields.insert(fields.end(), {{"limit", input.integer_or("limit", 0)},
+                                 {"revision", input.integer_or("revision", 0)},
+                                 {"serializable", is_serializable_}});
+  }
+  if (kind == "watch") {
+    fields.insert(fields.end(),
+                  {{"start_revision", input.integer_or("revision", 0)}, {"prev_kv", true}});
+  }
+  return fields;
+}
+
+Value EtcdRevisions::branch(const Value& steps) const {
+  Value::List requests;
+  for (const Value& step : steps.as_list()) {
+    const auto& [kind, input] = step.as_map().at(0);
+    const char* name = kind == "put"     ? "requestPut"
+                       : kind == "range" ? "requestRange"
+                                         : "requestDeleteRange";
+    requests.push_back(Value::map({{name, Value(arguments(kind, input))}}));
+  }
+  return Value(std::move(requests));
+}
+
+std::pair<std::string, Value> EtcdRevisions::request(const Value& body) const {
+  const std::string kind = body.string_or("type", "").substr(3);
+  if (kind == "compact") {
+    return {"/v3/kv/compaction", Value::map({{"revision", field(body, "revision")}})};
+  }
+  if (kind == "watch") {
+    return {"/v3/watch", Value::map({{"create_request", Value(arguments(kind, body))}})};
+  }
+  if (kind != "txn") {
+    return {"/v3/kv/" + (kind == "delete" ? "deleterange" : kind), Value(arguments(kind, body))};
+  }
+  Value::List comparisons;
+  for (const Value& condition : gateway_list(body, "if")) {
+    Value::Map fields = arguments("if", condition);
+    fields.insert(
+        fields.end(),
+        {{"target", "MOD"}, {"result", "EQUAL"}, {"mod_revision", field(condition, "revision")}});
+    comparisons.emplace_back(std::move(fields));
+  }
+  return {"/v3/kv/txn", Value::map({{"compare", Value(std::move(comparisons))},
+                                    {"success", branch(field(body, "then"))},
+                                    {"failure", branch(field(body, "else"))}})};
+}
+
+Value::Map EtcdRevisions::key_value(const Value& stored) const {
+  const std::string key = gateway_bytes(stored, "key");
+  if (!key.starts_with(prefix_)) throw StrangeAnswer("expected a key that begins with " + prefix_);
+  Value::Map fields = {{"key", key.substr(prefix_.size())},
+                       {"revision", gateway_integer(stored, "mod_revision")}};
+  if (stored.find("value") != nullptr) {
+    fields.insert(fields.end(), {{"value", parse_json(gateway_bytes(stored, "value"))},
+                                 {"version", gateway_integer(stored, "version")}});
+  }
+  return fields;
+}
+
+Value::Map EtcdRevisions::result(std::string_view kind, const Value& response) const {
+  if (kind == "delete") return {{"deleted", gateway_integer(response, "deleted")}};
+  if (kind == "range") {
+    Value::List found;
+    for (const Value& stored : gateway_list(response, "kvs")) found.emplace_back(key_value(stored));
+    return {{"count", gateway_integer(response, "count")}, {"kvs", Value(std::move(found))}};
+  }
+  if (kind != "txn") return {};
+  Value::List results;
+  for (const Value& step : gateway_list(response, "responses")) {
+    const Value* range = step.find("response_range");
+    const Value* deletion = step.find("response_delete_range");
+    results.emplace_back(range != nullptr      ? result("range", *range)
+                         : deletion != nullptr ? result("delete", *deletion)
+                                               : Value::Map());
+  }
+  return {{"succeeded", field(response, "succeeded") == Value(true)},
+          {"results", Value(std::move(results))}};
+}
+
+Value EtcdRevisions::reply(const Value& body, const Value& response) const {
+  const std::string type = body.string_or("type", "");
+  Value::Map fields = result(type.substr(3), response);
+  if (type != "kv_compact") {
+    fields.emplace_back("revision", gateway_integer(field(response, "header"), "revision"));
+  }
+  return Value::map({{"type", type + "_ok"}, {"result", Value(std::move(fields))}});
+}
+
+Value EtcdRevisions::event(const Value& change) const {
+  const Value& stored = field(change, "kv");
+  Value::Map fields = key_value(stored);
+  std::erase_if(fields, [](const Value::Field& one) { return one.first == "version"; });
+  if (change.string_or("type", "PUT") == "PUT") {
+    fields.emplace_back("created",
+                        field(stored, "create_revision") == field(stored, "mod_revision"));
+  }
+  if (const Value* previous = change.find("prev_kv")) {
+    fields.emplace_back("previous", Value(key_value(*previous)));
+  }
+  return Value(std::move(fields));
+}
+
+Value EtcdRevisions::watch_reply(std::string_view stream) const {
+  Value::List responses;
+  for (std::size_t end = 0; (end = stream.find('\n')) != stream.npos;
+       stream.remove_prefix(end + 1)) {
+    const Value message = parse_json(stream.substr(0, end));
+    Value::List events;
+    for (const Value& change : gateway_list(field(message, "result"), "events")) {
+      events.push_back(event(change));
+    }
+    if (!events.empty()) responses.push_back(Value::map({{"events", Value(std::move(events))}}));
+  }
+  return Value::map({{"type", "kv_watch_ok"}, {"result", Value(std::move(responses))}});
+}
+
+Value etcd_snapshot_request(const std::string& prefix, const Value& steps, bool is_serializable) {
+  Value::List ranges;
+  for (const Value& key : keys_of_steps(steps)) {
+    const Value range = Value::map(
+        {{"key", to_base64(prefix + key.to_string())}, {"serializable", is_serializable}});
+    ranges.push_back(Value::map({{"requestRange", range}}));
+  }
+  return etcd_guarded({}, std::move(ranges));
+}
+
+EtcdCommit etcd_commit(const std::string& prefix, const Value& steps, const Value& snapshot) {
+  const std::set<Value> keys = keys_of_steps(steps);
+  const Value& responses = field(snapshot, "responses");
+  if (!keys.empty() && (!responses.is_list() || responses.as_list().size() != keys.size())) {
+    throw StrangeAnswer("expected a response for every key of the transaction");
+  }
+  std::map<Value, Value> values;
+  Value::List unchanged;
+  for (const Value& key : keys) {
+    const Value& found =
+        field(field(responses.as_list()[unchanged.size()], "response_range"), "kvs");
+    Value revision = 0;  // of a key that does not exist
+    if (found.is_list() && !found.as_list().empty()) {
+      const auto stored = from_base64(found.as_list().front().string_or("value", ""));
+      if (!stored) throw StrangeAnswer("expected base64 in the response");
+      values[key] = parse_json(*stored);
+      revision = field(found.as_list().front(), "mod_revision");
+    }
+    unchanged.push_back(etcd_comparison(prefix + key.to_string(), "MOD", "mod_revision", revision));
+  }
+  Value::List done, puts;
+  std::set<Value> written;
+  for (const Value& step : steps.as_list()) {
+    const Value::List& parts = step.as_list();
+    Value& value = values[parts.at(1)];
+    if (parts[0] == Value("r")) {
+      done.push_back(Value::list({parts[0], parts[1], value}));
+      continue;
+    }
+    if (parts[0] == Value("append")) {
+      if (!value.is_nil() && !value.is_list()) throw StrangeAnswer("expected a list");
+      Value::List list = value.is_nil() ? Value::List() : value.as_list();
+      list.push_back(parts.at(2));
+      value = std::move(list);
+    } else {
+      value = parts.at(2);
+    }
+    written.insert(parts[1]);
+    done.push_back(step);
+  }
+  for (const Value& key : written) puts.push_back(etcd_put(prefix + key.to_string(), values[key]));
+  return {std::move(done),
+          puts.empty() ? Value() : etcd_guarded(std::move(unchanged), std::move(puts))};
+}
+
+Value etcd_acquire_request(const std::string& key, const Value& owner, const Value& lease) {
+  return etcd_guarded({etcd_comparison(key, "CREATE", "create_revision", 0)},
+                      {etcd_put(key, owner, lease)});
+}
+
+Value etcd_release_request(const std::string& key, const Value& owner) {
+  return etcd_guarded(
+      {etcd_comparison(key, "VALUE", "value", to_base64(owner.to_string()))},
+      {Value::map({{"requestDeleteRange", Value::map({{"key", to_base64(key)}})}})});
+}
 
 ClientMaker etcd_client(const ClientSettings& given) {
   const ClientSettings settings = with_login(given);

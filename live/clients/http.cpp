@@ -7,12 +7,11 @@
 #include <map>
 
 #include "checkers/history/json.hpp"
-#include "live/clients/answers.hpp"
+#include "live/clients/client_settings.hpp"
 #include "live/clients/conversation.hpp"
 #include "live/clients/http_template.hpp"
-#include "live/clients/login.hpp"
 #include "live/clients/node_lookup.hpp"
-#include "live/clients/outcomes/outcomes.hpp"
+#include "live/clients/outcomes.hpp"
 #include "live/clients/raw_requests.hpp"
 #include "live/clients/service_requests.hpp"
 

@@ -1,6 +1,6 @@
 // Clients of any HTTP interface, by templates (http_template.hpp). A read returns the whole
-// response body, or the part that `answer` picks (answers.hpp). outcomes/http.cpp says what a
-// status means.
+// response body, or the part that `answer` picks (http_template.hpp). live/clients/outcomes.cpp
+// says what a status means.
 //
 // A `cas` template that uses {etag} takes two requests: `read` compares the value and gets the
 // ETag, and the conditional request follows. The operation takes effect with the second, when the

@@ -13,7 +13,7 @@
 
 #include "checkers/strings.hpp"
 #include "live/clients/conversation.hpp"
-#include "live/http_message.hpp"
+#include "live/http/message.hpp"
 
 namespace faultrig::live {
 namespace {

@@ -1,3 +1,16 @@
+// HTTP templates: how a manifest writes requests, and how responses become answers.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "checkers/history/value.hpp"
+#include "live/clients/client_settings.hpp"
+#include "live/clients/http_exchange.hpp"
+
+namespace faultrig::live {
+
 // The templates of HTTP requests, as a manifest writes them:
 //
 //   write = 'PUT /kv/{key} {"value": {value}}'     write_headers = { X-Durability = "quorum" }
@@ -5,15 +18,6 @@
 // The first word is the method, the second the path, the rest the body. {NAME} is a field of the
 // workload's request: URL-encoded in the path, JSON in the body, plain text in a header. {env:NAME}
 // is an environment variable, and counts as a secret.
-#pragma once
-
-#include <string>
-#include <string_view>
-
-#include "live/clients/client_settings.hpp"
-#include "live/clients/http_exchange.hpp"
-
-namespace faultrig::live {
 
 inline constexpr std::string_view template_fields[] = {
     "key", "value", "from", "to", "element", "delta", "amount", "owner", "token", "run", "etag"};
@@ -47,5 +51,16 @@ class HttpTemplate {
   std::set<std::string> used_;
   std::map<std::string, std::string> environment_;
 };
+
+// From what a template's request returned to the answer that a workload expects.
+
+// The part of a value that a path such as "data.items.0.id" names. A `*` stands for every element
+// of a list or map, and makes the result one flat list. Nothing if a field or index is missing.
+std::optional<Value> pick(const Value& value, std::string_view path);
+
+// Whether the answer to such a request has a value.
+bool returns_value(const std::string& type);
+// The body of a successful answer. The balances of `bank` may be a list, in the order of accounts.
+Value workload_answer(const std::string& workload, const std::string& type, const Value& value);
 
 }  // namespace faultrig::live

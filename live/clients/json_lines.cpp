@@ -4,8 +4,8 @@
 
 #include "checkers/history/json.hpp"
 #include "checkers/strings.hpp"
+#include "live/clients/client_settings.hpp"
 #include "live/clients/conversation.hpp"
-#include "live/clients/login.hpp"
 #include "live/clients/node_lookup.hpp"
 #include "live/clients/wire.hpp"
 

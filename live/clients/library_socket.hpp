@@ -1,11 +1,18 @@
-// The socket of a client library that opens and closes it itself: here it is only waited for, so
-// that one thread serves many clients.
+// The sockets of client libraries that open them by themselves: their network namespace, and
+// waiting for them.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
+#include <functional>
+
+#include "live/node_client.hpp"
+#include "live/switch/network_namespace.hpp"
 
 namespace faultrig::live {
+
+// The socket of a client library that opens and closes it itself: here it is only waited for, so
+// that one thread serves many clients.
 
 class LibrarySocket {
  public:
@@ -32,5 +39,16 @@ class LibrarySocket {
   boost::asio::posix::stream_descriptor waiting_;
   bool is_hung_up_ = false;
 };
+
+// For client libraries that open their sockets themselves: runs them where the client machine's
+// network is.
+
+// Runs `act` with this thread in the network namespace of the client's machine, and comes back,
+// also when it throws. Throws EnvironmentError.
+inline void in_client_space(const ClientPlace& place, const std::function<void()>& act) {
+  const int space = place.network.client_space(place.worker);
+  if (space < 0) return act();
+  inside_namespace(space, act);
+}
 
 }  // namespace faultrig::live

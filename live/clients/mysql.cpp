@@ -14,10 +14,9 @@
 
 #include "checkers/history/whole.hpp"
 #include "harness/lazy_library.hpp"
+#include "live/clients/client_settings.hpp"
 #include "live/clients/conversation.hpp"
-#include "live/clients/in_client_space.hpp"
 #include "live/clients/library_socket.hpp"
-#include "live/clients/login.hpp"
 #include "live/clients/node_lookup.hpp"
 #include "live/clients/sql.hpp"
 #include "live/clients/wire.hpp"

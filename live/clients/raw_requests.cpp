@@ -11,8 +11,8 @@
 #include "live/clients/conversation.hpp"
 #include "live/clients/http_template.hpp"
 #include "live/clients/sql_parameters.hpp"
+#include "live/http/message.hpp"
 #include "live/node_commands.hpp"
-#include "live/url_text.hpp"
 
 namespace faultrig::live {
 namespace {

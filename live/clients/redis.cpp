@@ -12,10 +12,10 @@
 #include "checkers/history/json.hpp"
 #include "checkers/history/whole.hpp"
 #include "harness/errors.hpp"
+#include "live/clients/client_settings.hpp"
 #include "live/clients/conversation.hpp"
-#include "live/clients/login.hpp"
 #include "live/clients/node_lookup.hpp"
-#include "live/clients/outcomes/outcomes.hpp"
+#include "live/clients/outcomes.hpp"
 #include "live/clients/raw_requests.hpp"
 #include "live/clients/wire.hpp"
 

@@ -14,8 +14,8 @@
 #include "harness/plan/plan_fields.hpp"
 #include "harness/plan/secret.hpp"
 #include "harness/store.hpp"
+#include "live/http/message.hpp"
 #include "live/switch/descriptor.hpp"
-#include "live/url_text.hpp"
 
 namespace faultrig::live {
 namespace {

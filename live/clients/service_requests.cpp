@@ -11,7 +11,6 @@
 
 #include "harness/plan/manifest_services.hpp"
 #include "harness/plan/plan.hpp"
-#include "live/clients/answers.hpp"
 #include "live/clients/catalog.hpp"
 #include "live/clients/conversation.hpp"
 #include "live/clients/http.hpp"

@@ -25,7 +25,7 @@
 #include <vector>
 
 #include "live/clients/client_settings.hpp"
-#include "live/clients/outcomes/outcomes.hpp"
+#include "live/clients/outcomes.hpp"
 #include "live/clients/sql_parameters.hpp"
 
 namespace faultrig::live {

@@ -1,4 +1,4 @@
-#include "live/clock/exec_filter.hpp"
+#include "live/clock/exec_supervisor.hpp"
 
 #include <linux/audit.h>
 #include <linux/filter.h>

@@ -18,7 +18,7 @@
 #include <optional>
 
 #include "harness/errors.hpp"
-#include "live/clock/real_functions.hpp"
+#include "live/clock/elf_image.hpp"
 
 namespace faultrig::live {
 namespace {

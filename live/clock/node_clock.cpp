@@ -13,7 +13,7 @@
 #include <utility>
 
 #include "harness/errors.hpp"
-#include "live/clock/real_functions.hpp"
+#include "live/clock/elf_image.hpp"
 
 namespace faultrig::live {
 

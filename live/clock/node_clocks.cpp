@@ -1,4 +1,4 @@
-#include "live/clock/node_clocks.hpp"
+#include "live/clock/node_clock.hpp"
 
 #include <fmt/format.h>
 

@@ -7,7 +7,6 @@
 #include <optional>
 
 #include "harness/client.hpp"
-#include "live/compose/applications.hpp"
 #include "live/compose/known_systems.hpp"
 
 namespace faultrig::live {

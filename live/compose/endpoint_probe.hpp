@@ -1,9 +1,4 @@
-// Finds out which protocol a port speaks, by sending the first request of each protocol that we
-// know. None of these requests changes any data.
-//
-// Sources: the protocol references of Redis (RESP), PostgreSQL (start-up), MySQL (handshake), NATS
-// (INFO) and etcd's gRPC gateway. Cost: at most three connections for a port, and for Redis one
-// more for each login that is tried.
+// Finds out which protocol a port speaks, and which logins the compose file gives it.
 #pragma once
 
 #include <cstdint>
@@ -14,9 +9,32 @@
 #include <vector>
 
 #include "live/client_network.hpp"
-#include "live/compose/logins.hpp"
+#include "live/compose/services.hpp"
 
 namespace faultrig::live {
+
+// The logins that a compose file gives its databases, through the variables of the usual images,
+// flags and mounted configuration files. Passwords stay in memory; only their sources are printed.
+
+// Empty fields are left to the client's defaults.
+struct ServiceLogin {
+  std::string user, password, database;
+  std::string source;  // of the password: "POSTGRES_PASSWORD of db"
+};
+
+// `protocol` is "postgres" or "mysql".
+ServiceLogin sql_login(const ServicePlan& service, const std::string& protocol);
+
+// Logins that may open the Redis server of `service`, the likeliest first. A replica or a Sentinel
+// often has a password that only another service spells out.
+std::vector<ServiceLogin> redis_logins(const Services& services, const ServicePlan& service);
+
+// Finds out which protocol a port speaks, by sending the first request of each protocol that we
+// know. None of these requests changes any data.
+//
+// Sources: the protocol references of Redis (RESP), PostgreSQL (start-up), MySQL (handshake), NATS
+// (INFO) and etcd's gRPC gateway. Cost: at most three connections for a port, and for Redis one
+// more for each login that is tried.
 
 struct Endpoint {
   std::uint16_t port = 0;

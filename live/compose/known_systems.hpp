@@ -1,7 +1,4 @@
-// The databases whose protocols faultrig recognizes among the services of a compose file.
-//
-// A probe decides what a service speaks. The names of images and programs only say which services
-// are worth waiting for, and which of them merely forward connections.
+// Recognizes the databases and the application among the services of a compose file.
 #pragma once
 
 #include <cstdint>
@@ -10,7 +7,14 @@
 #include <string_view>
 #include <vector>
 
+#include "live/compose/services.hpp"
+
 namespace faultrig::live {
+
+// The databases whose protocols faultrig recognizes among the services of a compose file.
+//
+// A probe decides what a service speaks. The names of images and programs only say which services
+// are worth waiting for, and which of them merely forward connections.
 
 struct KnownSystem {
   std::string protocol;
@@ -34,5 +38,23 @@ std::set<std::string> server_protocols(const std::vector<std::string>& processes
 bool is_proxy(const std::vector<std::string>& processes);
 // A command such as `sleep infinity`, which only keeps the container alive.
 bool is_idle(const std::vector<std::string>& processes);
+
+// Finds the application in a compose file: a service that listens, is no database itself, and
+// depends on one. Its author most likely wants that service tested, and not the database alone.
+
+// The lines of x-faultrig that would send the clients to it; empty if there is none.
+std::vector<std::string> lines_for_application(const std::vector<const ServicePlan*>& services);
+std::vector<std::string> lines_for_application(const Services& services);
+
+// Everything that configures a service as text: its command, its variables and the small files that
+// are mounted into it. Addresses and passwords are looked for there.
+
+struct ServiceText {
+  std::string source;  // "the command", a variable's name, or a path in the container
+  std::string text;
+};
+
+// Files of more than 256 KiB are left out, and so is all but the first 200 entries of a folder.
+std::vector<ServiceText> texts_of(const ServicePlan& service);
 
 }  // namespace faultrig::live

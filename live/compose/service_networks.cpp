@@ -7,7 +7,7 @@
 #include <optional>
 #include <set>
 
-#include "live/compose/service_texts.hpp"
+#include "live/compose/known_systems.hpp"
 #include "live/ipv4.hpp"
 
 namespace faultrig::live {

@@ -2,7 +2,7 @@
 // has one address. Separate networks are merged, and fixed addresses are kept where they fit.
 #pragma once
 
-#include "live/compose/compose_words.hpp"
+#include "live/compose/compose_syntax.hpp"
 #include "live/compose/services.hpp"
 
 namespace faultrig::live {

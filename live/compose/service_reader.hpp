@@ -7,7 +7,7 @@
 
 #include <string>
 
-#include "live/compose/compose_words.hpp"
+#include "live/compose/compose_syntax.hpp"
 #include "live/compose/services.hpp"
 
 namespace faultrig::live {

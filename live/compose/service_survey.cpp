@@ -7,7 +7,7 @@
 
 #include "harness/run/readiness.hpp"
 #include "live/compose/known_systems.hpp"
-#include "live/docker/in_parallel.hpp"
+#include "live/docker/containers.hpp"
 
 namespace faultrig::live {
 namespace {

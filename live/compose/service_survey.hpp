@@ -9,9 +9,9 @@
 #include <optional>
 
 #include "harness/store.hpp"
+#include "live/client_network.hpp"
 #include "live/compose/client_choice.hpp"
 #include "live/docker/service_cluster.hpp"
-#include "live/live_cluster.hpp"
 
 namespace faultrig::live {
 

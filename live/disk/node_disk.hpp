@@ -1,18 +1,23 @@
-// Our side of the disk of a node that can fail: the program faultrig_disk, mounted over the node's
-// data folder for as long as this lives.
+// The control side of disks that can fail: one for a node, and those of a whole run.
 #pragma once
 
 #include <sys/types.h>
 
 #include <cstdint>
 #include <filesystem>
+#include <map>
 #include <string>
 
 #include "harness/cluster.hpp"
+#include "harness/plan/manifest.hpp"
+#include "harness/plan/plan.hpp"
 #include "live/disk/file_damage.hpp"
 #include "live/switch/descriptor.hpp"
 
 namespace faultrig::live {
+
+// Our side of the disk of a node that can fail: the program faultrig_disk, mounted over the node's
+// data folder for as long as this lives.
 
 // Why there can be none here, and what would make it possible; empty when there can.
 std::string disks_cannot();
@@ -45,6 +50,24 @@ class NodeDisk {
   FileSelection damageable_;
   pid_t program_ = -1;
   Descriptor line_;  // to and from it
+};
+
+// The disks of all nodes of a run that can fail: none where the plan has no faults of them.
+
+// Power failures included. Nodes are given a disk that can fail only where it is going to.
+bool has_disk_faults(const RunPlan& plan);
+
+class NodeDisks {
+ public:
+  // Mounts one over the node's data folder; `space` as for a NodeDisk. Throws EnvironmentError.
+  void add(const RunPlan& plan, const TargetManifest& manifest, const NodeName& node,
+           const std::filesystem::path& folder, const std::filesystem::path& programs,
+           const std::string& space = "");
+  // Throws EnvironmentError when the node has none.
+  NodeDisk& of(const NodeName& node);
+
+ private:
+  std::map<NodeName, NodeDisk> disks_;
 };
 
 }  // namespace faultrig::live

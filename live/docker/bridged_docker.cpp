@@ -1,4 +1,4 @@
-#include "live/docker/bridged_docker.hpp"
+#include "live/docker/docker_cluster.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -11,15 +11,14 @@
 #include "live/agent/agent_links.hpp"
 #include "live/connectivity.hpp"
 #include "live/docker/bridge_network.hpp"
-#include "live/docker/client_way.hpp"
+#include "live/docker/containers.hpp"
 #include "live/docker/helper_stream.hpp"
-#include "live/docker/in_parallel.hpp"
 #include "live/docker/leftovers.hpp"
 #include "live/docker/log_pump.hpp"
 #include "live/docker/node_runner.hpp"
-#include "live/docker/teller_containers.hpp"
-#include "live/log_limit.hpp"
-#include "live/member_tellers.hpp"
+#include "live/docker/service_start.hpp"
+#include "live/node/logs.hpp"
+#include "live/node/member_tellers.hpp"
 #include "live/switched_cluster.hpp"
 #include "live/trace_tail.hpp"
 

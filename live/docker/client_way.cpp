@@ -1,4 +1,4 @@
-#include "live/docker/client_way.hpp"
+#include "live/docker/helper_stream.hpp"
 
 #include <fmt/format.h>
 #include <netinet/in.h>
@@ -11,7 +11,6 @@
 
 #include "harness/errors.hpp"
 #include "live/connectivity.hpp"
-#include "live/docker/helper_stream.hpp"
 #include "live/docker/meeting.hpp"
 #include "live/ipv4.hpp"
 

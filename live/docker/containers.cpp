@@ -1,5 +1,5 @@
 #include "live/docker/containers.hpp"
-#include "live/url_text.hpp"
+#include "live/http/message.hpp"
 
 #include <fmt/format.h>
 
@@ -9,7 +9,7 @@
 
 #include "checkers/history/json.hpp"
 #include "checkers/history/whole.hpp"
-#include "live/docker/log_frames.hpp"
+#include "live/docker/log_pump.hpp"
 
 namespace faultrig::live {
 namespace {

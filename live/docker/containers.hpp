@@ -4,7 +4,9 @@
 #include <sys/types.h>
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
+#include <future>
 #include <string>
 #include <vector>
 
@@ -112,5 +114,19 @@ class Container {
 
 // "exit 1", "signal 11 (SIGSEGV)": an exit code above 128 is a signal, as shells have it.
 std::string how_it_ended(const ContainerState& state);
+
+// The same for several containers at once: an engine works on them side by side, and most of the
+// time of each is waiting. One thread each.
+
+// Calls body(0) ... body(count - 1), each on a thread of its own; when all have returned, throws
+// what the first of them threw.
+template <typename Body>
+void in_parallel(std::size_t count, const Body& body) {
+  std::vector<std::future<void>> calls;
+  for (std::size_t i = 0; i < count; ++i)
+    calls.push_back(std::async(std::launch::async, [&body, i] { body(i); }));
+  for (const auto& call : calls) call.wait();
+  for (auto& call : calls) call.get();
+}
 
 }  // namespace faultrig::live

@@ -6,11 +6,9 @@
 #include <cstring>
 
 #include "harness/errors.hpp"
-#include "live/docker/bridged_docker.hpp"
 #include "live/docker/docker_options.hpp"
 #include "live/docker/leftovers.hpp"
 #include "live/docker/node_containers.hpp"
-#include "live/docker/switched_docker.hpp"
 #include "live/switched_cluster.hpp"
 
 namespace faultrig::live {

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "live/clock/node_clocks.hpp"
-#include "live/disk/node_disks.hpp"
+#include "live/clock/node_clock.hpp"
+#include "live/disk/node_disk.hpp"
 #include "live/ipv4.hpp"
 
 namespace faultrig::live {

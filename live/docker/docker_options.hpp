@@ -1,8 +1,8 @@
 // What a plan says of the backend `docker`, in its table [docker]:
 //   network = "switch"     faultrig's own devices in the containers: takes root on the engine's
-//                          machine, which must be this one (switched_docker.hpp)
+//                          machine, which must be this one (docker_cluster.hpp)
 //             "bridge"     a network of the engine's: takes its socket, wherever it is
-//                          (bridged_docker.hpp)
+//                          (docker_cluster.hpp)
 //             absent       "switch" where that can be had, else "bridge"
 //   address = "10.0.0.5"   for "bridge": the address of the engine's machine at which nodes' ports
 //                          are published and reached; absent: whatever works without leaving it

@@ -1,4 +1,4 @@
-#include "live/docker/docker_probes.hpp"
+#include "live/docker/docker_cluster.hpp"
 
 #include <fmt/format.h>
 #include <unistd.h>
@@ -6,7 +6,7 @@
 #include <cstring>
 
 #include "live/docker/bridge_network.hpp"
-#include "live/docker/client_way.hpp"
+#include "live/docker/helper_stream.hpp"
 #include "live/docker/leftovers.hpp"
 #include "live/docker/node_containers.hpp"
 #include "live/switch/network_namespace.hpp"

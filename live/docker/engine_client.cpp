@@ -18,7 +18,7 @@
 #include "checkers/history/json.hpp"
 #include "checkers/history/whole.hpp"
 #include "harness/store.hpp"
-#include "live/http_message.hpp"
+#include "live/http/message.hpp"
 
 namespace faultrig::live {
 namespace {

@@ -33,7 +33,7 @@ struct EngineReply {
 
 // What a container writes, from the moment of attaching until it ends.
 struct OutputStream {
-  Descriptor socket;  // frames of log_frames.hpp; closed by the engine at the end
+  Descriptor socket;  // frames of log_pump.hpp; closed by the engine at the end
   std::string first;  // what came with the answer
 };
 

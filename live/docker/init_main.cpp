@@ -27,7 +27,7 @@
 #include "live/clock/node_clock.hpp"
 #include "live/docker/stock_filter.hpp"
 #include "live/spawn/boot_time.hpp"
-#include "live/spawn/child_program.hpp"
+#include "live/spawn/node_init.hpp"
 #include "live/spawn/posix.hpp"
 
 namespace faultrig::live {

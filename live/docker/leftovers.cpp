@@ -16,9 +16,9 @@
 #include <sstream>
 
 #include "checkers/history/json.hpp"
-#include "live/docker/in_parallel.hpp"
+#include "live/docker/containers.hpp"
+#include "live/http/message.hpp"
 #include "live/spawn/lifeline.hpp"
-#include "live/url_text.hpp"
 
 namespace faultrig::live {
 namespace {

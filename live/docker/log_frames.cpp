@@ -1,4 +1,4 @@
-#include "live/docker/log_frames.hpp"
+#include "live/docker/log_pump.hpp"
 
 #include <algorithm>
 

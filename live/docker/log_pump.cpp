@@ -12,8 +12,6 @@
 #include <thread>
 #include <vector>
 
-#include "live/docker/log_frames.hpp"
-
 namespace faultrig::live {
 namespace {
 

@@ -18,8 +18,7 @@
 #include "harness/store.hpp"
 #include "live/clock/node_clock.hpp"
 #include "live/docker/images.hpp"
-#include "live/member_tellers.hpp"
-#include "live/spawn/process_handle.hpp"
+#include "live/node/member_tellers.hpp"
 #include "live/spawn/process_list.hpp"
 #include "live/spawn/process_stat.hpp"
 

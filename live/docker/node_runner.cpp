@@ -4,7 +4,7 @@
 #include <stdexcept>
 
 #include "harness/errors.hpp"
-#include "live/log_limit.hpp"
+#include "live/node/logs.hpp"
 
 namespace faultrig::live {
 namespace {

@@ -1,13 +1,11 @@
-// Starts the services of a compose file in the order in which they wait for each other
-// (`depends_on`), and knows what still keeps the cluster from being ready.
-//
-// Nothing here blocks: whoever waits for the cluster asks again and again. Once everybody is up,
-// nodes are started and ended by faults alone.
+// Starts the containers that run beside the nodes: the services of a compose file, and those that
+// announce membership changes.
 #pragma once
 
 #include <chrono>
 #include <filesystem>
 #include <future>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -18,6 +16,12 @@
 #include "live/docker/node_runner.hpp"
 
 namespace faultrig::live {
+
+// Starts the services of a compose file in the order in which they wait for each other
+// (`depends_on`), and knows what still keeps the cluster from being ready.
+//
+// Nothing here blocks: whoever waits for the cluster asks again and again. Once everybody is up,
+// nodes are started and ended by faults alone.
 
 class ServiceStart {
  public:
@@ -69,6 +73,35 @@ class ServiceStart {
 
   std::vector<Member> members_;
   bool is_complete_ = false;
+};
+
+// Containers that tell a system of nodes that join or leave it: one for each change, beside that of
+// the node, whose network and folder it shares (live/node/member_order.hpp).
+
+class TellerContainers {
+ public:
+  // Both must outlive it.
+  TellerContainers(const EngineClient& engine, LogPump& logs, bool sees_processes)
+      : engine_(engine), logs_(logs), sees_processes_(sees_processes) {}
+
+  // As MemberControl::tell_members. `agent`: an archive for its root; empty: it has what it needs.
+  void tell(const NodeName& node, ContainerPlan plan, const std::filesystem::path& folder,
+            const std::string& agent = "");
+  std::optional<std::string> answer(const NodeName& node);
+  // Ends what runs; never throws.
+  void end();
+
+ private:
+  struct Teller {
+    std::unique_ptr<NodeRunner> runner;
+    std::filesystem::path log;
+  };
+
+  const EngineClient& engine_;
+  LogPump& logs_;
+  bool sees_processes_;
+  int count_ = 0;  // so far
+  std::map<NodeName, Teller> tellers_;
 };
 
 }  // namespace faultrig::live

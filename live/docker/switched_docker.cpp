@@ -1,4 +1,4 @@
-#include "live/docker/switched_docker.hpp"
+#include "live/docker/docker_cluster.hpp"
 
 #include <fmt/format.h>
 
@@ -10,7 +10,6 @@
 
 #include "harness/errors.hpp"
 #include "live/docker/containers.hpp"
-#include "live/docker/in_parallel.hpp"
 #include "live/docker/leftovers.hpp"
 #include "live/docker/log_pump.hpp"
 #include "live/docker/node_containers.hpp"
@@ -18,8 +17,7 @@
 #include "live/docker/service_cluster.hpp"
 #include "live/docker/service_containers.hpp"
 #include "live/docker/service_start.hpp"
-#include "live/docker/teller_containers.hpp"
-#include "live/listening_sockets.hpp"
+#include "live/host/listening_sockets.hpp"
 #include "live/spawn/boot_time.hpp"
 #include "live/switched_cluster.hpp"
 

@@ -9,7 +9,7 @@
 #include "harness/plan/manifest_sections.hpp"
 #include "harness/plan/toml_reader.hpp"
 #include "harness/store.hpp"
-#include "live/kubernetes/pod_actions.hpp"
+#include "live/kubernetes/pod_node.hpp"
 
 namespace faultrig::live {
 namespace {

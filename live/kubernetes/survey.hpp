@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "live/kubernetes/agent_pods.hpp"
 #include "live/kubernetes/kubernetes_options.hpp"
 #include "live/kubernetes/pod_facts.hpp"
 
@@ -41,5 +42,12 @@ struct KubernetesRight {
 std::vector<KubernetesRight> check_rights(const KubernetesOptions& options);
 // Throws EnvironmentError that names the missing ones.
 void expect_rights(const std::vector<KubernetesRight>& rights, const Kubectl& kubectl);
+
+// `faultrig run --dry-run`: what a run on Kubernetes would touch and create, and the rights that it
+// needs. The API server checks the agent pod against its admission rules without storing it.
+
+// After printing, throws the EnvironmentError that a run would fail with.
+void print_dry_run(const KubernetesOptions& options, const PodSurvey& survey,
+                   const AgentPodPlan& agents);
 
 }  // namespace faultrig::live

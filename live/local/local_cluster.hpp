@@ -9,7 +9,7 @@
 #include "harness/plan/manifest.hpp"
 #include "harness/plan/plan.hpp"
 #include "harness/store.hpp"
-#include "live/live_cluster.hpp"
+#include "live/client_network.hpp"
 #include "live/switch/network_namespace.hpp"
 
 namespace faultrig::live {

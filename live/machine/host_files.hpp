@@ -1,10 +1,4 @@
-// Which files of this machine a program needs when it is taken elsewhere.
-//
-// A program that Debian's package manager knows takes along its package and the packages that it
-// depends on, without their documentation: an interpreter is nothing without its modules. Any other
-// program takes the shared libraries that the loader finds for it, and a script its interpreter.
-//
-// Cost: 0.3 s for the first question, most of it dpkg's.
+// What a VM needs from this host: a kernel, and the files of its programs.
 #pragma once
 
 #include <filesystem>
@@ -15,6 +9,14 @@
 #include <vector>
 
 namespace faultrig::live {
+
+// Which files of this machine a program needs when it is taken elsewhere.
+//
+// A program that Debian's package manager knows takes along its package and the packages that it
+// depends on, without their documentation: an interpreter is nothing without its modules. Any other
+// program takes the shared libraries that the loader finds for it, and a script its interpreter.
+//
+// Cost: 0.3 s for the first question, most of it dpkg's.
 
 // What a program says on its standard output. `command[0]` is looked for along PATH. Throws
 // EnvironmentError when there is none; its exit code is not looked at.
@@ -51,5 +53,27 @@ class HostFiles {
   std::set<std::string> packages_;
   std::set<std::filesystem::path> files_, libraries_;
 };
+
+// The kernel of a machine: Debian's for virtual machines, unpacked into the cache and never
+// installed. Once there is one it stays, so that a run repeats after Debian has a newer one.
+
+struct MachineKernel {
+  std::string package;            // "linux-image-6.1.0-59-cloud-amd64"
+  std::filesystem::path image;    // boot/vmlinuz-...
+  std::filesystem::path modules;  // [usr/]lib/modules/VERSION
+};
+
+// Below `packages`, the newest by its name, or the one named. Empty `package`: there is none.
+MachineKernel find_kernel(const std::filesystem::path& packages, const std::string& name = "");
+
+struct KernelModule {
+  std::string name;   // "tun.ko"
+  std::string bytes;  // decompressed
+};
+
+// The named modules, each after those that it needs. Those built into the kernel are left out.
+// Throws EnvironmentError for one that the kernel does not have.
+std::vector<KernelModule> modules_in_order(const MachineKernel& kernel,
+                                           const std::vector<std::string>& names);
 
 }  // namespace faultrig::live

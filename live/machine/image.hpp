@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "live/machine/kernel.hpp"
+#include "live/machine/host_files.hpp"
 
 namespace faultrig::live {
 

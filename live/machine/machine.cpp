@@ -8,6 +8,8 @@
 #include <algorithm>
 #include <cerrno>
 #include <mutex>
+#include <set>
+#include <string>
 #include <thread>
 #include <utility>
 
@@ -19,7 +21,6 @@
 #include "live/machine/guest_wire.hpp"
 #include "live/machine/memory_changes.hpp"
 #include "live/machine/sha256.hpp"
-#include "live/machine/snapshot_seal.hpp"
 #include "live/machine/work_folder.hpp"
 
 namespace faultrig::live {
@@ -169,6 +170,21 @@ void make_machine(const MachineParts& parts, const MachineCourse& course, const 
   work.keep_as(place);
 }
 
+constexpr const char* seal_name = "seal";
+
+// Later snapshots are subfolders, and have seals of their own.
+std::string snapshot_listing(const fs::path& folder) {
+  std::set<std::string> lines;
+  std::error_code ignored;
+  for (const auto& entry : fs::directory_iterator(folder, ignored)) {
+    const std::string name = entry.path().filename();
+    if (name == seal_name || !fs::is_regular_file(entry.symlink_status(ignored))) continue;
+    lines.insert(fmt::format("{} {} {}\n", name, entry.file_size(ignored),
+                             entry.last_write_time(ignored).time_since_epoch().count()));
+  }
+  return fmt::format("{}", fmt::join(lines, ""));
+}
+
 }  // namespace
 
 std::map<std::string, std::string> ingredients(const MachineParts& parts) {
@@ -276,6 +292,16 @@ MachineEnd run_machine(const MachineParts& parts, const MachineCourse& course,
     end.why = "the VM stopped before it had delivered its results";
   }
   return end;
+}
+
+void seal_snapshot(const fs::path& folder) {
+  write_file(folder / seal_name, snapshot_listing(folder));
+}
+
+bool is_sealed_snapshot(const fs::path& folder) {
+  std::error_code none;
+  return fs::is_regular_file(folder / seal_name, none) &&
+         read_file(folder / seal_name) == snapshot_listing(folder);
 }
 
 }  // namespace faultrig::live

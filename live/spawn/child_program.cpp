@@ -1,4 +1,4 @@
-#include "live/spawn/child_program.hpp"
+#include "live/spawn/node_init.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -14,7 +14,7 @@
 #include <cstring>
 
 #include "harness/errors.hpp"
-#include "live/clock/exec_filter.hpp"
+#include "live/clock/exec_supervisor.hpp"
 #include "live/clock/trap_filter.hpp"
 #include "live/spawn/posix.hpp"
 #include "live/spawn/wire.hpp"

@@ -15,8 +15,6 @@
 
 #include "harness/errors.hpp"
 #include "live/spawn/boot_time.hpp"
-#include "live/spawn/child_program.hpp"
-#include "live/spawn/node_view.hpp"
 #include "live/spawn/process_list.hpp"
 #include "live/spawn/wire.hpp"
 

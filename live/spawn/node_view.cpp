@@ -1,4 +1,4 @@
-#include "live/spawn/node_view.hpp"
+#include "live/spawn/node_init.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>

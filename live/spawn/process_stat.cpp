@@ -1,12 +1,35 @@
 #include "live/spawn/process_stat.hpp"
 
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
 #include <array>
+#include <cerrno>
+#include <csignal>
 #include <fstream>
+#include <vector>
 
 #include "checkers/history/whole.hpp"
 #include "checkers/strings.hpp"
+#include "harness/errors.hpp"
 
 namespace faultrig::live {
+namespace {
+
+// They may go on forking while we look, but never more than they are allowed.
+constexpr int most_rounds = 10'000;
+
+std::vector<pid_t> own_children() {
+  std::vector<pid_t> children;
+  for (const auto& [process, stat] : process_stats_in("/proc")) {
+    if (stat.parent == ::getpid()) children.push_back(process);
+  }
+  return children;
+}
+
+}  // namespace
 
 // "PID (NAME) STATE PARENT ...". A name may contain anything, so fields count from the last `)`.
 ProcessStat process_stat(const std::filesystem::path& process) {
@@ -54,6 +77,25 @@ std::string text_of_process(const std::filesystem::path& file) {
     text.append(chunk.data(), static_cast<std::size_t>(source.gcount()));
   }
   return text;
+}
+
+Descriptor hold_process(pid_t process, const std::string& whose) {
+  Descriptor handle(static_cast<int>(::syscall(SYS_pidfd_open, process, 0)));
+  const int error = errno;
+  // For a thread, older kernels say EINVAL and newer ones ENOENT.
+  if (handle.is_open() || error == ESRCH || error == EINVAL || error == ENOENT) return handle;
+  throw EnvironmentError("cannot get a handle on the process of", whose, error);
+}
+
+void adopt_orphans() { ::prctl(PR_SET_CHILD_SUBREAPER, 1); }
+
+void end_all_children() {
+  for (int round = 0; round < most_rounds; ++round) {
+    const std::vector<pid_t> children = own_children();
+    if (children.empty()) return;
+    for (const pid_t child : children) ::kill(child, SIGKILL);
+    for (const pid_t child : children) ::waitpid(child, nullptr, 0);
+  }
 }
 
 }  // namespace faultrig::live

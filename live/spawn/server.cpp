@@ -11,7 +11,6 @@
 
 #include "harness/errors.hpp"
 #include "live/spawn/launcher.hpp"
-#include "live/spawn/server_loop.hpp"
 
 namespace faultrig::live {
 

@@ -13,7 +13,6 @@
 #include <string>
 
 #include "harness/cluster.hpp"
-#include "live/spawn/node_program.hpp"
 #include "live/spawn/wire.hpp"
 
 namespace faultrig::live {
@@ -48,5 +47,11 @@ class SpawnServer {
   pid_t pid_ = -1;
   Descriptor control_;
 };
+
+// The other side of SpawnServer: the loop of the server process. See server.hpp.
+// Implemented in server_loop.cpp.
+
+// Serves requests until the control process hangs up, then ends every node and the process.
+[[noreturn]] void run_spawn_server(int control);
 
 }  // namespace faultrig::live

@@ -1,4 +1,4 @@
-#include "live/spawn/server_loop.hpp"
+#include "live/spawn/server.hpp"
 
 #include <fmt/format.h>
 #include <sched.h>

@@ -11,10 +11,9 @@
 
 #include "harness/errors.hpp"
 #include "live/ipv4.hpp"
-#include "live/member_tellers.hpp"
+#include "live/node/member_tellers.hpp"
 #include "live/node_commands.hpp"
 #include "live/spawn/boot_time.hpp"
-#include "live/ssh/ssh_config.hpp"
 
 namespace faultrig::live {
 namespace {

@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <map>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -15,7 +16,7 @@
 #include "harness/plan/manifest.hpp"
 #include "harness/plan/plan.hpp"
 #include "live/client_network.hpp"
-#include "live/spawn/node_program.hpp"
+#include "live/spawn/wire.hpp"
 #include "live/ssh/hosts.hpp"
 
 namespace faultrig::live {
@@ -40,5 +41,19 @@ std::vector<Deployment> plan_deployment(const RunPlan& plan, const TargetManifes
 // What to do about an agent that the host's shell could not start, by the status it ended with;
 // empty for any other.
 std::string remedy_for_exit(int status);
+
+// What ~/.ssh/config says of a host, as the `ssh` of this machine understands it: it is asked with
+// `ssh -G`, and gets what the hosts file says as a command line, which goes before any file. So
+// aliases, patterns, `Match` and `Include` mean what they mean to ssh.
+// Implemented in ssh_config.cpp.
+
+// The host with what its hosts file leaves open filled in; unchanged without `ssh_config`. Throws
+// EnvironmentError when ssh cannot be asked, or refuses the file.
+SshHost with_ssh_config(SshHost host);
+
+// The command that is asked.
+std::string question_for(const SshHost& host);
+// `answer` is what `ssh -G` prints: a setting a line.
+SshHost with_answer(SshHost host, std::string_view answer);
 
 }  // namespace faultrig::live

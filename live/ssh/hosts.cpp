@@ -12,7 +12,7 @@
 #include "harness/plan/toml_reader.hpp"
 #include "harness/plan/unit_name.hpp"
 #include "harness/store.hpp"
-#include "live/clock/node_clocks.hpp"
+#include "live/clock/node_clock.hpp"
 
 namespace faultrig::live {
 namespace {

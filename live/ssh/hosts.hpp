@@ -10,7 +10,7 @@
 //   allow_units = ["etcd"]   services that run there and may be struck; only a host itself says so
 //
 // With ssh_config the address may be an alias, and what is not said here is as ~/.ssh/config says,
-// or the file that is named (ssh_config.hpp).
+// or the file that is named (deployment.hpp).
 //
 // [ssh] takes the same settings, `hosts_file`, for a short list hosts = ["user@address:port"], and
 // boot_times (true), whether every node has been up for another length of time.

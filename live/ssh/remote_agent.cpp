@@ -1,4 +1,4 @@
-#include "live/ssh/remote_agent.hpp"
+#include "live/ssh/ssh_machine.hpp"
 
 #include <fmt/format.h>
 

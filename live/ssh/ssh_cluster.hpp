@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "live/backends.hpp"
-#include "live/live_cluster.hpp"
+#include "live/client_network.hpp"
 #include "live/ssh/hosts.hpp"
 
 namespace faultrig::live {

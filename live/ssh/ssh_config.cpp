@@ -1,4 +1,4 @@
-#include "live/ssh/ssh_config.hpp"
+#include "live/ssh/deployment.hpp"
 
 #include <fmt/format.h>
 
@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "harness/errors.hpp"
-#include "live/child_command.hpp"
+#include "live/host/programs.hpp"
 
 namespace faultrig::live {
 namespace {

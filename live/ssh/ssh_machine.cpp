@@ -6,8 +6,8 @@
 
 #include "harness/errors.hpp"
 #include "harness/wall_clock.hpp"
-#include "live/agent/clock_texts.hpp"
-#include "live/member_tellers.hpp"
+#include "live/agent/protocol.hpp"
+#include "live/node/member_tellers.hpp"
 
 namespace faultrig::live {
 namespace {

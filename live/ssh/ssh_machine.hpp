@@ -7,18 +7,41 @@
 #pragma once
 
 #include <chrono>
+#include <filesystem>
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/cluster.hpp"
+#include "live/agent/agent_caller.hpp"
 #include "live/agent/agent_links.hpp"
 #include "live/ssh/deployment.hpp"
-#include "live/ssh/remote_agent.hpp"
+#include "live/ssh/hosts.hpp"
 #include "live/trace_tail.hpp"
 
 namespace faultrig::live {
+
+// The agent of one host, which is got there and spoken to over one ssh session.
+// Implemented in remote_agent.cpp.
+
+struct AgentTask {
+  std::string node;
+  SshHost host;
+  std::string folder;                                                 // the run's own, there
+  std::string table;                                                  // in nftables
+  std::vector<std::pair<std::filesystem::path, std::string>> upload;  // files here, paths there
+  std::filesystem::path agent;                                        // the program, here
+  std::vector<FollowedFile> follow;
+  std::vector<std::string> units = {};  // that are the node and run already
+};
+
+class RemoteAgent final : public AgentCaller {
+ public:
+  // Starts getting the agent there; wait_until_up tells how it went.
+  explicit RemoteAgent(const AgentTask& task);
+};
 
 class SshMachine {
  public:

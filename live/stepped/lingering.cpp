@@ -4,7 +4,7 @@
 #include <chrono>
 #include <thread>
 
-#include "live/stepped/process_children.hpp"
+#include "live/stepped/process_tree.hpp"
 
 namespace faultrig::live {
 namespace {

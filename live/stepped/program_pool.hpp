@@ -1,9 +1,7 @@
-// A pool of idle programs, ready to be reused. A program of stepped nodes forgets everything when
-// it gets `init`, so a run of ten seconds' virtual time need not wait for an interpreter to start.
-//
-// A process ends with the thread that started it (PR_SET_PDEATHSIG), and simulations run in threads
-// that come and go, so one thread of the pool's own starts them all. Any thread may call.
+// Keeps stepped programs for reuse, and on the same CPU core as the thread that drives them.
 #pragma once
+
+#include <sys/types.h>
 
 #include <condition_variable>
 #include <future>
@@ -15,10 +13,16 @@
 #include <utility>
 #include <vector>
 
-#include "live/stepped/patience.hpp"
 #include "live/stepped/program_process.hpp"
+#include "live/stepped/timeouts.hpp"
 
 namespace faultrig::live {
+
+// A pool of idle programs, ready to be reused. A program of stepped nodes forgets everything when
+// it gets `init`, so a run of ten seconds' virtual time need not wait for an interpreter to start.
+//
+// A process ends with the thread that started it (PR_SET_PDEATHSIG), and simulations run in threads
+// that come and go, so one thread of the pool's own starts them all. Any thread may call.
 
 using ProgramCommand = std::vector<std::string>;  // the program and its arguments
 
@@ -59,5 +63,30 @@ class ProgramPool {
       waiting_;
   std::thread starter_;
 };
+
+// Keeps a thread and the programs that it asks on one core of the processor. They take turns, so
+// another core would gain nothing, and to wake somebody there costs more than a step of a node
+// does, in a virtual machine several times as much.
+//
+// A thread that waits for its core longer than it works there shares it with others, and the kernel
+// does not part threads that are bound. It then goes to a core that it picks at random, and its
+// programs follow: soon those who compute are spread over the machine.
+
+// Belongs to the thread that made it. Without any, a thread is free.
+class SharedCore {
+ public:
+  SharedCore();
+  ~SharedCore();
+  SharedCore(const SharedCore&) = delete;
+  SharedCore& operator=(const SharedCore&) = delete;
+
+  // Where the calling thread is, and its programs are to be. Before every question.
+  int now();
+};
+
+// With all that it started. Costs some milliseconds.
+void move_to_core(pid_t program, int core);
+// Frees the calling thread, which may have been begun by one that is bound.
+void leave_shared_core();
 
 }  // namespace faultrig::live

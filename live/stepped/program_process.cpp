@@ -8,6 +8,7 @@
 #include <sys/syscall.h>
 #include <sys/sysinfo.h>
 #include <sys/wait.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -15,18 +16,108 @@
 #include <csignal>
 #include <cstdlib>
 #include <cstring>
+#include <filesystem>
+#include <fstream>
+#include <limits>
+#include <map>
+#include <string>
 #include <utility>
+#include <vector>
 
 #include "harness/client.hpp"
 #include "harness/errors.hpp"
 #include "live/spawn/posix.hpp"
 #include "live/spawn/process_stat.hpp"
-#include "live/stepped/go_crash.hpp"
-#include "live/stepped/process_limit.hpp"
-#include "live/stepped/shared_core.hpp"
+#include "live/stepped/process_tree.hpp"
+#include "live/stepped/program_pool.hpp"
 
 namespace faultrig::live {
+
+// Whether the programs of a simulation start processes without end.
+//
+// All nodes have their processes out of one number (RLIMIT_NPROC of one user), and are one program:
+// whoever is asked is to blame, though another may have taken them all.
+
+// In words, of the programs below this process; empty when they have not. Reads two files for every
+// process of the machine.
+std::string used_up_processes();
+
 namespace {
+
+// The first element of the import paths in Go's library in which a program's mistake shows up.
+constexpr std::string_view go_library[] = {
+    "bufio", "bytes",   "container", "context", "encoding", "fmt",     "internal", "io",
+    "log",   "maps",    "math",      "os",      "panic",    "reflect", "runtime",  "slices",
+    "sort",  "strconv", "strings",   "sync",    "syscall",  "time"};
+
+bool is_go_crash_message(std::string_view line) {
+  return line.starts_with("panic: ") || line.starts_with("fatal error: ");
+}
+
+std::string_view take_output_line(std::string_view& text) {
+  const std::string_view line = text.substr(0, text.find('\n'));
+  text.remove_prefix(std::min(text.size(), line.size() + 1));
+  return line;
+}
+
+bool is_program_frame(std::string_view function, std::string_view location) {
+  const std::string_view package = function.substr(0, function.find_first_of("./("));
+  const bool is_kit = function.find("/faultrig/") != std::string_view::npos ||
+                      function.find("/faultrig.") != std::string_view::npos ||
+                      location.find("/faultrig/mit/") != std::string_view::npos ||
+                      location.find("/faultrig.go:") != std::string_view::npos;
+  return !is_kit && std::ranges::count(go_library, package) == 0 &&
+         !function.starts_with("created by ") && !location.starts_with('<');
+}
+
+// The first goroutine is the one that crashed.
+std::string_view innermost_program_frame(std::string_view stack) {
+  for (std::string_view function, line; !(line = take_output_line(stack)).empty();
+       function = line) {
+    if (!line.starts_with('\t')) continue;
+    const std::string_view location = line.substr(1, line.find(" +0x") - 1);
+    if (is_program_frame(function, location)) return location.substr(0, location.find(" fp="));
+  }
+  return {};
+}
+
+constexpr int few_processes = 5;  // of one node
+
+// RLIMIT_NPROC, or as many as there can be when it has none or is gone.
+std::size_t most_allowed(pid_t process) {
+  std::ifstream limits(fmt::format("/proc/{}/limits", process));
+  constexpr std::string_view name = "Max processes";
+  for (std::string line; std::getline(limits, line);) {
+    if (!line.starts_with(name)) continue;
+    const std::size_t soft = std::strtoul(line.c_str() + name.size(), nullptr, 10);
+    if (soft > 0) return soft;
+  }
+  return std::numeric_limits<std::size_t>::max();
+}
+
+// The child of ours that it descends from.
+pid_t node_of(pid_t process, const std::map<pid_t, ProcessStat>& below) {
+  for (auto at = below.find(process); at != below.end() && at->second.parent != ::getpid();) {
+    process = at->second.parent;
+    at = below.find(process);
+  }
+  return process;
+}
+
+bool sleeps(pid_t process) {
+  const std::filesystem::path threads =
+      std::filesystem::path("/proc") / std::to_string(process) / "task";
+  return std::ranges::all_of(threads_of(process), [&](pid_t thread) {
+    const char state = process_stat(threads / std::to_string(thread)).state;
+    return state == 'S' || state == 'Z' || state == 'X';
+  });
+}
+
+long long sum_of(const std::map<pid_t, long long>& ticks) {
+  long long sum = 0;
+  for (const auto& [process, count] : ticks) sum += count;
+  return sum;
+}
 
 constexpr std::size_t most_printed = std::size_t{64} << 20;  // for one question
 constexpr std::size_t kept_words = 16'384;
@@ -111,6 +202,61 @@ void never_wait(const Descriptor& descriptor) {
 }
 
 }  // namespace
+
+std::size_t find_go_crash(std::string_view output) {
+  for (std::string_view rest = output; !rest.empty();) {
+    const std::size_t at = output.size() - rest.size();
+    if (is_go_crash_message(take_output_line(rest))) return at;
+  }
+  return std::string_view::npos;
+}
+
+std::string summarize_go_crash(std::string_view output) {
+  std::string_view message;
+  while (!output.empty()) {
+    const std::string_view line = take_output_line(output);
+    if (is_go_crash_message(line)) message = line;
+    if (message.empty() || !line.starts_with("goroutine ") || !line.ends_with(':')) continue;
+    const std::string_view frame = innermost_program_frame(output);
+    if (frame.empty()) return printable(message);
+    return fmt::format("{} at {}", printable(message), printable(frame));
+  }
+  return "";
+}
+
+std::string used_up_processes() {
+  const std::map<pid_t, ProcessStat> below = processes_from({::getpid()});
+  std::map<std::size_t, std::vector<pid_t>> by_limit;  // those who confine it have another one
+  for (const auto& [process, line] : below) by_limit[most_allowed(process)].push_back(process);
+  if (by_limit.empty()) return "";  // there is no /proc
+  const auto& [most, all] = *by_limit.begin();
+  if (all.size() < most - most / 10) return "";
+  std::map<pid_t, int> of_nodes;
+  int most_of_one = 0;
+  for (const pid_t process : all) {
+    most_of_one = std::max(most_of_one, ++of_nodes[node_of(process, below)]);
+  }
+  if (most_of_one < few_processes) return "";
+  return fmt::format("it starts processes without end: all nodes together have {}, and may have {}",
+                     all.size(), most);
+}
+
+void ProgramActivity::look(pid_t program, std::chrono::milliseconds since_last) {
+  std::map<pid_t, long long> ticks;
+  for (const auto& [process, line] : processes_from({program})) {
+    ticks.emplace(process, line.ticks + line.ticks_of_children);
+  }
+  // Less than before when processes have ended for which nobody waited.
+  const long long more = has_looked_ ? std::max(0LL, sum_of(ticks) - sum_of(ticks_)) : 0;
+  constexpr long long second = 1'000;
+  computed_ += std::chrono::milliseconds(more * second / ::sysconf(_SC_CLK_TCK));
+  const bool has_slept =
+      has_looked_ && !ticks.empty() && ticks == ticks_ &&
+      std::ranges::all_of(ticks, [](const auto& process) { return sleeps(process.first); });
+  if (has_slept) slept_ += since_last;
+  ticks_ = std::move(ticks);
+  has_looked_ = true;
+}
 
 ProgramProcess::ProgramProcess(const std::vector<std::string>& command, Home home,
                                const ProgramEnvironment& added)

@@ -11,6 +11,7 @@
 #include <sys/types.h>
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <filesystem>
 #include <map>
@@ -20,11 +21,30 @@
 #include <vector>
 
 #include "harness/node/end_cause.hpp"
-#include "live/stepped/patience.hpp"
-#include "live/stepped/program_activity.hpp"
+#include "live/stepped/timeouts.hpp"
 #include "live/switch/descriptor.hpp"
 
 namespace faultrig::live {
+
+// What a program does while somebody waits for it: whether it computes, and how much, or sleeps.
+// A busy machine makes every program slow, but it makes none compute more, and none sleep.
+
+class ProgramActivity {
+ public:
+  // Looks at the process `program` and all below it. `since_last` is the time since the last look.
+  // Reads a file for every process of the machine, so whoever looks has waited for a while already.
+  void look(pid_t program, std::chrono::milliseconds since_last);
+
+  // Since the first look, in steps of 10 ms; all its processes together.
+  std::chrono::milliseconds computed() const { return computed_; }
+  // For how long none of its threads used a processor, or waited for one or for a disk.
+  std::chrono::milliseconds slept() const { return slept_; }
+
+ private:
+  std::map<pid_t, long long> ticks_;  // with those of children that have ended
+  std::chrono::milliseconds computed_{}, slept_{};
+  bool has_looked_ = false;
+};
 
 // It ended, or says nothing, or too much; what() says which, with its last words.
 struct ProgramFailure : NodeFailure {
@@ -62,7 +82,7 @@ class ProgramProcess {
   // Goes to this core of the processor, with all that it started.
   void move_to(int core);
   // All that follows until the next question is its answer, before which the program may compute
-  // for so long, or sleep (program_activity.hpp). Where neither can be seen, it has some minutes by
+  // for so long, or sleep. Where neither can be seen, it has some minutes by
   // the clock. Throws ProgramFailure.
   void ask(std::string_view text, PatienceLimits patience);
   // The next line of the answer, without the newline. It is valid until the next call. Throws
@@ -124,5 +144,16 @@ class ProgramProcess {
   std::chrono::milliseconds waited_{};
   ProgramActivity activity_;
 };
+
+// The cause of a Go program's crash. Go prints it first, so the last line of the output has only
+// the outermost frame of some goroutine.
+
+// Where the first line begins that starts with "panic: " or "fatal error: "; npos if there is none.
+std::size_t find_go_crash(std::string_view output);
+
+// The message and the innermost frame outside Go's library and the kits:
+// "panic: runtime error: index out of range [3] with length 3 at lab/raft/raft.go:70".
+// Empty if the output has no such message followed by a stack.
+std::string summarize_go_crash(std::string_view output);
 
 }  // namespace faultrig::live

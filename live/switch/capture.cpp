@@ -1,4 +1,4 @@
-#include "live/switch/capture.hpp"
+#include "live/switch/switch.hpp"
 
 #include <cerrno>
 #include <cstring>

@@ -10,7 +10,6 @@
 #include "harness/errors.hpp"
 #include "live/switch/device.hpp"
 #include "live/switch/netlink.hpp"
-#include "live/switch/netlink_message.hpp"
 #include "live/switch/ports.hpp"
 
 namespace faultrig::live {

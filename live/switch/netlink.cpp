@@ -13,7 +13,6 @@
 
 #include "harness/errors.hpp"
 #include "live/switch/descriptor.hpp"
-#include "live/switch/netlink_message.hpp"
 
 namespace faultrig::live {
 int ask_kernel(std::span<const std::byte> request) { return ask_kernel(request, 0, nullptr, 0); }

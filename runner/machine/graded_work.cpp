@@ -12,8 +12,8 @@
 #include "harness/errors.hpp"
 #include "live/machine/machine_backend.hpp"
 #include "live/machine/work_folder.hpp"
-#include "live/spawn/orphans.hpp"
-#include "live/spawn/processor_time.hpp"
+#include "live/spawn/cpu_usage.hpp"
+#include "live/spawn/process_stat.hpp"
 #include "runner/bundled.hpp"
 #include "runner/packages.hpp"
 

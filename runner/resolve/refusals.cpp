@@ -1,5 +1,5 @@
 #include "runner/resolve/refusals.hpp"
-#include "live/own_programs.hpp"
+#include "live/host/programs.hpp"
 #include "runner/bundled.hpp"
 
 #include <fmt/format.h>

@@ -16,7 +16,7 @@
 #include "checkers/linearizability/linearizability_checker.hpp"
 #include "experiment/run_folder.hpp"
 #include "harness/store.hpp"
-#include "live/folder_lock.hpp"
+#include "live/host/folder_lock.hpp"
 #include "live/machine/work_folder.hpp"
 #include "runner/simulation_runner.hpp"
 #include "tests/campaign/plans_support.hpp"

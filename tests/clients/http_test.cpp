@@ -7,9 +7,9 @@
 #include <cstdlib>
 
 #include "checkers/history/json.hpp"
+#include "live/clients/client_settings.hpp"
 #include "live/clients/conversation.hpp"
 #include "live/clients/http_template.hpp"
-#include "live/clients/login.hpp"
 #include "tests/clients/client_support.hpp"
 
 namespace faultrig::live {

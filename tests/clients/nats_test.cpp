@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "live/clients/conversation.hpp"
-#include "live/clients/nats_reader.hpp"
 #include "tests/clients/client_support.hpp"
 
 namespace faultrig::live {

@@ -1,5 +1,5 @@
 // What answers mean: every row of every table, told by a server to the client that reads it.
-#include "live/clients/outcomes/outcomes.hpp"
+#include "live/clients/outcomes.hpp"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>

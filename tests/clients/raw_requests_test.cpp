@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "checkers/history/json.hpp"
-#include "live/clients/answers.hpp"
+#include "live/clients/http_template.hpp"
 #include "live/clients/sql_parameters.hpp"
 
 namespace faultrig::live {

@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "live/clients/catalog.hpp"
-#include "live/clients/outcomes/outcomes.hpp"
+#include "live/clients/outcomes.hpp"
 #include "tests/clients/client_support.hpp"
 
 namespace faultrig::live {

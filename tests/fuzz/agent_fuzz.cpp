@@ -4,8 +4,6 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "live/agent/clock_texts.hpp"
-#include "live/agent/link_shape.hpp"
 #include "live/agent/protocol.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

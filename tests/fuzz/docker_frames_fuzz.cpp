@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <string>
 
-#include "live/docker/log_frames.hpp"
+#include "live/docker/log_pump.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);

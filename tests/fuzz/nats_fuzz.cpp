@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "live/clients/conversation.hpp"
-#include "live/clients/nats_reader.hpp"
+#include "live/clients/nats.hpp"
 
 namespace {
 

@@ -6,8 +6,8 @@
 
 #include "campaign/grade/patience.hpp"
 #include "harness/store.hpp"
+#include "live/spawn/cpu_usage.hpp"
 #include "live/spawn/process_stat.hpp"
-#include "live/spawn/processor_time.hpp"
 #include "tests/end_to_end/program_support.hpp"
 
 namespace faultrig {

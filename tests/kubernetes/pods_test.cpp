@@ -5,8 +5,8 @@
 #include <fstream>
 
 #include "checkers/history/json.hpp"
-#include "live/agent/pod_logs.hpp"
-#include "live/kubernetes/container_exits.hpp"
+#include "live/agent/pod_host.hpp"
+#include "live/kubernetes/pod_node.hpp"
 
 namespace faultrig::live {
 namespace {

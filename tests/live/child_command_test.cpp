@@ -1,4 +1,4 @@
-#include "live/child_command.hpp"
+#include "live/host/programs.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "live/listening_sockets.hpp"
+#include "live/host/listening_sockets.hpp"
 
 #include <gtest/gtest.h>
 

@@ -11,7 +11,6 @@
 #include "harness/generators/basics.hpp"
 #include "harness/generators/combinators.hpp"
 #include "live/clients/json_lines.hpp"
-#include "live/leader_hint.hpp"
 #include "tests/harness/generators/limit_support.hpp"
 #include "tests/live/loopback_support.hpp"
 

@@ -1,4 +1,4 @@
-#include "live/log_limit.hpp"
+#include "live/node/logs.hpp"
 
 #include <gtest/gtest.h>
 

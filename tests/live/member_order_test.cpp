@@ -6,7 +6,7 @@
 #include "harness/node/node.hpp"
 #include "harness/run/member_log.hpp"
 #include "harness/store.hpp"
-#include "live/runner/member_order.hpp"
+#include "live/node/member_order.hpp"
 #include "tests/end_to_end/program_support.hpp"
 
 namespace faultrig::live {

@@ -7,7 +7,7 @@
 #include <fstream>
 
 #include "harness/errors.hpp"
-#include "live/runner/node_life.hpp"
+#include "live/node/node_life.hpp"
 #include "tests/expected_text.hpp"
 #include "tests/live/live_support.hpp"
 

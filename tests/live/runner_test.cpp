@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "harness/store.hpp"
-#include "live/runner/node_life.hpp"
+#include "live/node/node_life.hpp"
 #include "tests/end_to_end/program_support.hpp"
 
 namespace faultrig::live {

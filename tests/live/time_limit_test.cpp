@@ -1,4 +1,4 @@
-#include "live/time_limit.hpp"
+#include "live/host/time_limit.hpp"
 
 #include <gtest/gtest.h>
 

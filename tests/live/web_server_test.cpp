@@ -1,4 +1,4 @@
-#include "live/web_server.hpp"
+#include "live/http/web_server.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "live/machine/kernel.hpp"
+#include "live/machine/host_files.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // The message and the line of a Go program's crash.
-#include "live/stepped/go_crash.hpp"
+#include "live/stepped/program_process.hpp"
 
 #include <gtest/gtest.h>
 

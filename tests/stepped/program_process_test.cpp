@@ -8,9 +8,9 @@
 #include <string>
 #include <thread>
 
-#include "live/stepped/patience.hpp"
 #include "live/stepped/process_tree.hpp"
-#include "live/stepped/wake_ups.hpp"
+#include "live/stepped/stepped_node.hpp"
+#include "live/stepped/timeouts.hpp"
 
 namespace faultrig::live {
 namespace {

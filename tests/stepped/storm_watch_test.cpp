@@ -1,5 +1,5 @@
 // What is without end is found, and honest work is not, however much of it there is.
-#include "live/stepped/storm_watch.hpp"
+#include "live/stepped/stepped_node.hpp"
 
 #include <gtest/gtest.h>
 

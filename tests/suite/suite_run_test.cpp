@@ -4,7 +4,7 @@
 #include <filesystem>
 
 #include "campaign/suite/run.hpp"
-#include "live/folder_lock.hpp"
+#include "live/host/folder_lock.hpp"
 #include "tests/end_to_end/program_support.hpp"
 
 namespace faultrig {

@@ -8,16 +8,68 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/steady_timer.hpp>
+#include <cstdint>
 #include <optional>
+#include <string>
 #include <utility>
+#include <vector>
 
+#include "checkers/history/value.hpp"
 #include "harness/errors.hpp"
+#include "live/clients/conversation.hpp"
+#include "live/clients/trial/known_store.hpp"
 #include "live/clients/trial/relay.hpp"
-#include "live/clients/trial/store_server.hpp"
-#include "live/clients/trial/trial_words.hpp"
 
 namespace faultrig::live {
+
+// How the requests of a workload write a value and show it again.
+
+struct TrialWords {
+  std::string workload;
+  bool takes_text = false;  // values may be anything
+  Value (*write)(std::int64_t key, const Value& value) = nullptr;
+  Value (*read)(std::int64_t key) = nullptr;
+  // In the answer to `read`.
+  bool (*shows)(const Value& answer, const Value& value) = nullptr;
+};
+const std::vector<TrialWords>& trial_words();
+
 namespace {
+
+bool contains(const Value& list, const Value& value) {
+  return list.is_list() && std::ranges::count(list.as_list(), value) > 0;
+}
+
+Value write_register(std::int64_t key, const Value& value) {
+  return Value::map({{"type", "write"}, {"key", key}, {"value", value}});
+}
+Value read_register(std::int64_t key) { return Value::map({{"type", "read"}, {"key", key}}); }
+bool register_shows(const Value& answer, const Value& value) {
+  return field(answer, "value") == value;
+}
+
+Value add_element(std::int64_t, const Value& value) {
+  return Value::map({{"type", "add"}, {"element", value}});
+}
+Value read_set(std::int64_t) { return Value::map({{"type", "read"}}); }
+bool set_shows(const Value& answer, const Value& value) {
+  return contains(field(answer, "value"), value);
+}
+
+Value one_step(const char* what, std::int64_t key, const Value& value) {
+  const Value step = Value::list({what, key, value});
+  return Value::map({{"type", "txn"}, {"txn", Value::list({step})}});
+}
+Value append_element(std::int64_t key, const Value& value) {
+  return one_step("append", key, value);
+}
+Value read_list(std::int64_t key) { return one_step("r", key, Value()); }
+bool list_shows(const Value& answer, const Value& value) {
+  const Value& steps = field(answer, "txn");
+  if (!steps.is_list() || steps.as_list().empty()) return false;
+  const Value& step = steps.as_list().front();
+  return step.is_list() && step.as_list().size() == 3 && contains(step.as_list()[2], value);
+}
 
 namespace asio = boost::asio;
 using asio::ip::tcp;
@@ -300,6 +352,15 @@ class Trier {
 };
 
 }  // namespace
+
+const std::vector<TrialWords>& trial_words() {
+  static const std::vector<TrialWords> all = {
+      {"register", true, write_register, read_register, register_shows},
+      {"set", false, add_element, read_set, set_shows},
+      {"append", false, append_element, read_list, list_shows},
+  };
+  return all;
+}
 
 const std::vector<std::string>& workloads_to_try() {
   static const std::vector<std::string> names = [] {

@@ -17,8 +17,6 @@
 #include <asm/ucontext.h>
 // clang-format on
 
-#include "live/clock/image/stalls.hpp"
-#include "live/clock/image/timers.hpp"
 #include "live/clock/image/waits.hpp"
 
 namespace {

@@ -1,8 +1,10 @@
-// Calls that wait with a timeout, made so that the timeout passes by the node's clock. The call is
-// the kernel's each time, and so is its result; only the time that the kernel is given differs.
+// The trapped calls that depend on time: waits, timers and stalls.
 #pragma once
 
 #include "live/clock/image/call.hpp"
+
+// Calls that wait with a timeout, made so that the timeout passes by the node's clock. The call is
+// the kernel's each time, and so is its result; only the time that the kernel is given differs.
 
 namespace {
 
@@ -174,6 +176,145 @@ long make_with_timeout(Call& call) {
     default:
       return call.make();
   }
+}
+
+}  // namespace
+
+// Timers and socket timeouts, whose times are converted once, when they are set. So a timer does
+// not follow a later jump of the wall clock, and keeps its period when a fast clock is slowed down.
+
+namespace {
+
+struct TimerSetting {
+  timespec interval, value;
+};
+
+// timer_settime and timerfd_settime. Which clock a timer is on is not ours to know: it is set far
+// ahead first, and what is left then tells what its clock reads.
+long set_wall_timer(const Call& call) {
+  const long given = call.arguments[2];
+  if (!is_readable(given, sizeof(TimerSetting))) return call.make();
+  TimerSetting setting = *at<const TimerSetting*>(static_cast<std::uint64_t>(given));
+  const bool disarms = setting.value.tv_sec == 0 && setting.value.tv_nsec == 0;
+  if (disarms || !is_valid(setting.value) || !is_valid(setting.interval)) return call.make();
+
+  constexpr std::int64_t ten_years = 315'360'000 * second, minute = 60 * second;
+  const faultrig::WallClock lie = clock_page.read();
+  const std::int64_t now = true_time(CLOCK_REALTIME);
+  const TimerSetting far{{0, 0}, in_seconds(now + ten_years)};
+  Call probe = call;
+  probe.arguments[2] = as_long(&far);
+  if (const long result = probe.make(); result != 0) return result;
+  TimerSetting left{};
+  const long get = call.number == SYS_timer_settime ? SYS_timer_gettime : SYS_timerfd_gettime;
+  system_call(get, call.arguments[0], as_long(&left), 0);
+  const std::int64_t shows = now + ten_years - in_nanoseconds(left.value);
+  if (shows > now - minute && shows < now + minute) {
+    const std::int64_t due = lie.when(bounded_time(setting.value), shows);
+    setting.value = in_seconds(due > 1 ? due : 1);  // nothing would disarm it
+  }
+  return system_call(call.number, call.arguments[0], call.arguments[1], as_long(&setting), 0);
+}
+
+// `fraction` is the unit of the second field in nanoseconds: 1 for a timespec, 1,000 for a timeval.
+// A time that is not zero stays so, since zero means never.
+void to_real_time(timespec& time, std::int64_t fraction) {
+  if (time.tv_sec < 0 || time.tv_nsec < 0 || time.tv_nsec >= second / fraction) return;
+  const std::int64_t length = bounded_time({time.tv_sec, time.tv_nsec * fraction});
+  time = in_seconds(clock_page.run.real_length(length, true_time(CLOCK_MONOTONIC)) + fraction - 1);
+  time.tv_nsec /= fraction;
+}
+
+// The reverse, for a setting that the kernel has just written to `address`, which may be null.
+void to_run_time(long address, std::int64_t fraction) {
+  if (address == 0 || clock_page.run.slowed_at() != 0) return;
+  for (int i = 0; i < 2; ++i) {
+    timespec& time = memory_at<timespec>(address + i * static_cast<long>(sizeof(timespec)));
+    if (time.tv_sec > second / 10) continue;  // years away, and too large to multiply
+    time = in_seconds((time.tv_sec * second + time.tv_nsec * fraction) * clock_page.run.speed);
+    time.tv_nsec /= fraction;
+  }
+}
+
+// timer_settime and timerfd_settime in a fast run, where every timer becomes a relative one.
+long set_fast_timer(Call call) {
+  if (!is_readable(call.arguments[2], sizeof(TimerSetting))) return call.make();
+  TimerSetting setting = memory_at<const TimerSetting>(call.arguments[2]);
+  const bool disarms = setting.value.tv_sec == 0 && setting.value.tv_nsec == 0;
+  if ((call.arguments[1] & TIMER_ABSTIME) != 0 && !disarms && is_valid(setting.value)) {
+    // We do not know the timer's clock, but no monotonic clock has reached the year 2001.
+    const std::int64_t host = true_time(CLOCK_MONOTONIC), deadline = bounded_time(setting.value);
+    const std::int64_t wall = clock_page.run.wall_at(host);
+    const std::int64_t left = deadline > second * second
+                                  ? clock_page.read().when(deadline, wall) - wall
+                                  : deadline - monotonic_at(host);
+    setting.value = in_seconds(left > 1 ? left : 1);
+    call.arguments[1] = 0;
+  }
+  to_real_time(setting.value, 1);
+  to_real_time(setting.interval, 1);
+  call.arguments[2] = as_long(&setting);
+  const long result = call.make();
+  if (result == 0) to_run_time(call.arguments[3], 1);
+  return result;
+}
+
+long set_interval_timer(Call call) {
+  if (!is_readable(call.arguments[1], sizeof(TimerSetting))) return call.make();
+  TimerSetting setting = memory_at<const TimerSetting>(call.arguments[1]);
+  to_real_time(setting.value, 1'000);
+  to_real_time(setting.interval, 1'000);
+  call.arguments[1] = as_long(&setting);
+  const long result = call.make();
+  if (result == 0) to_run_time(call.arguments[2], 1'000);
+  return result;
+}
+
+long set_alarm(unsigned seconds) {
+  TimerSetting setting{{0, 0}, {seconds, 0}}, old{};
+  set_interval_timer({SYS_setitimer, {ITIMER_REAL, as_long(&setting), as_long(&old), 0, 0, 0}});
+  return old.value.tv_sec + (old.value.tv_nsec > 0 ? 1 : 0);
+}
+
+long set_socket_timeout(Call call) {
+  if (!is_readable(call.arguments[3], sizeof(timespec))) return call.make();
+  timespec timeout = memory_at<const timespec>(call.arguments[3]);
+  to_real_time(timeout, 1'000);
+  call.arguments[3] = as_long(&timeout);
+  return call.make();
+}
+
+long get_timer(const Call& call) {
+  const long result = call.make();
+  if (result == 0) to_run_time(call.arguments[1], call.number == SYS_getitimer ? 1'000 : 1);
+  return result;
+}
+
+}  // namespace
+
+// Holds up the calling thread now and then, as the fault `stall` asks (StallState in
+// clock_page.hpp).
+
+namespace {
+
+// Lengths are spread evenly over ten powers of two, since we do not know the width of a race.
+__attribute__((noinline)) void maybe_stall() {
+  faultrig::live::StallState& stalls = clock_page.stalls;
+  const std::int64_t percent = __atomic_load_n(&stalls.percent, __ATOMIC_RELAXED);
+  if (percent == 0) return;
+  const std::int64_t host = true_time(CLOCK_MONOTONIC);
+  // The finalizer of SplitMix64, over the time.
+  auto random = static_cast<std::uint64_t>(host);
+  random = (random ^ (random >> 30)) * 0xbf58'476d'1ce4'e5b9;
+  random = (random ^ (random >> 27)) * 0x94d0'49bb'1331'11eb;
+  random ^= random >> 31;
+  if (static_cast<std::int64_t>(random % 100) >= percent) return;
+  const std::int64_t top =
+      __atomic_load_n(&stalls.max_length, __ATOMIC_RELAXED) >> (random >> 16) % 10;
+  const std::int64_t length = top - top / 512 * static_cast<std::int64_t>(random >> 56);
+  __atomic_fetch_add(&stalls.count, 1, __ATOMIC_RELAXED);
+  const timespec real = in_seconds(clock_page.run.real_length(length, host));
+  system_call(SYS_nanosleep, as_long(&real), 0, 0);
 }
 
 }  // namespace

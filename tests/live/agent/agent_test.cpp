@@ -9,8 +9,8 @@
 #include <fstream>
 #include <memory>
 
-#include "live/agent/clock_texts.hpp"
-#include "live/agent/own_kernel.hpp"
+#include "live/agent/host_probes.hpp"
+#include "live/agent/protocol.hpp"
 #include "live/spawn/wire.hpp"
 #include "tests/live/agent/agent_support.hpp"
 #include "tests/live/agent/nft_tables_support.hpp"

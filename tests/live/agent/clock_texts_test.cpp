@@ -1,5 +1,5 @@
 // What is said of a clock is understood as it was meant, or not at all.
-#include "live/agent/clock_texts.hpp"
+#include "live/agent/protocol.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck.h>

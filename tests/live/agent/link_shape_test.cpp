@@ -1,5 +1,5 @@
 // What is said of a link's packets is understood as it was meant, or not at all.
-#include "live/agent/link_shape.hpp"
+#include "live/agent/protocol.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck.h>

@@ -8,7 +8,7 @@
 #include <stdexcept>
 
 #include "live/switch/descriptor.hpp"
-#include "live/switch/netlink_message.hpp"
+#include "live/switch/netlink.hpp"
 
 namespace faultrig::live {
 namespace {

@@ -1,5 +1,5 @@
 // A kernel that anybody else runs on is nobody's to spoil.
-#include "live/agent/own_kernel.hpp"
+#include "live/agent/host_probes.hpp"
 
 #include <gtest/gtest.h>
 #include <sys/mount.h>

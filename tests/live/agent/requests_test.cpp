@@ -4,8 +4,8 @@
 #include <gtest/gtest.h>
 
 #include "harness/errors.hpp"
-#include "live/agent/link_shape.hpp"
 #include "live/agent/pod_host.hpp"
+#include "live/agent/protocol.hpp"
 #include "live/spawn/wire.hpp"
 
 namespace faultrig::live {

@@ -1,4 +1,4 @@
-#include "live/agent/resume_on_exit.hpp"
+#include "live/agent/pod_processes.hpp"
 
 #include <gtest/gtest.h>
 #include <sys/wait.h>

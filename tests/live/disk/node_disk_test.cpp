@@ -16,7 +16,7 @@
 #include <fstream>
 
 #include "harness/store.hpp"
-#include "live/disk/crash_site.hpp"
+#include "live/disk/call_gate.hpp"
 #include "tests/end_to_end/program_support.hpp"
 #include "tests/live/live_support.hpp"
 

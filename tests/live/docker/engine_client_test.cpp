@@ -1,5 +1,5 @@
 #include "live/docker/engine_client.hpp"
-#include "live/url_text.hpp"
+#include "live/http/message.hpp"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>

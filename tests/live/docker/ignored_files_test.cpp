@@ -1,4 +1,4 @@
-#include "live/docker/ignored_files.hpp"
+#include "live/docker/images.hpp"
 
 #include <gtest/gtest.h>
 

@@ -3,8 +3,8 @@
 
 #include "harness/store.hpp"
 #include "live/machine/image.hpp"
+#include "live/machine/machine.hpp"
 #include "live/machine/sha256.hpp"
-#include "live/machine/snapshot_seal.hpp"
 #include "live/machine/work_folder.hpp"
 #include "tests/end_to_end/program_support.hpp"
 

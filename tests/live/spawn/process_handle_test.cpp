@@ -1,4 +1,4 @@
-#include "live/spawn/process_handle.hpp"
+#include "live/spawn/process_stat.hpp"
 
 #include <gtest/gtest.h>
 #include <unistd.h>

@@ -1,4 +1,4 @@
-#include "live/ssh/ssh_config.hpp"
+#include "live/ssh/deployment.hpp"
 
 #include <gtest/gtest.h>
 

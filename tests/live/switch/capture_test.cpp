@@ -1,5 +1,5 @@
 // Reads the file back as draft-tuexen-opsawg-pcapng says, sections 3 and 4.
-#include "live/switch/capture.hpp"
+#include "live/switch/switch.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,0 +1,96 @@
+#include "live/host/listening_sockets.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <charconv>
+#include <iterator>
+#include <set>
+#include <sstream>
+
+#include "live/spawn/process_stat.hpp"
+
+namespace faultrig::live {
+namespace {
+
+constexpr std::string_view state_listen = "0A", state_established = "01";
+
+// "0100007F" is 127.0.0.1, in the byte order of the machine; of IPv6 only "everywhere" and
+// mapped IPv4 addresses matter.
+std::string address_in(const std::string& hex) {
+  constexpr std::string_view mapped = "0000000000000000FFFF0000";
+  if (hex.starts_with(mapped)) return address_in(hex.substr(mapped.size()));
+  if (hex.size() != 8) {
+    return hex.find_first_not_of('0') == std::string::npos ? "0.0.0.0" : "an IPv6 address";
+  }
+  unsigned bytes = 0;
+  std::from_chars(hex.data(), hex.data() + hex.size(), bytes, 16);
+  return fmt::format("{}.{}.{}.{}", bytes & 255U, bytes >> 8 & 255U, bytes >> 16 & 255U,
+                     bytes >> 24);
+}
+
+}  // namespace
+
+std::vector<ListeningSocket> read_listening(std::string_view table) {
+  std::vector<ListeningSocket> sockets;
+  std::istringstream lines{std::string(table)};
+  for (std::string line; std::getline(lines, line);) {
+    std::istringstream words(line);
+    std::string number, local, remote, state;
+    words >> number >> local >> remote >> state;
+    const std::size_t colon = local.find(':');
+    if (state != state_listen || colon == std::string::npos) continue;
+    ListeningSocket socket{address_in(local.substr(0, colon)), 0};
+    std::from_chars(local.data() + colon + 1, local.data() + local.size(), socket.port, 16);
+    sockets.push_back(std::move(socket));
+  }
+  return sockets;
+}
+
+std::vector<ListeningSocket> listening_sockets() {
+  std::vector<ListeningSocket> all = read_listening(text_of_process("/proc/thread-self/net/tcp"));
+  std::ranges::move(read_listening(text_of_process("/proc/thread-self/net/tcp6")),
+                    std::back_inserter(all));
+  return all;
+}
+
+std::map<std::string, std::set<std::uint16_t>> connected_addresses() {
+  std::map<std::string, std::set<std::uint16_t>> addresses;
+  std::istringstream lines(text_of_process("/proc/thread-self/net/tcp") +
+                           text_of_process("/proc/thread-self/net/tcp6"));
+  for (std::string line; std::getline(lines, line);) {
+    std::istringstream words(line);
+    std::string number, local, remote, state;
+    words >> number >> local >> remote >> state;
+    const std::size_t colon = remote.find(':');
+    if (state != state_established || colon == std::string::npos) continue;
+    const unsigned long port = std::stoul(remote.substr(colon + 1), nullptr, 16);
+    addresses[address_in(remote.substr(0, colon))].insert(static_cast<std::uint16_t>(port));
+  }
+  return addresses;
+}
+
+std::string words_for_listeners(const std::vector<ListeningSocket>& sockets,
+                                const NodeAddress& wanted) {
+  if (sockets.empty()) {
+    return "it does not listen on any port yet; if it needs more time, pass --ready 60s";
+  }
+  std::set<std::uint16_t> ports;
+  std::string elsewhere;
+  for (const ListeningSocket& socket : sockets) {
+    ports.insert(socket.port);
+    if (socket.port != wanted.port) continue;
+    if (socket.ip == wanted.ip || socket.ip == "0.0.0.0") return "";
+    elsewhere = socket.ip;
+  }
+  if (!elsewhere.empty()) {
+    return fmt::format("it listens on {} only; configure it to listen on {{address}} or on 0.0.0.0",
+                       elsewhere);
+  }
+  return fmt::format(
+      "it listens on port {}, not on {}; correct node.port, or allow more time with --ready 60s",
+      fmt::join(ports, ", "), wanted.port);
+}
+
+}  // namespace faultrig::live

@@ -1,0 +1,107 @@
+#include "live/host/programs.hpp"
+
+#include <fmt/format.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <boost/asio/connect_pipe.hpp>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/read.hpp>
+#include <boost/asio/readable_pipe.hpp>
+#include <boost/asio/writable_pipe.hpp>
+#include <boost/process/v2/process.hpp>
+#include <boost/process/v2/stdio.hpp>
+#include <cerrno>
+#include <set>
+
+#include "harness/backend_traits.hpp"
+#include "harness/errors.hpp"
+#include "harness/plan/wrapped_commands.hpp"
+#include "live/disk/node_disk.hpp"
+#include "live/machine/machine_backend.hpp"
+#include "live/node/member_tellers.hpp"
+#include "live/node_commands.hpp"
+#include "live/spawn/posix.hpp"
+
+namespace faultrig::live {
+
+std::vector<OwnProgram> missing_own_programs(const std::filesystem::path& folder) {
+  std::vector<OwnProgram> programs = {
+      {"faultrig_agent", "database recipes, membership changes, remote hosts and Kubernetes"},
+#ifdef FAULTRIG_HAS_FUSE
+      {"faultrig_disk", "disk and power faults"},
+#endif
+      {"faultrig_stdio", "programs for Maelstrom or written with a kit"},
+      {"faultrig_nodes", "live runs of the reference systems"},
+      {"faultrig_holder", "containers"},
+      {"faultrig_init", "clock faults in containers"},
+      {"faultrig_helper", "containers on a bridge"},
+      {"faultrig_guest", "--backend vm"},
+      {"gate.so", "--backend vm"},
+      {"faultrig_confine", "grading"},
+      {"backtrace.so", "stack traces of native crashes"},
+  };
+  std::erase_if(programs, [&](const OwnProgram& program) {
+    std::error_code ignored;
+    return std::filesystem::exists(folder / program.name, ignored);
+  });
+  return programs;
+}
+
+void require_own_programs(const RunPlan& plan, const TargetManifest& manifest,
+                          const std::filesystem::path& folder) {
+  const BackendTraits traits = traits_of(plan.backend);
+  std::set<std::string_view> needed;
+  if (has_life(manifest) || may_change_members(plan, manifest) || traits.uses_remote_hosts) {
+    needed.insert("faultrig_agent");
+  }
+  if (has_disk_faults(plan)) needed.insert("faultrig_disk");
+  if (!behind_stdio(manifest.command).empty()) {
+    needed.insert("faultrig_stdio");
+  } else if (!manifest.command.empty() && manifest.command.front() == "{bin}/" + manifest.name &&
+             !plan.has_own_manifest() && !std::filesystem::exists(folder / manifest.name)) {
+    needed.insert("faultrig_nodes");
+  }
+  if (traits.runs_in_containers) {
+    needed.insert({"faultrig_holder", "faultrig_init", "faultrig_helper"});
+  }
+  // Inside the VM, these two have done their work already.
+  if (traits.runs_in_vm && !repeated_from_outside()) needed.insert({"faultrig_guest", "gate.so"});
+  for (const OwnProgram& program : missing_own_programs(folder)) {
+    if (!needed.contains(program.name)) continue;
+    throw EnvironmentError("cannot find",
+                           fmt::format("{}, which is needed for {}",
+                                       (folder / program.name).string(), program.needed_for),
+                           0, std::string(own_programs_remedy));
+  }
+}
+
+ChildResult run_to_end(const std::vector<std::string>& command, ChildOutput capture) {
+  namespace asio = boost::asio;
+  namespace process = boost::process::v2;
+  const std::string program = find_program(command.front());
+  if (program.empty()) throw EnvironmentError("cannot run", command.front(), ENOENT);
+  asio::io_context loop;
+  asio::readable_pipe output(loop);
+  asio::writable_pipe sink(loop);
+  if (capture != ChildOutput::nothing) asio::connect_pipe(output, sink);
+  const int to_pipe = sink.native_handle();
+  boost::system::error_code error;
+  // The overload that takes the loop itself throws in Boost 1.81, in spite of the error code.
+  auto child = process::default_process_launcher()(
+      loop.get_executor(), error, process::filesystem::path(program),
+      std::vector<std::string>(command.begin() + 1, command.end()),
+      capture == ChildOutput::nothing  ? process::process_stdio{}
+      : capture == ChildOutput::output ? process::process_stdio{nullptr, to_pipe, nullptr}
+                                       : process::process_stdio{nullptr, to_pipe, to_pipe});
+  if (error) throw EnvironmentError("cannot run", command.front(), error.value());
+  ChildResult result;
+  error = sink.close(error);
+  asio::read(output, asio::dynamic_buffer(result.output), error);
+  child.wait();
+  const int status = child.native_exit_code();
+  result.exit_code = shell_exit_code(status);
+  return result;
+}
+
+}  // namespace faultrig::live

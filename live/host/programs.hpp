@@ -1,0 +1,48 @@
+// Finds faultrig's own programs on this host, and runs ordinary child processes.
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/plan/manifest.hpp"
+#include "harness/plan/plan.hpp"
+
+namespace faultrig::live {
+
+// The programs that are built and installed beside faultrig, and what to do if one is missing.
+
+struct OwnProgram {
+  std::string_view name;
+  std::string_view needed_for;
+};
+
+inline constexpr std::string_view own_programs_remedy =
+    "run `./dev build` in faultrig's source folder, or install faultrig again";
+
+// Those that this build should have, but which are not in `folder`.
+std::vector<OwnProgram> missing_own_programs(const std::filesystem::path& folder);
+
+// Throws EnvironmentError if a live run of this plan needs a program that is not in `folder`.
+void require_own_programs(const RunPlan& plan, const TargetManifest& manifest,
+                          const std::filesystem::path& folder);
+
+// Runs an ordinary child process to its end, with Boost.Process. Nodes, helpers in namespaces and
+// the static programs start their children by hand, because they set up more than this can.
+
+enum class ChildOutput {
+  nothing,  // the child shares our standard streams
+  output,   // its errors are discarded
+  output_and_errors
+};
+
+struct ChildResult {
+  int exit_code = 0;  // as a shell reports it: 128 + signal if a signal ended it
+  std::string output;
+};
+
+// A program without a slash is looked up in PATH. Throws EnvironmentError if it cannot be started.
+ChildResult run_to_end(const std::vector<std::string>& command, ChildOutput capture);
+
+}  // namespace faultrig::live

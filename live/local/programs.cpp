@@ -1,0 +1,158 @@
+#include "live/local/programs.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <filesystem>
+
+#include "harness/errors.hpp"
+#include "harness/plan/manifest_services.hpp"
+#include "live/http/message.hpp"
+#include "live/node_commands.hpp"
+
+namespace faultrig::live {
+namespace {
+
+std::vector<NodePlace> places_of_replicas(const Service& service,
+                                          const std::vector<NodePlace>& places) {
+  std::vector<NodePlace> own;
+  for (const std::string& name : replica_names(service)) {
+    own.push_back(*std::ranges::find(places, name, &NodePlace::name));
+  }
+  return own;
+}
+
+// The defaults are those of our own clients, which the recipes accept.
+std::string url_of_service(const Service& service, const NodeAddress& address) {
+  const std::string protocol = protocol_of(service);
+  const Options& client = service.node.client;
+  const std::string host = fmt::format("{}:{}", address.ip, address.port);
+  if (protocol != "postgres" && protocol != "mysql") return fmt::format("{}://{}", protocol, host);
+  const bool is_postgres = protocol == "postgres";
+  std::string login = url_encoded(client.text("user", is_postgres ? "postgres" : "root"));
+  if (client.has("password")) login += ":" + url_encoded(client.text("password", ""));
+  return fmt::format("{}://{}@{}/{}", is_postgres ? "postgresql" : "mysql", login, host,
+                     url_encoded(client.text("database", is_postgres ? "postgres" : "test")));
+}
+
+void add_service_addresses(const TargetManifest& manifest, const std::vector<NodePlace>& places,
+                           Options& options) {
+  for (const Service& service : manifest.services) {
+    const std::vector<NodePlace> replicas = places_of_replicas(service, places);
+    const NodeAddress& first = replicas.front().address;
+    std::vector<std::string> all;
+    all.reserve(replicas.size());
+    for (const NodePlace& place : replicas) {
+      all.push_back(fmt::format("{}:{}", place.address.ip, place.address.port));
+    }
+    options.set(service.name + ".url", url_of_service(service, first));
+    options.set(service.name + ".address", first.ip);
+    options.set(service.name + ".port", first.port);
+    options.set(service.name + ".addresses", fmt::format("{}", fmt::join(all, ",")));
+  }
+}
+
+std::vector<NodeProgram> programs_of_replicas(RunPlan plan, const TargetManifest& manifest,
+                                              const Service& service,
+                                              const std::vector<NodePlace>& places,
+                                              const std::filesystem::path& programs) {
+  TargetManifest node = service.node;
+  std::vector<NodePlace> own = places_of_replicas(service, places);
+  const std::vector<std::string> names = replica_names(service);
+  if (service.recipe.empty()) {
+    node.varied = manifest.varied;
+    add_service_addresses(manifest, places, node.options);
+    std::erase_if(plan.bugs, [&](const std::string& bug) {
+      const std::size_t at = bug.find('@');
+      return at != std::string::npos && std::ranges::count(names, bug.substr(at + 1)) == 0;
+    });
+  } else {
+    plan.bugs.clear();
+    plan.target_options = {};
+    for (std::size_t i = 0; i < own.size(); ++i) own[i].name = fmt::format("n{}", i + 1);
+  }
+  std::vector<NodeProgram> all = node_programs(plan, node, own, programs);
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    all[i].name = names[i];
+    expect_executable(all[i], node);
+  }
+  return all;
+}
+
+bool is_existing_path(const std::string& text) {
+  std::error_code ignored;
+  return text.starts_with('/') && std::filesystem::exists(text, ignored);
+}
+
+// Otherwise the node would fail to start in the middle of the run, and be blamed for it.
+void expect_new_file(const std::string& old_word, const std::string& new_word,
+                     const TargetManifest& manifest) {
+  if (!is_existing_path(old_word) || !new_word.starts_with('/') || is_existing_path(new_word))
+    return;
+  throw EnvironmentError("cannot upgrade to", new_word, ENOENT,
+                         "correct [upgrade] in " + manifest.file);
+}
+
+}  // namespace
+
+std::vector<NodeProgram> service_programs(const RunPlan& plan, const TargetManifest& manifest,
+                                          const std::vector<NodePlace>& places,
+                                          const std::filesystem::path& programs) {
+  if (manifest.services.empty()) return node_programs(plan, manifest, places, programs);
+  std::vector<NodeProgram> all;
+  for (const Service& service : manifest.services) {
+    std::ranges::move(programs_of_replicas(plan, manifest, service, places, programs),
+                      std::back_inserter(all));
+  }
+  return all;
+}
+
+std::string service_aliases(const TargetManifest& manifest, const std::vector<NodePlace>& places,
+                            const std::string& node) {
+  std::string lines;
+  for (const Service& service : manifest.services) {
+    const std::vector<NodePlace> replicas = places_of_replicas(service, places);
+    const bool is_own_recipe =
+        !service.recipe.empty() && std::ranges::count(replicas, node, &NodePlace::name) > 0;
+    for (std::size_t i = 0; i < replicas.size(); ++i) {
+      const std::string& ip = replicas[i].address.ip;
+      if (replicas.size() > 1) lines += fmt::format("{} {}\n", ip, service.name);
+      if (is_own_recipe) lines += fmt::format("{} n{}\n", ip, i + 1);
+    }
+  }
+  return lines;
+}
+
+RunPlan upgraded_plan(const RunPlan& plan, const TargetManifest& manifest) {
+  std::map<std::string, std::string> values = option_values(plan, manifest);
+  values["manifest"] = std::filesystem::absolute(manifest.file).parent_path().string();
+  RunPlan upgraded = plan;
+  for (const auto& [name, text] : manifest.upgrade) {
+    const std::string value = substitute(text, values);
+    expect_new_file(values.at(name), value, manifest);
+    upgraded.target_options.set(name, value);
+  }
+  return upgraded;
+}
+
+void expect_new_files(const NodeProgram& old_program, const NodeProgram& new_program,
+                      const TargetManifest& manifest) {
+  expect_executable(new_program, manifest);
+  for (std::size_t i = 0; i < old_program.words_within.size(); ++i) {
+    expect_new_file(old_program.words_within[i], new_program.words_within.at(i), manifest);
+  }
+}
+
+std::string build_name(const RunPlan& plan, const TargetManifest& manifest) {
+  const std::map<std::string, std::string> values = option_values(plan, manifest);
+  std::string name;
+  for (const auto& option : manifest.upgrade) {
+    name +=
+        fmt::format("{}{} = {}", name.empty() ? "" : ", ", option.first, values.at(option.first));
+  }
+  return name;
+}
+
+}  // namespace faultrig::live

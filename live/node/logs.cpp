@@ -1,0 +1,31 @@
+#include "live/node/logs.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "harness/errors.hpp"
+#include "live/switch/descriptor.hpp"
+
+namespace faultrig::live {
+
+Descriptor open_log(const std::filesystem::path& log) {
+  Descriptor file(::open(log.c_str(), O_CREAT | O_WRONLY | O_APPEND | O_CLOEXEC, 0644));
+  if (!file.is_open()) throw EnvironmentError("cannot open", log.string(), errno);
+  return file;
+}
+
+void LogLimit::look() {
+  struct stat about {};
+  if (::stat(file_.c_str(), &about) != 0 || static_cast<std::uintmax_t>(about.st_size) <= most_)
+    return;
+  const Descriptor file(::open(file_.c_str(), O_WRONLY | O_APPEND | O_CLOEXEC));
+  if (!file.is_open() || ::ftruncate(file.get(), static_cast<off_t>(kept_)) != 0) return;
+  const std::uintmax_t gone = static_cast<std::uintmax_t>(about.st_size) - kept_;
+  cut_ += gone;
+  const std::string note = fmt::format("\n[faultrig left out {} MiB here]\n", gone >> 20);
+  (void)!::write(file.get(), note.data(), note.size());
+}
+
+}  // namespace faultrig::live
