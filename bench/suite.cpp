@@ -18,8 +18,8 @@
 #include "campaign/suite/merge.hpp"
 #include "campaign/suite/shard.hpp"
 #include "harness/store.hpp"
-#include "reports/suite_html.hpp"
-#include "reports/suite_json.hpp"
+#include "reports/suite/html.hpp"
+#include "reports/suite/json.hpp"
 
 namespace {
 

@@ -10,9 +10,8 @@
 
 #include "checkers/history/shown_text.hpp"
 #include "harness/store.hpp"
-#include "reports/escape.hpp"
 #include "reports/junit.hpp"
-#include "reports/page_frame.hpp"
+#include "reports/page/frame.hpp"
 #include "reports/words.hpp"
 #include "runner/error_exit.hpp"
 #include "workloads/lua/scripted_checker.hpp"

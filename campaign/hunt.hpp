@@ -20,7 +20,7 @@
 #include "campaign/tracebacks.hpp"
 #include "campaign/variation.hpp"
 #include "experiment/membership_outcome.hpp"
-#include "reports/hunt_report.hpp"
+#include "reports/search_report.hpp"
 
 namespace faultrig {
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "campaign/reproduction.hpp"
-#include "reports/hunt_report.hpp"
+#include "reports/search_report.hpp"
 
 namespace faultrig {
 

@@ -8,7 +8,7 @@
 #include "checkers/transactions/access_text.hpp"
 #include "checkers/transactions/transaction_checker.hpp"
 #include "harness/random.hpp"
-#include "reports/transaction_story.hpp"
+#include "reports/story/transaction_story.hpp"
 #include "reports/words.hpp"
 
 namespace faultrig {

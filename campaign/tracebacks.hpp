@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "reports/hunt_report.hpp"
+#include "reports/search_report.hpp"
 #include "runner/runner.hpp"
 
 namespace faultrig {

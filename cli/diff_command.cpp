@@ -13,7 +13,7 @@
 #include "harness/errors.hpp"
 #include "harness/plan/plan.hpp"
 #include "harness/plan/toml_reader.hpp"
-#include "reports/suite_changes.hpp"
+#include "reports/suite/changes.hpp"
 
 namespace faultrig {
 namespace {

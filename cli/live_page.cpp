@@ -15,7 +15,7 @@
 #include "cli/runs_site.hpp"
 #include "harness/errors.hpp"
 #include "live/http/web_server.hpp"
-#include "reports/runs_page.hpp"
+#include "reports/page/runs_page.hpp"
 
 namespace faultrig {
 namespace {

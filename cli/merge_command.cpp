@@ -11,7 +11,7 @@
 #include "cli/suite_reports.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
-#include "reports/suite_json.hpp"
+#include "reports/suite/json.hpp"
 
 namespace faultrig {
 namespace {

@@ -13,7 +13,7 @@
 #include "experiment/simulated_run.hpp"
 #include "harness/run/run_watch.hpp"
 #include "harness/store.hpp"
-#include "reports/story.hpp"
+#include "reports/story/story.hpp"
 #include "runner/machine/machine_replay.hpp"
 #include "runner/run_messages.hpp"
 #include "runner/run_reports.hpp"

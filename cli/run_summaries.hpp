@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "reports/runs_page.hpp"
+#include "reports/page/runs_page.hpp"
 
 namespace faultrig {
 

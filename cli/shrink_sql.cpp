@@ -12,7 +12,7 @@
 #include "harness/backend_traits.hpp"
 #include "harness/plan/plan_fields.hpp"
 #include "harness/store.hpp"
-#include "reports/transaction_story.hpp"
+#include "reports/story/transaction_story.hpp"
 #include "runner/interruption.hpp"
 #include "runner/sql_replay.hpp"
 #include "runner/stored_reports.hpp"

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "reports/suite_results.hpp"
+#include "reports/suite/results.hpp"
 #include "runner/error_exit.hpp"
 
 namespace CLI {

@@ -6,7 +6,7 @@
 #include <cstddef>
 #include <string>
 
-#include "reports/suite_results.hpp"
+#include "reports/suite/results.hpp"
 
 namespace faultrig {
 

@@ -13,12 +13,10 @@
 #include "cli/suite_display.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
-#include "reports/suite_changes.hpp"
-#include "reports/suite_html.hpp"
-#include "reports/suite_json.hpp"
-#include "reports/suite_junit.hpp"
-#include "reports/suite_lines.hpp"
-#include "reports/suite_markdown.hpp"
+#include "reports/suite/changes.hpp"
+#include "reports/suite/ci_formats.hpp"
+#include "reports/suite/html.hpp"
+#include "reports/suite/json.hpp"
 
 namespace faultrig {
 namespace {

@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "cli/suite_command.hpp"
-#include "reports/suite_results.hpp"
+#include "reports/suite/results.hpp"
 #include "runner/error_exit.hpp"
 
 namespace faultrig {

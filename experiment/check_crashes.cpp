@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "checkers/built_in_checks.hpp"
-#include "reports/crash_story.hpp"
+#include "reports/story/crash_story.hpp"
 
 namespace faultrig {
 namespace {

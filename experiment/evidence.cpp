@@ -16,7 +16,7 @@
 #include "harness/run/service.hpp"
 #include "nemesis/fault.hpp"
 #include "nemesis/subject.hpp"
-#include "reports/application_story.hpp"
+#include "reports/story/application_story.hpp"
 #include "reports/words.hpp"
 
 namespace faultrig {

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "checkers/built_in_checks.hpp"
-#include "reports/anomaly.hpp"
-#include "reports/crash_story.hpp"
+#include "reports/story/anomaly.hpp"
+#include "reports/story/crash_story.hpp"
 
 namespace faultrig {
 namespace {

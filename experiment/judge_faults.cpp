@@ -7,7 +7,7 @@
 
 #include "checkers/built_in_checks.hpp"
 #include "harness/faults/fault_catalog.hpp"
-#include "reports/crash_story.hpp"
+#include "reports/story/crash_story.hpp"
 #include "reports/words.hpp"
 
 namespace faultrig {

@@ -8,10 +8,8 @@
 #include <map>
 
 #include "checkers/history/shown_text.hpp"
-#include "reports/chart_parts.hpp"
-#include "reports/clock_chart.hpp"
-#include "reports/escape.hpp"
-#include "reports/operation_words.hpp"
+#include "reports/page/chart_parts.hpp"
+#include "reports/story/operation_text.hpp"
 #include "reports/words.hpp"
 
 namespace faultrig {

@@ -6,14 +6,16 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "reports/faults_in_force.hpp"
+#include "harness/run/run_record.hpp"
 #include "reports/report.hpp"
+#include "reports/story/active_faults.hpp"
 
 namespace faultrig {
 
@@ -68,5 +70,19 @@ std::string versions_chart(std::span<const Operation> operations);
 std::string family_class(const std::string& family);
 // Instants on a time axis: 1, 2 or 5 times a power of ten apart, at most `most` of them.
 std::vector<Time> axis_ticks(Time from, Time to, std::size_t most);
+
+// The wall clocks of the nodes over the run, as one strip of the overview: how far each was from
+// the true time. The scale is linear up to a millisecond and logarithmic beyond, since clocks are
+// wrong by milliseconds or by hours. Cost: linear in the readings.
+// Implemented in clock_chart.cpp.
+
+struct ClockStrip {
+  std::string lines;          // SVG: one path a node, named by its title
+  std::string ahead, behind;  // the largest offset each way, "3600 s"; empty: none was
+};
+
+// Between `top` and `top` + `height`; `x_of` places an instant. Empty lines without readings.
+ClockStrip clock_strip(const RunRecord& record, const std::function<double(Time)>& x_of, double top,
+                       double height);
 
 }  // namespace faultrig

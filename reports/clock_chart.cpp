@@ -1,4 +1,4 @@
-#include "reports/clock_chart.hpp"
+#include "reports/chart.hpp"
 
 #include <fmt/format.h>
 
@@ -6,7 +6,7 @@
 #include <chrono>
 #include <cmath>
 
-#include "reports/escape.hpp"
+#include "reports/words.hpp"
 
 namespace faultrig {
 namespace {

@@ -10,8 +10,7 @@
 #include <string_view>
 
 #include "harness/lazy_library.hpp"
-#include "reports/transaction_story.hpp"
-#include "reports/transaction_words.hpp"
+#include "reports/story/transaction_story.hpp"
 #include "reports/words.hpp"
 
 // We hand Graphviz its two plugins, so it needs no configuration file.

@@ -1,4 +1,4 @@
-#include "reports/escape.hpp"
+#include "reports/words.hpp"
 
 #include "checkers/history/shown_text.hpp"
 

@@ -1,5 +1,5 @@
 #include "reports/first_screen.hpp"
-#include "reports/crash_sites.hpp"
+#include "reports/story/crash_story.hpp"
 
 #include <fmt/format.h>
 
@@ -11,8 +11,8 @@
 #include "checkers/history/shown_text.hpp"
 #include "reports/hours.hpp"
 #include "reports/messages.hpp"
+#include "reports/story/advice.hpp"
 #include "reports/text.hpp"
-#include "reports/way_on.hpp"
 #include "reports/words.hpp"
 
 namespace faultrig {

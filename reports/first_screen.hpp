@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "reports/report.hpp"
-#include "reports/story.hpp"
+#include "reports/story/story.hpp"
 
 namespace faultrig {
 

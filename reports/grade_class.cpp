@@ -7,8 +7,7 @@
 #include <functional>
 
 #include "checkers/history/shown_text.hpp"
-#include "reports/escape.hpp"
-#include "reports/page_frame.hpp"
+#include "reports/page/frame.hpp"
 #include "reports/words.hpp"
 
 namespace faultrig {

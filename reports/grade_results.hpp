@@ -74,4 +74,13 @@ std::string grade_json(const Grade& grade);
 // Throws UsageError for what is no such file.
 Grade read_grade_json(std::string_view text, const std::string& file);
 
+// results.json as Gradescope reads it from /autograder/results, and others after its example.
+//
+// Source: https://gradescope-autograders.readthedocs.io, "Autograder specifications". A hidden test
+// hides the sum of all, so what only staff should read is in no test: it goes into `extra_data`,
+// and onto standard output, which Gradescope shows to staff.
+
+// At any time: items whose turn has not come have no points yet.
+std::string gradescope_json(const Grade& grade);
+
 }  // namespace faultrig

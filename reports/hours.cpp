@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "reports/page_frame.hpp"
-#include "reports/web/list_style.hpp"
+#include "reports/page/frame.hpp"
+#include "reports/web/styles.hpp"
 #include "reports/words.hpp"
 
 namespace faultrig {

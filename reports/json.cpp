@@ -7,12 +7,12 @@
 #include "harness/run/service.hpp"
 #include "harness/stored_fields.hpp"
 #include "harness/stored_files.hpp"
-#include "reports/evidence_words.hpp"
 #include "reports/fault_activity.hpp"
 #include "reports/messages.hpp"
-#include "reports/story.hpp"
+#include "reports/story/chapters.hpp"
+#include "reports/story/story.hpp"
+#include "reports/story/transaction_story.hpp"
 #include "reports/text.hpp"
-#include "reports/transaction_story.hpp"
 #include "reports/verdict_summary.hpp"
 
 namespace faultrig {

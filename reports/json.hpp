@@ -10,7 +10,7 @@
 #include <string>
 
 #include "reports/report.hpp"
-#include "reports/story.hpp"
+#include "reports/story/story.hpp"
 
 namespace faultrig {
 

@@ -5,8 +5,8 @@
 
 #include <algorithm>
 
-#include "reports/escape.hpp"
-#include "reports/story.hpp"
+#include "reports/story/story.hpp"
+#include "reports/words.hpp"
 
 namespace faultrig {
 namespace {

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "checkers/history/shown_text.hpp"
-#include "reports/transaction_story.hpp"
+#include "reports/story/transaction_story.hpp"
 #include "reports/words.hpp"
 
 namespace faultrig {

@@ -1,5 +1,5 @@
 #include "reports/text.hpp"
-#include "reports/crash_sites.hpp"
+#include "reports/story/crash_story.hpp"
 
 #include <fmt/format.h>
 
@@ -8,11 +8,10 @@
 #include "checkers/history/shown_text.hpp"
 #include "checkers/transactions/transaction_checker.hpp"
 #include "harness/plan/spellings.hpp"
-#include "reports/crash_story.hpp"
 #include "reports/fault_activity.hpp"
 #include "reports/hours.hpp"
 #include "reports/messages.hpp"
-#include "reports/story.hpp"
+#include "reports/story/story.hpp"
 #include "reports/words.hpp"
 
 namespace faultrig {

@@ -1,4 +1,4 @@
-// Small words that all reports share: times, counts, lists, outcomes.
+// Text that all reports share: times, counts and lists, and the escaping of text from outside.
 #pragma once
 
 #include <cstdint>
@@ -12,6 +12,8 @@
 #include "harness/run/run_record.hpp"
 
 namespace faultrig {
+
+// Small words that all reports share: times, counts, lists, outcomes.
 
 std::string seconds(Time time);  // "3.210 s"
 // The difference between the two times as `seconds` prints them, so that the figures add up.
@@ -47,5 +49,18 @@ std::string why_unmeasured(const RunRecord& record);
 
 // `text` broken at spaces into lines of at most `width`, each led by `indent`; ends in a newline.
 std::string wrapped(std::string_view text, std::string_view indent, std::size_t width = 98);
+
+// Text from outside (log lines, error texts, values) made safe for HTML and XML.
+//
+// What a terminal, a story or JSON may be given is made by checkers/history/shown_text.hpp, on
+// which this rests.
+// Implemented in escape.cpp.
+
+// Markup characters and quotes become entities; what nobody can see, what XML 1.0 forbids (section
+// 2.2: most control characters, surrogates, U+FFFE) and bytes that are not UTF-8 are written out:
+// \u001b, \xff. Good inside attributes as well.
+std::string escape_markup(std::string_view text);
+// The same, with what stands between `backticks` as code.
+std::string markup_with_code(std::string_view text);
 
 }  // namespace faultrig

@@ -3,7 +3,7 @@
 #include "experiment/messages_again.hpp"
 #include "experiment/targets.hpp"
 #include "harness/errors.hpp"
-#include "reports/page_drawings.hpp"
+#include "reports/page/story_card.hpp"
 #include "runner/bundled.hpp"
 #include "runner/captured_messages.hpp"
 #include "runner/read_logs.hpp"

@@ -10,7 +10,7 @@
 #include "harness/store.hpp"
 #include "harness/stored_files.hpp"
 #include "reports/html.hpp"
-#include "reports/story.hpp"
+#include "reports/story/story.hpp"
 #include "runner/run_messages.hpp"
 #include "runner/run_reports.hpp"
 

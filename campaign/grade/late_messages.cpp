@@ -12,7 +12,7 @@
 
 #include "checkers/history/shown_text.hpp"
 #include "experiment/messages_again.hpp"
-#include "reports/page_drawings.hpp"
+#include "reports/page/story_card.hpp"
 #include "reports/words.hpp"
 
 namespace faultrig {

@@ -6,7 +6,7 @@
 #include "experiment/findings.hpp"
 #include "harness/run/service.hpp"
 #include "nemesis/waits.hpp"
-#include "reports/story.hpp"
+#include "reports/story/story.hpp"
 
 namespace faultrig {
 namespace {

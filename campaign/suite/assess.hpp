@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "campaign/suite/cell.hpp"
-#include "reports/suite_results.hpp"
+#include "reports/suite/results.hpp"
 
 namespace faultrig {
 

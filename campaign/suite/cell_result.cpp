@@ -13,7 +13,7 @@
 #include "experiment/run_folder.hpp"
 #include "harness/store.hpp"
 #include "harness/stored_files.hpp"
-#include "reports/story.hpp"
+#include "reports/story/story.hpp"
 #include "runner/bundled.hpp"
 #include "runner/subprocess_runner.hpp"
 

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "campaign/suite/planned_cell.hpp"
-#include "reports/suite_results.hpp"
+#include "reports/suite/results.hpp"
 
 namespace faultrig {
 

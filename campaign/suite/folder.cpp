@@ -13,7 +13,7 @@
 #include "harness/errors.hpp"
 #include "harness/node/hashing.hpp"
 #include "harness/stored_files.hpp"
-#include "reports/suite_json.hpp"
+#include "reports/suite/json.hpp"
 
 namespace faultrig {
 namespace {

@@ -20,7 +20,7 @@
 
 #include "harness/descriptor.hpp"
 #include "harness/store.hpp"
-#include "reports/suite_results.hpp"
+#include "reports/suite/results.hpp"
 
 namespace faultrig {
 

@@ -1,7 +1,7 @@
 // The gate: from the results of all cells to the one answer that a build goes by.
 #pragma once
 
-#include "reports/suite_results.hpp"
+#include "reports/suite/results.hpp"
 
 namespace faultrig {
 

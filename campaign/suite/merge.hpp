@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "reports/suite_results.hpp"
+#include "reports/suite/results.hpp"
 
 namespace faultrig {
 

@@ -6,7 +6,7 @@
 
 #include "campaign/suite/folder.hpp"
 #include "campaign/suite/suite.hpp"
-#include "reports/suite_results.hpp"
+#include "reports/suite/results.hpp"
 
 namespace faultrig {
 

@@ -11,7 +11,7 @@
 #include "campaign/suite/assess.hpp"
 #include "experiment/exit_code.hpp"
 #include "harness/errors.hpp"
-#include "reports/suite_changes.hpp"
+#include "reports/suite/changes.hpp"
 #include "runner/error_exit.hpp"
 #include "runner/subprocess_runner.hpp"
 

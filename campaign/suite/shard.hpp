@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "campaign/suite/cell.hpp"
-#include "reports/suite_results.hpp"
+#include "reports/suite/results.hpp"
 
 namespace faultrig {
 

@@ -17,7 +17,7 @@
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
 #include "harness/stored_files.hpp"
-#include "reports/suite_json.hpp"
+#include "reports/suite/json.hpp"
 #include "runner/interruption.hpp"
 
 namespace faultrig {

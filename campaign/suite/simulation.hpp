@@ -21,7 +21,7 @@
 #include "campaign/shared_memory.hpp"
 #include "campaign/suite/planned_cell.hpp"
 #include "campaign/suite/seed_worth.hpp"
-#include "reports/suite_results.hpp"
+#include "reports/suite/results.hpp"
 
 namespace faultrig {
 

@@ -23,7 +23,7 @@
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
 #include "reports/grade_class.hpp"
-#include "reports/gradescope.hpp"
+#include "reports/grade_results.hpp"
 #include "reports/words.hpp"
 #include "runner/output.hpp"
 #include "runner/simulation_runner.hpp"

@@ -1,4 +1,4 @@
-// Numbers of one column, as reports/page_columns.cpp wrote them: LEB128, up to 53 bits.
+// Numbers of one column, as reports/page/payload.cpp wrote them: LEB128, up to 53 bits.
 export class NumberReader {
   private at = 0;
   constructor(private readonly bytes: Uint8Array) {}

@@ -1,4 +1,4 @@
-// Reads what reports/page_payload.cpp wrote: base64 of gzip of a length, JSON and columns.
+// Reads what reports/page/payload.cpp wrote: base64 of gzip of a length, JSON and columns.
 
 export interface Fault {
   id: number;

@@ -9,7 +9,7 @@
 #include "campaign/suite/regression.hpp"
 #include "campaign/suite/suite.hpp"
 #include "harness/errors.hpp"
-#include "reports/suite_json.hpp"
+#include "reports/suite/json.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);

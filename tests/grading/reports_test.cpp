@@ -4,7 +4,6 @@
 #include "checkers/history/json.hpp"
 #include "reports/grade_class.hpp"
 #include "reports/grade_results.hpp"
-#include "reports/gradescope.hpp"
 
 namespace faultrig {
 namespace {

@@ -139,7 +139,7 @@ struct Confined {
 TEST(IncludeRules, heavy_libraries_stay_in_their_place) {
   const std::vector<Confined> confined = {
       {"nlohmann/", {"checkers/history/json.cpp"}},
-      {"zlib.h", {"checkers/history/text/decoded_text.cpp", "reports/page_packing.cpp", "tests/"}},
+      {"zlib.h", {"checkers/history/text/decoded_text.cpp", "reports/page/payload.cpp", "tests/"}},
       {"archive", {"harness/archives.cpp"}},
       {"openssl/", {"harness/archives.cpp", "live/machine/sha256.cpp", "live/clients/tls.cpp"}},
       {"graphviz/", {"reports/cycle_graph.cpp"}},

@@ -1,4 +1,4 @@
-#include "reports/anomaly.hpp"
+#include "reports/story/anomaly.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "reports/story.hpp"
+#include "reports/story/story.hpp"
 
 #include <gtest/gtest.h>
 

@@ -12,7 +12,7 @@
 #include "checkers/history/json.hpp"
 #include "checkers/history/timeline.hpp"
 #include "reports/json.hpp"
-#include "reports/story.hpp"
+#include "reports/story/story.hpp"
 #include "tests/reports/run_support.hpp"
 
 namespace faultrig {

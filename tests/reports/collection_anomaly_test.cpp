@@ -3,7 +3,7 @@
 
 #include "checkers/history/timeline.hpp"
 #include "checkers/linearizability/linearizability_checker.hpp"
-#include "reports/anomaly.hpp"
+#include "reports/story/anomaly.hpp"
 
 namespace faultrig {
 namespace {

@@ -5,8 +5,7 @@
 #include <regex>
 
 #include "reports/chart.hpp"
-#include "reports/clock_chart.hpp"
-#include "reports/runs_page.hpp"
+#include "reports/page/runs_page.hpp"
 #include "tests/reports/run_support.hpp"
 
 namespace faultrig {

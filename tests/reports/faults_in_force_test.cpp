@@ -1,4 +1,4 @@
-#include "reports/faults_in_force.hpp"
+#include "reports/story/active_faults.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
@@ -7,7 +7,7 @@
 
 #include "checkers/built_in_checks.hpp"
 #include "reports/first_screen.hpp"
-#include "reports/story_card.hpp"
+#include "reports/page/story_card.hpp"
 #include "reports/words.hpp"
 #include "tests/expected_text.hpp"
 #include "tests/reports/run_support.hpp"

@@ -5,8 +5,8 @@
 #include <fstream>
 
 #include "reports/chart.hpp"
-#include "reports/escape.hpp"
-#include "reports/page_bundle.hpp"
+#include "reports/page/frame.hpp"
+#include "reports/words.hpp"
 #include "tests/reports/run_support.hpp"
 
 namespace faultrig {

@@ -1,4 +1,4 @@
-#include "reports/message_chart.hpp"
+#include "reports/page/message_chart.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,9 +1,8 @@
-#include "reports/operation_words.hpp"
+#include "reports/story/operation_text.hpp"
 
 #include <gtest/gtest.h>
 
-#include "reports/drawing.hpp"
-#include "reports/unanswered.hpp"
+#include "reports/story/unanswered.hpp"
 #include "tests/expected_text.hpp"
 #include "tests/reports/run_support.hpp"
 

@@ -6,8 +6,8 @@
 
 #include "checkers/causal/causal_checker.hpp"
 #include "checkers/history/timeline.hpp"
-#include "reports/page_drawings.hpp"
-#include "reports/story.hpp"
+#include "reports/page/story_card.hpp"
+#include "reports/story/story.hpp"
 #include "tests/expected_text.hpp"
 
 namespace faultrig {

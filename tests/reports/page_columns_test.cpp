@@ -1,4 +1,4 @@
-#include "reports/page_columns.hpp"
+#include "reports/page/payload.hpp"
 
 #include <gtest/gtest.h>
 #include <zlib.h>
@@ -7,7 +7,6 @@
 
 #include "harness/archives.hpp"
 #include "harness/random.hpp"
-#include "reports/page_packing.hpp"
 #include "reports/words.hpp"
 #include "tests/reports/run_support.hpp"
 

@@ -11,7 +11,7 @@
 #include "checkers/history/timeline.hpp"
 #include "checkers/invariants/catalog.hpp"
 #include "reports/json.hpp"
-#include "reports/story.hpp"
+#include "reports/story/story.hpp"
 #include "tests/reports/run_support.hpp"
 
 namespace faultrig {

@@ -1,4 +1,4 @@
-#include "reports/story_card.hpp"
+#include "reports/page/story_card.hpp"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>

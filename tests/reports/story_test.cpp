@@ -1,10 +1,10 @@
-#include "reports/story.hpp"
+#include "reports/story/story.hpp"
 
 #include <gtest/gtest.h>
 
 #include "checkers/history/timeline.hpp"
 #include "checkers/transactions/transaction_checker.hpp"
-#include "reports/anomaly.hpp"
+#include "reports/story/anomaly.hpp"
 #include "reports/text.hpp"
 #include "reports/words.hpp"
 #include "tests/reports/run_support.hpp"

@@ -1,4 +1,4 @@
-#include "reports/transaction_story.hpp"
+#include "reports/story/transaction_story.hpp"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>

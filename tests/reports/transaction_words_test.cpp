@@ -1,4 +1,4 @@
-#include "reports/transaction_words.hpp"
+#include "reports/story/transaction_story.hpp"
 
 #include <gtest/gtest.h>
 

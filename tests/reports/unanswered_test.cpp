@@ -1,4 +1,4 @@
-#include "reports/unanswered.hpp"
+#include "reports/story/unanswered.hpp"
 
 #include <gtest/gtest.h>
 

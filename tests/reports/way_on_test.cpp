@@ -1,4 +1,4 @@
-#include "reports/way_on.hpp"
+#include "reports/story/advice.hpp"
 
 #include <gtest/gtest.h>
 

@@ -5,7 +5,7 @@
 
 #include "campaign/suite/assess.hpp"
 #include "harness/errors.hpp"
-#include "reports/suite_json.hpp"
+#include "reports/suite/json.hpp"
 
 namespace faultrig {
 namespace {

@@ -4,11 +4,9 @@
 #include <algorithm>
 
 #include "checkers/history/json.hpp"
-#include "reports/suite_changes.hpp"
-#include "reports/suite_html.hpp"
-#include "reports/suite_junit.hpp"
-#include "reports/suite_lines.hpp"
-#include "reports/suite_markdown.hpp"
+#include "reports/suite/changes.hpp"
+#include "reports/suite/ci_formats.hpp"
+#include "reports/suite/html.hpp"
 
 namespace faultrig {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "harness/random.hpp"
 #include "harness/store.hpp"
-#include "reports/suite_json.hpp"
+#include "reports/suite/json.hpp"
 #include "tests/end_to_end/program_support.hpp"
 
 namespace faultrig {

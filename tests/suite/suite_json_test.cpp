@@ -1,4 +1,4 @@
-#include "reports/suite_json.hpp"
+#include "reports/suite/json.hpp"
 
 #include <gtest/gtest.h>
 

@@ -13,7 +13,7 @@
 
 #include "campaign/suite/simulation.hpp"
 #include "harness/store.hpp"
-#include "reports/suite_json.hpp"
+#include "reports/suite/json.hpp"
 #include "tests/end_to_end/program_support.hpp"
 
 namespace faultrig {

@@ -1,0 +1,164 @@
+#include "reports/story/advice.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "harness/backend_traits.hpp"
+#include "reports/story/application_story.hpp"
+#include "reports/story/unanswered.hpp"
+
+namespace faultrig {
+namespace {
+
+constexpr int fewest_attempts = 20;
+constexpr int most_attempts = 10'000;
+
+bool repeats_exactly(const RunRecord& record) {
+  return record.simulation.has_value() || traits_of(record.plan.backend).is_deterministic;
+}
+
+constexpr const char* lost_words =
+    "Losses like this often come from acknowledging too early: a node acknowledges a write before "
+    "it reaches other nodes or its own disk, and a failover or power failure then loses it.";
+constexpr const char* twice_words =
+    "This often comes from requests that are applied twice, because a client or a node resent them "
+    "after a timeout.";
+
+}  // namespace
+
+WayOn way_to_repeat(const Report& report) {
+  const RunRecord& record = *report.record;
+  if (repeats_exactly(record) && !record.simulation) {
+    return {record.repeat_with,
+            "The seed reproduces this run only until a program or library in the VM image changes. "
+            "The command faultrig replay uses the stored image."};
+  }
+  if (repeats_exactly(record) || report.validity != Validity::invalid) {
+    return {record.repeat_with};
+  }
+  // With three times as many as one failure took, another one comes with 95 % certainty.
+  const int attempts =
+      std::clamp(3 * record.plan.expected_attempts, fewest_attempts, most_attempts);
+  std::string remark =
+      record.faults.empty()
+          ? "The nodes' timing varies, so it may take several attempts."
+          : "The faults are injected at the same times, but the nodes' timing varies, so it may "
+            "take several attempts.";
+  if (traits_of(record.plan.backend).runs_in_namespaces && !is_application(record)) {
+    remark += " With QEMU, --backend vm --until-anomaly finds a failing run that is deterministic.";
+  }
+  return {fmt::format("{} --attempts {}", record.repeat_with, attempts), std::move(remark), false};
+}
+
+std::optional<WayOn> way_to_be_surer(const Report& report) {
+  if (report.record == nullptr || report.validity != Validity::valid) return std::nullopt;
+  const RunRecord& record = *report.record;
+  if (record.plan.expected_attempts > 1) return std::nullopt;
+  const std::string seed = fmt::format(" --seed {}", record.plan.seed.value_or(0));
+  if (!record.plan.bugs.empty() || !record.repeat_with.ends_with(seed)) return std::nullopt;
+  const std::string like_it = record.repeat_with.substr(0, record.repeat_with.size() - seed.size());
+  if (record.simulation) {
+    return WayOn{like_it + " --seeds 1..1000",
+                 "A single run can miss rare failures. If 1,000 runs are valid, fewer than one run "
+                 "in 300 fails, with 95% confidence.",
+                 false};
+  }
+  return WayOn{like_it + " --attempts 20",
+               "A single run can miss rare failures. If 20 runs are valid, fewer than one run in 7 "
+               "fails, with 95% confidence.",
+               false};
+}
+
+std::vector<std::string> remarks_on_valid(const Report& report) {
+  if (report.record == nullptr) return {};
+  std::vector<std::string> remarks = report.record->hints;
+  std::string unanswered = unanswered_in_peace(report);
+  if (!unanswered.empty()) remarks.insert(remarks.begin(), std::move(unanswered));
+  return remarks;
+}
+
+std::string pitfall_of(Shape shape) {
+  switch (shape) {
+    case Shape::value_went_back:
+      return "A value often goes back because a read saw a write that only a few nodes had, and "
+             "did not write it back to a majority before responding. A deposed leader or a lagging "
+             "replica has the same effect.";
+    case Shape::stale_read:
+    case Shape::said_empty:
+      return "Stale reads often come from a node that responds without consulting the others: a "
+             "leader that does not know it was replaced, or a lagging replica.";
+    case Shape::lost_write:
+    case Shape::lost_element:
+      return lost_words;
+    case Shape::failed_write:
+      return "This often comes from a timeout that is reported as a definite failure, although the "
+             "operation may still take effect.";
+    case Shape::double_cas:
+    case Shape::came_out_twice:
+      return twice_words;
+    case Shape::held_by_two:
+      return "This often comes from a lease that expired while its holder was paused, or from two "
+             "nodes that both believe they are the leader.";
+    case Shape::phantom_value:
+    case Shape::future_value:
+    case Shape::came_back:
+    case Shape::overtaken:
+    case Shape::wrong_order:
+    case Shape::unexplained:
+      return "";
+  }
+  return "";
+}
+
+std::string pitfall_of(const BrokenProperties& evidence, std::string_view checker) {
+  if (evidence.findings.empty()) return "";
+  const std::string& property = evidence.findings.front().property;
+  if (property == "lost") return lost_words;
+  // Ids and tokens are given out and not sent, so there it has other causes.
+  const bool is_sent = checker != "unique-ids" && checker != "fencing";
+  if (property == "duplicated" && is_sent) return twice_words;
+  if (property == "disagreement") {
+    return "Replicas often diverge because a lost update is never resent, or because the order of "
+           "arrival decides which update wins.";
+  }
+  return "";
+}
+
+std::string pitfall_of(const BrokenInvariant& broken) {
+  if (broken.property == "monotonic-term") {
+    return "A term often falls because a node adopts the term of a late reply or of a snapshot "
+           "without comparing it with its current one.";
+  }
+  if (broken.property == "durable-term" || broken.property == "durable-vote") {
+    return "This often comes from a code path that changes the term or the vote without persisting "
+           "it, such as starting an election or stepping down.";
+  }
+  if (broken.property == "single-vote") {
+    return "A node often votes twice because it clears its vote when it steps down or loads a "
+           "snapshot, although the term stays the same.";
+  }
+  if (broken.headline.starts_with("Two leaders")) {
+    return "Two leaders often come from a node that votes twice in one term, for example because "
+           "it "
+           "did not persist its vote before a restart, or from a candidate that counts stale or "
+           "duplicate votes.";
+  }
+  if (broken.headline.find(" went backward") != std::string::npos) {
+    return "A number often goes backward because it was not persisted before a restart, or because "
+           "a new leader did not learn its latest value.";
+  }
+  return "";
+}
+
+std::string pitfall_of_causality() {
+  return "This often comes from applying updates as they arrive. An update that depends on another "
+         "must wait for it.";
+}
+
+std::string pitfall_of_totals() {
+  return "Wrong totals often come from transfers that are seen half done, or of which only one "
+         "half survived a failure.";
+}
+
+}  // namespace faultrig

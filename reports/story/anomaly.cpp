@@ -1,0 +1,572 @@
+#include "reports/story/anomaly.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "checkers/history/shown_text.hpp"
+#include "checkers/history/type_difference.hpp"
+#include "checkers/initial_values.hpp"
+#include "checkers/models/locks.hpp"
+#include "reports/story/operation_text.hpp"
+#include "reports/words.hpp"
+
+namespace faultrig {
+namespace {
+
+// What was asked and answered, one operation after the other. A long core fails at its end.
+Anomaly unexplained(const NotLinearizable& evidence) {
+  Anomaly anomaly;
+  anomaly.title = "An impossible order";
+  constexpr std::size_t most = 40;
+  std::span<const Operation> told = evidence.core;
+  if (told.size() > most) {
+    anomaly.sentences.emplace_back(fmt::format("These are the last {} of them.", most));
+    told = told.last(most);
+  }
+  for (const Operation& operation : told) anomaly.sentences.push_back(fate_of(operation));
+  return anomaly;
+}
+
+// What is wrong with a lock: two clients had acquired it, and neither had begun to release it.
+
+// Asks for the earliest invocation among the releases that ended after a given moment. Cost:
+// O(n log n) once, then O(log n).
+class Releases {
+ public:
+  void add(const Operation& release) {
+    by_end_.push_back({release.completed_at, release.invoked_at});
+  }
+
+  // Call it after the last `add`.
+  void sort() {
+    std::sort(by_end_.begin(), by_end_.end());
+    for (std::size_t i = by_end_.size(); i-- > 1;) {
+      by_end_[i - 1].earliest = std::min(by_end_[i - 1].earliest, by_end_[i].earliest);
+    }
+  }
+
+  std::int64_t earliest_ending_after(std::int64_t moment) const {
+    const auto at =
+        std::upper_bound(by_end_.begin(), by_end_.end(), Release{moment, Operation::never});
+    return at == by_end_.end() ? Operation::never : at->earliest;
+  }
+
+ private:
+  struct Release {
+    std::int64_t completed_at;
+    std::int64_t earliest;  // invocation, of this one and all that ended later
+    auto operator<=>(const Release&) const = default;
+  };
+  std::vector<Release> by_end_;
+};
+
+class LockAnomaly {
+ public:
+  LockAnomaly(const NotLinearizable& evidence, std::span<const Operation> operations)
+      : evidence_(evidence),
+        has_owners_(evidence.model == "reentrant-lock" || evidence.model == "fenced-lock") {
+    for (const Operation& operation : operations) {
+      if (operation.key == evidence.key && operation.outcome != Outcome::fail) add(operation);
+    }
+    for (auto& [name, owner] : owners_) owner.releases.sort();
+    releases_for_others_.sort();
+    std::ranges::sort(acquires_, {}, &Operation::completed_at);
+  }
+
+  // A client holds the lock at least from the end of its acquire to the start of its release.
+  Anomaly recognise() const {
+    const Operation* holder = nullptr;
+    std::int64_t held_until = 0;
+    for (const Operation* acquire : acquires_) {
+      const std::int64_t until = std::min(
+          owners_.at(owner_of(*acquire)).releases.earliest_ending_after(acquire->invoked_at),
+          releases_for_others_.earliest_ending_after(acquire->invoked_at));
+      if (until < acquire->completed_at) continue;
+      const bool is_held = holder != nullptr && acquire->completed_at < held_until;
+      if (is_held && (!has_owners_ || owner_of(*holder) != owner_of(*acquire))) {
+        return told(*holder, *acquire);
+      }
+      if (until <= held_until) continue;
+      holder = acquire;
+      held_until = until;
+    }
+    return {};
+  }
+
+ private:
+  struct Owner {
+    std::int64_t depth = 0;  // its acknowledged acquires that it has not tried to release
+    Releases releases;       // that may have freed the lock
+  };
+
+  Value owner_of(const Operation& operation) const {
+    return has_owners_ ? lock_owner_of(operation) : Value(operation.process);
+  }
+
+  // Anybody may release a lock without owners, but a client that has acquired it means its own
+  // hold.
+  void add(const Operation& operation) {
+    const LockCall call = lock_call_or_refused(operation);
+    Owner& owner = owners_[owner_of(operation)];
+    if (call == LockCall::acquire && operation.outcome == Outcome::ok) {
+      acquires_.push_back(&operation);
+      owner.depth = evidence_.model == "reentrant-lock" ? owner.depth + 1 : 1;
+    } else if (call == LockCall::release) {
+      if (owner.depth == 0 && !has_owners_) releases_for_others_.add(operation);
+      if (owner.depth <= 1) owner.releases.add(operation);
+      if (owner.depth > 0) --owner.depth;
+    }
+  }
+
+  Anomaly told(const Operation& first, const Operation& second) const {
+    std::vector<Sentence> sentences = {
+        fate_of(first), fate_of(second),
+        fmt::format("Neither had begun to release {} by then.", object_words(evidence_))};
+    if (evidence_.model == "fenced-lock" && second.output.is_integer()) {
+      sentences.emplace_back(fmt::format(
+          "So client {} still held the lock when client {} acquired it, with token {}.",
+          value_words(owner_of(first)), value_words(owner_of(second)), value_words(second.output)));
+    }
+    const bool are_named = !first.input.is_nil() && !second.input.is_nil();
+    if (evidence_.model == "mutex" && are_named && first.input != second.input) {
+      sentences.emplace_back(fmt::format(
+          "The mutex model describes one lock and ignores values. If {} and {} are different "
+          "locks, this is not an anomaly: set each operation's `key` to its lock.",
+          value_words(first.input), value_words(second.input)));
+    }
+    Anomaly anomaly = anomaly_of(Shape::held_by_two, "Two clients held the same lock",
+                                 std::move(sentences), second);
+    anomaly.proof = {first, second};
+    std::ranges::sort(anomaly.proof, {}, &Operation::invoked_at);
+    return anomaly;
+  }
+
+  const NotLinearizable& evidence_;
+  bool has_owners_;
+  std::vector<const Operation*> acquires_;  // acknowledged, by completion
+  std::map<Value, Owner> owners_;
+  Releases releases_for_others_;
+};
+
+// What is wrong with a register: one value that is read, written, and replaced. Every named shape
+// is certain: whatever may have put a value there is looked at, values that repeat included.
+
+using Operations = std::vector<const Operation*>;
+
+bool is_pair(const Value& value) { return value.is_list() && value.as_list().size() == 2; }
+bool is_write(const Operation& operation) { return operation.f == "write" || operation.f == "put"; }
+bool is_cas(const Operation& operation) { return operation.f == "cas" && is_pair(operation.input); }
+
+// The value that an operation puts into the register.
+std::optional<Value> written(const Operation& operation) {
+  if (is_write(operation)) return operation.input;
+  if (is_cas(operation)) return operation.input.as_list()[1];
+  if (operation.f == "delete") return Value();
+  return std::nullopt;
+}
+
+// The value that an operation proves the register to have held.
+std::optional<Value> seen(const Operation& operation) {
+  if (operation.outcome != Outcome::ok) return std::nullopt;
+  if (only_reads(operation)) return operation.output;
+  if (is_cas(operation)) return operation.input.as_list()[0];
+  return std::nullopt;
+}
+
+bool precedes(const Operation& a, const Operation& b) {
+  return a.outcome != Outcome::info && a.completed_at < b.invoked_at;
+}
+bool began_before_end_of(const Operation& a, const Operation& b) {
+  return a.invoked_at < b.completed_at;
+}
+// The core holds copies: operations are the same when their invocation is.
+bool same(const Operation& a, const Operation& b) { return a.invoked_at == b.invoked_at; }
+
+class RegisterAnomaly {
+ public:
+  RegisterAnomaly(const NotLinearizable& evidence, std::span<const Operation> operations)
+      : evidence_(evidence), object_(object_words(evidence)) {
+    for (const Operation& operation : operations) {
+      if (operation.key == evidence.key) all_.push_back(&operation);
+    }
+    for (const Operation& operation : evidence.core) core_.push_back(&operation);
+    if (all_.empty()) all_ = core_;
+    std::sort(core_.begin(), core_.end(),
+              [](const Operation* a, const Operation* b) { return a->invoked_at < b->invoked_at; });
+  }
+
+  Anomaly recognise() {
+    const bool is_plain = std::all_of(all_.begin(), all_.end(), [](const Operation* operation) {
+      return only_reads(*operation) || written(*operation);
+    });
+    if (is_plain) impossible_value() || double_cas() || overwritten_read() || went_back();
+    return found_;
+  }
+
+ private:
+  bool report(Shape shape, std::string title, std::vector<Sentence> sentences,
+              const Operation& culprit) {
+    found_ = anomaly_of(shape, std::move(title), std::move(sentences), culprit);
+    return true;
+  }
+
+  // "process 7 asked n2 at 4.125 s (event 4) to read key 17 and was told 38"
+  std::string told(const Operation& operation) const {
+    if (!is_cas(operation)) {
+      return asking(operation,
+                    fmt::format("read {} from {}", value_words(*seen(operation)), object_));
+    }
+    return asking(operation,
+                  fmt::format("successfully changed {} from {} to {}", object_,
+                              value_words(*seen(operation)), value_words(*written(operation))));
+  }
+
+  Sentence answer_of(const Operation& witness) const {
+    return {capital(told(witness)) + ".", {witness.invoked_at}};
+  }
+
+  // Whatever may have put `value` there before `witness` was answered.
+  Operations putters_of(const Value& value, const Operation& witness) const {
+    Operations putters;
+    for (const Operation* operation : all_) {
+      if (operation->outcome == Outcome::fail || written(*operation) != value) continue;
+      if (!same(*operation, witness) && began_before_end_of(*operation, witness)) {
+        putters.push_back(operation);
+      }
+    }
+    return putters;
+  }
+
+  // Values in the core that no operation can have put there in time.
+  bool impossible_value() {
+    for (const Operation* witness : core_) {
+      const std::optional<Value> value = seen(*witness);
+      if (!value || *value == evidence_.initial) continue;
+      if (!putters_of(*value, *witness).empty()) continue;
+      return failed_write(*witness) || future_value(*witness) || phantom_value(*witness);
+    }
+    return false;
+  }
+
+  bool failed_write(const Operation& witness) {
+    for (const Operation* writer : all_) {
+      if (writer->outcome != Outcome::fail || written(*writer) != seen(witness)) continue;
+      if (!began_before_end_of(*writer, witness)) continue;
+      return report(
+          Shape::failed_write, "A write that was reported as failed took effect",
+          {fate_of(*writer), {fmt::format("Yet {}.", told(witness)), {witness.invoked_at}}},
+          witness);
+    }
+    return false;
+  }
+
+  // Whether everybody who saw the value may have done so before the first write.
+  bool may_be_initial(const Value& value) const {
+    return std::none_of(all_.begin(), all_.end(), [&](const Operation* witness) {
+      return seen(*witness) == value &&
+             std::any_of(all_.begin(), all_.end(), [&](const Operation* writer) {
+               return writer->outcome == Outcome::ok && written(*writer) &&
+                      precedes(*writer, *witness);
+             });
+    });
+  }
+  std::string if_initial(const Value& value) const {
+    const std::string words = value_words(value);
+    const char* quote = value.is_integer() ? "" : "'";
+    return fmt::format(
+        "If {} held {} from the start, this is not an anomaly. Check the history with `faultrig "
+        "check --model {} --initial {}{}{}`.",
+        object_, words, evidence_.model, quote, words, quote);
+  }
+
+  bool future_value(const Operation& witness) {
+    const Value value = *seen(witness);
+    const auto first = std::find_if(all_.begin(), all_.end(), [&](const Operation* writer) {
+      return writer->outcome != Outcome::fail && written(*writer) == value &&
+             !same(*writer, witness);
+    });
+    if (first == all_.end()) return false;
+    std::vector<Sentence> sentences = {
+        answer_of(witness),
+        {fmt::format("The first {} of {} was not invoked until later{}.", (*first)->f,
+                     value_words(value), when_asked(**first)),
+         {(*first)->invoked_at}}};
+    if (is_zero_value(value) && may_be_initial(value)) sentences.push_back(if_initial(value));
+    return report(Shape::future_value, "A value from the future", std::move(sentences), witness);
+  }
+
+  bool phantom_value(const Operation& witness) {
+    const Value value = *seen(witness);
+    const bool is_written_later = std::any_of(
+        all_.begin(), all_.end(), [&](const Operation* each) { return written(*each) == value; });
+    const char* when =
+        is_written_later ? "At that point, no client had written" : "No client ever wrote";
+    std::vector<Sentence> sentences = {
+        answer_of(witness), fmt::format("{} {} to {}.", when, value_words(value), object_)};
+    const std::string twin = difference_in_type(value, all_values());
+    if (!twin.empty()) sentences.push_back(twin);
+    if (twin.empty() && may_be_initial(value)) sentences.push_back(if_initial(value));
+    return report(Shape::phantom_value, "A value that was never written", std::move(sentences),
+                  witness);
+  }
+
+  // All that anybody asked to write, and what was there before.
+  std::vector<Value> all_values() const {
+    std::vector<Value> values = {evidence_.initial};
+    for (const Operation* operation : all_) {
+      if (const auto value = written(*operation)) values.push_back(*value);
+    }
+    return values;
+  }
+
+  // How often the register can have come to hold `value`.
+  std::size_t times_put(const Value& value) const {
+    const auto puts = std::count_if(all_.begin(), all_.end(), [&](const Operation* operation) {
+      return operation->outcome != Outcome::fail && written(*operation) == value;
+    });
+    return static_cast<std::size_t>(puts) + (value == evidence_.initial ? 1 : 0);
+  }
+
+  bool double_cas() {
+    for (std::size_t i = 0; i < core_.size(); ++i) {
+      for (std::size_t j = i + 1; j < core_.size(); ++j) {
+        const Operation& first = *core_[i];
+        const Operation& second = *core_[j];
+        if (!is_cas(first) || !is_cas(second) || !seen(first)) continue;
+        if (seen(first) != seen(second) || times_put(*seen(first)) > 1) continue;
+        return report(Shape::double_cas, "One value was replaced twice",
+                      {fate_of(first), fate_of(second),
+                       fmt::format("Both found {} in {}, but it was written only once, and the "
+                                   "first to succeed replaced it.",
+                                   value_words(*seen(first)), object_)},
+                      second);
+      }
+    }
+    return false;
+  }
+
+  // The read that returned `value` before `newer` was asked for; else nullptr.
+  const Operation* seen_before(const Value& value, const Operation& newer) const {
+    const auto found = std::find_if(all_.begin(), all_.end(), [&](const Operation* witness) {
+      return seen(*witness) == value && precedes(*witness, newer);
+    });
+    return found == all_.end() ? nullptr : *found;
+  }
+
+  // Whether the register certainly held `value` for the last time, as far as `witness` can know,
+  // before `newer` took effect.
+  bool is_older(const Value& value, const Operation& newer, const Operation& witness) const {
+    const Operations putters = putters_of(value, witness);
+    const bool was_initial = value == evidence_.initial;
+    if (putters.empty()) return was_initial;
+    if (putters.size() == 1 && !was_initial &&
+        (seen(newer) == value || seen_before(value, newer) != nullptr)) {
+      return true;
+    }
+    return std::all_of(putters.begin(), putters.end(),
+                       [&](const Operation* putter) { return precedes(*putter, newer); });
+  }
+
+  // An old value is read, though a newer write had been acknowledged.
+  bool overwritten_read() {
+    for (const Operation* reader : core_) {
+      const std::optional<Value> value = seen(*reader);
+      if (!value) continue;
+      const Operation* newer = nullptr;
+      for (const Operation* candidate : core_) {
+        if (candidate->outcome != Outcome::ok || !written(*candidate)) continue;
+        if (same(*candidate, *reader) || written(*candidate) == value) continue;
+        if (!precedes(*candidate, *reader)) continue;
+        if (is_older(*value, *candidate, *reader)) newer = candidate;
+      }
+      if (newer != nullptr) return overwritten(*reader, *newer);
+    }
+    return false;
+  }
+
+  bool overwritten(const Operation& reader, const Operation& newer) {
+    const Value new_value = *written(newer);
+    std::vector<Sentence> sentences;
+    const Operations old_writers = putters_of(*seen(reader), reader);
+    if (!old_writers.empty()) {
+      const Operation& old_writer = *old_writers.back();
+      sentences.push_back(fate_of(old_writer));
+      const Operation* const earlier = seen_before(*seen(reader), newer);
+      if (!precedes(old_writer, newer) && earlier != nullptr) {
+        sentences.push_back(answer_of(*earlier));
+      }
+    }
+    sentences.push_back(fate_of(newer));
+    sentences.push_back({fmt::format("{}, {}{}.", capital(later_words(newer, reader)), told(reader),
+                                     old_writers.empty() ? ", as if nothing had been written" : ""),
+                         {reader.invoked_at}});
+    const Aftermath aftermath = aftermath_of(reader, newer);
+    if (aftermath.is_gone) {
+      sentences.push_back(fmt::format(
+          "No later operation saw {}, and nothing overwrote it. {} all returned older values, "
+          "including the node that acknowledged the write, so the write was lost.",
+          value_words(new_value), listed(aftermath.behind)));
+      return report(Shape::lost_write, "An acknowledged write was lost", sentences, reader);
+    }
+    sentences.push_back(
+        fmt::format("A read that starts after {} was acknowledged must return {} or a later value.",
+                    operation_words(newer), value_words(new_value)));
+    if (aftermath.was_never_seen && aftermath.behind.size() > 1) {
+      sentences.push_back(
+          fmt::format("No operation ever saw {}, and {} returned older values, so the write may "
+                      "have been lost.",
+                      value_words(new_value), listed(aftermath.behind)));
+    }
+    return report(Shape::stale_read, "A stale read", sentences, reader);
+  }
+
+  // What became of a write after somebody was told an older value.
+  struct Aftermath {
+    bool was_never_seen = true;
+    bool is_gone = true;
+    std::vector<std::string> behind;  // nodes that gave the older value, in order
+  };
+
+  // A replica that lags behind looks like a lost write to all who ask it. The write is gone only
+  // when every node that answers at all, the one that acknowledged it included, is behind to the
+  // end, and no other write can have replaced it.
+  Aftermath aftermath_of(const Operation& reader, const Operation& newer) const {
+    Aftermath aftermath;
+    std::set<std::string> behind, answering;
+    for (const Operation* other : all_) {
+      const bool may_replace = other->outcome != Outcome::fail && written(*other) &&
+                               !same(*other, newer) && !precedes(*other, newer);
+      if (may_replace) aftermath.is_gone = false;
+      if (other->outcome == Outcome::ok) answering.insert(other->node);
+      const std::optional<Value> value = seen(*other);
+      if (!value || same(*other, newer)) continue;
+      if (value == written(newer)) {
+        aftermath.was_never_seen = false;
+        if (began_before_end_of(reader, *other)) aftermath.is_gone = false;
+      } else if (value == seen(reader) && precedes(newer, *other)) {
+        behind.insert(other->node);
+      }
+    }
+    aftermath.behind.assign(behind.begin(), behind.end());
+    if (behind.size() < 2 || behind != answering || behind.contains("")) aftermath.is_gone = false;
+    if (behind.contains("")) aftermath.behind.clear();
+    return aftermath;
+  }
+
+  // A newer value was seen, and after that an older one.
+  bool went_back() {
+    for (const Operation* first : core_) {
+      for (const Operation* second : core_) {
+        if (!seen(*first) || !seen(*second) || !precedes(*first, *second)) continue;
+        const Value newer = *seen(*first);
+        const Value older = *seen(*second);
+        if (newer == older || !was_before(older, newer, *first, *second)) continue;
+        return report(
+            Shape::value_went_back, "A value went back",
+            {{fmt::format("{}, and the response arrived{}.", capital(told(*first)),
+                          when_answered(*first)),
+              {first->invoked_at}},
+             {fmt::format("{}, {}.", capital(later_words(*first, *second)), told(*second)),
+              {second->invoked_at}},
+             fmt::format("Once {} has been seen, the older value {} must not be returned again.",
+                         value_words(newer), value_words(older))},
+            *second);
+      }
+    }
+    return false;
+  }
+
+  // Is `older`, which `second` saw, certain to have been there before `newer`, which `first` saw?
+  bool was_before(const Value& older, const Value& newer, const Operation& first,
+                  const Operation& second) const {
+    // All that may have put it there had ended before `first` began, and `first` saw another value.
+    if (is_older(older, first, second) && seen(first) != older) return true;
+    const Operations new_writers = putters_of(newer, first);
+    return new_writers.size() == 1 && newer != evidence_.initial &&
+           is_older(older, *new_writers.front(), second);
+  }
+
+  const NotLinearizable& evidence_;
+  std::string object_;
+  Operations all_;   // on the key
+  Operations core_;  // by invocation
+  Anomaly found_;
+};
+
+}  // namespace
+
+Anomaly anomaly_of(Shape shape, std::string title, std::vector<Sentence> sentences,
+                   const Operation& culprit) {
+  return {shape, std::move(title), std::move(sentences), culprit};
+}
+
+Anomaly recognise(const NotLinearizable& evidence, std::span<const Operation> operations) {
+  for (const auto& recognise_in :
+       {recognise_in_collection, recognise_in_register, recognise_in_lock}) {
+    Anomaly found = recognise_in(evidence, operations);
+    if (found.shape != Shape::unexplained) return found;
+  }
+  return unexplained(evidence);
+}
+
+std::string difference_in_type(const Value& value, const std::vector<Value>& written) {
+  const auto twin = std::find_if(written.begin(), written.end(), [&](const Value& each) {
+    return differs_only_in_type(value, each);
+  });
+  if (twin == written.end()) return "";
+  return fmt::format(
+      "Only the type differs between {} and {}, which was written. If the client converted one to "
+      "the other, this is not an anomaly in the system.",
+      shown(with_type(value), longest_value), shown(with_type(*twin), longest_value));
+}
+
+std::string object_words(const NotLinearizable& evidence) {
+  if (evidence.key) return fmt::format("key {}", value_words(*evidence.key));
+  const std::string& model = evidence.model;
+  if (model == "cas-register") return "the register";
+  if (model == "kv-map") return "the map";
+  if (model == "multi-register") return "the registers";
+  if (model == "fifo-queue" || model == "unordered-queue") return "the queue";
+  if (model == "reentrant-lock" || model == "fenced-lock" || model == "mutex") return "the lock";
+  return "the " + model;
+}
+
+std::string headline(const Anomaly& anomaly, const NotLinearizable& evidence) {
+  std::vector<std::string> where;
+  if (evidence.key) where.push_back("key " + value_words(*evidence.key));
+  if (anomaly.culprit && !anomaly.culprit->node.empty()) {
+    where.push_back("answered by " + anomaly.culprit->node);
+  }
+  std::string text = anomaly.title;
+  if (anomaly.shape == Shape::unexplained && !evidence.core.empty()) {
+    text = fmt::format("No order of {} explains the responses that clients received",
+                       counted(evidence.core.size(), "operation"));
+  }
+  for (std::size_t i = 0; i < where.size(); ++i) text += (i == 0 ? ": " : ", ") + where[i];
+  return text;
+}
+
+Anomaly recognise_in_lock(const NotLinearizable& evidence, std::span<const Operation> operations) {
+  const std::string& model = evidence.model;
+  const bool has_one_permit = evidence.initial.is_nil() || evidence.initial == Value(1);
+  const bool is_lock = model == "mutex" || model == "reentrant-lock" || model == "fenced-lock" ||
+                       (model == "semaphore" && has_one_permit);
+  if (!is_lock) return {};
+  return LockAnomaly(evidence, operations.empty() ? evidence.core : operations).recognise();
+}
+
+Anomaly recognise_in_register(const NotLinearizable& evidence,
+                              std::span<const Operation> operations) {
+  const std::string& model = evidence.model;
+  const bool is_register = model == "register" || model == "cas-register" || model == "kv-map";
+  return is_register ? RegisterAnomaly(evidence, operations).recognise() : Anomaly();
+}
+
+}  // namespace faultrig

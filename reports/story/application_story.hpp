@@ -1,0 +1,16 @@
+// Explanations for an application and the services that it depends on. They show each attempt of a
+// request with the replies that were lost meanwhile, and name causes in the words of retries and
+// caches instead of leaders and quorums.
+#pragma once
+
+#include "reports/story/story.hpp"
+
+namespace faultrig {
+
+// Whether the run's nodes are the replicas of such services.
+bool is_application(const RunRecord& record);
+
+// Rewrites the parts of a finished chapter that concern applications, if there are any.
+void explain_for_application(const Report& report, const Verdict& verdict, Chapter& chapter);
+
+}  // namespace faultrig

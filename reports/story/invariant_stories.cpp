@@ -1,0 +1,348 @@
+// Explains violated invariants: bank totals, and the properties of sets, queues, counters and ids.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <iterator>
+#include <map>
+#include <optional>
+#include <utility>
+
+#include "checkers/history/shown_text.hpp"
+#include "reports/story/advice.hpp"
+#include "reports/story/chapters.hpp"
+#include "reports/story/operation_text.hpp"
+#include "reports/words.hpp"
+
+namespace faultrig {
+namespace {
+
+std::string title_of(const BrokenBank::BadRead& read) {
+  switch (read.kind) {
+    case BrokenBank::Kind::not_balances:
+      return "A read without balances";
+    case BrokenBank::Kind::unknown_account:
+      return fmt::format("An unknown account: {}", read.account);
+    case BrokenBank::Kind::wrong_total:
+      return fmt::format("A wrong total: {}, which is {}", read.amount, read.difference);
+    case BrokenBank::Kind::negative_balance:
+      return fmt::format("A negative balance: account {} holds {}", read.account, read.amount);
+  }
+  return "?";
+}
+
+// Every read that succeeded before the first wrong one was right.
+SuspectPeriod since_last_good_read(const Operation& wrong, std::span<const Operation> operations) {
+  SuspectPeriod period{Time{}, ended_at(wrong)};
+  for (const Operation& operation : operations) {
+    if (operation.outcome == Outcome::ok && operation.f == wrong.f && operation.key == wrong.key &&
+        operation.completed_at < wrong.invoked_at) {
+      period.from = std::max(period.from, operation.invoke_time);
+    }
+  }
+  return period;
+}
+
+// Broken properties: what is wrong with which element, id or read. For a lost element: who saw it
+// and who did not.
+
+using Finding = BrokenProperties::Finding;
+
+constexpr std::size_t most_findings = 12;
+constexpr std::size_t most_of_each = 4;
+constexpr std::size_t longest_finding = 800;
+
+// "token went back", "late holder".
+std::string property_words(std::string property) {
+  std::ranges::replace(property, '-', ' ');
+  return property;
+}
+
+// A transaction's answer repeats its question, filled in.
+Operation without_question(const Operation& operation) {
+  const bool is_filled_in = operation.input.is_list() && operation.output.is_list() &&
+                            operation.input != operation.output;
+  Operation copy = operation;
+  if (is_filled_in) copy.input = Value();
+  return copy;
+}
+
+std::vector<Operation> operations_of(const Finding& finding) {
+  std::vector<Operation> operations;
+  std::ranges::transform(finding.operations, std::back_inserter(operations), without_question);
+  return operations;
+}
+
+// A read has only the element concerned left: it was shown, or it was not.
+Sentence fate_of_element(const Operation& operation) {
+  if (operation.f != "read" || !operation.output.is_list()) return fate_of(operation);
+  const bool is_final = operation.input == Value("final");
+  return {
+      fmt::format("{} and {} it.",
+                  capital((is_final ? "in the end " : "") + asking(operation, "invoked a read")),
+                  operation.output.as_list().empty() ? "did not see" : "saw"),
+      {operation.invoked_at}};
+}
+
+void tell_loss(const Finding& finding, Chapter& chapter) {
+  std::ranges::transform(finding.operations, std::back_inserter(chapter.steps), fate_of_element);
+  if (finding.in_common.empty()) return;
+  chapter.steps.push_back({shown("Of those lost, " + finding.in_common, longest_finding) + ".",
+                           {finding.operations.front().invoked_at},
+                           lost_marks});
+}
+
+// From when the element was last seen or acknowledged to the first read without it. The finding
+// cites the last such read, which can be much later.
+std::optional<SuspectPeriod> period_of_loss(const BrokenProperties& evidence,
+                                            std::span<const Operation> operations) {
+  const Finding& finding = evidence.findings.front();
+  if (finding.property != "lost" || finding.operations.size() < 2) return std::nullopt;
+  const auto lacks_it = [&](const Operation& operation) {
+    if (!evidence.reads_are_projected) return &operation == &finding.operations.back();
+    return operation.f == "read" && operation.output.is_list() &&
+           operation.output.as_list().empty();
+  };
+  const Operation* good = nullptr;
+  const Operation* bad = nullptr;
+  for (const Operation& operation : finding.operations)
+    (lacks_it(operation) ? bad : good) = &operation;
+  if (good == nullptr || bad == nullptr || good->invoked_at > bad->invoked_at) return std::nullopt;
+  const auto first_bad = std::ranges::find_if(operations, [&](const Operation& operation) {
+    return evidence.reads_are_projected && operation.outcome == Outcome::ok &&
+           operation.f == bad->f && operation.key == bad->key && operation.node == bad->node &&
+           operation.invoked_at > good->completed_at;
+  });
+  return SuspectPeriod{good->invoke_time,
+                       ended_at(first_bad == operations.end() ? *bad : *first_bad)};
+}
+
+// What took an element away from some nodes: a deletion names none, so it is no part of the proof.
+void tell_deletions(const Finding& finding, const Report& report, Chapter& chapter) {
+  const auto added = std::ranges::find(finding.operations, std::string("add"), &Operation::f);
+  if (added == finding.operations.end()) return;
+  const Operation* first = nullptr;
+  std::size_t count = 0;
+  for (const Operation& operation : report.operations) {
+    const bool is_later = operation.f == "delete" && operation.key == finding.key &&
+                          operation.outcome != Outcome::fail &&
+                          operation.invoked_at > added->invoked_at;
+    if (!is_later) continue;
+    if (count++ == 0) first = &operation;
+  }
+  if (count == 0) return;
+  chapter.steps.push_back(
+      {fmt::format("After it was added, the whole key was deleted {}, first when {}.",
+                   count == 1 ? "once" : fmt::format("{} times", count),
+                   asking(*first, "invoked a delete")),
+       {first->invoked_at}});
+  chapter.operations_too.push_back(*first);
+}
+
+// "lost: key 17, 7 was acknowledged and never came out"
+std::string finding_words(const Finding& finding, std::string_view words) {
+  const std::string where = finding.key ? "key " + value_words(*finding.key) + ", " : "";
+  return fmt::format("{}: {}{}", property_words(finding.property), where,
+                     shown(words, longest_finding));
+}
+
+std::string disagreement_headline(const Finding& finding) {
+  constexpr std::size_t longest = 160;
+  return fmt::format("In the end the nodes disagree{}: {}",
+                     finding.key ? " on key " + value_words(*finding.key) : "",
+                     shown(finding.versions, longest));
+}
+
+std::string loss_headline(const Verdict& verdict, std::uint64_t lost) {
+  for (const auto& [name, figure] : verdict.statistics) {
+    if (name != "acknowledged") continue;
+    return fmt::format("{} of {} acknowledged elements are lost", lost, figure);
+  }
+  return fmt::format("{} acknowledged elements are lost", lost);
+}
+
+// Empty where the first step says it.
+std::string headline_of(const Verdict& verdict, const BrokenProperties& evidence) {
+  const Finding& first = evidence.findings.front();
+  if (first.property == "disagreement") return disagreement_headline(first);
+  const auto& [property, count] = evidence.counts.front();
+  if (property != "lost") return "";
+  if (count > 1) return loss_headline(verdict, count);
+  return evidence.reads_are_projected ? capital(finding_words(first, first.words)) : "";
+}
+
+std::string counts_in_all(const BrokenProperties& evidence) {
+  std::vector<std::string> counts;
+  for (const auto& [property, count] : evidence.counts) {
+    const std::string words = property_words(property);
+    const bool is_thing = property.ends_with("disagreement") || property.ends_with("fork") ||
+                          property.ends_with("holder");
+    counts.push_back(is_thing ? counted(count, words) : fmt::format("{} {}", count, words));
+  }
+  return listed(counts);
+}
+
+Sentence why_certain(const BrokenProperties& evidence) {
+  const auto& [property, count] = evidence.counts.front();
+  if (property == "limit") {
+    return {"All requests of the main phase count, including those made during faults."};
+  }
+  if (property == "disagreement") {
+    return "These are final reads: writes had stopped, so all nodes must return the same result. "
+           "In total: " +
+           counts_in_all(evidence) + ".";
+  }
+  if (evidence.counts.size() == 1 && property == "lost") {
+    return {
+        fmt::format("No client removed {}, so {} must be present at the end, whatever the order of "
+                    "the other operations.",
+                    count == 1 ? "it" : "them", count == 1 ? "it" : fmt::format("all {}", count)),
+        indices_of(evidence.findings.front().operations), lost_marks};
+  }
+  return "In total: " + counts_in_all(evidence) +
+         ". Each is a violation on its own, whatever the order of the other operations.";
+}
+
+void draw(const BrokenProperties& evidence, const Report& report, Chapter& chapter) {
+  for (const Finding& finding : evidence.findings) {
+    if (finding.property == "lost") {
+      chapter.chart_caption =
+          "Lost elements: who acknowledged them, and when. Numbers refer to the steps of the "
+          "explanation";
+      chapter.chart = [report](const StepNumbers& steps) {
+        return lost_chart(report.operations, report.record, steps);
+      };
+      return;
+    }
+    if (finding.property != "disagreement") continue;
+    chapter.chart_caption = "Versions that never converged";
+    chapter.chart = [&finding](const StepNumbers&) { return versions_chart(finding.operations); };
+    return;
+  }
+}
+
+// The other findings, a few of each property, and the first as a drawing.
+void exhibit(const BrokenProperties& evidence, std::vector<Exhibit>& exhibits) {
+  std::uint64_t all = 0;
+  for (const auto& [property, count] : evidence.counts) all += count;
+  std::map<std::string, std::size_t> told = {{evidence.findings.front().property, 1}};
+  std::size_t shown_findings = 1;
+  for (const Finding& finding : std::span(evidence.findings).subspan(1)) {
+    if (shown_findings == most_findings || told[finding.property] == most_of_each) continue;
+    ++told[finding.property];
+    ++shown_findings;
+    exhibits.push_back({"Also " + finding_words(finding, finding.words), operations_of(finding)});
+  }
+  if (all > shown_findings)
+    exhibits.push_back({fmt::format("... and {} more", all - shown_findings)});
+  const char* remark =
+      evidence.reads_are_projected ? "Read results show only the relevant element." : "";
+  if (!evidence.stands_alone_for.empty()) {
+    exhibits.push_back(drawn(drawn_finding(evidence), remark));
+  }
+}
+
+}  // namespace
+
+// Reads of a bank that cannot be: the first, the worst and the last of them.
+
+std::string bad_read_words(const BrokenBank::BadRead& read) {
+  switch (read.kind) {
+    case BrokenBank::Kind::not_balances:
+      return "the response is not a map of integers";
+    case BrokenBank::Kind::unknown_account:
+      return fmt::format("account {}, which does not exist, holds {}", read.account, read.amount);
+    case BrokenBank::Kind::wrong_total:
+      return fmt::format("the accounts hold a total of {}, {}", read.amount, read.difference);
+    case BrokenBank::Kind::negative_balance:
+      return fmt::format("account {} holds {}", read.account, read.amount);
+  }
+  return "?";
+}
+
+void tell_of(const BrokenBank& evidence, const Verdict& /*verdict*/, const Report& report,
+             Chapter& chapter) {
+  const Operation& first = evidence.first.read;
+  chapter.headline =
+      title_of(evidence.first) + (first.node.empty() ? "" : ", returned by " + first.node);
+  chapter.pitfall = pitfall_of_totals();
+  const std::array<std::pair<const char*, const BrokenBank::BadRead*>, 3> reads = {
+      {{"First", &evidence.first}, {"Worst", &evidence.worst}, {"Last", &evidence.last}}};
+  for (const auto& [which, bad] : reads) {
+    const std::int64_t event = bad->read.invoked_at;
+    if (std::ranges::count(chapter.operations, event, &Operation::invoked_at) > 0) continue;
+    chapter.steps.push_back(
+        {fmt::format("{}: {} and found that {}.", which,
+                     asking(bad->read, "read the balances", "from"), bad_read_words(*bad)),
+         {event}});
+    chapter.operations.push_back(bad->read);
+  }
+  chapter.certain.push_back(
+      {fmt::format("The balances must add up to {}, whatever the order of the transfers. {} of {} "
+                   "returned invalid balances.",
+                   evidence.total, evidence.bad,
+                   counted(static_cast<std::uint64_t>(evidence.reads), "read")),
+       {first.invoked_at},
+       wrong_marks});
+  chapter.impossible = first.invoked_at;
+  if (report.record != nullptr) {
+    chapter.in_force = faults_in_force(*report.record, std::span(&first, 1),
+                                       since_last_good_read(first, report.operations));
+  }
+  chapter.chart_caption =
+      "The total balance in each read. Numbers refer to the steps of the explanation";
+  chapter.chart = [report, total = evidence.total](const StepNumbers& steps) {
+    return totals_chart(report.operations, total, report.record, steps);
+  };
+}
+
+std::string drawn_finding(const BrokenProperties& evidence) {
+  if (evidence.stands_alone_for.empty() || evidence.findings.empty()) return "";
+  std::vector<Operation> operations = evidence.findings.front().operations;
+  for (Operation& operation : operations) operation.key.reset();  // there is only one
+  return drawn_case("check " + evidence.stands_alone_for, std::move(operations));
+}
+
+void tell_of(const BrokenProperties& evidence, const Verdict& verdict, const Report& report,
+             Chapter& chapter) {
+  const Finding& first = evidence.findings.front();
+  chapter.headline = headline_of(verdict, evidence);
+  chapter.pitfall = pitfall_of(evidence, verdict.checker);
+  chapter.operations = operations_of(first);
+  const bool tells_loss = first.property == "lost" && evidence.reads_are_projected;
+  if (tells_loss && !first.operations.empty() && has_times(first.operations.front())) {
+    chapter.when = "the first at " + seconds(ended_at(first.operations.front()));
+  }
+  std::vector<std::string> told;  // one finding of each property, then it is enough
+  for (const Finding& finding : evidence.findings) {
+    std::ranges::copy(indices_of(finding.operations), std::back_inserter(chapter.others));
+    if (std::ranges::count(told, finding.property) > 0) continue;
+    if (!told.empty()) {
+      std::ranges::copy(finding.operations, std::back_inserter(chapter.operations_too));
+    }
+    told.push_back(finding.property);
+    if (finding.property == "lost" && evidence.reads_are_projected) {
+      tell_loss(finding, chapter);
+    } else {
+      chapter.steps.push_back(
+          {finding_words(finding, finding.words), indices_of(finding.operations)});
+      if (finding.property == "disagreement") tell_deletions(finding, report, chapter);
+    }
+  }
+  chapter.certain = {why_certain(evidence)};
+  if (report.record != nullptr) {
+    chapter.in_force = faults_in_force(*report.record, first.operations,
+                                       period_of_loss(evidence, report.operations));
+  }
+  chapter.doubts = doubts_about(report, first.key);
+  draw(evidence, report, chapter);
+  // What was seen inside the nodes of a simulation stands before what clients saw of it.
+  Exhibit inside{"The internal state of the nodes"};
+  for (std::size_t i = evidence.counts.size(); i < verdict.reasons.size(); ++i) {
+    inside.items.emplace_back(verdict.reasons[i - evidence.counts.size()]);
+  }
+  if (!inside.items.empty()) chapter.exhibits.push_back(std::move(inside));
+  exhibit(evidence, chapter.exhibits);
+}
+
+}  // namespace faultrig

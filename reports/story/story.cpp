@@ -1,0 +1,565 @@
+#include "reports/story/story.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <ranges>
+#include <utility>
+
+#include "checkers/built_in_checks.hpp"
+#include "checkers/history/shown_text.hpp"
+#include "harness/run/service.hpp"
+#include "reports/json.hpp"
+#include "reports/story/advice.hpp"
+#include "reports/story/application_story.hpp"
+#include "reports/story/chapters.hpp"
+#include "reports/story/crash_story.hpp"
+#include "reports/story/operation_text.hpp"
+#include "reports/story/sent_requests.hpp"
+#include "reports/story/unanswered.hpp"
+#include "reports/text.hpp"
+#include "reports/words.hpp"
+
+namespace faultrig {
+namespace {
+
+constexpr std::size_t most_reasons = 12;
+constexpr std::size_t longest_reason = 800;
+
+void give_reasons(const std::vector<std::string>& reasons, Chapter& chapter) {
+  for (const std::string& reason : reasons) {
+    chapter.steps.emplace_back(shown(reason, longest_reason));
+  }
+  keep_first(most_reasons, chapter.steps);
+}
+
+// A moment without a client, so that the same rule says which faults count.
+Operation moment_at(Time time) {
+  Operation moment;
+  moment.invoke_time = time;
+  return moment;
+}
+
+// Replaces the first reason, which says everything in one sentence, by a headline and steps.
+void explain_violation(const BrokenInvariant& broken, const RunRecord& record, Chapter& chapter) {
+  constexpr std::size_t max_headline = 160;
+  std::vector<Sentence> steps;
+  for (const BrokenInvariant::LoggedEvent& event : broken.events) {
+    steps.emplace_back(fmt::format("At {}, {} logged {}.", seconds(event.at), event.node,
+                                   shown(event.words, longest_reason)));
+  }
+  chapter.headline = shown(broken.headline, max_headline);
+  if (broken.events.empty()) {
+    const std::string summary = without_asides(broken.what);
+    chapter.headline = capital(shown(summary, max_headline));
+    if (summary != broken.what || summary.size() > max_headline) {
+      steps.emplace_back(capital(shown(broken.what, longest_reason)) + ".");
+    }
+  }
+  const bool is_rule = broken.property.starts_with("rule `");
+  steps.emplace_back(shown(
+      fmt::format("The {} is broken at {}{}{}.",
+                  is_rule ? broken.property : "invariant `" + broken.property + "`",
+                  seconds(broken.at),
+                  record.simulation && broken.step > 0 ? fmt::format(", step {}", broken.step) : "",
+                  broken.circumstances.empty()
+                      ? ""
+                      : fmt::format(" ({})", fmt::join(broken.circumstances, "; "))),
+      longest_reason));
+  for (std::size_t i = 1; i < chapter.steps.size(); ++i) {
+    steps.emplace_back("Also, " + chapter.steps[i].text);
+  }
+  chapter.steps = std::move(steps);
+  chapter.when = "at " + seconds(broken.at);
+  chapter.pitfall = pitfall_of(broken);
+}
+
+void tell_broken_rule(const Report& report, Chapter& chapter) {
+  const RunRecord& record = *report.record;
+  explain_violation(record.broken_invariants.front(), record, chapter);
+  Operation moment = moment_at(record.broken_invariants.front().at);
+  moment.node = record.broken_invariants.front().node;
+  chapter.in_force = faults_in_force(record, std::span(&moment, 1));
+  // A rule that is checked when the run ends is about what came before, so that moment says little.
+  if (chapter.in_force->empty() && record.main_ended && moment.invoke_time >= *record.main_ended) {
+    chapter.in_force.reset();
+    Exhibit faults{"Faults injected before that"};
+    for (const FaultInForce& fault : faults_before(record, moment.invoke_time, moment.node)) {
+      faults.items.emplace_back(fault.words);
+    }
+    keep_first(most_reasons, faults.items);
+    if (!faults.items.empty()) chapter.exhibits.push_back(std::move(faults));
+  }
+  chapter.certain.emplace_back(
+      "This was observed in the nodes themselves, so it does not depend on any client's responses, "
+      "clock or error codes.");
+  chapter.doubts = {{"The rule", "only if this system does not guarantee it."}};
+}
+
+// The nodes were looked at until time was up; clients may have asked none of those that differ.
+void tell_disagreement(const Report& report, Chapter& chapter) {
+  const ConvergenceRecord& convergence = *report.record->convergence;
+  const Time end = convergence.begun + convergence.within;
+  chapter.headline = fmt::format("The nodes still disagreed {} after everything was healed",
+                                 seconds(convergence.within));
+  chapter.when = "at " + seconds(end);
+  chapter.steps = {
+      fmt::format("{}: the last fault was healed.", seconds(convergence.begun)),
+      fmt::format("{}: {}.", seconds(end), shown(convergence.disagreement, longest_reason))};
+  chapter.certain.emplace_back(
+      "The nodes' state was inspected directly, after all faults were healed and the time limit "
+      "had passed.");
+  chapter.doubts = {{"Time", fmt::format("only if this system may take longer than {} to agree.",
+                                         seconds(convergence.within))}};
+  const Operation healing = moment_at(convergence.begun);
+  chapter.in_force = faults_in_force(*report.record, std::span(&healing, 1));
+}
+
+// When the last request was sent that the node answered, even if only with a refusal.
+std::optional<Time> last_answered(std::span<const Operation> operations, const NodeName& node) {
+  for (const Operation& operation : std::views::reverse(operations)) {
+    const bool is_unreached = operation.error && transport_failure_of(*operation.error);
+    if (operation.node == node && operation.outcome != Outcome::info && !is_unreached) {
+      return operation.invoke_time;
+    }
+  }
+  return std::nullopt;
+}
+
+// The chapter of `recovery` or `catch-up`, whose steps are the reasons of its verdict.
+void explain_failed_recovery(const Report& report, Chapter& chapter) {
+  const RunRecord& record = *report.record;
+  constexpr std::size_t log_lines = 5;
+  const auto subject = std::ranges::find_if(record.nodes, [&](const NodeRecord& node) {
+    return !chapter.steps.empty() && chapter.steps.front().text.starts_with(node.name + " ");
+  });
+  const bool has_subject = subject != record.nodes.end();
+  FaultsInForce faults = has_subject
+                             ? faults_before(record, Time::max(), subject->name,
+                                             last_answered(report.operations, subject->name))
+                             : faults_before(record, Time::max(), "");
+  chapter.are_faults_earlier = true;
+  if (!faults.empty()) chapter.in_force = std::move(faults);
+  chapter.doubts = {
+      {"Time", "if this system may take longer, raise `recovery.within` in its manifest."}};
+  if (chapter.checker == checks::recovery) {
+    chapter.doubts.push_back({"An operator",
+                              "if the system needs manual recovery after losing its quorum, set "
+                              "`recovery.needs_operator = true`."});
+  }
+  explain_threads(record, has_subject ? subject->name : "", chapter);
+  if (!has_subject || subject->log_tail.empty()) return;
+  chapter.excerpt.push_back(subject->log_file + " ends with:");
+  const std::span tail(subject->log_tail);
+  for (const std::string& line : tail.last(std::min(log_lines, tail.size()))) {
+    if (!line.starts_with("faultrig: ")) chapter.excerpt.push_back(shown(line, longest_reason / 4));
+  }
+}
+
+// The chapter of `progress` in a live run.
+void explain_stall(const RunRecord& record, Chapter& chapter) {
+  if (!record.progress) return;
+  Operation stall = moment_at(record.progress->begun);
+  stall.complete_time = record.progress->begun + record.progress->within;
+  chapter.in_force = faults_in_force(record, std::span(&stall, 1));
+  chapter.doubts = {
+      {"Time", "if this system may take longer, raise `progress.within` in its manifest."}};
+  explain_threads(record, "", chapter);
+}
+
+// What shows too little.
+void tell_of(const Inactivity& evidence, const Verdict& verdict, const Report& report,
+             Chapter& chapter) {
+  give_reasons(verdict.reasons.empty() ? evidence.gaps : verdict.reasons, chapter);
+  if (report.record == nullptr || !report.record->environment_error.empty()) return;
+  const bool lacks_faults = verdict.why.cause == UnknownCause::fault_missed ||
+                            verdict.why.cause == UnknownCause::fault_without_effect;
+  if (verdict.checker == checks::faults && !lacks_faults) return;
+  chapter.helps.emplace_back(
+      verdict.checker == checks::activity
+          ? advice_on_failures(report.operations)
+          : "A longer run (--duration) gives faults time to take effect. Use --faults to leave out "
+            "faults that have no effect on this system.");
+}
+
+// What is known of the nodes alone, and what nobody could decide.
+void tell_of(const std::monostate&, const Verdict& verdict, const Report& report,
+             Chapter& chapter) {
+  const RunRecord* record = report.record;
+  const bool is_broken = record != nullptr && verdict.validity == Validity::invalid;
+  if (is_broken && verdict.checker == checks::convergence && record->convergence) {
+    return tell_disagreement(report, chapter);
+  }
+  if (const CrashList* failures = is_broken ? failures_of(verdict.checker, *record) : nullptr) {
+    return explain_crashes(*failures, *record, chapter);
+  }
+  give_reasons(verdict.reasons, chapter);
+  if (is_broken && (verdict.checker == checks::recovery || verdict.checker == checks::catch_up)) {
+    explain_failed_recovery(report, chapter);
+  }
+  if (is_broken && verdict.checker == checks::progress && !record->simulation) {
+    explain_stall(*record, chapter);
+  }
+  if (is_broken && verdict.checker == checks::invariants && !record->broken_invariants.empty()) {
+    tell_broken_rule(report, chapter);
+  }
+}
+
+void tell_of(const Linearization&, const Verdict& verdict, const Report&, Chapter& chapter) {
+  give_reasons(verdict.reasons, chapter);
+}
+
+// When the impossible operation was invoked, or else the span of those that are drawn.
+std::string moment_of(const Chapter& chapter) {
+  if (chapter.validity != Validity::invalid || chapter.operations.empty()) return "";
+  const auto found =
+      std::ranges::find(chapter.operations, chapter.impossible, &Operation::invoked_at);
+  const Operation& it = found == chapter.operations.end() ? chapter.operations.back() : *found;
+  if (!has_times(it)) return "";
+  // They come after the time that the run was asked for.
+  const bool is_final = it.f == "final_read" || it.input == Value("final");
+  const Operation& first = chapter.operations.front();
+  // Without a culprit, the last operation may only have revealed what an earlier one did.
+  if (found == chapter.operations.end() && ended_at(first) < it.invoke_time) {
+    return fmt::format("between {} and {}{}", seconds(first.invoke_time),
+                       is_final ? "the final reads at " : "", seconds(it.invoke_time));
+  }
+  return (is_final ? "in the final reads at " : "at ") + seconds(it.invoke_time);
+}
+
+Chapter chapter_of(const Report& report, const Verdict& verdict) {
+  Chapter chapter;
+  chapter.checker = verdict.checker;
+  chapter.validity = verdict.validity;
+  chapter.promise = promise_words(verdict.checker);
+  std::visit([&](const auto& evidence) { tell_of(evidence, verdict, report, chapter); },
+             verdict.evidence);
+  std::ranges::stable_sort(chapter.operations, {}, &Operation::invoked_at);
+  if (chapter.when.empty()) chapter.when = moment_of(chapter);
+  if (report.record == nullptr || report.record->faults.empty()) {
+    chapter.in_force.reset();
+  } else if (!chapter.in_force && !chapter.operations.empty()) {
+    chapter.in_force = faults_in_force(*report.record, chapter.operations);
+  }
+  if (chapter.doubts.empty() && !chapter.operations.empty()) {
+    chapter.doubts = doubts_about(report, std::nullopt);
+  }
+  explain_for_application(report, verdict, chapter);
+  // For the verdict that too little succeeded.
+  if (verdict.checker == checks::activity && verdict.validity == Validity::unknown) {
+    Exhibit errors{"Why operations failed or had an unknown outcome"};
+    for (const std::string& error : frequent_errors(report.operations)) {
+      errors.items.emplace_back(error);
+    }
+    if (!errors.items.empty()) chapter.exhibits.push_back(std::move(errors));
+  }
+  return chapter;
+}
+
+// The lowest leads: a crash, then what no order explains, then what else clients were told that
+// cannot be, then whatever is broken.
+int rank_of(const Verdict& verdict) {
+  if (verdict.validity != Validity::invalid) return verdict.checker == checks::recovery ? 3 : 4;
+  if (verdict.checker == checks::crashes) return -1;
+  if (std::holds_alternative<NotLinearizable>(verdict.evidence)) return 0;
+  const bool is_told = std::holds_alternative<BrokenBank>(verdict.evidence) ||
+                       std::holds_alternative<NotIsolated>(verdict.evidence) ||
+                       std::holds_alternative<NotCausal>(verdict.evidence);
+  return is_told ? 1 : 2;
+}
+
+// A user's rule that broke before clients saw anything wrong is nearer to the cause, so it leads.
+void lead_with_earlier_rule(const Report& report, std::vector<Chapter>& chapters) {
+  const RunRecord* record = report.record;
+  if (record == nullptr || !record->rules || record->broken_invariants.empty()) return;
+  if (!record->plan.has_own_manifest() && record->plan.rules.empty()) return;
+  const auto rule = std::ranges::find(chapters, checks::invariants, &Chapter::checker);
+  if (rule == chapters.end() || chapters.front().operations.empty()) return;
+  if (record->broken_invariants.front().at >= ended_at(chapters.front().operations.back())) return;
+  std::rotate(chapters.begin(), rule, rule + 1);
+}
+
+// The first line, without what announces the lines left out: "...; the last lines of log.txt:".
+std::string first_line(const std::string& text) {
+  std::string line = text.substr(0, text.find('\n'));
+  if (line.size() < text.size() && line.ends_with(':')) line = line.substr(0, line.rfind("; "));
+  return line;
+}
+
+// What ended the run early, or kept all requests from success, explains whatever else is missing.
+std::string why_nothing_is_known(const Report& report) {
+  if (report.record != nullptr) {
+    const RunRecord& record = *report.record;
+    const std::string end = first_line(record.environment_error.empty() ? record.interrupted
+                                                                        : record.environment_error);
+    if (!end.empty()) return capital(end);
+  }
+  return nothing_succeeded(report.operations);
+}
+
+std::string lead_of(const Report& report, const std::vector<Chapter>& chapters) {
+  if (report.validity == Validity::unknown) {
+    if (std::string why = why_nothing_is_known(report); !why.empty()) return why;
+  }
+  if (chapters.empty()) return capital(clean_words(report));
+  const Chapter& first = chapters.front();
+  if (!first.headline.empty() || first.steps.empty()) return first.headline;
+  const bool names_node = first.checker == checks::recovery || first.checker == checks::catch_up;
+  const std::string& reason = first.steps.front().text;
+  return names_node && !reason.starts_with("the ") ? reason : capital(reason);
+}
+
+struct Doubtful {
+  std::uint64_t failed = 0;
+  std::uint64_t unknown = 0;
+};
+
+Doubtful count_doubtful(const Report& report, const std::optional<Value>& key) {
+  Doubtful counts;
+  for (const Operation& operation : report.operations) {
+    if (operation.outcome == Outcome::ok || (key && operation.key != key)) continue;
+    if (only_reads(operation)) continue;  // whether it happened makes no difference
+    ++(operation.outcome == Outcome::fail ? counts.failed : counts.unknown);
+  }
+  return counts;
+}
+
+std::string about_failures(const Doubtful& counts, const std::string& where) {
+  if (counts.failed == 0) return fmt::format("no, nothing{} was reported as failed.", where);
+  return fmt::format(
+      "{}{} reported as failed. If any of these took effect anyway, the client misreported it.",
+      counted(counts.failed, "change"), where + (counts.failed == 1 ? " was" : " were"));
+}
+
+// A story for programs: every sentence with the operations that it is about.
+
+Value doubts_value(const std::vector<FalseAlarm>& doubts) {
+  Value::List texts;
+  for (const FalseAlarm& doubt : doubts) texts.emplace_back(doubt.text());
+  return texts;
+}
+
+Value sentences_value(const std::vector<Sentence>& sentences) {
+  Value::List list;
+  for (const Sentence& sentence : sentences) {
+    const Value::List events(sentence.operations.begin(), sentence.operations.end());
+    list.push_back(
+        Value::map({{"text", visible_line(sentence.text)}, {"operations", Value(events)}}));
+  }
+  return Value(std::move(list));
+}
+
+Value faults_value(const Chapter& chapter) {
+  if (!chapter.in_force) return {};
+  Value::List list;
+  for (const FaultInForce& fault : *chapter.in_force) {
+    list.push_back(
+        Value::map({{"text", visible_line(fault.words)}, {"remark", visible_line(fault.remark)}}));
+  }
+  return Value(std::move(list));
+}
+
+// A story as plain text, for the terminal, story.txt and JUnit.
+
+constexpr std::size_t most_faults = 8;
+
+// `mark` before the first line, and the others aligned with what follows it.
+std::string item(const std::string& mark, std::string_view text) {
+  return mark + wrapped(text, std::string(mark.size(), ' ')).substr(mark.size());
+}
+
+std::string items(const std::vector<Sentence>& sentences, const std::string& mark) {
+  std::string text;
+  for (const Sentence& sentence : sentences) text += item(mark, sentence.text);
+  return text;
+}
+
+// With a headline they are a tale, numbered where more is said of the steps; without one reasons.
+std::string steps_of(const Chapter& chapter) {
+  std::string excerpt;
+  for (const std::string& line : chapter.excerpt) excerpt += "    " + line + "\n";
+  if (chapter.headline.empty()) return items(chapter.steps, "  - ") + excerpt;
+  std::string text = chapter.headline + "\n\n" + excerpt + (excerpt.empty() ? "" : "\n");
+  for (std::size_t i = 0; i < chapter.steps.size(); ++i) {
+    text += item(chapter.ties.empty() ? "  " : fmt::format("  {}. ", i + 1), chapter.steps[i].text);
+  }
+  return text;
+}
+
+std::string in_force_of(const Chapter& chapter) {
+  if (!chapter.in_force) return "";
+  const FaultsInForce& faults = *chapter.in_force;
+  if (faults.empty()) return "\nNo fault was active at that time.\n";
+  std::string text =
+      chapter.are_faults_earlier ? "\nFaults before that\n" : "\nActive faults at that time\n";
+  const std::size_t count = std::min(faults.size(), most_faults);
+  for (const FaultInForce& fault : std::span(faults).first(count)) {
+    text += "  " + wrapped(fault.words, "     ").substr(5);
+    if (!fault.remark.empty()) text += wrapped(fault.remark, "     ");
+  }
+  if (count < faults.size()) text += fmt::format("  ... and {} more\n", faults.size() - count);
+  return text;
+}
+
+std::string proof_of(const Chapter& chapter) {
+  std::string text;
+  if (!chapter.operations.empty()) {
+    text = "\nThe operations that prove it\n" + table_of(chapter.operations, chapter.numbered);
+  } else if (!chapter.certain.empty()) {
+    text = "\n";
+  }
+  return text + items(chapter.certain, "  ");
+}
+
+std::string exhibit_words(const Exhibit& exhibit, std::string_view numbered) {
+  std::string text = "\n" + wrapped(exhibit.title, "") + table_of(exhibit.operations, numbered);
+  if (!exhibit.sentence.empty()) text += wrapped(exhibit.sentence, "  ");
+  text += items(exhibit.items, exhibit.sentence.empty() ? "  " : "    ");
+  return exhibit.drawing.empty() ? text : text + "\n" + exhibit.drawing;
+}
+
+std::string chapter_words(const Report& report, const Chapter& chapter) {
+  std::string text =
+      fmt::format("{}: {}\n", verdict_word(chapter.validity), check_title(chapter.checker)) +
+      steps_of(chapter) + in_force_of(chapter) + proof_of(chapter) +
+      sent_requests_text(report, chapter);
+  for (const Exhibit& exhibit : chapter.exhibits) text += exhibit_words(exhibit, chapter.numbered);
+  if (chapter.helps.empty()) return text;
+  return text + "\nWhat to try\n" + items(chapter.helps, "  ");
+}
+
+std::string epilogue(const RunRecord& record) {
+  std::string text;
+  for (const std::string& sentence : record.decided_by) text += wrapped(sentence, "");
+  for (const std::string& hint : record.hints) text += wrapped(hint, "");
+  if (!record.plan.bugs.empty()) {
+    text += wrapped(fmt::format("Bugs planted in this run: {}.", listed(record.plan.bugs)), "");
+  }
+  if (!record.repeat_with.empty()) text += "Reproduce with: " + record.repeat_with + "\n";
+  return text.empty() ? text : "\n" + text;
+}
+
+}  // namespace
+
+Story tell(const Report& report) {
+  std::vector<const Verdict*> verdicts;
+  for (const Verdict& verdict : report.verdicts) {
+    if (verdict.validity != Validity::valid) verdicts.push_back(&verdict);
+  }
+  std::ranges::stable_sort(verdicts, {}, [](const Verdict* verdict) { return rank_of(*verdict); });
+  Story story;
+  for (const Verdict* verdict : verdicts) story.chapters.push_back(chapter_of(report, *verdict));
+  lead_with_earlier_rule(report, story.chapters);
+  story.lead = lead_of(report, story.chapters);
+  if (report.validity != Validity::invalid) story.caveat = dominant_failure(report.operations);
+  return story;
+}
+
+std::string lead(const Report& report) { return tell(report).lead; }
+
+std::string clean_words(const Report& report) {
+  const auto count = std::count_if(report.operations.begin(), report.operations.end(), is_answered);
+  if (report.record != nullptr && report.record->dropped) {
+    const auto all = report.record->dropped->operations + std::ssize(report.operations);
+    return fmt::format("no anomalies found in {}.",
+                       counted(static_cast<std::uint64_t>(all), "operation"));
+  }
+  std::string text = fmt::format("no anomalies found in {}",
+                                 counted(static_cast<std::uint64_t>(count), "answered operation"));
+  for (const Verdict& verdict : report.verdicts) {
+    for (const auto& [name, figure] : verdict.statistics) {
+      if (name == seconds_with_update) text += fmt::format("; updates succeeded in {} s", figure);
+      if (name == seconds_with_answer) text += fmt::format("; some succeeded in {} s", figure);
+    }
+  }
+  return text + ".";
+}
+
+std::vector<std::int64_t> indices_of(std::span<const Operation> operations) {
+  std::vector<std::int64_t> events;
+  for (const Operation& operation : operations) events.push_back(operation.invoked_at);
+  return events;
+}
+
+void keep_first(std::size_t most, std::vector<Sentence>& sentences) {
+  if (sentences.size() <= most) return;
+  const std::size_t more = sentences.size() - most;
+  sentences.erase(sentences.begin() + static_cast<std::ptrdiff_t>(most), sentences.end());
+  sentences.emplace_back(fmt::format("... and {} more", more));
+}
+
+Exhibit drawn(std::string drawing, std::string sentence) {
+  if (drawing.empty()) return {"No timeline is shown because the values are too long."};
+  return {"As a timeline that you can paste into a test file",
+          {},
+          std::move(sentence),
+          {},
+          std::move(drawing)};
+}
+
+std::vector<FalseAlarm> doubts_about(const Report& report, const std::optional<Value>& key) {
+  const std::string where = key ? " on key " + value_words(*key) : "";
+  const Doubtful counts = count_doubtful(report, key);
+  std::vector<FalseAlarm> doubts = {{"Wrong error codes", about_failures(counts, where)}};
+  if (counts.unknown > 0) {
+    doubts.push_back({"Timeouts", fmt::format("no, {}{} with an unknown outcome may take effect at "
+                                              "any time or never, and the check allows for that.",
+                                              counted(counts.unknown, "change"), where)});
+  }
+  if (report.record == nullptr) {
+    doubts.push_back({"Order",
+                      "the events in the file must be in their true order. If several recordings "
+                      "were merged, their clocks must have been in sync."});
+  } else {
+    doubts.push_back(
+        {"Clocks", "no, one recorder saw all events, so the nodes' clocks do not matter."});
+  }
+  const bool is_simulated = report.record != nullptr && report.record->simulation.has_value();
+  if (!is_simulated) {
+    doubts.push_back({"Client retries",
+                      "a client library that retries requests automatically can cause the same "
+                      "result. Check its settings."});
+  }
+  return doubts;
+}
+
+Value to_value(const Story& story) {
+  Value::List chapters;
+  for (const Chapter& chapter : story.chapters) {
+    chapters.push_back(Value::map({{"checker", chapter.checker},
+                                   {"headline", visible_line(chapter.headline)},
+                                   {"promise", chapter.promise},
+                                   {"steps", sentences_value(chapter.steps)},
+                                   {"certain", sentences_value(chapter.certain)},
+                                   {"in_force", faults_value(chapter)},
+                                   {"doubts", doubts_value(chapter.doubts)},
+                                   {"helps", sentences_value(chapter.helps)}}));
+  }
+  return Value(std::move(chapters));
+}
+
+std::string story(const Report& report) { return story(report, tell(report)); }
+
+std::string story(const Report& report, const Story& told) {
+  std::string text;
+  for (const Chapter& chapter : told.chapters) {
+    text += (text.empty() ? "" : "\n") + chapter_words(report, chapter);
+  }
+  if (report.validity == Validity::valid) {
+    const std::string unanswered = unanswered_in_peace(report);
+    text = "VALID: " + clean_words(report) + "\n";
+    if (!unanswered.empty()) text += wrapped(unanswered + ".", "");
+  }
+  if (!told.caveat.empty()) text += wrapped(told.caveat, "");
+  if (report.record != nullptr && report.validity != Validity::valid) {
+    if (report.record->hints.empty() && !told.chapters.empty() &&
+        !told.chapters.front().pitfall.empty()) {
+      text += "\nLikely cause\n" + wrapped(told.chapters.front().pitfall, "  ");
+    }
+    text += epilogue(*report.record);
+  }
+  return visible(text);  // whatever came in, by whichever way
+}
+
+}  // namespace faultrig
