@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "experiment/availability.hpp"
 #include "experiment/challenges.hpp"
 #include "experiment/service_limits.hpp"
 #include "harness/errors.hpp"

@@ -26,7 +26,7 @@
 #include "cli/check_limit.hpp"
 #include "cli/foreign_faults.hpp"
 #include "cli/stored_rules.hpp"
-#include "experiment/judge_invariants.hpp"
+#include "experiment/judge.hpp"
 #include "experiment/run_folder.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "experiment/judged_run.hpp"
+#include "experiment/checked_run.hpp"
 #include "harness/errors.hpp"
 
 namespace faultrig {

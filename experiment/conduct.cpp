@@ -1,14 +1,19 @@
 #include "experiment/conduct.hpp"
 
 #include <algorithm>
+#include <cstdint>
+#include <filesystem>
 #include <iterator>
+#include <map>
 #include <optional>
 #include <set>
+#include <string>
+#include <system_error>
+#include <utility>
+#include <vector>
 
 #include "checkers/built_in_checks.hpp"
-#include "experiment/catch_up_watch.hpp"
-#include "experiment/election_watch.hpp"
-#include "experiment/log_clock.hpp"
+#include "checkers/history/json.hpp"
 #include "experiment/log_watch.hpp"
 #include "experiment/progress_watch.hpp"
 #include "experiment/promises.hpp"
@@ -18,6 +23,9 @@
 #include "harness/backend_traits.hpp"
 #include "harness/faults/roles.hpp"
 #include "harness/generators/combinators.hpp"
+#include "harness/plan/manifest.hpp"
+#include "harness/run/message_log.hpp"
+#include "harness/run/run_observer.hpp"
 #include "harness/run/supervisor.hpp"
 #include "harness/stored_files.hpp"
 #include "nemesis/nemesis.hpp"
@@ -26,7 +34,61 @@
 #include "workloads/stop_on_anomaly.hpp"
 
 namespace faultrig {
+
+// Waits after the final reads until every replica has reached the position of the furthest one,
+// where the manifest's [catch_up] says how to read a position. Clients that only reach the leader
+// cannot see a follower that stays behind for ever.
+
+class CatchUpWatch final : public RunObserver {
+ public:
+  // Does nothing if the manifest has no [catch_up], or reads it from logs that the run lacks.
+  CatchUpWatch(const TargetManifest& manifest, const RunPlan& plan, bool has_logs);
+  // Call this after every other observer that keeps the nodes running at the end.
+  void follow(RunParts& parts, RunCallbacks& callbacks) override;
+  void note_in(RunRecord& record) override;
+
+ private:
+  void take(const TraceEvent& event, Time now);
+  bool has_caught_up(Cluster& cluster, Time now);
+
+  std::string event_, field_;
+  std::vector<NodeName> replicas_;
+  std::map<NodeName, CatchUpRecord::Replica> positions_;
+  std::optional<CatchUpRecord> record_;
+};
+
+// Notes while a run goes on how long the logs and traces of its nodes are, so that every line can
+// be told the time by the run's own clock, whatever the nodes write and whatever their clocks show
+// (harness/run/node_logs). Looks ten times a second; costs a system call for each file.
+
+class LogClock final : public RunObserver {
+ public:
+  LogClock(const RunFolder& folder, const std::vector<NodeName>& nodes);
+  // Packets that are captured have times of the wall clock. To be called at once and with the time
+  // of the run: the file was made just now, and that is what the wall clock shows.
+  void note_wall_clock(Time now);
+  void follow(RunParts& parts, RunCallbacks& callbacks) override;
+  // A full disk ends it and not the run.
+  void look(Time now);
+
+ private:
+  void write(const Value& line);
+  struct Log {
+    NodeName node;
+    const char* name;
+    std::filesystem::path file;
+    std::uintmax_t bytes = 0;
+  };
+  std::filesystem::path file_;
+  std::vector<Log> logs_;
+  LineFile lines_;
+  bool is_broken_ = false;
+  Time next_look_{};  // on the clock of the run
+};
+
 namespace {
+
+constexpr auto between_measures = std::chrono::milliseconds(100);
 
 // Nodes that lie while others do not.
 std::set<NodeName> liars_among(const RunPlan& plan, const TargetManifest& manifest) {
@@ -57,6 +119,123 @@ void note_unmet_wait(const UnmetWait& unmet, const RunParts& parts, RunRecord& r
 }
 
 }  // namespace
+
+CatchUpWatch::CatchUpWatch(const TargetManifest& manifest, const RunPlan& plan, bool has_logs)
+    : event_(manifest.catch_up.event), field_(manifest.catch_up.field) {
+  if (event_.empty()) {
+    if (!manifest.catch_up.is_given() || !has_logs) return;
+    event_ = position_event;
+    field_ = "index";
+  }
+  record_ = CatchUpRecord{recovery_timeout(manifest.failures, plan)};
+}
+
+void CatchUpWatch::follow(RunParts& parts, RunCallbacks&) {
+  if (!record_) return;
+  for (const NodeName& node : parts.cluster.nodes()) {
+    if (!parts.liars.contains(node)) replicas_.push_back(node);
+  }
+  Driver& driver = parts.driver;
+  parts.on_trace.join([this, &driver](const TraceEvent& event) { take(event, driver.now()); });
+  const Duration other_rest = parts.at_rest ? parts.rest : Duration{};
+  parts.rest = std::max(other_rest, record_->timeout);
+  parts.has_settled = [this, &driver, &cluster = parts.cluster, other_rest,
+                       others = parts.has_settled] {
+    const Time now = driver.now();
+    const bool is_done = has_caught_up(cluster, now);
+    return ((others && others()) || now >= record_->began.value_or(now) + other_rest) && is_done;
+  };
+  parts.at_rest.join([this, &driver] { record_->ended = driver.now(); });
+  parts.stuck_nodes.join([this] {
+    std::vector<NodeName> behind;
+    for (const CatchUpRecord::Replica& replica : record_->behind) behind.push_back(replica.node);
+    return behind;
+  });
+}
+
+void CatchUpWatch::take(const TraceEvent& event, Time now) {
+  if (event.event != event_) return;
+  const Value* const position = event.fields.find(field_);
+  if (position == nullptr || !position->is_integer()) return;
+  CatchUpRecord::Replica& known = positions_[event.node];
+  if (known.position != position->as_integer()) known = {event.node, position->as_integer(), now};
+}
+
+// The goal is fixed when the wait begins, since a system may go on writing entries of its own.
+bool CatchUpWatch::has_caught_up(Cluster& cluster, Time now) {
+  if (!record_) return true;
+  CatchUpRecord& record = *record_;
+  if (!record.began) {
+    record.began = now;
+    std::erase_if(replicas_, [&](const NodeName& node) {
+      return cluster.status(node).state != NodeState::running;
+    });
+    for (const NodeName& node : replicas_) {
+      CatchUpRecord::Replica& replica = positions_[node];
+      replica.node = node;
+      if (replica.position > (record.furthest ? record.furthest->position : std::nullopt)) {
+        record.furthest = replica;
+      }
+    }
+  }
+  record.behind.clear();
+  for (const NodeName& node : replicas_) {
+    if (record.furthest && positions_[node].position < record.furthest->position) {
+      record.behind.push_back(positions_[node]);
+    }
+  }
+  return record.behind.empty();
+}
+
+void CatchUpWatch::note_in(RunRecord& record) { record.catch_up = record_; }
+
+LogClock::LogClock(const RunFolder& folder, const std::vector<NodeName>& nodes)
+    : file_(folder.file(log_times_file)), lines_(file_) {
+  for (const NodeName& node : nodes) {
+    for (const char* name : node_log_names) {
+      logs_.push_back({node, name, folder.file("nodes") / node / name});
+    }
+  }
+}
+
+void LogClock::write(const Value& line) {
+  if (is_broken_) return;
+  try {
+    lines_.append(to_json(line));
+  } catch (const EnvironmentError&) {
+    is_broken_ = true;
+  }
+}
+
+void LogClock::note_wall_clock(Time now) {
+  std::error_code missing;
+  const auto made = std::filesystem::last_write_time(file_, missing);
+  if (missing) return;
+  const std::chrono::nanoseconds wall = std::chrono::file_clock::to_sys(made).time_since_epoch();
+  write(Value::map({{"time", now.count()}, {"wall", wall.count()}}));
+}
+
+void LogClock::follow(RunParts& parts, RunCallbacks& callbacks) {
+  callbacks.should_stop.join([this, &driver = parts.driver] {
+    const Time now = driver.now();
+    if (now >= next_look_) look(now);
+    return std::string();
+  });
+}
+
+void LogClock::look(Time now) {
+  next_look_ = now + between_measures;
+  for (Log& log : logs_) {
+    std::error_code missing;
+    const std::uintmax_t bytes = std::filesystem::file_size(log.file, missing);
+    if (missing || bytes == log.bytes) continue;
+    log.bytes = bytes;
+    write(Value::map({{"time", now.count()},
+                      {"node", log.node},
+                      {"file", log.name},
+                      {"bytes", static_cast<std::int64_t>(bytes)}}));
+  }
+}
 
 RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Script& script,
                   const Ground& ground, const std::vector<RunObserver*>& observers) {

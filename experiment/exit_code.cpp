@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "experiment/judged_run.hpp"
+#include "experiment/checked_run.hpp"
 
 namespace faultrig {
 

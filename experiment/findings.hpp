@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "experiment/judged_run.hpp"
+#include "experiment/checked_run.hpp"
 
 namespace faultrig {
 

@@ -4,10 +4,7 @@
 
 #include "checkers/built_in_checks.hpp"
 #include "checkers/guarded_check.hpp"
-#include "experiment/check_crashes.hpp"
 #include "experiment/check_recovery.hpp"
-#include "experiment/judge_faults.hpp"
-#include "experiment/judge_invariants.hpp"
 #include "workloads/lua/scripted_checker.hpp"
 
 namespace faultrig {

@@ -1,4 +1,4 @@
-#include "experiment/judge_faults.hpp"
+#include "experiment/judge.hpp"
 
 #include <fmt/format.h>
 

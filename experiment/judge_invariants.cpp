@@ -1,4 +1,4 @@
-#include "experiment/judge_invariants.hpp"
+#include "experiment/judge.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

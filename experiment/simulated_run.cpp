@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "experiment/conduct.hpp"
-#include "experiment/messages_again.hpp"
 #include "experiment/rule_watch.hpp"
 #include "experiment/targets.hpp"
 #include "harness/sim/sim_cluster.hpp"

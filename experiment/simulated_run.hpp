@@ -6,12 +6,14 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
-#include "experiment/judged_run.hpp"
+#include "experiment/checked_run.hpp"
 #include "harness/plan/manifest.hpp"
 #include "harness/plan/plan.hpp"
+#include "harness/run/message_log.hpp"
 #include "harness/run/run.hpp"
 #include "harness/sim/run_listener.hpp"
 #include "harness/sim/settings.hpp"
@@ -21,6 +23,7 @@
 #include "workloads/workload.hpp"
 
 namespace faultrig {
+
 namespace sim {
 class Chooser;  // harness/sim/order.hpp
 }
@@ -61,5 +64,13 @@ void check_simulable(const ReadySimulation& ready);
 JudgedRun simulate(const RunPlan& plan, const TargetManifest& manifest,
                    const SimulationExtras& extras = {});
 void check_simulable(const RunPlan& plan, const TargetManifest& manifest);
+
+// What was said in a simulated run that has ended: the run is made again from its seed, with
+// somebody who takes notes.
+
+// Up to `until`. Nothing when the run does not come out the same, as one that was cut short. Costs
+// a run.
+std::optional<MessageLog> messages_again(const ReadySimulation& ready, const RunRecord& record,
+                                         Time until);
 
 }  // namespace faultrig

@@ -1,18 +1,26 @@
+// Watches what nodes log about their terms, votes and states during a live run.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "experiment/log_watch.hpp"
+#include "experiment/status_checker.hpp"
+#include "harness/plan/manifest.hpp"
+#include "harness/run/forwarding_cluster.hpp"
+#include "harness/run/run_observer.hpp"
+
+namespace faultrig {
+
 // Feeds a StatusChecker during a live run. It sits between the supervisor and the backend, so that
 // it sees every start of a process and every membership change. After the final reads it gives the
 // replicas a moment to reach the same index, so that their final states are compared.
 //
 // Cost: a pass over the recent faults ten times a second.
-#pragma once
-
-#include <map>
-#include <set>
-
-#include "experiment/log_watch.hpp"
-#include "experiment/status_checker.hpp"
-#include "harness/run/forwarding_cluster.hpp"
-
-namespace faultrig {
 
 class StatusWatch final : public ForwardingCluster, public MemberControl, public RunObserver {
  public:
@@ -52,6 +60,27 @@ class StatusWatch final : public ForwardingCluster, public MemberControl, public
   Time last_count_{};
   std::size_t ended_faults_ = 0;  // so many of the first records have ended
   std::optional<Time> rest_began_;
+};
+
+// Checks that no two nodes lead in the same term, wherever the manifest's [roles] captures a term.
+// A system with several replication groups names the group in the field `group`.
+//
+// Cost: one lookup and one entry for each election.
+
+class ElectionWatch final : public RunObserver {
+ public:
+  ElectionWatch(const TargetManifest& manifest, const RunPlan& plan);
+  void follow(RunParts& parts, RunCallbacks& callbacks) override;
+  // Call this after the other observers, which may have reported the same violation.
+  void note_in(RunRecord& record) override;
+
+ private:
+  void take(const TraceEvent& event, Time now);
+
+  std::string leader_event_;  // empty: nothing is checked
+  bool ends_run_;
+  std::map<std::pair<Value, std::int64_t>, std::pair<NodeName, Time>> leaders_;  // by group, term
+  std::optional<BrokenInvariant> violation_;                                     // the first one
 };
 
 }  // namespace faultrig

@@ -1,6 +1,6 @@
 #include "runner/run_messages.hpp"
 
-#include "experiment/messages_again.hpp"
+#include "experiment/simulated_run.hpp"
 #include "experiment/targets.hpp"
 #include "harness/errors.hpp"
 #include "reports/page/story_card.hpp"

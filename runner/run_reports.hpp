@@ -5,8 +5,8 @@
 #include <optional>
 #include <string>
 
+#include "experiment/checked_run.hpp"
 #include "experiment/exit_code.hpp"
-#include "experiment/judged_run.hpp"
 #include "harness/store.hpp"
 #include "reports/report.hpp"
 

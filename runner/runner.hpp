@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "experiment/run_result.hpp"
+#include "experiment/run_folder.hpp"
 #include "harness/backend_traits.hpp"
 #include "runner/cancellation.hpp"
 #include "runner/experiment.hpp"

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "checkers/history/json.hpp"
+#include "experiment/checked_run.hpp"
 #include "experiment/exit_code.hpp"
-#include "experiment/judged_run.hpp"
 #include "experiment/run_folder.hpp"
 #include "harness/store.hpp"
 #include "harness/stored_files.hpp"

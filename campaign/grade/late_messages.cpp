@@ -11,7 +11,7 @@
 #include <set>
 
 #include "checkers/history/shown_text.hpp"
-#include "experiment/messages_again.hpp"
+#include "experiment/simulated_run.hpp"
 #include "reports/page/story_card.hpp"
 #include "reports/words.hpp"
 

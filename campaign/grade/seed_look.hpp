@@ -9,7 +9,7 @@
 
 #include "campaign/grade/lab.hpp"
 #include "campaign/grade/node_ends.hpp"
-#include "experiment/judged_run.hpp"
+#include "experiment/checked_run.hpp"
 
 namespace faultrig {
 

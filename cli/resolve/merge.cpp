@@ -11,7 +11,7 @@
 #include "cli/check_limit.hpp"
 #include "cli/maelstrom_words.hpp"
 #include "cli/resolve/bug_settings.hpp"
-#include "experiment/judged_run.hpp"
+#include "experiment/checked_run.hpp"
 #include "harness/backend_traits.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/plan_fields.hpp"

@@ -1,7 +1,7 @@
 // Hints in the report of a stored run: what its failure looks like, or what a valid run left out.
 #pragma once
 
-#include "experiment/judged_run.hpp"
+#include "experiment/checked_run.hpp"
 #include "harness/plan/manifest.hpp"
 #include "runner/hints/run_notes.hpp"
 

@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "experiment/judged_run.hpp"
+#include "experiment/checked_run.hpp"
 #include "reports/words.hpp"
 
 namespace faultrig {

@@ -6,7 +6,7 @@
 
 #include <filesystem>
 
-#include "experiment/judged_run.hpp"
+#include "experiment/checked_run.hpp"
 #include "harness/plan/manifest.hpp"
 #include "harness/sim/run_listener.hpp"
 

@@ -1,5 +1,5 @@
 // Did the faults do their work? No run that shows nothing looks valid.
-#include "experiment/judge_faults.hpp"
+#include "experiment/judge.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "experiment/leader_faults.hpp"
+#include "experiment/checked_run.hpp"
 
 #include <gtest/gtest.h>
 

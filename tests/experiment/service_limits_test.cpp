@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "experiment/missed_rate.hpp"
 #include "harness/errors.hpp"
 
 namespace faultrig {
