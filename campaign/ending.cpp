@@ -13,7 +13,7 @@
 #include "reports/junit.hpp"
 #include "reports/page/frame.hpp"
 #include "reports/words.hpp"
-#include "runner/error_exit.hpp"
+#include "runner/output.hpp"
 #include "workloads/lua/scripted_checker.hpp"
 
 namespace faultrig {

@@ -19,7 +19,7 @@
 
 #include "harness/faults/fault_injector.hpp"
 #include "harness/plan/options.hpp"
-#include "runner/cancellation.hpp"
+#include "runner/interruption.hpp"
 
 namespace faultrig {
 

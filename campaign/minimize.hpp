@@ -13,7 +13,7 @@
 #include <functional>
 #include <vector>
 
-#include "runner/cancellation.hpp"
+#include "runner/interruption.hpp"
 
 namespace faultrig {
 

@@ -9,7 +9,7 @@
 #include "checkers/built_in_checks.hpp"
 #include "harness/plan/clock_speed.hpp"
 #include "harness/store.hpp"
-#include "runner/shell_words.hpp"
+#include "runner/output.hpp"
 
 namespace faultrig {
 namespace {

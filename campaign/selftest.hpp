@@ -15,8 +15,8 @@
 
 #include "harness/plan/manifest.hpp"
 #include "harness/plan/plan.hpp"
-#include "runner/cancellation.hpp"
 #include "runner/hints/signature.hpp"
+#include "runner/interruption.hpp"
 
 namespace faultrig {
 

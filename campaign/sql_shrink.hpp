@@ -17,7 +17,7 @@
 #include "checkers/transactions/isolation.hpp"
 #include "harness/transcript.hpp"
 #include "reports/sql_script.hpp"
-#include "runner/cancellation.hpp"
+#include "runner/interruption.hpp"
 
 namespace faultrig {
 

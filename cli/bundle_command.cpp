@@ -19,8 +19,8 @@
 #include "live/machine/work_folder.hpp"
 #include "live/node_commands.hpp"
 #include "runner/machine/machine_replay.hpp"
-#include "runner/moved_target.hpp"
 #include "runner/packages.hpp"
+#include "runner/stored_run.hpp"
 
 namespace faultrig {
 namespace {

@@ -8,7 +8,7 @@
 #include <functional>
 #include <string>
 
-#include "runner/error_exit.hpp"
+#include "runner/output.hpp"
 
 namespace CLI {
 class App;

@@ -39,10 +39,9 @@
 #include "reports/story/story.hpp"
 #include "reports/story/transaction_story.hpp"
 #include "reports/words.hpp"
-#include "runner/error_exit.hpp"
+#include "runner/output.hpp"
 #include "runner/run_messages.hpp"
 #include "runner/run_reports.hpp"
-#include "runner/shell_words.hpp"
 
 namespace faultrig {
 namespace {

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "runner/error_exit.hpp"
+#include "runner/output.hpp"
 #include "runner/version.hpp"
 
 namespace faultrig {

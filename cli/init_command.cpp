@@ -16,7 +16,7 @@
 #include "harness/plan/toml_reader.hpp"
 #include "harness/store.hpp"
 #include "runner/bundled.hpp"
-#include "runner/shell_words.hpp"
+#include "runner/output.hpp"
 
 namespace faultrig {
 namespace {

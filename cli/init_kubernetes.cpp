@@ -9,7 +9,7 @@
 #include "harness/plan/toml_reader.hpp"
 #include "harness/store.hpp"
 #include "live/kubernetes/survey.hpp"
-#include "runner/shell_words.hpp"
+#include "runner/output.hpp"
 
 namespace faultrig {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "runner/error_exit.hpp"
+#include "runner/output.hpp"
 
 namespace faultrig {
 

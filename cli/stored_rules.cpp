@@ -22,7 +22,7 @@
 #include "harness/plain_log_line.hpp"
 #include "harness/store.hpp"
 #include "runner/bundled.hpp"
-#include "runner/log_lines.hpp"
+#include "runner/read_logs.hpp"
 
 namespace faultrig {
 namespace {

@@ -27,8 +27,8 @@
 #include "live/host/folder_lock.hpp"
 #include "reports/words.hpp"
 #include "runner/child_processes.hpp"
-#include "runner/error_exit.hpp"
 #include "runner/interruption.hpp"
+#include "runner/output.hpp"
 #include "runner/version.hpp"
 
 namespace faultrig {

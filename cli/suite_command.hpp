@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "reports/suite/results.hpp"
-#include "runner/error_exit.hpp"
+#include "runner/output.hpp"
 
 namespace CLI {
 class App;

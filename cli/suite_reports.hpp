@@ -7,7 +7,7 @@
 
 #include "cli/suite_command.hpp"
 #include "reports/suite/results.hpp"
-#include "runner/error_exit.hpp"
+#include "runner/output.hpp"
 
 namespace faultrig {
 

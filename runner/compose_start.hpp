@@ -12,7 +12,7 @@
 #include "live/client_network.hpp"
 #include "live/clients/client_run.hpp"
 #include "live/node_client.hpp"
-#include "runner/cancellation.hpp"
+#include "runner/interruption.hpp"
 
 namespace faultrig {
 

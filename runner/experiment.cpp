@@ -21,8 +21,7 @@
 #include "runner/compose_target.hpp"
 #include "runner/program_target.hpp"
 #include "runner/programs.hpp"
-#include "runner/resolve/defaults.hpp"
-#include "runner/resolve/refusals.hpp"
+#include "runner/resolve/phases.hpp"
 #include "targets/host/plain_program.hpp"
 
 namespace faultrig {

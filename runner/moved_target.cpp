@@ -1,4 +1,4 @@
-#include "runner/moved_target.hpp"
+#include "runner/stored_run.hpp"
 
 #include <sys/stat.h>
 #include <unistd.h>

@@ -1,14 +1,26 @@
 #include "runner/output.hpp"
 
+#include <fmt/format.h>
 #include <poll.h>
 #include <sys/ioctl.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <atomic>
+#include <cctype>
 #include <cerrno>
 #include <csignal>
+#include <cstdio>
 #include <cstdlib>
+#include <cstring>
+#include <string_view>
+
+#include "checkers/history/history.hpp"
+#include "checkers/history/shown_text.hpp"
+#include "checkers/strings.hpp"
+#include "harness/errors.hpp"
+#include "runner/memory_limit.hpp"
 
 namespace faultrig {
 namespace {
@@ -47,6 +59,11 @@ std::FILE* stream_to(const int& descriptor, int buffering) {
 
 constexpr std::array descriptors = {STDOUT_FILENO, STDERR_FILENO};
 
+bool is_plain(unsigned char letter) {
+  return std::isalnum(letter) != 0 ||
+         std::string_view("-_./,@:+=").find(static_cast<char>(letter)) != std::string_view::npos;
+}
+
 }  // namespace
 
 void outlive_readers() {
@@ -77,6 +94,49 @@ std::optional<std::size_t> terminal_columns(std::FILE* stream) {
 bool on_terminal(std::FILE* stream) {
   return isatty(stream == stderr ? STDERR_FILENO : STDOUT_FILENO) == 1 &&
          std::getenv("NO_COLOR") == nullptr;
+}
+
+ExitCode report_errors(const std::function<void()>& step) {
+  const auto fail = [](const char* what, ExitCode code) {
+    std::fflush(stdout);
+    fmt::print(stderr, "faultrig: {}\n", visible(what));  // it may quote a file or a node
+    return code;
+  };
+  try {
+    step();
+    return ExitCode::valid;
+  } catch (const UsageError& error) {
+    return fail(error.what(), ExitCode::usage);
+  } catch (const HistoryError& error) {
+    return fail(error.what(), ExitCode::usage);
+  } catch (const EnvironmentError& error) {
+    return fail(error.what(), ExitCode::environment);
+  } catch (const std::bad_alloc&) {
+    return fail(words_of_no_memory().c_str(), ExitCode::environment);
+  } catch (const std::exception& error) {
+    return fail(
+        fmt::format("internal error: {}; please report it along with the command that you ran",
+                    error.what())
+            .c_str(),
+        ExitCode::internal);
+  }
+}
+
+int with_exit_codes(const std::function<ExitCode()>& body) {
+  ExitCode code = ExitCode::valid;
+  const ExitCode failure = report_errors([&] { code = body(); });
+  if (failure != ExitCode::valid) return static_cast<int>(failure);
+  const int error = lost_output();
+  if (error == 0) return static_cast<int>(code);
+  // A verdict that nobody could read is no verdict; but an anomaly still wins.
+  fmt::print(stderr, "faultrig: cannot write to standard output, so the output is incomplete: {}\n",
+             std::strerror(error));
+  return static_cast<int>(worse(code, ExitCode::environment));
+}
+
+std::string shell_word(const std::string& word, bool always) {
+  if (!always && !word.empty() && std::ranges::all_of(word, is_plain)) return word;
+  return "'" + strings::replace_all(word, "'", "'\\''") + "'";
 }
 
 }  // namespace faultrig

@@ -17,7 +17,7 @@
 #include "harness/store.hpp"
 #include "live/compose/compose_name.hpp"
 #include "live/host/command_words.hpp"
-#include "runner/shell_words.hpp"
+#include "runner/output.hpp"
 #include "workloads/workload.hpp"
 
 namespace faultrig {

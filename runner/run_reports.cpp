@@ -22,7 +22,6 @@
 #include "reports/text.hpp"
 #include "reports/words.hpp"
 #include "runner/bundled.hpp"
-#include "runner/error_exit.hpp"
 #include "runner/output.hpp"
 #include "runner/run_messages.hpp"
 #include "runner/transcript_writer.hpp"

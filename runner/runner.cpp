@@ -8,7 +8,7 @@
 #include "runner/live_runner.hpp"
 #include "runner/machine/machine_replay.hpp"
 #include "runner/machine/vm_runner.hpp"
-#include "runner/shell_words.hpp"
+#include "runner/output.hpp"
 #include "runner/simulation_runner.hpp"
 
 namespace faultrig {

@@ -14,8 +14,8 @@
 
 #include "experiment/run_folder.hpp"
 #include "harness/backend_traits.hpp"
-#include "runner/cancellation.hpp"
 #include "runner/experiment.hpp"
+#include "runner/interruption.hpp"
 #include "runner/run_reports.hpp"
 #include "runner/stored_run.hpp"
 

@@ -7,7 +7,7 @@
 #include "runner/bundled.hpp"
 #include "runner/hints/hints.hpp"
 #include "runner/memory_limit.hpp"
-#include "runner/resolve/defaults.hpp"
+#include "runner/resolve/phases.hpp"
 
 namespace faultrig {
 namespace {

@@ -9,7 +9,6 @@
 #include "harness/backend_traits.hpp"
 #include "harness/errors.hpp"
 #include "runner/bundled.hpp"
-#include "runner/moved_target.hpp"
 #include "runner/version.hpp"
 
 namespace faultrig {

@@ -3,6 +3,7 @@
 
 #include <filesystem>
 #include <string>
+#include <vector>
 
 #include "harness/plan/manifest.hpp"
 #include "harness/plan/plan.hpp"
@@ -25,7 +26,7 @@ struct StoredRun {
 };
 
 // `folder` may be a link such as runs/latest. Throws UsageError when it is no run folder.
-// A target that has moved is looked for (moved_target.hpp), unless `target` says where it is.
+// A target that has moved is looked for, unless `target` says where it is.
 StoredRun read_stored_run(const std::string& folder, const std::string& target = "");
 // Throws UsageError for a live run, which cannot be repeated exactly: the message says what can be
 // done instead.
@@ -39,5 +40,27 @@ std::string both_releases(const StoredRun& run);
 // For a run of another release that takes another course here: which one can repeat it, and what
 // can be done with the folder here. Ended by a newline.
 std::string only_its_release_can(const std::string& what, const StoredRun& run);
+
+// Finds a user's target again after its run folder has moved, as from CI to a laptop. The stored
+// plan names the target by absolute paths. Each is looked up in the copy that a bundle brought, at
+// its old location, and then in the folders above the run, by the longest end of the path that
+// exists there. A wrong match cannot pass unnoticed, since replay compares digests.
+//
+// Cost: a few hundred stat calls at most.
+// Implemented in moved_target.cpp.
+
+// The subfolder of a run in which a bundle keeps the target's files, under their old absolute
+// paths.
+inline constexpr const char* bundled_target_folder = "bundled-target";
+
+// `target` is a manifest, a program or a command, as a stored plan names it. Returns it with every
+// path replaced that was found elsewhere. `run` is the canonical path of the run folder.
+std::string locate_target(const std::string& target, const std::filesystem::path& run);
+
+// The files that such a target names: its manifest or program, and absolute paths among arguments.
+std::vector<std::filesystem::path> paths_in_target(const std::string& target);
+// Where that one path is now; empty if it was not found.
+std::filesystem::path locate_file(const std::filesystem::path& old,
+                                  const std::filesystem::path& run);
 
 }  // namespace faultrig

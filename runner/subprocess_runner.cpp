@@ -4,18 +4,41 @@
 
 #include <atomic>
 #include <chrono>
+#include <cstdint>
 #include <mutex>
+#include <sstream>
+#include <string>
 #include <thread>
 #include <utility>
 
 #include "experiment/run_folder.hpp"
+#include "harness/errors.hpp"
 #include "harness/store.hpp"
 #include "runner/bundled.hpp"
-#include "runner/host_load.hpp"
 #include "runner/memory_limit.hpp"
 #include "workloads/lua/named_script.hpp"
 
 namespace faultrig {
+
+// How busy the host's processors are, from /proc/stat.
+
+class HostLoad {
+ public:
+  HostLoad() : start_(read_ticks()) {}
+
+  // The share of all processors' time that was not idle since construction, from 0 to 1. It is 0
+  // if the kernel does not say.
+  double busy_share() const;
+
+ private:
+  struct Ticks {
+    std::uint64_t idle = 0, all = 0;
+  };
+  static Ticks read_ticks();
+
+  Ticks start_;
+};
+
 namespace {
 
 namespace fs = std::filesystem;
@@ -137,6 +160,33 @@ class SubprocessRunner final : public Runner {
 };
 
 }  // namespace
+
+HostLoad::Ticks HostLoad::read_ticks() {
+  // The first line is: cpu user nice system idle iowait irq softirq steal guest guest_nice.
+  constexpr int idle_column = 3, iowait_column = 4, columns = 8;
+  std::istringstream line;
+  try {
+    line.str(read_file("/proc/stat"));
+  } catch (const EnvironmentError&) {
+    return {};
+  }
+  std::string title;
+  line >> title;
+  Ticks ticks;
+  std::uint64_t count = 0;
+  for (int column = 0; column < columns && line >> count; ++column) {
+    ticks.all += count;
+    if (column == idle_column || column == iowait_column) ticks.idle += count;
+  }
+  return ticks;
+}
+
+double HostLoad::busy_share() const {
+  const Ticks now = read_ticks();
+  if (now.all <= start_.all) return 0;
+  const double idle = static_cast<double>(now.idle) - static_cast<double>(start_.idle);
+  return 1 - idle / static_cast<double>(now.all - start_.all);
+}
 
 std::vector<std::string> command_for_plan(const fs::path& file) {
   return {(programs_folder() / "faultrig").string(), "run", "--plan", file.string()};

@@ -13,7 +13,7 @@
 #include "campaign/grade/grade_worker.hpp"
 #include "campaign/grade/lab.hpp"
 #include "reports/grade_results.hpp"
-#include "runner/cancellation.hpp"
+#include "runner/interruption.hpp"
 
 namespace faultrig {
 

@@ -6,7 +6,7 @@
 #include <functional>
 #include <string>
 
-#include "runner/cancellation.hpp"
+#include "runner/interruption.hpp"
 #include "runner/machine/graded_work.hpp"
 
 namespace faultrig {

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "harness/faults/fault_injector.hpp"
-#include "runner/hints/run_notes.hpp"
+#include "runner/hints/sightings.hpp"
 
 namespace faultrig {
 

@@ -12,7 +12,7 @@
 #include "experiment/exit_code.hpp"
 #include "harness/errors.hpp"
 #include "reports/suite/changes.hpp"
-#include "runner/error_exit.hpp"
+#include "runner/output.hpp"
 #include "runner/subprocess_runner.hpp"
 
 namespace faultrig {

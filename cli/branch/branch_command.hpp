@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "runner/error_exit.hpp"
+#include "runner/output.hpp"
 
 namespace CLI {
 class App;

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "runner/error_exit.hpp"
+#include "runner/output.hpp"
 
 namespace CLI {
 class App;

@@ -18,8 +18,8 @@
 #include "harness/plan/spellings.hpp"
 #include "live/clients/secrets.hpp"
 #include "runner/bundled.hpp"
+#include "runner/output.hpp"
 #include "runner/packages.hpp"
-#include "runner/shell_words.hpp"
 
 namespace faultrig {
 namespace {

@@ -15,7 +15,6 @@
 #include "harness/plan/plan_fields.hpp"
 #include "harness/store.hpp"
 #include "reports/words.hpp"
-#include "runner/error_exit.hpp"
 #include "runner/interruption.hpp"
 #include "runner/output.hpp"
 #include "runner/subprocess_runner.hpp"

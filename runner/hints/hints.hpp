@@ -3,7 +3,7 @@
 
 #include "experiment/checked_run.hpp"
 #include "harness/plan/manifest.hpp"
-#include "runner/hints/run_notes.hpp"
+#include "runner/hints/sightings.hpp"
 
 namespace faultrig {
 

@@ -4,17 +4,82 @@
 // ends the main phase, with at least `keep_last` before it.
 #pragma once
 
+#include <cstdint>
+#include <filesystem>
 #include <future>
+#include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "checkers/history/event.hpp"
 #include "experiment/sifting.hpp"
+#include "harness/run/run.hpp"
 #include "harness/run/run_observer.hpp"
-#include "runner/long_run/hour_book.hpp"
-#include "runner/long_run/trace_cutter.hpp"
+#include "reports/hours.hpp"
 
 namespace faultrig {
+
+// Counts what happens in each hour of a long run's main phase, and tells it: a line on standard
+// error and in hours.jsonl when the hour is over, and all hours so far in hours.html.
+
+class HourBook {
+ public:
+  HourBook(const RunFolder& folder, std::string title, bool is_quiet);
+
+  void follow(RunParts& parts, RunCallbacks& callbacks);
+  // `state`: how far the judging has come. Throws EnvironmentError.
+  void write_page(const std::string& state);
+  // Tells the hour that has begun. What the disk refuses becomes a warning of the record.
+  void close(const std::string& state, RunRecord& record);
+  // Hours in which clients were served too seldom to show anything, in clauses.
+  std::vector<std::string> doubts() const;
+
+ private:
+  void count(const Event& event);
+  void pass_time(Time now);
+  void measure();
+  void tell_hour();
+
+  std::filesystem::path folder_;
+  std::string title_;
+  bool is_quiet_;
+  const FaultInjector* injector_ = nullptr;  // while the run goes on
+  std::optional<Time> begun_;                // the main phase
+  bool has_ended_ = false;
+  std::vector<Hour> hours_ = {Hour()};  // the last one goes on
+  std::int64_t served_second_ = -1;     // the last one that was counted
+  std::size_t earlier_faults_ = 0;      // of the hours that are over
+  std::string lines_;                   // of hours.jsonl
+};
+
+// Frees the disk of the old lines in the traces of a long run's nodes.
+//
+// Nodes go on appending meanwhile, so the beginning of a file becomes a hole, and every line keeps
+// its place. When nobody writes any more the hole is taken out, and log-times.jsonl is put right.
+// On a file system without holes the room is freed only then.
+
+class TraceCutter {
+ public:
+  explicit TraceCutter(std::filesystem::path run) : run_(std::move(run)) {}
+
+  // Notes how long the traces are now.
+  void mark();
+  // Frees what they had at the mark before the last one.
+  void cut();
+  // Times of logs before `until` are kept to ten seconds only. Throws EnvironmentError.
+  void close(Time until) const;
+
+ private:
+  struct Trace {
+    std::uint64_t marked = 0, marked_before = 0, cut = 0;  // bytes
+  };
+  std::filesystem::path file_of(const std::string& node) const;
+
+  std::filesystem::path run_;
+  std::map<std::string, Trace> traces_;  // by node
+};
 
 class LongRun final : public RunObserver {
  public:

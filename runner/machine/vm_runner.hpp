@@ -8,7 +8,7 @@
 #include <filesystem>
 #include <memory>
 
-#include "runner/machine/machine_ground.hpp"
+#include "runner/machine/vm_context.hpp"
 #include "runner/runner.hpp"
 
 namespace faultrig {

@@ -4,8 +4,8 @@
 #include "checkers/history/json.hpp"
 #include "checkers/history/jsonl.hpp"
 #include "harness/store.hpp"
-#include "runner/log_lines.hpp"
-#include "runner/long_run/trace_cutter.hpp"
+#include "runner/long_run/long_run.hpp"
+#include "runner/read_logs.hpp"
 #include "tests/end_to_end/program_support.hpp"
 
 namespace faultrig::end_to_end {

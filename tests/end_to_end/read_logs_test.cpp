@@ -7,7 +7,7 @@
 #include <set>
 
 #include "harness/node/host_wire.hpp"
-#include "runner/captured_messages.hpp"
+#include "runner/run_messages.hpp"
 
 namespace faultrig {
 namespace {
