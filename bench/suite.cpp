@@ -14,9 +14,8 @@
 #include <string>
 #include <vector>
 
-#include "campaign/suite/gate.hpp"
-#include "campaign/suite/merge.hpp"
-#include "campaign/suite/shard.hpp"
+#include "campaign/suite/results.hpp"
+#include "campaign/suite/selection.hpp"
 #include "harness/store.hpp"
 #include "reports/suite/html.hpp"
 #include "reports/suite/json.hpp"

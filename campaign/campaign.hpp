@@ -10,13 +10,44 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
-#include "campaign/unknown_runs.hpp"
+#include "checkers/verdict.hpp"
+#include "harness/run/run_record.hpp"
 #include "runner/runner.hpp"
 
 namespace faultrig {
+
+// Counts the unknown runs of a campaign by their cause, and keeps one reason for each to show.
+
+class UnknownRuns {
+ public:
+  void add(const WhyUnknown& why, const std::string& reason, std::uint64_t runs = 1);
+  bool empty() const { return groups_.empty(); }
+  // The number of runs with each cause, under the reason of the first. "like this: " precedes it if
+  // the others have different figures.
+  std::map<std::string, std::uint64_t> counts() const;
+
+ private:
+  struct Group {
+    std::string first_reason;
+    bool reasons_differ = false;
+    std::uint64_t runs = 0;
+  };
+  std::map<WhyUnknown, Group> groups_;
+};
+
+// Whether a run is unknown only because it showed too little: its faults had no effect, or its
+// clients got too little done. Nothing in such a run points at the system or at the host.
+bool showed_too_little(std::span<const Verdict> verdicts);
+
+// Whether so few of all runs showed too little that the others decide the verdict.
+inline constexpr std::uint64_t max_weak_percent = 10;
+constexpr bool are_few(std::uint64_t weak_runs, std::uint64_t all_runs) {
+  return weak_runs * 100 <= all_runs * max_weak_percent;
+}
 
 struct CampaignRules {
   std::uint64_t max_runs = 0;
@@ -93,5 +124,18 @@ struct CampaignOptions {
 
 // An exception ends the campaign. It is rethrown unless some run was invalid; see Tally::error.
 Tally run_campaign(Runner& runner, Strategy& strategy, const CampaignOptions& options);
+
+// Whether a run has shown that its program does not repeat. No search can go back to a moment of
+// such a program, and no find of it could be run again.
+
+// The node, and the first two lines in which it answered the same input differently; empty when
+// none did.
+inline std::string difference_within(const RunRecord& record) {
+  for (const NodeRecord& node : record.nodes) {
+    if (!node.end_causes.contains(EndCause::differing_answers)) continue;
+    return node.name + ": " + (node.deaths.empty() ? node.down_at_end : node.deaths.front());
+  }
+  return "";
+}
 
 }  // namespace faultrig

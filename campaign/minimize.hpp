@@ -1,3 +1,18 @@
+// The steps of shrinking: delta debugging over a list, and simpler replacements for a fault.
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+#include <functional>
+#include <optional>
+#include <vector>
+
+#include "harness/faults/fault_injector.hpp"
+#include "harness/plan/options.hpp"
+#include "runner/interruption.hpp"
+
+namespace faultrig {
+
 // Delta debugging over a list: the fewest items that still fail (Zeller and Hildebrandt 2002,
 // "Simplifying and isolating failure-inducing input", ddmin by complements).
 //
@@ -6,16 +21,6 @@
 // Cost: O(n log n) calls when few items matter, O(n^2) at worst. Each call copies what is left of
 // the list, so a long list takes its time even when `fails` says no at once: a caller that has to
 // end soon passes a cancellation.
-#pragma once
-
-#include <algorithm>
-#include <cstddef>
-#include <functional>
-#include <vector>
-
-#include "runner/interruption.hpp"
-
-namespace faultrig {
 
 // Requires that `items` fail. Keeps their order. After a cancellation, the
 // fewest items known to fail are the result.
@@ -43,5 +48,15 @@ std::vector<T> minimized(std::vector<T> items,
   }
   return items;
 }
+
+// The plainest fault that may do the work of another one, for shrinking.
+//
+// Nodes that are killed or stand still are out of reach of the others. If a failure needs only
+// that, a cut shows it better: every program runs on untouched, and the network alone is to blame.
+
+// The step of a script that cuts off the nodes which `fault` has stopped, at the same time and for
+// as long as its `step`. Nothing where it stops no programs, all of them, or one after the other.
+std::optional<Options> cut_in_place_of(const FaultRecord& fault, const Options& step,
+                                       std::size_t nodes);
 
 }  // namespace faultrig

@@ -1,5 +1,5 @@
 // The distinct findings of a live search: in which runs each was seen, which of them probably have
-// one cause, and the plans that reproduce them (reproduction.hpp). It is not thread-safe.
+// one cause, and the plans that reproduce them. It is not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -9,10 +9,62 @@
 #include <string>
 #include <vector>
 
-#include "campaign/reproduction.hpp"
+#include "harness/random.hpp"
 #include "reports/search_report.hpp"
+#include "runner/runner.hpp"
 
 namespace faultrig {
+
+// Looks for a small plan that reproduces one finding of a live search, and measures how often it
+// does.
+//
+// A live run may show a bug one time in twenty, so a run that does not show it proves little, and
+// delta debugging (shrink.hpp) stops early. This only learns from the runs that do show it. Each
+// candidate is a random few of the faults of such a run, mostly those just before the failure. A
+// candidate counts as confirmed once it has shown the finding a second time. Attempts are
+// independent, so any number can be under way at once. For a finding about time, a new candidate
+// gets a short wait, and only the runs that confirm it get the full one.
+
+class Reproduction {
+ public:
+  struct Candidate {
+    RunPlan plan;
+    std::optional<Trial> example = {};   // its first run that showed the finding
+    std::optional<Time> failed_at = {};  // when it showed in that run, if that is known
+    // These count the runs after that one. Some of those that were started may not have ended.
+    std::uint64_t started = 0, attempts = 0, hits = 0;
+  };
+  struct Attempt {
+    std::size_t candidate = 0;
+    RunPlan plan;
+  };
+
+  Reproduction(Finding finding, const Trial& first);
+
+  // Another run that has shown the finding, with a plan of its own.
+  void add_example(const Trial& trial);
+  Attempt next(Random random);
+  void learn(std::size_t candidate, const Trial& trial);
+
+  // The confirmed candidate with the fewest faults; if none is confirmed, the smallest example.
+  const Candidate& best() const { return candidates_[best_index()]; }
+  std::uint64_t runs() const { return runs_; }  // that were started
+  // Whether more runs are unlikely to improve the best plan.
+  bool is_done() const;
+
+ private:
+  std::size_t best_index() const;
+  std::size_t size_of(std::size_t candidate) const;
+  std::optional<std::size_t> next_to_confirm() const;
+  Attempt repeat(std::size_t candidate);
+  RunPlan smaller_plan(const Candidate& candidate, Random& random) const;
+
+  Finding finding_;
+  std::vector<Candidate> candidates_;
+  std::vector<std::size_t> shown_;  // the candidates that have an example, fewest faults first
+  std::uint64_t runs_ = 0;
+  std::uint64_t failed_in_a_row_ = 0;  // new candidates that did not show the finding
+};
 
 class SearchFindings {
  public:

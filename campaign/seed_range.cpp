@@ -1,4 +1,4 @@
-#include "campaign/seed_range.hpp"
+#include "campaign/seeds.hpp"
 
 #include <fmt/format.h>
 

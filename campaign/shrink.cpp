@@ -6,9 +6,8 @@
 #include <set>
 #include <utility>
 
-#include "campaign/changed_plan.hpp"
+#include "campaign/branches.hpp"
 #include "campaign/minimize.hpp"
-#include "campaign/plainer_fault.hpp"
 #include "checkers/built_in_checks.hpp"
 #include "harness/sim/order.hpp"
 #include "nemesis/script.hpp"

@@ -4,7 +4,7 @@
 #include <set>
 #include <utility>
 
-#include "campaign/changed_plan.hpp"
+#include "campaign/branches.hpp"
 #include "experiment/promises.hpp"
 #include "harness/faults/fault_catalog.hpp"
 #include "harness/plan/clock_speed.hpp"

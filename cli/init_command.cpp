@@ -8,7 +8,6 @@
 #include <sstream>
 
 #include "campaign/grade/lab_files.hpp"
-#include "campaign/grade/starter.hpp"
 #include "checkers/strings.hpp"
 #include "cli/init_suite.hpp"
 #include "experiment/role_proposals.hpp"

@@ -4,7 +4,7 @@
 
 #include <filesystem>
 
-#include "campaign/suite/merge.hpp"
+#include "campaign/suite/results.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "checkers/parallel.hpp"
 #include "cli/suite_command.hpp"

@@ -15,7 +15,6 @@
 #include "campaign/suite/results.hpp"
 #include "campaign/suite/run.hpp"
 #include "campaign/suite/selection.hpp"
-#include "campaign/suite/shard.hpp"
 #include "campaign/suite/suite.hpp"
 #include "cli/commands.hpp"
 #include "cli/suite_display.hpp"

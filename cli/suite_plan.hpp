@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "campaign/suite/planned_cell.hpp"
+#include "campaign/suite/cell.hpp"
 #include "campaign/suite/suite.hpp"
 
 namespace faultrig {

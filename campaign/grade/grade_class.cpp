@@ -6,13 +6,13 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <string_view>
 
-#include "campaign/grade/give_up.hpp"
-#include "campaign/grade/judge_item.hpp"
+#include "campaign/grade/check_item.hpp"
 #include "campaign/grade/kept_grades.hpp"
-#include "campaign/grade/mistakes.hpp"
-#include "campaign/grade/patience.hpp"
 #include "campaign/grade/scratch_room.hpp"
+#include "campaign/grade/seed_look.hpp"
+#include "campaign/grade/time_limits.hpp"
 #include "checkers/strings.hpp"
 #include "experiment/exit_code.hpp"
 #include "harness/errors.hpp"
@@ -210,6 +210,79 @@ class ClassRun {
   ChildProcesses processes_;  // ends before the room is removed
 };
 
+struct Cause {
+  std::string_view finding;  // a part of its name
+  std::string_view says;
+};
+
+// Ordered: the first that fits counts.
+constexpr Cause causes[] = {
+    {"stale read",
+     "A client read a value that had been overwritten before the read began. A common cause is a "
+     "node that answers from its own copy without checking that it is still the latest."},
+    {"lost write",
+     "A write was acknowledged, but a later read did not see it. The read may have used only one "
+     "node's own copy, the write may have reached too few nodes or not their disks, or a node that "
+     "did not have it was allowed to decide."},
+    {"value went back",
+     "Clients saw a newer value and then an older one. Before a read returns a value, it must make "
+     "sure that no later read can return an older one."},
+    {"failed write took effect",
+     "A client was told that its request had failed, but the request took effect. Reply with "
+     "`error` only when no node can still execute the request; otherwise do not reply, or use code "
+     "13."},
+    {"phantom value", "A read returned a value that was never written to that key."},
+    {"one value replaced twice",
+     "Two clients replaced the same value, and both were told that they had succeeded. The "
+     "comparison and the write must be one atomic step across all nodes."},
+    {"two held one lock", "Two clients held one lock at the same time."},
+    {"wrong total",
+     "Money appeared or disappeared: a transfer was applied only in part, or twice."},
+    {"by itself: panic", "Your program panicked. The stack is below."},
+    {"by itself: deadlock",
+     "Your program deadlocked. Look for a goroutine that holds a lock while it sends on a channel "
+     "or takes another lock."},
+    {"by itself: busy loop",
+     "A goroutine looped without blocking. Sleep, or wait on a channel or a condition variable."},
+    {"by itself: out of memory", "Your program ran out of memory."},
+    {node_ended, "Your program exited in the middle of a run. Its last output is below."},
+    {too_slow, "Your program was still computing or sleeping when its time ran out."},
+    {floods,
+     "Your nodes keep sending each other the same messages. Look for a reply that makes a node "
+     "resend the message that caused that reply."},
+    {"not repeatable",
+     "Your program behaved differently when it was run again with the same inputs."},
+};
+
+bool is_supported(const LabMistake& mistake, const ItemGrade& item, const Grade& grade) {
+  if (!strings::contains(item.finding, mistake.finding)) return false;
+  if (mistake.items.empty()) return true;
+  const auto is_named = [&](const ItemGrade& one) {
+    return std::ranges::count(mistake.items, one.id) > 0;
+  };
+  if (item.guarantee == to_string(Guarantee::works)) return is_named(item);  // it has no faults
+  return is_named(item) && std::ranges::none_of(grade.items, [&](const ItemGrade& other) {
+           return !is_named(other) && other.standing == ItemStanding::lost &&
+                  strings::contains(other.finding, mistake.finding);
+         });
+}
+
+void name_mistake(const Lab& lab, const Grade& grade, ItemGrade& item) {
+  if (item.standing != ItemStanding::lost || item.finding.empty()) return;
+  item.mistake.clear();
+  for (const LabMistake& mistake : lab.mistakes) {
+    if (!is_supported(mistake, item, grade)) continue;
+    item.mistake = mistake.says;
+    // The item's hint guesses at the cause without knowing the finding.
+    const auto own = std::ranges::find(lab.items, item.id, &LabItem::id);
+    if (own != lab.items.end() && item.hint == own->hint) item.hint.clear();
+    return;
+  }
+  const auto* const cause = std::ranges::find_if(
+      causes, [&](const Cause& one) { return strings::contains(item.finding, one.finding); });
+  if (cause != std::end(causes)) item.mistake = cause->says;
+}
+
 }  // namespace
 
 std::vector<ClassWork> name_work(const std::vector<std::string>& paths) {
@@ -234,6 +307,34 @@ ClassGrades grade_class(const Lab& lab, const std::vector<ClassWork>& works,
                         const ClassOptions& options,
                         const std::function<void(std::size_t, const Grade&)>& told) {
   return ClassRun(lab, works, options, told).run();
+}
+
+void give_up_rest(Grade& grade, const std::string& why, GivenUp how) {
+  const auto has = [&grade](const char* finding) {
+    return std::any_of(grade.items.begin(), grade.items.end(), [&](const ItemGrade& item) {
+      return item.standing == ItemStanding::lost && item.finding == finding;
+    });
+  };
+  const bool forks = has(forks_endlessly), is_slow = forks || has(too_slow);
+  for (ItemGrade& item : grade.items) {
+    if (item.standing != ItemStanding::waiting) continue;
+    item.for_staff.push_back(why);
+    if (how == GivenUp::late_tests || (how == GivenUp::late && is_slow)) {
+      item.standing = ItemStanding::lost;
+      item.reason = how == GivenUp::late_tests ? "your tests take too much time"
+                    : forks                    ? forked_before
+                                               : too_slow_before;
+      item.hint.clear();
+    } else {
+      item.standing = ItemStanding::unjudged;
+      item.reason = not_judged;
+    }
+  }
+  grade.is_complete = true;
+}
+
+void name_mistakes(const Lab& lab, Grade& grade) {
+  for (ItemGrade& item : grade.items) name_mistake(lab, grade, item);
 }
 
 }  // namespace faultrig

@@ -54,4 +54,19 @@ ClassGrades grade_class(const Lab& lab, const std::vector<ClassWork>& works,
                         const ClassOptions& options,
                         const std::function<void(std::size_t, const Grade&)>& told);
 
+// The end of a grading whose items have not all been judged. Nobody loses them for that, unless the
+// time was up for work that is known to be what takes so long, or for tests: what they try is
+// quick.
+
+enum class GivenUp { worker_ended, late, late_tests };
+void give_up_rest(Grade& grade, const std::string& why, GivenUp how);
+
+// What a lost item says of the program, in plain words: first those of the lab, which knows what
+// students write, then those that hold for every lab.
+
+// Fills in the `mistake` of each lost item whose finding has a known cause. A cause that the lab
+// ties to some items, such as a missing sync to those with power failures, is not named if another
+// item shows the same finding without their faults. A cause of the lab replaces the item's hint.
+void name_mistakes(const Lab& lab, Grade& grade);
+
 }  // namespace faultrig

@@ -7,14 +7,13 @@
 #include <filesystem>
 #include <optional>
 
-#include "campaign/grade/guarded_nodes.hpp"
+#include "campaign/grade/check_item.hpp"
 #include "campaign/grade/handed_in.hpp"
-#include "campaign/grade/judge_item.hpp"
 #include "campaign/grade/lab_files.hpp"
-#include "campaign/grade/patience.hpp"
 #include "campaign/grade/seed_look.hpp"
 #include "campaign/grade/students_tests.hpp"
 #include "campaign/grade/threaded_work.hpp"
+#include "campaign/grade/time_limits.hpp"
 #include "checkers/strings.hpp"
 #include "harness/errors.hpp"
 #include "harness/node/simulated_target.hpp"

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "campaign/grade/lab.hpp"
-#include "campaign/grade/patience.hpp"
+#include "campaign/grade/time_limits.hpp"
 
 namespace faultrig {
 

@@ -17,7 +17,7 @@
 // Where students hand in tests and no program, [tests] takes the place of [[program]]:
 //
 //   [tests]     target file              a plan (.toml) or a model (.lua), for that target
-//   [[item]]    bug = "NAME"             planted there, to be found (judge_tests.hpp)
+//   [[item]]    bug = "NAME"             planted there, to be found (students_tests.hpp)
 //
 // hidden.toml beside it has more `seeds`, which students do not get. Solutions, right and wrong,
 // are in solutions.toml (solutions.hpp).

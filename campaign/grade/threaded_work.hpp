@@ -13,7 +13,7 @@
 #include <stdexcept>
 #include <vector>
 
-#include "campaign/grade/judge_item.hpp"
+#include "campaign/grade/check_item.hpp"
 #include "campaign/grade/lab.hpp"
 
 namespace faultrig {

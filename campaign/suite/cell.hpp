@@ -5,14 +5,17 @@
 // shards and test reports are joined by it. It shows a secret as ***.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "harness/plan/secret.hpp"
+#include "runner/runner.hpp"
 
 namespace faultrig {
 
@@ -60,5 +63,19 @@ bool matches(std::string_view id, std::string_view pattern);
 
 // The seed of a cell that has none of its own, as short as one that a person types.
 std::uint64_t fresh_seed(std::uint64_t suite_seed, std::string_view id);
+
+// A cell of a suite that is ready to run, in another process or by a runner of this one.
+
+// The pointers are shared by all seeds of a combination.
+struct PlannedCell {
+  Cell cell;
+  std::uint64_t seed = 0;             // with which it is run
+  BackendTraits backend = {};         // as resolved
+  std::chrono::milliseconds usual{};  // what a run takes at least; 0 for a simulation
+  // `faultrig run` with the flags of the cell, except for --seed and --runs.
+  std::shared_ptr<const std::vector<std::string>> command = {};
+  // Null unless copies of this process can make the runs, which is much faster than the command.
+  std::shared_ptr<Runner> runner = {};
+};
 
 }  // namespace faultrig

@@ -1,15 +1,18 @@
-// From the run of a cell to its result.
+// Turns the run of a cell into its result, and compares that with what was expected.
 #pragma once
 
 #include <chrono>
 #include <filesystem>
 #include <optional>
 #include <string>
+#include <string_view>
 
-#include "campaign/suite/planned_cell.hpp"
+#include "campaign/suite/cell.hpp"
 #include "reports/suite/results.hpp"
 
 namespace faultrig {
+
+// From the run of a cell to its result.
 
 // What is known of a cell that has not run.
 CellResult blank_result(const Cell& cell);
@@ -29,5 +32,14 @@ CellResult read_cell_run(const PlannedCell& cell, const std::filesystem::path& r
 // The same of a run that had finished when we were killed; nothing where it has to run again.
 std::optional<CellResult> finished_before(const PlannedCell& cell,
                                           const std::filesystem::path& runs);
+
+// Compares the run of a cell with its expected result.
+
+// The run is valid, and its plan promises another verdict.
+bool breaks_promise_of_plan(const CellResult& result);
+
+// Sets standing, reason and fingerprint from the figures and the verdict of the run. `today` is
+// like 2027-03-01. What the suite expects goes before what a plan promises.
+void assess(CellResult& result, const Expectation& expectation, std::string_view today);
 
 }  // namespace faultrig

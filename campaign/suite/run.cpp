@@ -8,7 +8,7 @@
 #include <functional>
 #include <numeric>
 
-#include "campaign/suite/assess.hpp"
+#include "campaign/suite/cell_result.hpp"
 #include "experiment/exit_code.hpp"
 #include "harness/errors.hpp"
 #include "reports/suite/changes.hpp"

@@ -14,9 +14,9 @@
 #include <string>
 #include <vector>
 
+#include "campaign/suite/cell.hpp"
 #include "campaign/suite/cell_result.hpp"
 #include "campaign/suite/folder.hpp"
-#include "campaign/suite/planned_cell.hpp"
 #include "campaign/suite/simulation.hpp"
 #include "runner/child_processes.hpp"
 

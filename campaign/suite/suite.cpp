@@ -3,13 +3,19 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <filesystem>
+#include <functional>
 #include <set>
+#include <tuple>
 
-#include "campaign/suite/matrix.hpp"
+#include "campaign/seeds.hpp"
+#include "checkers/history/json.hpp"
+#include "checkers/strings.hpp"
 #include "harness/node/hashing.hpp"
 #include "harness/plan/plan.hpp"
 #include "harness/plan/plan_fields.hpp"
+#include "harness/plan/spellings.hpp"
 #include "harness/random.hpp"
 
 namespace faultrig {
@@ -123,6 +129,349 @@ void refuse_twins(const Suite& suite) {
   }
 }
 
+using Texts = std::vector<std::string>;
+
+const Texts floor_keys = {"least_operations", "least_faults", "least_updates_under_faults"};
+const Texts expectation_keys = {"expect", "attempts", "quarantine", "until"};
+
+constexpr std::int64_t most_attempts = 1000;
+
+Texts joined(std::initializer_list<Texts> lists) {
+  Texts all;
+  for (const Texts& list : lists) all.insert(all.end(), list.begin(), list.end());
+  return all;
+}
+
+// One text, or a list of them.
+Texts one_or_more(const Options& options, const std::string& key, Texts fallback) {
+  const auto found = options.entries().find(key);
+  if (found != options.entries().end() && found->second.value.is_string()) {
+    return {found->second.value.as_string()};
+  }
+  return options.texts(key, std::move(fallback));
+}
+
+// "partition, kill" and "./target.toml" are names of "partition,kill" and "target.toml".
+std::string plain_value(std::string value, std::string_view key) {
+  if (key == "faults") std::erase(value, ' ');
+  const std::string_view name = strings::trim(value, " ");
+  return std::string(name.starts_with("./") ? name.substr(2) : name);
+}
+
+// An axis that is not given has one value, which says nothing.
+Texts axis(const Options& matrix, const std::string& key) {
+  Texts values = one_or_more(matrix, key, {""});
+  for (std::string& value : values) value = plain_value(std::move(value), key);
+  return values;
+}
+
+// Like 2027-03-01.
+bool is_day(const std::string& text) {
+  std::string shape = text;
+  std::replace_if(
+      shape.begin(), shape.end(), [](char c) { return c >= '0' && c <= '9'; }, '0');
+  if (shape != "0000-00-00") return false;
+  const std::string month = text.substr(5, 2), day = text.substr(8);
+  return month >= "01" && month <= "12" && day >= "01" && day <= "31";
+}
+
+Expectation read_expectation(const Options& options, Expectation expectation) {
+  if (options.has("expect")) {
+    const std::string text = options.text("expect", "");
+    const std::string word = text.substr(0, text.find(':'));
+    if (word != "valid" && word != "invalid") {
+      throw options.error("expect", fmt::format("`expect` is \"{}\"", text),
+                          "write \"valid\", \"invalid\" or \"invalid: stale-read\"");
+    }
+    expectation.is_anomaly = word == "invalid";
+    const std::size_t name = text.find_first_not_of(": ", word.size());
+    expectation.anomaly = name == std::string::npos ? "" : text.substr(name);
+    if (!expectation.is_anomaly && !expectation.anomaly.empty()) {
+      throw options.error("expect", "an anomaly cannot be named when the expected verdict is valid",
+                          "write \"valid\"");
+    }
+  }
+  expectation.attempts = static_cast<std::uint64_t>(options.integer(
+      "attempts", static_cast<std::int64_t>(expectation.attempts), 1, most_attempts));
+  if (options.has("attempts") && !expectation.is_anomaly) {
+    throw options.error("attempts",
+                        "`attempts` applies only to a cell that is expected to be invalid",
+                        "add expect = \"invalid\"");
+  }
+  expectation.quarantine = options.text("quarantine", expectation.quarantine);
+  expectation.until = options.text("until", expectation.until);
+  if (options.has("quarantine") && expectation.quarantine.empty()) {
+    throw options.error("quarantine", "a quarantine needs a reason",
+                        "say why the cell is quarantined");
+  }
+  if (options.has("until") && !is_day(expectation.until)) {
+    throw options.error(
+        "until", fmt::format("`until` is \"{}\", which is not a valid date", expectation.until),
+        "write a date such as 2027-03-01");
+  }
+  if (!expectation.until.empty() && expectation.quarantine.empty()) {
+    throw options.error("until", "`until` is set, but the cell is not quarantined",
+                        "add quarantine = \"the reason\"");
+  }
+  expectation.floors = read_floors(options, expectation.floors);
+  return expectation;
+}
+
+// What one combination of options means for `faultrig run`.
+struct RunOptions {
+  std::string text;        // as ids show it
+  Secret text_as_written;  // the same with its secrets, which the pattern of an exception may have
+  std::map<std::string, std::string> fields;
+  Texts bugs;
+  std::vector<Secret> settings;
+};
+
+bool can_be_option(const PlanField& field) {
+  const bool is_axis = field.key == "workload" || field.key == "backend";
+  return !field.flag.empty() && !is_axis && (field.table == "run" || field.table == "check");
+}
+
+std::string shown_value(const Value& value) {
+  if (value.is_string()) return value.as_string();
+  if (!value.is_list()) return value.to_string();
+  Texts items;
+  for (const Value& item : value.as_list()) items.push_back(shown_value(item));
+  return fmt::format("{}", fmt::join(items, "+"));
+}
+
+// One part of a cell's id. An empty key means that the values are arguments of `--set`.
+struct OptionWord {
+  std::string key;
+  Value value;
+};
+// Returns the replacer for the secrets of a key.
+using ReplacerOfKey = std::function<SecretReplacer(const std::string& key)>;
+
+std::string text_of_options(const std::vector<OptionWord>& words, const ReplacerOfKey& replacer) {
+  const auto shown_setting = [&](const std::string& setting) {
+    return replace_secrets_in_setting(setting, replacer(setting.substr(0, setting.find('='))));
+  };
+  Texts parts;
+  for (const auto& [key, value] : words) {
+    parts.push_back(key.empty()
+                        ? shown_value(with_strings_changed(value, shown_setting))
+                        : key + "=" + shown_value(replace_secrets(key, value, replacer(key))));
+  }
+  return fmt::format("{}", fmt::join(parts, ","));
+}
+
+// The first secret of a key is shown as ***, and the next different one as ***2.
+ReplacerOfKey numbered_stars(Suite& suite) {
+  return [&suite](const std::string& key) -> SecretReplacer {
+    return [&suite, key](const Secret& secret) {
+      std::vector<Secret>& known = suite.secrets[key];
+      const auto index = std::ranges::find(known, secret) - known.begin();
+      if (index == std::ssize(known)) known.push_back(secret);
+      return secret_stars(secret) + (index == 0 ? "" : std::to_string(index + 1));
+    };
+  };
+}
+
+SecretReplacer secrets_as_written(const std::string& /*key*/) {
+  return [](const Secret& secret) { return secret.reveal(); };
+}
+
+// The keys of a plan's table as arguments of `--set`, and as a cell's id shows them.
+void add_settings(const TomlTable& table, const std::string& path, RunOptions& result,
+                  std::vector<OptionWord>& words) {
+  if (!table.lists.empty()) {
+    throw table.lists.begin()->second.front().options.error(
+        "", "a suite cannot contain a script", "put it in a plan, and list that in matrix.plans");
+  }
+  for (const auto& [key, entry] : table.options.entries()) {
+    if (path == "nemesis" && table.tables.contains(key)) continue;
+    if (path == "nemesis" && key == "faults") {
+      throw table.options.error(key, "in a suite, the faults are an axis of the matrix",
+                                "write faults = [\"partition,kill\"] under [matrix]");
+    }
+    if (path == "target" && key == "bugs") {
+      for (const std::string& bug : one_or_more(table.options, key, {})) result.bugs.push_back(bug);
+    } else {
+      result.settings.emplace_back(fmt::format("{}.{}={}", path, key, to_json(entry.value)));
+    }
+    words.push_back({fmt::format("{}.{}", path, key), entry.value});
+  }
+  if (path != "nemesis") {
+    table.plain();  // refuses tables below
+    return;
+  }
+  for (const auto& [name, family] : table.tables) {
+    add_settings(family, "nemesis." + name, result, words);
+  }
+}
+
+RunOptions read_options(const TomlTable& table, const std::string& file,
+                        const ReplacerOfKey& replacer) {
+  const Options& options = table.options;
+  RunOptions result;
+  Texts tables = with_plan_tables({});
+  std::erase(tables, "check");
+  table.expect_only_tables(tables);
+  Texts known = joined({{"bugs", "set"}, tables});
+  for (const PlanField& field : plan_fields) {
+    if (can_be_option(field)) known.emplace_back(field.key);
+  }
+  options.expect_only(known);
+  for (const PlanField& field : plan_fields) {
+    const auto given = options.entries().find(field.key);
+    if (!can_be_option(field) || given == options.entries().end()) continue;
+    // Read as in a plan, so that the same is refused, at the place where it stands here.
+    const Options::Entry& entry = given->second;
+    Options alone(file, std::string(field.table), entry.line, entry.column);
+    alone.set(given->first, entry.value, entry.line, entry.column);
+    RunPlan plan;
+    read_fields(alone, plan);
+    const bool is_switch = entry.value.kind() == Value::Kind::boolean;
+    if (is_switch && !entry.value.as_boolean()) continue;
+    result.fields.emplace(field.flag, is_switch ? "" : text_of(field, plan));
+  }
+  result.bugs = one_or_more(options, "bugs", {});
+  for (const std::string& setting : one_or_more(options, "set", {})) {
+    result.settings.emplace_back(setting);
+  }
+  std::vector<OptionWord> words;
+  for (const auto& [key, entry] : options.entries()) {
+    if (std::ranges::count(tables, key) > 0) continue;
+    if (!shown_value(entry.value).empty()) words.push_back({key == "set" ? "" : key, entry.value});
+  }
+  for (const std::string& name : tables) add_settings(table.table(name), name, result, words);
+  result.text = text_of_options(words, replacer);
+  result.text_as_written = Secret(text_of_options(words, secrets_as_written));
+  return result;
+}
+
+std::vector<RunOptions> options_axis(const TomlTable& matrix, Suite& suite) {
+  std::vector<RunOptions> all;
+  for (const TomlTable& one : matrix.list("options")) {
+    all.push_back(read_options(one, suite.file, numbered_stars(suite)));
+  }
+  if (all.empty()) all.emplace_back();
+  return all;
+}
+
+struct NamedSeed {
+  std::optional<std::uint64_t> seed;
+  std::string name;
+  std::uint64_t round = 0;
+};
+
+std::vector<NamedSeed> seeds_axis(const Options& matrix) {
+  std::vector<NamedSeed> seeds;
+  for (const SeedRange& range : read_seed_ranges(matrix, "seeds", most_cells)) {
+    for (const std::uint64_t seed : range.all()) {
+      seeds.push_back({seed, fmt::format("{}", seed), 2 * seeds.size()});
+    }
+  }
+  const std::int64_t usual = matrix.has("seeds") ? 0 : 1;
+  const auto fresh = matrix.integer("fresh_seeds", usual, 0, static_cast<std::int64_t>(most_cells));
+  for (std::int64_t i = 0; i < fresh; ++i) {
+    const auto round = static_cast<std::uint64_t>(2 * i + 1);  // in turn with those of the file
+    seeds.push_back({std::nullopt, fmt::format("fresh{}", i + 1), round});
+  }
+  return seeds;
+}
+
+// What a [[matrix.except]] says: for which cells, and what.
+class Exception {
+ public:
+  explicit Exception(const TomlTable& table) : options_(table.plain()) {
+    options_.expect_only(
+        joined({{"target", "plan", "workload", "faults", "backend", "seed", "cell", "skip"},
+                expectation_keys,
+                floor_keys}));
+    if (options_.has("seed")) {
+      const Value& seed = options_.entries().find("seed")->second.value;
+      seed_ = seed.is_string() ? seed.as_string() : seed.to_string();
+    }
+    if (options_.has("skip") && options_.text("skip", "").empty()) {
+      throw options_.error("skip", "a skipped cell needs a reason", "write skip = \"the reason\"");
+    }
+    read_expectation(options_, {true, "", "any", "", {}});  // refuses what it cannot read
+  }
+
+  bool is_about(const Cell& cell, const std::string& seed, const Secret& id_as_written) const {
+    const std::string pattern = options_.text("cell", "");
+    const auto fits = [&](const char* key, const std::string& value) {
+      return !options_.has(key) || plain_value(options_.text(key, ""), key) == value;
+    };
+    return fits("target", cell.target) && fits("plan", cell.plan) &&
+           fits("workload", cell.workload) && fits("faults", cell.faults) &&
+           (fits("backend", stored_backend(cell.backend)) ||
+            fits("backend", shown_backend(cell.backend))) &&
+           (seed_.empty() || seed_ == seed) &&
+           (matches(cell.id, pattern) || matches(id_as_written.reveal(), pattern));
+  }
+  // For one that was about no cell: what it may have meant; empty where it may be for the cells of
+  // another profile.
+  std::string doubt(const std::map<std::string, Texts>& axes, bool has_profiles) const {
+    for (const auto& [key, values] : axes) {
+      if (!options_.has(key)) continue;
+      const std::string value = plain_value(options_.text(key, ""), key);
+      const std::string nearest = nearest_word(value, values);
+      if (nearest.empty() || nearest == value) continue;
+      return options_
+          .error(key, fmt::format("no cell has {} = \"{}\"", key, value),
+                 fmt::format("did you mean `{}`?", nearest))
+          .what();
+    }
+    return has_profiles ? "" : options_.error("", "this exception matches no cell").what();
+  }
+  std::string skip() const { return options_.text("skip", ""); }
+  Expectation apply(const Expectation& before) const { return read_expectation(options_, before); }
+
+ private:
+  Options options_;
+  std::string seed_;
+};
+
+// The axes of one matrix, each with all its values.
+struct Axes {
+  Texts targets, plans, workloads, faults, backends;
+  std::vector<RunOptions> options;
+  std::vector<NamedSeed> seeds;
+
+  std::size_t combinations() const {
+    std::size_t count = 1;
+    for (const std::size_t size : {targets.size(), plans.size(), workloads.size(), faults.size(),
+                                   backends.size(), options.size(), seeds.size()}) {
+      count *= std::min(size, most_cells + 1);
+      if (count > most_cells) return most_cells + 1;
+    }
+    return count;
+  }
+  // The cell of this number, the last axis turning fastest; its seed; and its id with secrets.
+  std::tuple<Cell, std::string, Secret> cell(std::size_t number) const {
+    const auto turn = [&number](const auto& values) -> const auto& {
+      const std::size_t at = number % values.size();
+      number /= values.size();
+      return values[at];
+    };
+    Cell cell;
+    const NamedSeed& seed = turn(seeds);
+    const RunOptions& chosen = turn(options);
+    cell.backend = turn(backends);
+    cell.faults = turn(faults);
+    cell.workload = turn(workloads);
+    cell.plan = turn(plans);
+    cell.target = turn(targets);
+    cell.options = chosen.text_as_written.reveal();
+    Secret id_as_written(id_of(cell, seed.name));
+    cell.options = chosen.text;
+    cell.fields = chosen.fields;
+    cell.bugs = chosen.bugs;
+    cell.settings = chosen.settings;
+    cell.seed = seed.seed;
+    cell.round = seed.round;
+    cell.id = id_of(cell, seed.name);
+    return {std::move(cell), seed.name, std::move(id_as_written)};
+  }
+};
+
 }  // namespace
 
 Suite read_suite(std::string_view toml, const std::string& file, const std::string& profile) {
@@ -179,6 +528,86 @@ std::string digest_of(const Suite& suite) {
     hash = mix64(hash + stable_hash(std::string_view(fmt::format("{}\n{}", id, reason))));
   }
   return fmt::format("{:016x}", hash);
+}
+
+std::vector<std::string> with_plan_tables(std::vector<std::string> names) {
+  names.insert(names.end(), {"target", "client", "workload", "nemesis", "check"});
+  for (std::string& backend : shown_backend_names()) names.push_back(std::move(backend));
+  return names;
+}
+
+Floors read_floors(const Options& options, Floors floors) {
+  const auto read = [&](std::size_t key, std::uint64_t& value) {
+    value = static_cast<std::uint64_t>(
+        options.integer(floor_keys[key], static_cast<std::int64_t>(value), 0, INT64_MAX));
+  };
+  read(0, floors.operations);
+  read(1, floors.faults);
+  read(2, floors.updates_under_faults);
+  return floors;
+}
+
+void add_cells(const TomlTable& matrix, const TomlTable& run, const Floors& floors,
+               bool has_profiles, Suite& suite) {
+  matrix.expect_only_tables({"options", "except"});
+  const Options& plain = matrix.options;
+  plain.expect_only(joined({{"targets", "plans", "workloads", "faults", "backends", "options",
+                             "seeds", "fresh_seeds", "except"},
+                            expectation_keys,
+                            floor_keys}));
+  Axes axes{axis(plain, "targets"), axis(plain, "plans"),    axis(plain, "workloads"),
+            axis(plain, "faults"),  axis(plain, "backends"), options_axis(matrix, suite),
+            seeds_axis(plain)};
+  if (!plain.has("targets") && !plain.has("plans")) {
+    throw UsageError("the matrix has no targets", "add targets = [\"./target.toml\"]", suite.file,
+                     std::max(1, matrix.line), std::max(1, matrix.column));
+  }
+  for (const std::string& target : axes.targets) {
+    if (secrets_in("", target).empty()) continue;
+    throw plain.error("targets",
+                      "a target contains a password, which the ids of its cells would show",
+                      "write a manifest, and give the password as one of its [options]");
+  }
+  if (axes.combinations() > most_cells - std::min(most_cells, suite.cells.size())) {
+    throw plain.error("", fmt::format("the suite has more than {} cells", most_cells),
+                      "shorten an axis, such as seeds");
+  }
+  const RunOptions common =
+      read_options(run, suite.file, [](const std::string&) { return secret_stars; });
+  std::vector<Exception> exceptions;
+  for (const TomlTable& one : matrix.list("except")) exceptions.emplace_back(one);
+  const Expectation usual = read_expectation(plain, {false, "", "", "", floors});
+  std::vector<bool> is_used(exceptions.size(), false);
+  for (std::size_t number = 0; number < axes.combinations(); ++number) {
+    auto [cell, seed, id_as_written] = axes.cell(number);
+    cell.fields.insert(common.fields.begin(), common.fields.end());  // keeps what the cell says
+    cell.bugs.insert(cell.bugs.end(), common.bugs.begin(), common.bugs.end());
+    cell.settings.insert(cell.settings.begin(), common.settings.begin(), common.settings.end());
+    cell.expectation = usual;
+    std::string skip;
+    for (std::size_t i = 0; i < exceptions.size(); ++i) {
+      const Exception& exception = exceptions[i];
+      if (!exception.is_about(cell, seed, id_as_written)) continue;
+      is_used[i] = true;
+      cell.expectation = exception.apply(cell.expectation);
+      if (!exception.skip().empty()) skip = exception.skip();
+    }
+    if (skip.empty()) {
+      suite.cells.push_back(std::move(cell));
+    } else {
+      suite.skipped.emplace_back(cell.id, skip);
+    }
+  }
+  for (std::size_t i = 0; i < exceptions.size(); ++i) {
+    if (is_used[i]) continue;
+    std::string doubt = exceptions[i].doubt({{"target", axes.targets},
+                                             {"plan", axes.plans},
+                                             {"workload", axes.workloads},
+                                             {"faults", axes.faults},
+                                             {"backend", axes.backends}},
+                                            has_profiles);
+    if (!doubt.empty()) suite.doubts.push_back(std::move(doubt));
+  }
 }
 
 }  // namespace faultrig

@@ -9,8 +9,8 @@
 #include <mutex>
 #include <utility>
 
+#include "campaign/branches.hpp"
 #include "campaign/campaign.hpp"
-#include "campaign/changed_plan.hpp"
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "checkers/parallel.hpp"

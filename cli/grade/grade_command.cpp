@@ -10,12 +10,12 @@
 #include <filesystem>
 #include <set>
 
+#include "campaign/grade/check_item.hpp"
 #include "campaign/grade/handed_in.hpp"
 #include "campaign/grade/lab_files.hpp"
-#include "campaign/grade/late_messages.hpp"
 #include "campaign/grade/students_tests.hpp"
 #include "campaign/grade/threaded_work.hpp"
-#include "campaign/seed_range.hpp"
+#include "campaign/seeds.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "cli/commands.hpp"
 #include "cli/grade/course_secret.hpp"

@@ -13,7 +13,7 @@
 
 #include "campaign/grade/lab_files.hpp"
 #include "campaign/grade/solutions.hpp"
-#include "campaign/seed_range.hpp"
+#include "campaign/seeds.hpp"
 #include "cli/grade/grade_command.hpp"
 #include "cli/grade/lending.hpp"
 #include "harness/errors.hpp"

@@ -11,7 +11,7 @@
 #include <memory>
 
 #include "campaign/grade/handed_in.hpp"
-#include "campaign/seed_range.hpp"
+#include "campaign/seeds.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "cli/commands.hpp"
 #include "harness/errors.hpp"

@@ -7,9 +7,9 @@
 #include <cstdio>
 #include <new>
 
-#include "campaign/grade/guarded_nodes.hpp"
 #include "campaign/grade/lab_files.hpp"
-#include "campaign/seed_range.hpp"
+#include "campaign/grade/time_limits.hpp"
+#include "campaign/seeds.hpp"
 #include "cli/grade/course_secret.hpp"
 #include "cli/grade/grade_command.hpp"
 #include "cli/grade/lending.hpp"

@@ -9,7 +9,6 @@
 
 #include "campaign/ending.hpp"
 #include "campaign/exhaustive/all_orders.hpp"
-#include "campaign/exhaustive/small_run.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "cli/resolve/merge.hpp"
 #include "cli/search/run_modes.hpp"

@@ -8,7 +8,7 @@
 #include <filesystem>
 
 #include "campaign/ending.hpp"
-#include "campaign/hunt.hpp"
+#include "campaign/live_search.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "cli/resolve/merge.hpp"
 #include "cli/search/run_modes.hpp"

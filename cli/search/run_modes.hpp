@@ -2,7 +2,7 @@
 // its strategy from the flags, shows the progress and prints a summary.
 #pragma once
 
-#include "campaign/seed_range.hpp"
+#include "campaign/seeds.hpp"
 #include "cli/commands.hpp"
 #include "runner/runner.hpp"
 

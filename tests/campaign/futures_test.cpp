@@ -1,4 +1,4 @@
-#include "campaign/futures.hpp"
+#include "campaign/branches.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "campaign/plainer_fault.hpp"
+#include "campaign/minimize.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Seeds as people write them, in flags and in files.
-#include "campaign/seed_range.hpp"
+#include "campaign/seeds.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "campaign/unknown_runs.hpp"
+#include "campaign/campaign.hpp"
 
 #include <gtest/gtest.h>
 

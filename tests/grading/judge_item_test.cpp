@@ -6,10 +6,10 @@
 #include <stdexcept>
 #include <utility>
 
-#include "campaign/grade/give_up.hpp"
-#include "campaign/grade/judge_item.hpp"
-#include "campaign/grade/judge_tests.hpp"
-#include "campaign/grade/patience.hpp"
+#include "campaign/grade/check_item.hpp"
+#include "campaign/grade/grade_class.hpp"
+#include "campaign/grade/students_tests.hpp"
+#include "campaign/grade/time_limits.hpp"
 #include "experiment/targets.hpp"
 #include "harness/node/host_wire.hpp"
 #include "harness/plan/plan.hpp"

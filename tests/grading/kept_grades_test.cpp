@@ -1,7 +1,7 @@
 // What a second `faultrig grade` judges again, and what it takes over.
 #include <gtest/gtest.h>
 
-#include "campaign/grade/judge_item.hpp"
+#include "campaign/grade/check_item.hpp"
 #include "campaign/grade/kept_grades.hpp"
 #include "tests/end_to_end/program_support.hpp"
 

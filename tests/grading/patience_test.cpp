@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <string>
 
-#include "campaign/grade/patience.hpp"
+#include "campaign/grade/time_limits.hpp"
 #include "harness/store.hpp"
 #include "live/spawn/cpu_usage.hpp"
 #include "live/spawn/process_stat.hpp"

@@ -5,8 +5,8 @@
 #include <filesystem>
 #include <set>
 
+#include "campaign/grade/grade_class.hpp"
 #include "campaign/grade/lab_files.hpp"
-#include "campaign/grade/mistakes.hpp"
 #include "cli/grade/course_secret.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"

@@ -1,9 +1,9 @@
 // From the run of a cell, and what was expected of it, to one answer.
-#include "campaign/suite/gate.hpp"
+#include "campaign/suite/results.hpp"
 
 #include <gtest/gtest.h>
 
-#include "campaign/suite/assess.hpp"
+#include "campaign/suite/cell_result.hpp"
 #include "harness/errors.hpp"
 #include "reports/suite/json.hpp"
 

@@ -1,11 +1,9 @@
-#include "campaign/suite/seed_worth.hpp"
+#include "campaign/suite/simulation.hpp"
 
 #include <gtest/gtest.h>
 
 #include <algorithm>
 #include <numeric>
-
-#include "campaign/suite/simulation.hpp"
 
 namespace faultrig {
 namespace {

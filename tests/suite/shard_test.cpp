@@ -1,12 +1,11 @@
 // Shards share a suite among machines, and merging their results gives that of one machine.
-#include "campaign/suite/shard.hpp"
+#include "campaign/suite/selection.hpp"
 
 #include <gtest/gtest.h>
 
 #include <set>
 
-#include "campaign/suite/gate.hpp"
-#include "campaign/suite/merge.hpp"
+#include "campaign/suite/results.hpp"
 #include "harness/errors.hpp"
 #include "harness/random.hpp"
 

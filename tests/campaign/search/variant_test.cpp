@@ -1,11 +1,10 @@
-#include "campaign/search/variant.hpp"
+#include "campaign/search/search.hpp"
 
 #include <gtest/gtest.h>
 
 #include <map>
 #include <set>
 
-#include "campaign/search/plan_ground.hpp"
 #include "harness/errors.hpp"
 #include "runner/simulation_runner.hpp"
 #include "tests/campaign/plans_support.hpp"

@@ -1,4 +1,4 @@
-#include "campaign/hunt.hpp"
+#include "campaign/live_search.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,14 +1,4 @@
-// Explores the branches of a failed run: the faults without which it does not fail, and the moment
-// from which the failure was very likely.
-//
-// Idea: a run goes on from a moment many times, each time with other chance. Where all of these
-// futures fail although nothing further strikes, it was too late by then. Halving the time between
-// a moment that leaves a way out and one that does not finds the border. A fault decided it when
-// the futures from its start fail with it and do not fail without it. Source: the idea of branching
-// from moments is that of Antithesis' multiverse debugging.
-//
-// Cost: where one fault decides at once, some thirty-five futures, and six for each needless fault
-// before it. A border that is a matter of chance takes up to ten for each of about ten moments.
+// Branches of a run: what else could have happened, and the changed plans that find out.
 #pragma once
 
 #include <cstdint>
@@ -20,8 +10,21 @@
 #include "harness/faults/fault_injector.hpp"
 #include "harness/plan/options.hpp"
 #include "runner/interruption.hpp"
+#include "runner/runner.hpp"
 
 namespace faultrig {
+
+// Explores the branches of a failed run: the faults without which it does not fail, and the moment
+// from which the failure was very likely.
+//
+// Idea: a run goes on from a moment many times, each time with other chance. Where all of these
+// futures fail although nothing further strikes, it was too late by then. Halving the time between
+// a moment that leaves a way out and one that does not finds the border. A fault decided it when
+// the futures from its start fail with it and do not fail without it. Source: the idea of branching
+// from moments is that of Antithesis' multiverse debugging.
+//
+// Cost: where one fault decides at once, some thirty-five futures, and six for each needless fault
+// before it. A border that is a matter of chance takes up to ten for each of about ten moments.
 
 // A run up to `at`, and from there on with the chance of another seed. What strikes is in `faults`,
 // steps of a script over the whole run; until `at` it is what had struck.
@@ -78,5 +81,24 @@ TurningPoint turning_point(const PastRun& run, const TryFuture& try_future,
 // jumps there by more than chance explains. `failure`: "linearizable".
 std::vector<std::string> sentences(const TurningPoint& point, const PastRun& run,
                                    const std::string& failure);
+
+// Runs that are made from an earlier run: its plan with other faults, from a moment of its past.
+
+// The plan under a name that ends in `label`, and without its expectation.
+RunPlan derived_plan(RunPlan plan, const std::string& label);
+
+// Whether a check of the plan may have a deadline. Those hold only for the plan's own load, network
+// and speed.
+bool may_judge_by_time(const RunPlan& plan, const TargetManifest& manifest);
+
+// The past of `run`, ending early enough to prevent a fault that was injected `at`.
+SharedPast past_before(Time at, const Trial& run);
+// The last moment from which the run can go on differently.
+Time last_branch_point(const RunRecord& record, const RunPlan& plan);
+
+// The run as `faultrig branch` looks at it. Requires that its main phase has ended.
+PastRun past_of(const Runner& runner, const Trial& run);
+// The request for a branch of `run`.
+RunRequest branch_request(const Runner& runner, const Trial& run, const Future& future);
 
 }  // namespace faultrig

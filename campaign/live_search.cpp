@@ -1,8 +1,14 @@
-#include "campaign/hunt.hpp"
+#include "campaign/live_search.hpp"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <atomic>
+#include <string_view>
 #include <utility>
+
+#include "checkers/built_in_checks.hpp"
+#include "harness/plan/clock_speed.hpp"
 
 namespace faultrig {
 namespace {
@@ -10,6 +16,53 @@ namespace {
 constexpr std::size_t max_kinds_of_warnings = 20;  // each keeps a run folder
 // Threads wait for each other at the end of a batch, so it is large.
 constexpr std::uint64_t runs_per_batch = 4'096;
+
+// This only decides the order of a list, so it may include errors that are sometimes deliberate.
+bool suggests_programming_error(std::string_view message) {
+  constexpr std::string_view signs[] = {
+      // Several languages
+      "ssertion", "Check failed", "Sanitizer", "out of bounds", "out of range", "out_of_range",
+      "logic_error", "runtime error", "on a `None` value", "with overflow", "SIGSEGV", "SIGABRT",
+      // The JVM
+      "NullPointer", "OutOfBounds", "ClassCast", "ConcurrentModification", "NoSuchElement",
+      "ArithmeticException", "StackOverflow",
+      // Python, Ruby and JavaScript
+      "TypeError", "KeyError", "IndexError", "AttributeError", "NameError", "UnboundLocalError",
+      "ZeroDivisionError", "RecursionError", "NoMethodError", "ReferenceError", "RangeError",
+      // Erlang
+      "badmatch", "badarg", "badarith", "function_clause", "case_clause"};
+  return std::ranges::any_of(
+      signs, [&](std::string_view sign) { return message.find(sign) != message.npos; });
+}
+
+// Beyond this, starting the nodes is most of a run.
+constexpr int max_search_speed = 10;
+// The speed times the CPU of the fault-free run stays below this. Most later runs have a third of
+// its requests, and faults stop many of those.
+constexpr double max_cores_per_run = 1.9;
+// On the run's clock. It is well below the heartbeat interval of most systems.
+constexpr Duration max_mean_cpu_wait = std::chrono::milliseconds(15);
+constexpr std::size_t recent_runs = 8;
+
+double share_of_successes(const RunResult& result) {
+  std::uint64_t ok = 0, all = 0;
+  for (const auto& [kind, counts] : result.operations) {
+    ok += counts.ok;
+    all += counts.ok + counts.fail + counts.info;
+  }
+  return all == 0 ? 0 : static_cast<double>(ok) / static_cast<double>(all);
+}
+
+// A crash does not count, since the program may not tolerate the way in which we stall it.
+bool violates_safety(const RunResult& result) {
+  return std::ranges::any_of(result.findings, [](const Finding& finding) {
+    return finding.check != checks::crashes && !checks::is_about_liveness(finding.check);
+  });
+}
+
+std::string describe_speed(int speed) {
+  return speed > 1 ? fmt::format("{} times as fast as real time", speed) : "normal speed";
+}
 
 }  // namespace
 
@@ -234,6 +287,120 @@ void Hunt::add_not_exercised(HuntReport& report) const {
     if (checked_workloads_.contains(workload)) continue;
     report.not_exercised["no run with a verdict had this workload"].push_back(workload);
   }
+}
+
+void TracebackTally::add(const Trial& trial) {
+  // Programming errors have their own allowance, so that other tracebacks cannot crowd them out.
+  constexpr std::ptrdiff_t max_examples = 20;
+  for (const Crash& logged : trial.run.record.tracebacks.distinct) {
+    const auto [at, is_new] = entries_.try_emplace(logged.identity);
+    Entry& entry = at->second;
+    ++entry.traceback.runs;
+    if (!is_new) continue;
+    const bool is_error = suggests_programming_error(logged.message);
+    entry.traceback = {1, logged.message, logged.stack, logged.node, is_error, ""};
+    const auto examples = std::ranges::count_if(entries_, [&](const auto& other) {
+      return other.second.example && other.second.traceback.is_programming_error == is_error;
+    });
+    if (examples < max_examples) entry.example = trial;
+  }
+}
+
+std::vector<HuntTraceback> TracebackTally::ranked(
+    const std::filesystem::path& search_folder) const {
+  std::vector<HuntTraceback> all;
+  all.reserve(entries_.size());
+  for (const auto& [identity, entry] : entries_) {
+    all.push_back(entry.traceback);
+    if (entry.example) all.back().folder = entry.example->folder.lexically_relative(search_folder);
+  }
+  std::ranges::stable_sort(all, {}, [](const HuntTraceback& traceback) {
+    return std::pair(!traceback.is_programming_error, traceback.runs);
+  });
+  return all;
+}
+
+void TracebackTally::keep_examples(Runner& runner) const {
+  for (const auto& [identity, entry] : entries_) {
+    if (entry.example) runner.keep(*entry.example);
+  }
+}
+
+std::string kind_of_warning(std::string warning) {
+  constexpr std::size_t length = 32;
+  std::erase_if(warning, [](char c) { return c >= '0' && c <= '9'; });
+  return warning.substr(0, length);
+}
+
+SearchSpeed::SearchSpeed(const Trial& normal, std::optional<int> given, bool wants_stalls)
+    : normal_(normal.result), is_given_(given.has_value()), speed_(given.value_or(1)) {
+  const RunRecord& record = normal.run.record;
+  for (const std::string& warning : record.warnings) {
+    normal_warnings_.push_back(kind_of_warning(warning));
+  }
+  if (!is_given_ && record.cpu && record.cpu->elapsed > Duration{}) {
+    const double cores = std::chrono::duration<double>(record.cpu->used) / record.cpu->elapsed;
+    speed_ = static_cast<int>(std::clamp<double>(max_cores_per_run / cores, 1, max_search_speed));
+    note_ = fmt::format("{}, since a run without faults used {:.0f} % of a core",
+                        describe_speed(speed_), cores * 100);
+  }
+  allows_stalls_ = wants_stalls;
+  const auto add_probes = [&](int speed) {
+    if (wants_stalls) probes_.push_back({speed, true});
+    if (speed > 1 && !is_given_) probes_.push_back({speed, false});
+  };
+  add_probes(speed_);
+  if (speed_ > 3 && !is_given_) add_probes(speed_ / 3 + 1);
+  if (speed_ > 1 && !is_given_) add_probes(1);
+}
+
+std::optional<SearchSpeed::Probe> SearchSpeed::next_probe() const {
+  return probes_.empty() ? std::nullopt : std::optional(probes_.front());
+}
+
+std::string SearchSpeed::misbehavior(const Trial& probe) const {
+  for (const std::string& warning : probe.run.record.warnings) {
+    if (std::ranges::count(normal_warnings_, kind_of_warning(warning)) == 0) return warning;
+  }
+  const RunResult& result = probe.result;
+  if (result.validity != Validity::valid && result.validity != normal_.validity) {
+    return result.reason();
+  }
+  // The share varies widely, as it depends on how many clients happen to ask the leader.
+  constexpr double min_ratio = 0.4;
+  const double share = share_of_successes(result);
+  if (share >= min_ratio * share_of_successes(normal_)) return "";
+  return fmt::format("only {:.0f} % of its requests succeeded", share * 100);
+}
+
+void SearchSpeed::learn_from_probe(const Trial& probe) {
+  const Probe tried = probes_.front();
+  probes_.pop_front();
+  const std::string why = misbehavior(probe);
+  // Any thread may be stalled in production, so a violation of safety speaks for trying stalls.
+  if (tried.has_stalls) {
+    allows_stalls_ = why.empty() || violates_safety(probe.result);
+    obstacle_ = why;
+  }
+  const bool is_last = tried.speed == 1 || is_given_;
+  if (!why.empty() && !is_last) {
+    if (tried.has_stalls) return;
+    speed_ = probes_.empty() ? 1 : probes_.front().speed;
+    note_ = fmt::format("{}, since a faster run without faults misbehaved: {}",
+                        describe_speed(speed_), why);
+    return;
+  }
+  probes_.clear();
+}
+
+void SearchSpeed::learn_from_run(const RunRecord& record) {
+  if (is_given_ || speed_ == 1 || !record.cpu || clock_speed(record.plan) != speed_) return;
+  starved_.push_back(record.cpu->mean_wait * speed_ > max_mean_cpu_wait);
+  if (starved_.size() > recent_runs) starved_.pop_front();
+  if (static_cast<std::size_t>(std::ranges::count(starved_, true)) * 2 <= recent_runs) return;
+  starved_.clear();
+  speed_ /= 2;
+  note_ += fmt::format("; lowered to {}, since threads had to wait for a processor", speed_);
 }
 
 }  // namespace faultrig

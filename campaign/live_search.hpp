@@ -6,23 +6,90 @@
 // disk before the finding is announced.
 #pragma once
 
+#include <deque>
+#include <filesystem>
 #include <functional>
 #include <map>
 #include <mutex>
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "campaign/campaign.hpp"
 #include "campaign/search_findings.hpp"
-#include "campaign/search_speed.hpp"
-#include "campaign/seed_range.hpp"
-#include "campaign/tracebacks.hpp"
+#include "campaign/seeds.hpp"
 #include "campaign/variation.hpp"
 #include "experiment/membership_outcome.hpp"
 #include "reports/search_report.hpp"
+#include "runner/runner.hpp"
 
 namespace faultrig {
+
+// The distinct tracebacks that nodes have logged in the runs of a search while they kept running.
+//
+// Correct servers log the same few network errors in every run. A bug is more likely behind a
+// traceback that names a programming error or is rare, so those are listed first.
+
+class TracebackTally {
+ public:
+  void add(const Trial& trial);
+  // Folders are given relative to `search_folder`.
+  std::vector<HuntTraceback> ranked(const std::filesystem::path& search_folder) const;
+  void keep_examples(Runner& runner) const;
+
+ private:
+  struct Entry {
+    HuntTraceback traceback;
+    std::optional<Trial> example;  // the first run; only a limited number of entries have one
+  };
+
+  std::map<std::string, Entry> entries_;  // by Crash::identity
+};
+
+// Chooses how fast the clocks of a live search run, and whether its threads can be stalled.
+//
+// The speed follows from the CPU that a fault-free run used at normal speed. A probe, which is the
+// same run at that speed, must then do as well. Later, runs whose threads wait too long for a
+// processor halve the speed.
+
+class SearchSpeed {
+ public:
+  struct Probe {
+    int speed = 1;
+    bool has_stalls = false;
+  };
+
+  // `normal` is the fault-free run. `given` is a speed that must not be changed.
+  SearchSpeed(const Trial& normal, std::optional<int> given, bool wants_stalls);
+
+  // Nothing once the choice is made.
+  std::optional<Probe> next_probe() const;
+  void learn_from_probe(const Trial& probe);
+  void learn_from_run(const RunRecord& record);
+
+  int speed() const { return speed_; }
+  bool allows_stalls() const { return allows_stalls_; }
+  // How the last probe with stalls misbehaved; empty if it did not.
+  const std::string& obstacle() const { return obstacle_; }
+  // What was chosen and why, as a sentence; empty if there was no choice.
+  const std::string& note() const { return note_; }
+
+ private:
+  std::string misbehavior(const Trial& probe) const;
+
+  RunResult normal_;
+  std::vector<std::string> normal_warnings_;
+  bool is_given_;
+  int speed_ = 1;
+  bool allows_stalls_ = false;
+  std::deque<Probe> probes_;
+  std::deque<bool> starved_;  // for each of the latest runs at this speed
+  std::string obstacle_, note_;
+};
+
+// Warnings that begin alike, apart from numbers, are of one kind.
+std::string kind_of_warning(std::string warning);
 
 class Hunt final : public Strategy {
  public:

@@ -22,6 +22,8 @@
 #include <vector>
 
 #include "campaign/grade/lab.hpp"
+#include "experiment/checked_run.hpp"
+#include "harness/run/message_log.hpp"
 #include "reports/grade_results.hpp"
 #include "runner/runner.hpp"
 
@@ -54,5 +56,15 @@ struct ReadyItem {
 ItemGrade waiting_item(const LabItem& item);
 ItemGrade judge_item(const LabItem& item, const ReadyItem& ready,
                      const std::vector<std::uint64_t>& seeds, const ItemJudging& judging);
+
+// The messages that reached a node long after newer ones had. Students seldom expect them, and the
+// damage that they do often shows only seconds later, so a failure's explanation names them.
+//
+// Cost: the run is simulated once more, and its messages are sorted.
+
+// A sentence for each of the few that were overtaken by most, in the order of their arrival.
+std::vector<std::string> late_messages(const MessageLog& log);
+// Those before the anomaly of a run that this runner made. Empty unless it was simulated.
+std::vector<std::string> late_messages(const Runner& runner, const JudgedRun& run);
 
 }  // namespace faultrig
