@@ -5,25 +5,30 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
+#include <memory>
 #include <new>
 #include <stdexcept>
 #include <utility>
 
+#include "checkers/history/edn.hpp"
 #include "checkers/history/imports/etcd_report.hpp"
 #include "checkers/history/imports/merged_history.hpp"
 #include "checkers/history/json.hpp"
 #include "checkers/history/reading_time.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "checkers/history/text/decoded_text.hpp"
+#include "checkers/history/whole.hpp"
 #include "checkers/implied_check.hpp"
 #include "checkers/initial_values.hpp"
 #include "checkers/invariants/catalog.hpp"
+#include "checkers/linearizability/long_registers.hpp"
 #include "checkers/linearizability/object_judge.hpp"
 #include "checkers/models/catalog.hpp"
 #include "checkers/models/words.hpp"
+#include "checkers/transactions/assumptions.hpp"
 #include "checkers/transactions/transaction_history.hpp"
-#include "cli/assumptions_of.hpp"
 #include "cli/check_limit.hpp"
+#include "cli/commands.hpp"
 #include "cli/foreign_faults.hpp"
 #include "cli/stored_rules.hpp"
 #include "experiment/judge.hpp"
@@ -34,7 +39,44 @@
 #include "workloads/workload.hpp"
 
 namespace faultrig {
+
+// What `faultrig check` may take for granted of registers in transactions: --assume and
+// --transaction-order, a file with a map in EDN or JSON, {1 0, 3 1}, from the index of a
+// transaction's completion (or invocation) to its place in the database's order.
+
+// Throws UsageError; EnvironmentError when the file cannot be read.
+Assumptions assumptions_of(const CheckFlags& flags);
+
 namespace {
+
+std::unordered_map<std::int64_t, std::int64_t> order_in(const std::string& file) {
+  const std::string text = read_file(file);
+  const auto refuse = [&](const std::string& why) {
+    return UsageError(
+        fmt::format("--transaction-order {}: {}", file, why),
+        "write a map from each transaction's index to its position in the order: {1 0, 3 1}");
+  };
+  Value map;
+  try {
+    map = parse_json(text);
+  } catch (const JsonError&) {
+    try {
+      map = parse_edn(text);
+    } catch (const EdnError& error) {
+      throw refuse(error.what());
+    }
+  }
+  if (!map.is_map()) throw refuse("the file does not contain a map");
+  std::unordered_map<std::int64_t, std::int64_t> order;
+  for (const auto& [index, place] : map.as_map()) {
+    const auto number = whole<std::int64_t>(index);
+    if (!number || !place.is_integer()) {
+      throw refuse(fmt::format("{} {} is not a pair of integers", index, place.to_string()));
+    }
+    order.emplace(*number, place.as_integer());
+  }
+  return order;
+}
 
 namespace fs = std::filesystem;
 
@@ -392,6 +434,55 @@ bool has_keys(const AnyHistory& read) {
 }
 
 }  // namespace
+
+Assumptions assumptions_of(const CheckFlags& flags) {
+  Assumptions assumptions;
+  try {
+    assumptions = assumptions_from(flags.assume);
+  } catch (const std::invalid_argument& error) {
+    throw UsageError(fmt::format("--assume: {}", error.what()),
+                     "see docs/transactions.md for what each assumption means");
+  }
+  if (!flags.transaction_order.empty()) assumptions.order = order_in(flags.transaction_order);
+  return assumptions;
+}
+
+// Which files `faultrig check` judges without loading them (check_case.hpp).
+
+std::optional<LongCase> judge_long_case(const std::string& name, const CheckFlags& flags,
+                                        const CheckBudget& budget) {
+  const bool asks_more = flags.html || flags.ladder || !flags.order_file.empty() ||
+                         !flags.checker.empty() || !flags.format.empty() ||
+                         (!flags.consistency.empty() && flags.consistency != "linearizable");
+  std::error_code none;
+  if (asks_more || name == "-" || !std::filesystem::is_regular_file(name, none))
+    return std::nullopt;
+  const std::size_t bytes = memory_for_reading(flags.limit);
+  constexpr std::size_t long_file = std::size_t{256} << 20;
+  if (std::filesystem::file_size(name, none) < std::min(long_file, bytes / 4)) return std::nullopt;
+  const CheckClock clock(flags.limit);
+  const ReadingTime time(clock.token());
+  try {
+    std::optional<MemoryLimit> limit(bytes);
+    const auto close = [](std::FILE* open) { std::fclose(open); };
+    const std::unique_ptr<std::FILE, decltype(close)> file(std::fopen(name.c_str(), "rbe"), close);
+    if (file == nullptr) return std::nullopt;
+    const auto read = [&](std::span<char> room) {
+      const std::size_t got = std::fread(room.data(), 1, room.size(), file.get());
+      return std::ferror(file.get()) == 0 ? std::optional(got) : std::nullopt;
+    };
+    const auto history = read_long_registers(
+        read, flags.model.empty() ? "cas-register" : canonical_model_name(flags.model),
+        flags.initial ? parse_json(*flags.initial) : Value());
+    limit.reset();
+    if (!history) return std::nullopt;
+    auto verdict = judge_long_registers(*history, clock.applied_to(budget), clock.token());
+    if (verdict) return LongCase{history->operations, std::move(*verdict)};
+  } catch (const std::bad_alloc&) {
+    // The loader says that it is too large.
+  }
+  return std::nullopt;
+}
 
 void refuse_check_flags(const CheckFlags& flags) {
   const Value initial = flags.initial ? json_value(*flags.initial, "--initial") : Value();

@@ -1,5 +1,5 @@
 // `faultrig init LANGUAGE`: a node in that language that runs, with its kit and its manifest.
-// Without a language: a suite (init_suite.hpp). `faultrig init http`: a manifest for an existing
+// Without a language: a suite (init_command.cpp). `faultrig init http`: a manifest for an existing
 // HTTP service.
 //
 // The files are those of kits/LANGUAGE, which travel with the programs. What is there already stays

@@ -9,7 +9,7 @@
 #include "checkers/invariants/catalog.hpp"
 #include "checkers/models/catalog.hpp"
 #include "cli/commands.hpp"
-#include "cli/listed_runs.hpp"
+#include "cli/runs_site.hpp"
 #include "experiment/run_folder.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/spellings.hpp"

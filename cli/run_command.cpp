@@ -6,7 +6,7 @@
 #include "campaign/seeds.hpp"
 #include "cli/commands.hpp"
 #include "cli/resolve/merge.hpp"
-#include "cli/search/run_modes.hpp"
+#include "cli/search/search_runs.hpp"
 #include "harness/errors.hpp"
 #include "runner/live_runner.hpp"
 

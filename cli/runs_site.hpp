@@ -5,12 +5,40 @@
 #pragma once
 
 #include <filesystem>
+#include <map>
 #include <string>
+#include <vector>
 
-#include "cli/run_summaries.hpp"
 #include "live/http/web_server.hpp"
+#include "reports/page/runs_page.hpp"
 
 namespace faultrig {
+
+// What the folders of a runs folder say of their runs, for `faultrig serve`. Read once and again
+// when a run has said something new; a thousand runs take about a second the first time.
+
+// Whether somebody still writes there and the run has no page yet.
+bool is_running(const std::filesystem::path& run);
+
+class RunSummaries {
+ public:
+  explicit RunSummaries(std::filesystem::path runs) : runs_(std::move(runs)) {}
+  // The newest first. Links, such as `latest`, are no runs.
+  std::vector<RunSummary> all();
+  // The folder of that name; empty when there is none such.
+  std::filesystem::path folder_of(const std::string& name) const;
+  RunSummary one(const std::filesystem::path& folder);
+
+ private:
+  std::string name_of(const std::filesystem::path& folder) const;
+
+  struct Known {
+    std::filesystem::file_time_type written;
+    RunSummary summary;
+  };
+  std::filesystem::path runs_;
+  std::map<std::string, Known> known_;
+};
 
 class RunsSite {
  public:
@@ -31,5 +59,12 @@ live::WebAnswer page_of(const std::filesystem::path& run, bool is_running);
 // What its script asks for while the run goes on; 204 when it has ended.
 live::WebAnswer news_of(const std::filesystem::path& run, bool is_running);
 live::WebAnswer not_found(const std::string& words);
+
+// The run folders that `faultrig list runs` and `faultrig serve` show: those in the runs folder,
+// and those that live searches have kept in searches/SEARCH/NUMBER/RUN.
+
+// The oldest comes first. Links such as `latest` are left out, and so is what `faultrig try` has
+// recorded, which never gets a verdict.
+std::vector<std::filesystem::path> listed_runs(const std::filesystem::path& runs);
 
 }  // namespace faultrig

@@ -10,7 +10,7 @@
 
 #include "checkers/models/catalog.hpp"
 #include "checkers/rules/rule.hpp"
-#include "cli/maelstrom_words.hpp"
+#include "cli/maelstrom_options.hpp"
 #include "cli/resolve/merge.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/wrapped_commands.hpp"

@@ -2,22 +2,100 @@
 
 #include <fmt/format.h>
 
+#include <CLI/CLI.hpp>
+#include <algorithm>
 #include <cstdio>
 #include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
 
 #include "checkers/history/shown_text.hpp"
+#include "cli/flag_definitions.hpp"
 #include "cli/resolve/merge.hpp"
-#include "cli/try_steps.hpp"
 #include "experiment/role_proposals.hpp"
 #include "harness/backend_traits.hpp"
+#include "harness/generators/basics.hpp"
 #include "harness/generators/combinators.hpp"
+#include "harness/plan/plan.hpp"
 #include "harness/run/service.hpp"
 #include "live/clients/client_run.hpp"
 #include "reports/words.hpp"
 #include "runner/live_runner.hpp"
 
 namespace faultrig {
+
+// The requests that `faultrig try` sends, what it expects of each, and its advice on a mismatch.
+
+struct TryStep {
+  OperationSpec operation;
+  std::optional<Value> expected = {};  // of a read
+  bool must_fail = false;
+  int worker = 0;  // any but the first only shows whether its node serves requests
+};
+
+// Empty for a workload that has none; its own generator is used then. The first step is harmless to
+// repeat. Operations whose weight is 0 are left out.
+std::vector<TryStep> try_steps(const RunPlan& plan);
+
+// What is wrong with the outcome of a step and what to do, in sentences; empty if nothing is.
+std::string problem_with(const TryStep& step, const Event& outcome, bool is_http);
+
 namespace {
+
+// The fields that lead to `wanted`, as `client.answer` has them; empty if it is in none.
+std::string field_path_to(const Value& wanted, const Value& within) {
+  if (!within.is_map()) return "";
+  for (const auto& [name, value] : within.as_map()) {
+    if (value == wanted) return name;
+    const std::string rest = field_path_to(wanted, value);
+    if (!rest.empty()) return fmt::format("{}.{}", name, rest);
+  }
+  return "";
+}
+
+std::string advice_on_value(const Value& expected, const Value& read, bool is_http) {
+  if (const std::string path = field_path_to(expected, read); is_http && !path.empty()) {
+    return fmt::format(
+        "The value is in a field of the response, so set `answer = \"{}\"` in [client]. If "
+        "`answer` is already set, add this field to it after a dot.",
+        path);
+  }
+  if (read == Value(expected.to_string())) {
+    return "The number came back as a string. Remove any quotes around the placeholder, and have "
+           "the system return the JSON value that it was given.";
+  }
+  if (expected.is_nil()) {
+    return fmt::format("Where there is no value, the response must be null or {}.",
+                       is_http ? "status 404" : "error 20");
+  }
+  return "Check that both requests address the same data, and that the value is sent in the form "
+         "that the system expects. If the system applies writes asynchronously, this is a real "
+         "stale read.";
+}
+
+std::string advice_on_error(const std::string& error, const std::string& operation, bool is_http) {
+  const auto says = [&](std::string_view words) { return error.find(words) != std::string::npos; };
+  if (says("expected field")) {
+    return "Set `client.answer` to the field that holds the value, or remove it if the whole body "
+           "is the value. A key that does not exist must give null in that field, or status 404.";
+  }
+  if (says("redirected to")) {
+    return "If a redirected request has no effect, add its status to `client.refusals`.";
+  }
+  if (error_word(error) == "not-supported") {
+    return fmt::format("Add `unsupported = [\"{}\"]` at the top of the manifest.", operation);
+  }
+  if (transport_failure_of(error) == TransportFailure::timed_out) {
+    return "Check `client.protocol` and the port, or allow more time with --timeout.";
+  }
+  if (is_http && says("status ")) {
+    return fmt::format("Check the method, the path, the headers and the body of `client.{}`.",
+                       operation);
+  }
+  return "Check `client.protocol`, the port and the node's log.";
+}
 
 constexpr std::chrono::seconds try_warm_up{10};  // as for an election
 constexpr std::chrono::milliseconds try_pause{100};
@@ -228,6 +306,75 @@ class TappedCodec final : public ClientCodec {
 };
 
 }  // namespace
+
+// The flags of `faultrig try`.
+
+void add_try_command(CLI::App& app, std::function<ExitCode()>& command) {
+  const auto flags = std::make_shared<RunFlags>();
+  CLI::App* parser =
+      app.add_subcommand("try", "Send a few requests without faults and show each response");
+  add(parser, "target", flags->target, "TARGET",
+      "A target.toml, a compose file or a bundled target")
+      ->required();
+  const auto add_field = [&](const std::string& flag, const char* type, const char* help) {
+    const auto keep = [flags, flag](const std::string& text) { flags->fields[flag] = text; };
+    parser->add_option_function<std::string>(flag == "--workload" ? "-w," + flag : flag, keep, help)
+        ->type_name(type);
+  };
+  add_field("--workload", "NAME", "Workload whose requests are sent (default: the target's first)");
+  add_field("--nodes", "N", "Number of nodes");
+  add_field("--timeout", "TIME", "How long to wait for each response");
+  add_field("--ready", "TIME", "How long to wait for the nodes to start");
+  add_field("--backend", "NAME", "Where the nodes run");
+  add(parser, "--hosts", flags->hosts, "FILE", "With --backend ssh: the file that lists the hosts");
+  add(parser, "--set", flags->settings, "TABLE.KEY=VALUE", "Set an option, as in `faultrig run`");
+  add(parser, "--runs", flags->runs_folder, "FOLDER", "Where the folder with the nodes' logs goes",
+      "runs");
+  parser->callback([&command, flags] { command = [flags] { return try_command(*flags); }; });
+}
+
+std::vector<TryStep> try_steps(const RunPlan& plan) {
+  const auto is_on = [&](const std::string& operation) {
+    return plan.workload_options.integer(operation + "_weight", 1, 0, INT64_MAX) > 0;
+  };
+  const Value key = 0;
+  const auto read = [&](const Value& expected) { return TryStep{{"read", {}, key}, expected}; };
+  const std::string& workload = plan.workload;
+  if (workload == "set" && !plan.workload_options.has("bodies")) {
+    return {{{"read"}}, {{"add", 17}}, {{"read"}, Value::list({17})}};
+  }
+  if (workload == "queue") return {{{"dequeue"}}, {{"enqueue", 17}}, {{"dequeue"}, 17}};
+  if (workload == "unique_ids") return {{{"generate"}}, {{"generate"}}};
+  if ((workload != "register" && workload != "delete") || !is_on("write")) return {};
+  std::vector<TryStep> steps = {read({}), {{"write", 17, key}}, read(17)};
+  if (workload == "delete") {
+    steps.insert(steps.end(), {{{"delete", {}, key}}, read({})});
+  } else if (is_on("cas")) {
+    steps.insert(steps.end(), {{{"cas", Value::list({17, 18}), key}},
+                               {{"cas", Value::list({17, 19}), key}, std::nullopt, true},
+                               read(18)});
+  }
+  return steps;
+}
+
+std::string problem_with(const TryStep& step, const Event& outcome, bool is_http) {
+  const std::string error = outcome.error.value_or("");
+  if (step.must_fail && outcome.type == EventType::fail) return "";
+  if (step.must_fail) {
+    return fmt::format(
+        "A compare-and-set from a value that is no longer there must fail. Check that the request "
+        "carries its condition, and that the system rejects it with {}.",
+        is_http ? "status 409 or 412, or one in `client.refusals`" : "error 22");
+  }
+  if (outcome.type != EventType::ok) {
+    return fmt::format("The `{}` request did not succeed. {}", outcome.f,
+                       advice_on_error(error, outcome.f, is_http));
+  }
+  if (!step.expected || outcome.value == *step.expected) return "";
+  return fmt::format("The `{}` request returned {} instead of {}. {}", outcome.f,
+                     printable(outcome.value.to_string()), step.expected->to_string(),
+                     advice_on_value(*step.expected, outcome.value, is_http));
+}
 
 ExitCode try_command(RunFlags flags) {
   flags.faults = "none";

@@ -2,12 +2,16 @@
 #include "cli/grade/grade_command.hpp"
 
 #include <fmt/format.h>
+#include <sys/resource.h>
+#include <unistd.h>
 
+#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <chrono>
 #include <cmath>
 #include <cstdio>
 #include <filesystem>
+#include <new>
 #include <set>
 
 #include "campaign/grade/check_item.hpp"
@@ -15,16 +19,23 @@
 #include "campaign/grade/lab_files.hpp"
 #include "campaign/grade/students_tests.hpp"
 #include "campaign/grade/threaded_work.hpp"
+#include "campaign/grade/time_limits.hpp"
 #include "campaign/seeds.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "cli/commands.hpp"
-#include "cli/grade/course_secret.hpp"
-#include "cli/grade/lending.hpp"
+#include "cli/flag_definitions.hpp"
+#include "cli/grade/tools.hpp"
+#include "experiment/targets.hpp"
 #include "harness/errors.hpp"
+#include "harness/plan/plan_fields.hpp"
 #include "harness/store.hpp"
+#include "live/spawn/process_stat.hpp"
+#include "live/stepped/stepped_target.hpp"
 #include "reports/grade_class.hpp"
 #include "reports/grade_results.hpp"
 #include "reports/words.hpp"
+#include "runner/child_processes.hpp"
+#include "runner/memory_limit.hpp"
 #include "runner/output.hpp"
 #include "runner/simulation_runner.hpp"
 #include "runner/stored_reports.hpp"
@@ -220,6 +231,101 @@ ClassGrades grade_and_tell(const Lab& lab, const std::vector<ClassWork>& works,
   });
 }
 
+// The flags of `faultrig grade` and `faultrig lab`. No logic.
+
+constexpr const char* live_help =
+    "Run multithreaded submissions on this host, without a VM or a sandbox; use it only for code "
+    "that you trust";
+
+constexpr const char* secret_help = "Derive the hidden seeds from the secret in this file";
+
+constexpr const char* lab_help = "A bundled lab, or a folder that contains lab.toml";
+
+ExitCode grade_or_work(const GradeFlags& flags) {
+  return flags.worker.empty() ? grade_command(flags) : grade_one(flags);
+}
+
+void add_grade(CLI::App& app, SelectedCommand& command) {
+  CLI::App* grade = app.add_subcommand("grade", "Grade students' submissions for a lab");
+  GradeFlags& flags = flags_for(grade, command, grade_or_work);
+  add(grade, "lab", flags.lab, "LAB", lab_help)->required();
+  add(grade, "work", flags.work, "FOLDER", "The submissions, one folder each")->required();
+  add(grade, "--item", flags.items, "ID", "Grade only this item; may be repeated")
+      ->allow_extra_args(false);
+  add(grade, "--seed", flags.seed, "N", "Run only this seed, and store the run with its report");
+  add(grade, "--seeds", flags.seeds, "FIRST..LAST", "Use these seeds instead of the lab's");
+  add(grade, "--secret", flags.secret, "FILE", secret_help);
+  add(grade, "--time", flags.time, "TIME", "Time limit per submission (default: the lab's)");
+  add(grade, "--jobs", flags.jobs, "N",
+      "Submissions to grade in parallel, or parallel runs if there is only one submission", "1")
+      ->check(CLI::Range(1, 256));
+  add(grade, "--results", flags.results_folder, "FOLDER", "Folder in which results are stored",
+      "grades");
+  add(grade, "--control-group", flags.control_group, "FOLDER",
+      "Create a cgroup for each submission under this one, to limit its total memory");
+  add(grade, "--gradescope", flags.gradescope, "FILE",
+      "Also write Gradescope's results.json to this file (one submission only)");
+  add(grade, "--junit", flags.junit, "FILE",
+      "Write a JUnit report with one test suite per submission");
+  add(grade, "--csv", flags.csv, "FILE", "Write the points as CSV");
+  add(grade, "--html", flags.html, "FILE", "Write an HTML report for the whole class");
+  grade->add_flag("--rerun,--anew", flags.anew,
+                  "Grade submissions again even if they have not changed");
+  grade->add_flag("--live", flags.live, live_help);
+  grade->add_flag("--quiet", flags.quiet, "Print only one line per submission");
+  grade->add_option("--worker", flags.worker)->group("");  // of our own processes
+  grade->add_flag("--worker-counts-cpu-time", flags.worker_counts_cpu_time)->group("");
+}
+
+void add_lab(CLI::App& app, SelectedCommand& command) {
+  CLI::App* lab = app.add_subcommand("lab", "Validate a lab, or package it for Gradescope");
+  lab->require_subcommand(1);
+  CLI::App* check =
+      lab->add_subcommand("check", "Grade the lab's own correct and incorrect solutions");
+  LabFlags& flags = flags_for(check, command, lab_check_command);
+  add(check, "lab", flags.lab, "LAB", lab_help)->required();
+  add(check, "--seeds", flags.seeds, "FIRST..LAST",
+      "Use these seeds instead of the lab's; incorrect solutions never get more seeds "
+      "than students do");
+  add(check, "--time", flags.time, "TIME", "Time limit per solution", "24h");
+  flags.jobs = usable_cores();
+  add(check, "--jobs", flags.jobs, "N", "Runs or incorrect solutions to grade in parallel",
+      "one per core")
+      ->check(CLI::Range(1, 256));
+  add(check, "--results", flags.results_folder, "FOLDER", "Folder in which results are stored",
+      "grades");
+  add(check, "--solution", flags.solutions, "NAME", "Grade only this solution; may be repeated")
+      ->allow_extra_args(false);
+  check->add_flag("--live", flags.live, live_help);
+  check->add_flag(
+      "--all-items", flags.all_items,
+      "Grade incorrect solutions on every item, instead of stopping at the first expected failure");
+  CLI::App* package =
+      lab->add_subcommand("package", "Write the autograder zip file for Gradescope");
+  LabFlags& packaging = flags_for(package, command, lab_package_command);
+  add(package, "lab", packaging.lab, "LAB", lab_help)->required();
+  add(package, "--output", packaging.output, "FILE", "Output file (default: NAME.zip)");
+  add(package, "--secret", packaging.secret, "FILE", secret_help);
+  package->add_flag("--for-students", packaging.for_students,
+                    "Write the student edition, without hidden seeds or solutions");
+}
+
+constexpr rlim_t most_memory = rlim_t{2} << 30;  // of ours, which floods of messages would fill
+
+const SimulatedTarget* guarded_program(const TargetManifest& manifest) {
+  return guarded_target(live::stepped_target(manifest));
+}
+
+int exit_code_of_work(const Lab& lab, const WorkerOrder& order) {
+  try {
+    judge_work(lab, order);
+    return static_cast<int>(ExitCode::valid);
+  } catch (const std::bad_alloc&) {
+    fmt::print(stderr, "faultrig: {}\n", words_of_no_memory());
+    return flooded_worker_exit;
+  }
+}
+
 }  // namespace
 
 ExitCode grade_command(const GradeFlags& flags) {
@@ -253,6 +359,37 @@ ExitCode grade_command(const GradeFlags& flags) {
   }
   if (!result.interrupted.empty()) return ExitCode::interrupted;
   return code_of_grades(result.grades);
+}
+
+void add_grade_commands(CLI::App& app, SelectedCommand& command) {
+  add_grade(app, command);
+  add_lab(app, command);
+}
+
+// The worker process of `faultrig grade`, which grades one submission.
+
+ExitCode grade_one(const GradeFlags& flags) {
+  rlimit memory{};
+  ::getrlimit(RLIMIT_DATA, &memory);
+  memory.rlim_cur = std::min(most_memory, memory.rlim_max);  // a machine gets more
+  ::setrlimit(RLIMIT_DATA, &memory);
+  live::adopt_orphans();
+  find_program_target = guarded_program;
+  Lab lab = find_lab(flags.lab);
+  lab.is_live = flags.live;
+  derive_hidden_seeds(lab, flags.secret);
+  if (flags.seeds) lab.seeds = read_seed_range(*flags.seeds, "--seeds", most_lab_seeds).all();
+  WorkerOrder order;
+  order.work = flags.work.front();
+  order.file = flags.worker;
+  order.time = flags.time ? parse_duration(*flags.time, "--time") : lab.time_limit;
+  order.counts_cpu_time = flags.worker_counts_cpu_time;
+  order.jobs = flags.jobs;
+  order.control_group = flags.control_group;
+  const int code = exit_code_of_work(lab, order);
+  std::fflush(nullptr);
+  live::end_all_children();
+  ::_exit(code);  // the pools of programs would wait for theirs
 }
 
 }  // namespace faultrig

@@ -1,4 +1,4 @@
-// `faultrig lab check`: is the lab fair? Its own solutions are graded like students' work.
+// `faultrig lab check` and `faultrig lab package`.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -12,15 +12,18 @@
 #include <vector>
 
 #include "campaign/grade/lab_files.hpp"
+#include "campaign/grade/lab_package.hpp"
 #include "campaign/grade/solutions.hpp"
 #include "campaign/seeds.hpp"
 #include "cli/grade/grade_command.hpp"
-#include "cli/grade/lending.hpp"
+#include "cli/grade/tools.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
 
 namespace faultrig {
 namespace {
+
+// `faultrig lab check`: is the lab fair? Its own solutions are graded like students' work.
 
 namespace fs = std::filesystem;
 
@@ -220,6 +223,31 @@ ExitCode lab_check_command(const LabFlags& flags) {
   fs::remove_all(folder, ignored);
   if (!not_tried.empty()) return ExitCode::unknown;
   fmt::print("\nthe lab grades its {} solutions as expected\n", solutions.size());
+  return ExitCode::valid;
+}
+
+// `faultrig lab package`: a lab as one zip archive, for Gradescope or for students.
+
+ExitCode lab_package_command(const LabFlags& flags) {
+  Lab lab = find_lab(flags.lab);
+  derive_hidden_seeds(lab, flags.secret);
+  if (!flags.for_students) warn_of_public_seeds(lab);
+  const std::string content =
+      flags.for_students ? packed_for_students(lab) : packed_for_gradescope(lab);
+  const std::string usual = lab.name + (flags.for_students ? "-for-students.zip" : ".zip");
+  const std::string file = flags.output.empty() ? usual : flags.output;
+  write_file(file, content);
+  fmt::print("{} ({:.1f} MB)\n", file, static_cast<double>(content.size()) / 1e6);
+  if (flags.for_students) return ExitCode::valid;
+  for (const UngradedWork& work : work_without_language(lab)) {
+    fmt::print("  {} will not be graded on Gradescope: none of the lab's packages provides `{}`\n",
+               work.file, work.program);
+  }
+  if (std::ranges::any_of(lab.programs, &LabProgram::has_threads)) {
+    fmt::print(
+        "  submissions that need a VM (Python threads, or Go with its own sockets) will not be "
+        "graded on Gradescope\n");
+  }
   return ExitCode::valid;
 }
 

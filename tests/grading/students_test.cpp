@@ -7,7 +7,7 @@
 
 #include "campaign/grade/grade_class.hpp"
 #include "campaign/grade/lab_files.hpp"
-#include "cli/grade/course_secret.hpp"
+#include "cli/grade/tools.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
 #include "tests/end_to_end/program_support.hpp"

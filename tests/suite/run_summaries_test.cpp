@@ -1,4 +1,4 @@
-#include "cli/run_summaries.hpp"
+#include "cli/runs_site.hpp"
 
 #include <gtest/gtest.h>
 

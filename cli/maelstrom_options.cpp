@@ -1,4 +1,4 @@
-#include "cli/maelstrom_words.hpp"
+#include "cli/maelstrom_options.hpp"
 
 #include <fmt/format.h>
 
@@ -7,7 +7,8 @@
 #include <filesystem>
 #include <vector>
 
-#include "cli/challenges.hpp"
+#include "experiment/challenges.hpp"
+#include "experiment/service_limits.hpp"
 #include "harness/errors.hpp"
 #include "harness/node/maelstrom_services.hpp"
 #include "runner/bundled.hpp"
@@ -140,6 +141,36 @@ std::string flag_for(const std::string& maelstrom_flag) {
   };
   const auto* const found = std::ranges::find(flags, maelstrom_flag, &Flag::theirs);
   return found == std::end(flags) ? "" : std::string(found->ours);
+}
+
+void apply_challenge(RunFlags& flags) {
+  const auto named = flags.fields.find("--challenge");
+  if (named == flags.fields.end()) return;
+  const Challenge& challenge = challenge_called(named->second, {});
+  const auto set = [&](const char* flag, const std::string& value) {
+    flags.fields.try_emplace(flag, value);
+  };
+  set("--workload", std::string(challenge.workload));
+  set("--nodes", fmt::format("{}", challenge.nodes));
+  set("--clients", fmt::format("{}", challenge.clients));
+  set("--duration", fmt::format("{}s", challenge.seconds));
+  set("--rate", fmt::format("{}", challenge.rate));
+  set("--timeout", "5s");
+  if (challenge.latency_ms > 0) set("--latency", fmt::format("{}ms", challenge.latency_ms));
+  if (!challenge.availability.empty()) {
+    set("--availability", std::string(challenge.availability));
+  }
+  if (!challenge.promise.empty()) set("--consistency", std::string(challenge.promise));
+  if (!flags.faults) flags.faults = std::string(challenge.faults);
+}
+
+void check_goals(const RunPlan& plan) {
+  if (!plan.challenge.empty()) challenge_called(plan.challenge, place_of(plan, "check.challenge"));
+  place_of(plan, "check.limits").blame([&] { read_service_limits(plan.limits); });
+  if (plan.availability.empty() || availability_in(plan.availability)) return;
+  throw place_of(plan, "check.availability")
+      .error(fmt::format("availability `{}`", plan.availability),
+             "write total, or a number from 0 to 1");
 }
 
 }  // namespace faultrig
