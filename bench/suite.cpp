@@ -82,7 +82,7 @@ double median(std::vector<double> values) {
   return *middle;
 }
 
-// Simulating and judging is what a run is for. `faultrig run --seeds` does nothing else, in one
+// Simulating and checking is what a run is for. `faultrig run --seeds` does nothing else, in one
 // process; what a suite takes beyond that is starting processes, files and reports. Other work on
 // the machine makes both slower, so they take turns, and the median of the rounds counts.
 void bench_cells(const fs::path& folder, int cells, int rounds) {

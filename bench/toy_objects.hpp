@@ -1,5 +1,5 @@
 // Objects that simply happen, and the histories of clients that use them at the same time: what the
-// benchmark of collections judges. Clients always have an operation in flight, each taking effect
+// benchmark of collections checks. Clients always have an operation in flight, each taking effect
 // at a random instant of its interval, with three values.
 #pragma once
 

@@ -1,4 +1,4 @@
-// How long transactions take to judge, and how that grows: histories of 10^4 ... 10^6 transactions
+// How long transactions take to check, and how that grows: histories of 10^4 ... 10^6 transactions
 // of 20 clients, one to four reads and writes each on ten live keys, as simulated databases give
 // them: strictly serializable; on snapshots of which two cannot write one key; on snapshots that
 // only keep causality; or with reads that are committed and no more.
@@ -31,7 +31,7 @@ namespace {
 
 // What a read sees.
 enum class Sight {
-  newest,    // and a transaction is carried out at once
+  newest,    // and a transaction is executed at once
   snapshot,  // of its beginning; who writes over something newer is refused
   causes,    // some snapshot, not before what its client saw; nobody is refused
   committed  // each read another moment
@@ -206,7 +206,7 @@ void measure(std::string_view title, const DatabaseShape& shape, IsolationLevel 
     const std::clock_t begin = std::clock();
     const TransactionHistory history = transaction_history(operations, {});
     const double reduced = milliseconds_since(begin);
-    const IsolationAnswer answer = judge_isolation(history, {}, {}, level);
+    const IsolationAnswer answer = check_isolation(history, {}, {}, level);
     const double judged = milliseconds_since(begin);
     points.push_back({static_cast<double>(length), judged});
     fmt::print("{:>14} {:>12.1f} {:>12.1f} {:>10}  {}\n", length, reduced, judged, peak_megabytes(),

@@ -21,8 +21,8 @@ namespace {
 // Futures are costly, so none is tried twice, and none whose end would change nothing.
 class TurningSearch {
  public:
-  TurningSearch(const PastRun& run, const TryFuture& try_future, const FuturesOptions& options)
-      : run_(run), try_future_(try_future), options_(options) {}
+  TurningSearch(const PastRun& run, const TryBranch& try_branch, const BranchOptions& options)
+      : run_(run), try_branch_(try_branch), options_(options) {}
 
   TurningPoint find() {
     point_.before = run_.begun;
@@ -133,7 +133,7 @@ class TurningSearch {
     std::vector<std::optional<bool>> ends(std::min<std::size_t>(
         std::max(1u, options_.threads), static_cast<std::size_t>(count) - known.size()));
     parallel_for(ends.size(), options_.threads, [&](std::size_t i) {
-      ends[i] = try_future_({question.first, known.size() + i + 1, faults});
+      ends[i] = try_branch_({question.first, known.size() + i + 1, faults});
     });
     for (const std::optional<bool>& end : ends) {
       if (!end) return false;
@@ -151,8 +151,8 @@ class TurningSearch {
   }
 
   const PastRun& run_;
-  const TryFuture& try_future_;
-  const FuturesOptions& options_;
+  const TryBranch& try_branch_;
+  const BranchOptions& options_;
   std::map<Question, std::vector<bool>> failures_;  // by seed, from 1
   TurningPoint point_;
 };
@@ -187,9 +187,9 @@ std::string to_string(const Share& share) {
   return fmt::format("{} of {}", share.failed, share.of);
 }
 
-TurningPoint turning_point(const PastRun& run, const TryFuture& try_future,
-                           const FuturesOptions& options) {
-  return TurningSearch(run, try_future, options).find();
+TurningPoint turning_point(const PastRun& run, const TryBranch& try_branch,
+                           const BranchOptions& options) {
+  return TurningSearch(run, try_branch, options).find();
 }
 
 std::vector<std::string> sentences(const TurningPoint& point, const PastRun& run,
@@ -246,7 +246,7 @@ RunPlan derived_plan(RunPlan plan, const std::string& label) {
 }
 
 // A Lua workload may check any times, and most of what applications promise has a deadline.
-bool may_judge_by_time(const RunPlan& plan, const TargetManifest& manifest) {
+bool may_check_by_time(const RunPlan& plan, const TargetManifest& manifest) {
   const auto has_deadline = [](const Rule& rule) { return rule.form == Rule::Form::then; };
   return plan.convergence.count() > 0 || is_script_name(plan.workload) ||
          plan.workload == "cache" || plan.workload == "delivery" || !manifest.services.empty() ||
@@ -277,7 +277,7 @@ PastRun past_of(const Runner& runner, const Trial& run) {
   return past;
 }
 
-RunRequest branch_request(const Runner& runner, const Trial& run, const Future& future) {
+RunRequest branch_request(const Runner& runner, const Trial& run, const RunBranch& future) {
   RunPlan plan = derived_plan(runner.experiment().plan, "branch");
   plan.fault_script = future.faults;
   // A simulation recomputes its past, which depends on the faults that the plan names.

@@ -28,13 +28,13 @@ namespace faultrig {
 
 // A run up to `at`, and from there on with the chance of another seed. What strikes is in `faults`,
 // steps of a script over the whole run; until `at` it is what had struck.
-struct Future {
+struct RunBranch {
   Time at{};
   std::uint64_t seed = 1;
   std::vector<Options> faults;
 };
 // Whether it fails as the run did; nothing when it was broken off. Called on several threads.
-using TryFuture = std::function<std::optional<bool>(const Future&)>;
+using TryBranch = std::function<std::optional<bool>(const RunBranch&)>;
 
 // How many of so many futures failed.
 struct Share {
@@ -44,7 +44,7 @@ struct Share {
 };
 std::string to_string(const Share& share);  // "3 of 10"
 
-struct FuturesOptions {
+struct BranchOptions {
   int count = 10;        // of each share
   unsigned threads = 2;  // futures at a time
   Time precision = std::chrono::milliseconds(10);
@@ -74,8 +74,8 @@ struct TurningPoint {
 };
 // The moment and the faults that decided a failed run. Where not even its end fails again in all
 // futures, `at_end` says so and nothing else is known.
-TurningPoint turning_point(const PastRun& run, const TryFuture& try_future,
-                           const FuturesOptions& options);
+TurningPoint turning_point(const PastRun& run, const TryBranch& try_branch,
+                           const BranchOptions& options);
 
 // The same in sentences, for the story: first the faults, then the moment, if the share of failures
 // jumps there by more than chance explains. `failure`: "linearizable".
@@ -89,7 +89,7 @@ RunPlan derived_plan(RunPlan plan, const std::string& label);
 
 // Whether a check of the plan may have a deadline. Those hold only for the plan's own load, network
 // and speed.
-bool may_judge_by_time(const RunPlan& plan, const TargetManifest& manifest);
+bool may_check_by_time(const RunPlan& plan, const TargetManifest& manifest);
 
 // The past of `run`, ending early enough to prevent a fault that was injected `at`.
 SharedPast past_before(Time at, const Trial& run);
@@ -99,6 +99,6 @@ Time last_branch_point(const RunRecord& record, const RunPlan& plan);
 // The run as `faultrig branch` looks at it. Requires that its main phase has ended.
 PastRun past_of(const Runner& runner, const Trial& run);
 // The request for a branch of `run`.
-RunRequest branch_request(const Runner& runner, const Trial& run, const Future& future);
+RunRequest branch_request(const Runner& runner, const Trial& run, const RunBranch& future);
 
 }  // namespace faultrig

@@ -44,7 +44,7 @@ void count_run(FinishedRun& run, std::uint64_t seed, const RunPlan& plan, Tally&
   } else {
     ++(is_unknown ? tally.unknown : tally.valid);
   }
-  if (keeps_promise(plan, result.validity, result.verdicts)) tally.met_expectation = true;
+  if (meets_guarantee(plan, result.validity, result.verdicts)) tally.met_expectation = true;
   if (is_stored) {
     const bool is_excused = run.role == RunRole::variant && result.exit_code == ExitCode::unknown;
     tally.stored_codes.push_back(is_excused ? ExitCode::valid : result.exit_code);

@@ -66,32 +66,32 @@ std::string describe_speed(int speed) {
 
 }  // namespace
 
-Hunt::Hunt(Runner& runner, PlanVariation& variation, SeedRange seeds, bool stops_at_failure,
-           Progress progress)
+LiveSearch::LiveSearch(Runner& runner, PlanVariation& variation, SeedRange seeds,
+                       bool stops_at_failure, Progress progress)
     : runner_(runner),
       variation_(variation),
       seeds_(seeds),
       stops_at_failure_(stops_at_failure),
       progress_(std::move(progress)) {}
 
-Tally Hunt::explore(CampaignOptions options) {
+Tally LiveSearch::explore(CampaignOptions options) {
   options.observe = [this](const Trial& trial) { note_tracebacks(trial); };
   return run_campaign(runner_, *this, options);
 }
 
-void Hunt::note_tracebacks(const Trial& trial) {
+void LiveSearch::note_tracebacks(const Trial& trial) {
   const std::lock_guard lock(mutex_);
   tracebacks_.add(trial);
 }
 
-std::vector<RunRequest> Hunt::opening_tests() const {
+std::vector<RunRequest> LiveSearch::opening_tests() const {
   std::vector<RunRequest> tests = {{seeds_.first, variation_.smoke_test(seeds_.first)}};
   std::optional<RunPlan> sync_test = variation_.sync_test(seeds_.first);
   if (sync_test) tests.push_back({seeds_.first, std::move(sync_test)});
   return tests;
 }
 
-std::vector<RunRequest> Hunt::next_probe() {
+std::vector<RunRequest> LiveSearch::next_probe() {
   if (!speed_) return {};
   if (const std::optional<SearchSpeed::Probe> probe = speed_->next_probe()) {
     return {{seeds_.first, variation_.speed_test(seeds_.first, probe->speed, probe->has_stalls)}};
@@ -103,7 +103,7 @@ std::vector<RunRequest> Hunt::next_probe() {
   return {};
 }
 
-std::vector<RunRequest> Hunt::next_batch(Tally& tally) {
+std::vector<RunRequest> LiveSearch::next_batch(Tally& tally) {
   if (phase_ == Phase::shrinking) return std::vector<RunRequest>(runs_per_batch);
   if (tally.runs() == 0) return opening_tests();
   if (phase_ != Phase::exploring) {
@@ -115,7 +115,7 @@ std::vector<RunRequest> Hunt::next_batch(Tally& tally) {
 }
 
 // While a finding has no good plan, one run in three tries to reproduce it.
-void Hunt::prepare(RunRequest& request) {
+void LiveSearch::prepare(RunRequest& request) {
   const std::lock_guard lock(mutex_);
   if (phase_ == Phase::opening || phase_ == Phase::probing) return;
   const bool is_turn = (explored_ + attempted_) % 3 == 2 && findings_.needs_attempts();
@@ -131,7 +131,7 @@ void Hunt::prepare(RunRequest& request) {
 
 // A system that never syncs does not try to survive a power failure. The writes that it would lose
 // look like any stale read, and would hide those that are bugs.
-void Hunt::learn_from_sync_test(const RunResult& result) {
+void LiveSearch::learn_from_sync_test(const RunResult& result) {
   if (result.exit_code == ExitCode::environment) {
     for (const Capability need : {Capability::power, Capability::disk}) {
       variation_.leave_out(need, "this host cannot inject disk faults: " + result.reason());
@@ -143,7 +143,7 @@ void Hunt::learn_from_sync_test(const RunResult& result) {
   }
 }
 
-RunRole Hunt::inspect(std::size_t index, Trial& trial) {
+RunRole LiveSearch::inspect(std::size_t index, Trial& trial) {
   const RunResult& result = trial.result;
   const std::lock_guard lock(mutex_);
   if (phase_ == Phase::probing) {
@@ -166,13 +166,13 @@ RunRole Hunt::inspect(std::size_t index, Trial& trial) {
   return is_attempt ? RunRole::discarded : RunRole::variant;
 }
 
-void Hunt::note_findings(const Trial& trial) {
+void LiveSearch::note_findings(const Trial& trial) {
   const std::vector<std::string> fresh = findings_.add(trial);
   progress_(report(), fresh);
   announced_ = findings_.examples();
 }
 
-void Hunt::count(const Trial& trial) {
+void LiveSearch::count(const Trial& trial) {
   const RunResult& result = trial.result;
   ++runs_[result.validity];
   membership_ = std::max(membership_, membership_outcome(trial.run.record));
@@ -196,26 +196,26 @@ void Hunt::count(const Trial& trial) {
   }
 }
 
-bool Hunt::learn(std::size_t, const RunResult&) { return !failed_smoke_test_; }
+bool LiveSearch::learn(std::size_t, const RunResult&) { return !failed_smoke_test_; }
 
-std::string Hunt::doubt() const {
+std::string LiveSearch::doubt() const {
   if (membership_ == MembershipOutcome::never_worked) {
     return "no membership change ever worked; check the manifest's [membership]";
   }
   return valid_varied_runs_ > 0 ? "" : "none of the varied runs was valid";
 }
 
-bool Hunt::has_findings() const {
+bool LiveSearch::has_findings() const {
   const std::lock_guard lock(mutex_);
   return !findings_.empty();
 }
 
-bool Hunt::needs_shrinking() const {
+bool LiveSearch::needs_shrinking() const {
   const std::lock_guard lock(mutex_);
   return findings_.needs_attempts();
 }
 
-void Hunt::shrink_findings(const CampaignOptions& options) {
+void LiveSearch::shrink_findings(const CampaignOptions& options) {
   phase_ = Phase::shrinking;
   std::atomic<bool> is_done = false;  // a cancellation must stay requested
   explore({options.threads, Cancellation([&] {
@@ -225,17 +225,17 @@ void Hunt::shrink_findings(const CampaignOptions& options) {
            })});
 }
 
-HuntReport Hunt::finish() {
+LiveSearchReport LiveSearch::finish() {
   for (const Trial& example : findings_.examples()) runner_.keep(example);
   for (const auto& [why, group] : unknowns_) runner_.keep(group.example);
   for (const auto& [kind, group] : warnings_) runner_.keep(group.example);
   tracebacks_.keep_examples(runner_);
-  HuntReport finished = report();
+  LiveSearchReport finished = report();
   add_not_exercised(finished);
   return finished;
 }
 
-HuntReport Hunt::report() const {
+LiveSearchReport LiveSearch::report() const {
   const OutputOptions& output = runner_.output();
   const TargetManifest& manifest = runner_.experiment().manifest;
   const auto runs = [&](Validity validity) {
@@ -245,22 +245,22 @@ HuntReport Hunt::report() const {
     const std::filesystem::path& folder = group.example.folder;
     return folder.empty() ? "" : folder.lexically_relative(output.runs_folder).string();
   };
-  HuntReport report{.target = manifest.name,
-                    .folder = output.runs_folder,
-                    .validity = findings_.empty() ? Validity::unknown : Validity::invalid,
-                    .valid = runs(Validity::valid),
-                    .invalid = runs(Validity::invalid),
-                    .unknown = runs(Validity::unknown),
-                    .findings = findings_.report(runner_),
-                    .faults = faults_,
-                    .attempts = attempted_,
-                    .clocks = speed_ ? speed_->note() : ""};
+  LiveSearchReport report{.target = manifest.name,
+                          .folder = output.runs_folder,
+                          .validity = findings_.empty() ? Validity::unknown : Validity::invalid,
+                          .valid = runs(Validity::valid),
+                          .invalid = runs(Validity::invalid),
+                          .unknown = runs(Validity::unknown),
+                          .findings = findings_.report(runner_),
+                          .faults = faults_,
+                          .attempts = attempted_,
+                          .clocks = speed_ ? speed_->note() : ""};
   const auto notes_of = [&](const auto& groups) {
-    std::vector<HuntNote> notes;
+    std::vector<SearchNote> notes;
     notes.reserve(groups.size());
     for (const auto& [key, group] : groups)
       notes.push_back({group.runs, group.note, folder_of(group)});
-    std::ranges::stable_sort(notes, std::greater(), &HuntNote::runs);
+    std::ranges::stable_sort(notes, std::greater(), &SearchNote::runs);
     return notes;
   };
   report.unknowns = notes_of(unknowns_);
@@ -269,7 +269,7 @@ HuntReport Hunt::report() const {
   return report;
 }
 
-void Hunt::add_not_exercised(HuntReport& report) const {
+void LiveSearch::add_not_exercised(LiveSearchReport& report) const {
   for (const auto& [kind, reason] : variation_.left_out()) {
     (variation_.is_unsupported(kind) ? report.unsupported : report.not_exercised)[reason].push_back(
         kind);
@@ -306,15 +306,15 @@ void TracebackTally::add(const Trial& trial) {
   }
 }
 
-std::vector<HuntTraceback> TracebackTally::ranked(
+std::vector<SearchTraceback> TracebackTally::ranked(
     const std::filesystem::path& search_folder) const {
-  std::vector<HuntTraceback> all;
+  std::vector<SearchTraceback> all;
   all.reserve(entries_.size());
   for (const auto& [identity, entry] : entries_) {
     all.push_back(entry.traceback);
     if (entry.example) all.back().folder = entry.example->folder.lexically_relative(search_folder);
   }
-  std::ranges::stable_sort(all, {}, [](const HuntTraceback& traceback) {
+  std::ranges::stable_sort(all, {}, [](const SearchTraceback& traceback) {
     return std::pair(!traceback.is_programming_error, traceback.runs);
   });
   return all;

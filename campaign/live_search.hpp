@@ -35,12 +35,12 @@ class TracebackTally {
  public:
   void add(const Trial& trial);
   // Folders are given relative to `search_folder`.
-  std::vector<HuntTraceback> ranked(const std::filesystem::path& search_folder) const;
+  std::vector<SearchTraceback> ranked(const std::filesystem::path& search_folder) const;
   void keep_examples(Runner& runner) const;
 
  private:
   struct Entry {
-    HuntTraceback traceback;
+    SearchTraceback traceback;
     std::optional<Trial> example;  // the first run; only a limited number of entries have one
   };
 
@@ -91,15 +91,15 @@ class SearchSpeed {
 // Warnings that begin alike, apart from numbers, are of one kind.
 std::string kind_of_warning(std::string warning);
 
-class Hunt final : public Strategy {
+class LiveSearch final : public Strategy {
  public:
   // Is called whenever the report has changed, one call at a time, with the names of the findings
   // that are new.
-  using Progress = std::function<void(const HuntReport&, const std::vector<std::string>&)>;
+  using Progress = std::function<void(const LiveSearchReport&, const std::vector<std::string>&)>;
 
   // The runner and the variation are borrowed. The runner must allow several runs at once.
-  Hunt(Runner& runner, PlanVariation& variation, SeedRange seeds, bool stops_at_failure,
-       Progress progress);
+  LiveSearch(Runner& runner, PlanVariation& variation, SeedRange seeds, bool stops_at_failure,
+             Progress progress);
 
   CampaignRules rules() const override { return {seeds_.count(), stops_at_failure_, false}; }
   std::vector<RunRequest> next_batch(Tally& tally) override;
@@ -120,7 +120,7 @@ class Hunt final : public Strategy {
   // findings of their own.
   void shrink_findings(const CampaignOptions& options);
   // Keeps the runs that the report names. It must be called even after an error.
-  HuntReport finish();
+  LiveSearchReport finish();
 
  private:
   enum class Phase { opening, probing, exploring, shrinking };
@@ -136,8 +136,8 @@ class Hunt final : public Strategy {
   void note_tracebacks(const Trial& trial);
   void count(const Trial& trial);
   void note_findings(const Trial& trial);
-  HuntReport report() const;
-  void add_not_exercised(HuntReport& report) const;
+  LiveSearchReport report() const;
+  void add_not_exercised(LiveSearchReport& report) const;
 
   Runner& runner_;
   PlanVariation& variation_;

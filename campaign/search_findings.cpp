@@ -42,8 +42,8 @@ std::string describe_settings(const RunPlan& plan, const TargetManifest& manifes
   }
   const auto& defaults = manifest.options.entries();
   for (const auto& [name, option] : plan.target_options.entries()) {
-    const auto usual = defaults.find(name);
-    if (usual != defaults.end() && usual->second.value == option.value) continue;
+    const auto default_value = defaults.find(name);
+    if (default_value != defaults.end() && default_value->second.value == option.value) continue;
     text += fmt::format(", {} = {}", name, option.value.to_string());
   }
   return text;
@@ -259,8 +259,8 @@ std::vector<Trial> SearchFindings::examples() const {
   return all;
 }
 
-std::vector<HuntFinding> SearchFindings::report(const Runner& runner) const {
-  std::vector<HuntFinding> findings;
+std::vector<SearchFinding> SearchFindings::report(const Runner& runner) const {
+  std::vector<SearchFinding> findings;
   for (const Entry* entry : ranked()) {
     const Reproduction::Candidate& best = entry->reproduction.best();
     const Trial& example = *best.example;

@@ -80,7 +80,7 @@ class SearchFindings {
   RunRequest next_attempt();
 
   // Causes come before their likely consequences, and frequent findings before rare ones.
-  std::vector<HuntFinding> report(const Runner& runner) const;
+  std::vector<SearchFinding> report(const Runner& runner) const;
   // The runs that the report names.
   std::vector<Trial> examples() const;
 

@@ -2,7 +2,7 @@
 // over the same seeds must find nothing in the clean target.
 //
 // For each bug the seeds from 1 on are tried until it has been found `finds` times or the plan's
-// attempts are used up; the control judges the seeds that were tried. The median of the gaps
+// attempts are used up; the control checks the seeds that were tried. The median of the gaps
 // between finds is the number of seeds that it takes. Both go through the whole of what a run is:
 // faults, clients, invariants, checkers. Bugs that one plan finds share its clean runs.
 #pragma once

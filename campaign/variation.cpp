@@ -132,7 +132,7 @@ std::optional<int> PlanVariation::fixed_speed() const {
   const RunPlan& plan = default_.plan;
   // Limits and challenges are about latencies, which include CPU time.
   const bool measures_time = !plan.limits.empty() || !plan.availability.empty() ||
-                             !plan.challenge.empty() || may_judge_by_time(plan, default_.manifest);
+                             !plan.challenge.empty() || may_check_by_time(plan, default_.manifest);
   const bool can_be_fast = traits_of(plan.backend).runs_in_namespaces &&
                            backend_cannot(plan.backend, Capability::stall).empty();
   if (can_be_fast && !measures_time && !backend_options(plan, plan.backend).has("speed")) {

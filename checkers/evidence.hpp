@@ -37,7 +37,7 @@ struct NotLinearizable {
   std::vector<Operation> prefix;   // the longest linearization found, in its order
   std::string state_after_prefix;  // the model's state then, in words
   std::vector<Refused> refused;
-  std::int64_t operations = 0;  // judged for this key
+  std::int64_t operations = 0;  // checked for this key
 };
 
 // An order of each object's operations that the model allows and that keeps real time. Unknown

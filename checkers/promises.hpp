@@ -1,6 +1,6 @@
-// All promises that a history can be held against, in one list: linearizability and what is weaker
-// (linearizability/consistency.hpp), and those about causality (causal/causal_level.hpp); and the
-// ladder, which tells the strongest that hold.
+// All promises that a history can be checked against, in one list: linearizability and what is
+// weaker (linearizability/consistency.hpp), and those about causality (causal/causal_level.hpp);
+// and the ladder, which tells the strongest that hold.
 //
 //   linearizable => sequential => causal memory, causal convergence => ... => session guarantees
 //   linearizable => regular => safe     (of registers)
@@ -40,7 +40,7 @@ struct Rung {
   Verdict verdict;
 };
 // Every promise that makes sense for the model, the strongest first. Promises about causality that
-// cannot be judged at all, for one reason, are one rung, "causal".
+// cannot be checked at all, for one reason, are one rung, "causal".
 std::vector<Rung> climb_ladder(const History& history, std::string_view model, const Value& initial,
                                const CheckBudget& budget);
 // The promises that hold and that none that holds contains.

@@ -12,7 +12,7 @@
 namespace faultrig {
 
 enum class UnknownCause {
-  undecided,      // a checker met its budget or a history that it cannot judge; subject: its name
+  undecided,      // a checker met its budget or a history that it cannot check; subject: its name
   checker_broke,  // subject: its name
   out_of_memory,
   not_deterministic,  // so an anomaly may not be the system's

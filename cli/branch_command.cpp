@@ -58,12 +58,12 @@ class Branching {
       throw UsageError(fmt::format("`{}` did not fail, so there is no failure to locate", name_),
                        "use --at TIME to explore other outcomes from a given moment");
     }
-    const TryFuture try_future = [this](const Future& future) -> std::optional<bool> {
+    const TryBranch try_branch = [this](const RunBranch& future) -> std::optional<bool> {
       const Trial trial = run(future);
       if (trial.was_cancelled) return std::nullopt;
       return shows_failure(trial.result.findings, *failure_);
     };
-    const TurningPoint point = turning_point(past_, try_future, options_);
+    const TurningPoint point = turning_point(past_, try_branch, options_);
     clear_line();
     if (point.was_stopped) {
       fmt::print("{}: {} after {} branches; raise --budget to give it more time\n", name_,
@@ -74,13 +74,13 @@ class Branching {
     fmt::print("{}: {} futures\n", name_, point.futures);
     for (const std::string& sentence : words) fmt::print("{}", wrapped(sentence, "  "));
     if (!point.at_end.is_all()) return ExitCode::unknown;
-    tell_in_reports(folder_, words);
+    add_to_reports(folder_, words);
     if (!flags_.quiet) fmt::print("  This is also in the run's story.txt and in its report.\n");
     return ExitCode::anomaly;
   }
 
   ExitCode go_on_from_moment() {
-    const Future first = asked_future();
+    const RunBranch first = requested_branch();
     std::map<std::string, int> anomalies;
     int failed = 0, unknown = 0, tried = 0;
     // A branch that ends as the run did not, and its seed; the lowest one.
@@ -88,7 +88,7 @@ class Branching {
     std::uint64_t other_seed = UINT64_MAX;
     std::mutex mutex;
     parallel_for(static_cast<std::size_t>(options_.count), options_.threads, [&](std::size_t i) {
-      Future future = first;
+      RunBranch future = first;
       future.seed = i + 1;
       Trial trial = run(future);
       const RunResult& result = trial.result;
@@ -123,7 +123,7 @@ class Branching {
  private:
   std::string why_stopped() const { return options_.cancellation.reason().why; }
 
-  Trial run(const Future& future) {
+  Trial run(const RunBranch& future) {
     Trial trial = runner_->run(branch_request(*runner_, original_, future), options_.cancellation);
     if (trial.was_cancelled) ignore_goals(trial.result);
     // A branch whose faults were left out has none that took effect, and is no less clear for that.
@@ -179,8 +179,8 @@ class Branching {
     return at;
   }
 
-  Future asked_future() const {
-    Future future{asked_moment(), 1, past_.steps};
+  RunBranch requested_branch() const {
+    RunBranch future{asked_moment(), 1, past_.steps};
     if (flags_.without) {
       future.faults.erase(future.faults.begin() +
                           static_cast<std::ptrdiff_t>(place_of_fault(*flags_.without)));
@@ -209,7 +209,7 @@ class Branching {
   std::optional<Finding> failure_;
   PastRun past_;
   Interruption interruption_;
-  FuturesOptions options_;
+  BranchOptions options_;
 };
 
 }  // namespace

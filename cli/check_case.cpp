@@ -131,7 +131,7 @@ Keyed keyed_from(const std::string& word) {
   return word == "yes" ? Keyed::yes : word == "no" ? Keyed::no : Keyed::find_out;
 }
 
-// What a flag asks of the history, so that it is not judged as its run was.
+// What a flag asks of the history, so that it is not checked as its run was.
 bool asks_something_else(const CheckFlags& flags) {
   return !flags.model.empty() || !flags.consistency.empty() || !flags.checker.empty() ||
          !flags.order_file.empty();
@@ -300,7 +300,7 @@ void take_what_the_test_implies(const CheckFlags& flags, CheckCase& loaded) {
 
 // The one that the operations tell, else the usual one.
 std::string model_found(CheckCase& loaded) {
-  // What a run promised stands in its folder; its history alone is held against the usual model.
+  // What a run promised stands in its folder; its history alone is checked against the usual model.
   if (is_run_folder(fs::path(loaded.source).parent_path())) return "cas-register";
   const std::vector<std::string> models = models_for(loaded.read.history);
   loaded.is_model_found = models.size() == 1 && models[0] != "cas-register";
@@ -339,8 +339,8 @@ std::string default_level(const AnyHistory& read) {
   return read.has_real_time ? "strict-serializable" : "strong-session-serializable";
 }
 
-// Transactions are held against a level of isolation, unless the model of single registers is asked
-// for and can judge them.
+// Transactions are checked against a level of isolation, unless the model of single registers is
+// asked for and can check them.
 void take_isolation(const CheckFlags& flags, CheckCase& loaded) {
   const bool is_level = !flags.consistency.empty() && !is_promise(flags.consistency);
   loaded.assumptions = assumptions_of(flags);
@@ -447,7 +447,7 @@ Assumptions assumptions_of(const CheckFlags& flags) {
   return assumptions;
 }
 
-// Which files `faultrig check` judges without loading them (check_case.hpp).
+// Which files `faultrig check` checks without loading them (check_case.hpp).
 
 std::optional<LongCase> judge_long_case(const std::string& name, const CheckFlags& flags,
                                         const CheckBudget& budget) {
@@ -476,7 +476,7 @@ std::optional<LongCase> judge_long_case(const std::string& name, const CheckFlag
         flags.initial ? parse_json(*flags.initial) : Value());
     limit.reset();
     if (!history) return std::nullopt;
-    auto verdict = judge_long_registers(*history, clock.applied_to(budget), clock.token());
+    auto verdict = check_long_registers(*history, clock.applied_to(budget), clock.token());
     if (verdict) return LongCase{history->operations, std::move(*verdict)};
   } catch (const std::bad_alloc&) {
     // The loader says that it is too large.
@@ -491,10 +491,10 @@ void refuse_check_flags(const CheckFlags& flags) {
   assumptions_of(flags);
   const auto inputs = std::count(flags.files.begin(), flags.files.end(), "-");
   if (inputs > 1) throw UsageError("standard input (-) can be read only once");
-  const bool judges_history = !flags.model.empty() || !flags.checker.empty() || flags.ladder ||
+  const bool checks_history = !flags.model.empty() || !flags.checker.empty() || flags.ladder ||
                               !flags.consistency.empty() || !flags.order_file.empty() ||
                               flags.merge;
-  if (!flags.rules.empty() && judges_history) {
+  if (!flags.rules.empty() && checks_history) {
     throw UsageError(
         "--rules checks node logs and cannot be combined with flags that check the history",
         "run the two checks as separate commands");
@@ -560,11 +560,11 @@ CheckCase load_folder(const fs::path& source, const CheckFlags& flags) {
   if (!is_run_folder(source)) return for_model(std::move(loaded));
   loaded.record = record_of_run(source);
   if (!flags.rules.empty()) {
-    judge_stored_rules(source, flags.rules, *loaded.record);
+    check_stored_rules(source, flags.rules, *loaded.record);
     loaded.of_logs = judge_invariants(*loaded.record);
     return loaded;
   }
-  // A run is judged as it was judged when it ended, unless a flag says otherwise.
+  // A run is checked as it was checked when it ended, unless a flag says otherwise.
   if (asks_something_else(flags)) return for_model(std::move(loaded));
   loaded.is_model_found = false;
   loaded.run_folder = source;
@@ -595,7 +595,7 @@ CheckCase load_log_case(const CheckFlags& flags) {
   CheckCase loaded;
   const std::size_t more = flags.files.size() - 1;
   loaded.source = flags.files.front() + (more > 0 ? fmt::format(" and {} more", more) : "");
-  loaded.of_logs = judge_logs(flags.files, flags.rules);
+  loaded.of_logs = check_logs(flags.files, flags.rules);
   return loaded;
 }
 

@@ -39,10 +39,10 @@ struct CheckCase {
   std::string implied_flags;         // that the test or its operations chose: "--checker echo"
   std::optional<RunRecord> record;   // what is known of faults
   std::optional<Verdict> of_logs;    // of nodes: then nobody asks for the history
-  std::filesystem::path run_folder;  // whose verdicts count too; empty: only the history is judged
+  std::filesystem::path run_folder;  // whose verdicts count too; empty: only the history is checked
 };
 
-// A file of registers that is too large to be loaded with ease, judged without that
+// A file of registers that is too large to be loaded with ease, checked without that
 // (checkers/linearizability/long_registers.hpp).
 struct LongCase {
   std::size_t operations = 0;
@@ -60,7 +60,7 @@ void refuse_check_flags(const CheckFlags& flags);
 // their model; a flag goes before. Throws HistoryError, HistoryTooLarge, std::bad_alloc beyond what
 // --check-limit allows, UsageError, EnvironmentError.
 std::vector<CheckCase> load_cases(const std::string& name, const CheckFlags& flags);
-// The logs of nodes, held against --rules.
+// The logs of nodes, checked against --rules.
 CheckCase load_log_case(const CheckFlags& flags);
 // All files as one history.
 CheckCase load_merged_case(const std::vector<std::string>& names, const CheckFlags& flags);

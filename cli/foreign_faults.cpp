@@ -10,7 +10,7 @@
 namespace faultrig {
 namespace {
 
-// `undoing` ends whatever begins with `doing`; "" for anything that is in force.
+// `undoing` ends whatever begins with `doing`; "" for anything that is active.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 13> undone_by = {{
     {"resume", "pause"},
     {"restart", "kill"},
@@ -28,7 +28,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 13> undone_b
 }};
 
 // What is never undone is forgotten beyond that many, and lasts to the end.
-constexpr std::size_t most_in_force = 64;
+constexpr std::size_t max_active = 64;
 
 bool undoes(std::string_view f, std::string_view fault) {
   if (f.starts_with("stop") && fault.starts_with("start") && f.substr(4) == fault.substr(5)) {
@@ -71,20 +71,20 @@ std::string detail_of(const NemesisEvent& first, const NemesisEvent& second) {
 
 std::vector<FaultRecord> faults_of_nemesis(std::span<const NemesisEvent> events) {
   std::vector<FaultRecord> faults;
-  std::vector<std::size_t> in_force;
+  std::vector<std::size_t> active;
   const bool all_lasts = heals(events);
   for (std::size_t i = 0; i < events.size(); ++i) {
     const NemesisEvent& first = events[i];
     const bool is_told_twice = i + 1 < events.size() && events[i + 1].f == first.f &&
                                events[i + 1].process == first.process;
     const NemesisEvent& second = is_told_twice ? events[++i] : first;
-    const std::size_t before = in_force.size();
-    std::erase_if(in_force, [&](std::size_t at) {
+    const std::size_t before = active.size();
+    std::erase_if(active, [&](std::size_t at) {
       if (!undoes(first.f, faults[at].kind)) return false;
       faults[at].ended = second.time;
       return true;
     });
-    if (in_force.size() < before || only_undoes(first.f)) continue;
+    if (active.size() < before || only_undoes(first.f)) continue;
     FaultRecord fault;
     fault.id = static_cast<int>(faults.size()) + 1;
     fault.family = "nemesis";
@@ -93,8 +93,8 @@ std::vector<FaultRecord> faults_of_nemesis(std::span<const NemesisEvent> events)
     fault.started = first.time;
     fault.took_effect = true;  // as far as the nemesis says
     if (all_lasts || lasts(first.f)) {
-      if (in_force.size() == most_in_force) in_force.erase(in_force.begin());
-      in_force.push_back(faults.size());
+      if (active.size() == max_active) active.erase(active.begin());
+      active.push_back(faults.size());
     } else {
       fault.ended = second.time;
     }

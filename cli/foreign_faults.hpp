@@ -5,7 +5,7 @@
 // another action: :start by :stop, :start-partition by :stop-partition, :kill by :start, :pause by
 // :resume, whatever changes a clock by :reset-clock. An action of which nothing is known that
 // undoes it lasted from its first event to its second. Nothing is known of nodes or evidence, and
-// nothing is made up. Cost: linear in events, times the few that are in force.
+// nothing is made up. Cost: linear in events, times the few that are active.
 #pragma once
 
 #include <span>

@@ -57,9 +57,9 @@ void describe_option(std::string& page, const CLI::Option& option) {
     type = "NAME";
   }
   const std::string value = takes_value ? " \\fI" + roff(type) + "\\fR" : "";
-  const std::string usual = option.get_default_str();
+  const std::string default_value = option.get_default_str();
   page += fmt::format(".TP\n\\fB{}\\fR{}{}\n{}\n", roff(name), value,
-                      usual.empty() ? "" : " [" + roff(usual) + "]", roff(about));
+                      default_value.empty() ? "" : " [" + roff(default_value) + "]", roff(about));
 }
 
 void show_examples(std::string& page, std::string_view command) {

@@ -21,7 +21,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::size_t longest_version = 40;
+constexpr std::size_t max_version_size = 40;
 
 void refuse_newer_lines(std::string_view text, std::int64_t known, const std::string& name) {
   for_each_json_line(text, [&](const Value& line) { refuse_newer(line, known, name); });
@@ -68,11 +68,11 @@ class Reading {
 
   std::string page(const std::string& source) const {
     std::vector<std::string> reasons = newer_;
-    reasons.push_back(
-        fmt::format("{}; this is {}. Use the version that wrote it, or a newer one",
-                    version_.empty() ? "the version of faultrig that wrote it is unknown"
-                                     : "faultrig " + shown(version_, longest_version) + " wrote it",
-                    version_text));
+    reasons.push_back(fmt::format(
+        "{}; this is {}. Use the version that wrote it, or a newer one",
+        version_.empty() ? "the version of faultrig that wrote it is unknown"
+                         : "faultrig " + shown(version_, max_version_size) + " wrote it",
+        version_text));
     reasons.emplace_back(history_.empty() ? "none of it can be shown reliably"
                                           : "its history is in a known format, so it is shown "
                                             "below, but this version has not checked it");

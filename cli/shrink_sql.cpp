@@ -82,7 +82,7 @@ struct SqlRunToShrink {
       std::fflush(stdout);
       return ExitCode::unknown;
     }
-    tell_in_reports(folder, {});
+    add_to_reports(folder, {});
     fmt::print("The report now includes the script: {} show {}\n", flags.program,
                visible_line(fs::proximate(folder).string()));
     if (!flags.quiet) fmt::print("\n{}", visible(first_script));
@@ -99,7 +99,7 @@ std::optional<ExitCode> shrink_sql_run(const StoredRun& stored, const ShrinkFlag
   }
   const auto budget = parse_duration(flags.budget.value_or("5m"), "--budget");
   const fs::path folder = fs::canonical(stored.folder);
-  const JudgedRun run = judge_run_folder(folder);
+  const JudgedRun run = check_run_folder(folder);
   const std::optional<Transcript> transcript = read_transcript(folder);
   for (const Verdict& verdict : run.judgement.verdicts) {
     const auto* evidence = std::get_if<NotIsolated>(&verdict.evidence);

@@ -121,7 +121,7 @@ void each_line_of(const fs::path& file, const std::function<void(std::string_vie
 }
 
 void take_log(const fs::path& file, const TargetManifest& manifest, LogWatch& patterns,
-              RuleJudge& judge, Time& line_number) {
+              RuleJudge& rule_checker, Time& line_number) {
   const NodeName node = node_of_log(file);
   line_number = {};
   TraceContinuity continuity;
@@ -133,31 +133,32 @@ void take_log(const fs::path& file, const TargetManifest& manifest, LogWatch& pa
     if (!event) {
       const std::string name = event_named_in(line);
       if (!manifest.events.contains(name)) {
-        judge.note_unread(node, name, line_number, "is not valid JSON");
+        rule_checker.note_unread(node, name, line_number, "is not valid JSON");
       }
       return patterns.take(node, std::string(line));
     }
     const bool is_numbered = event->fields.find("seq") != nullptr;
-    if (is_numbered && continuity.take(*event) == TraceContinuity::Place::gap) judge.note_gap(node);
-    judge.take({node, event->event, event->fields, line_number});
+    if (is_numbered && continuity.take(*event) == TraceContinuity::Place::gap)
+      rule_checker.note_gap(node);
+    rule_checker.take({node, event->event, event->fields, line_number});
   });
 }
 
 }  // namespace
 
-Verdict judge_logs(const std::vector<std::string>& files, const std::string& rules) {
+Verdict check_logs(const std::vector<std::string>& files, const std::string& rules) {
   const Asked asked = read_asked(rules, RunPlan());
   RuleJudge::Hearing hearing;
   hearing.nodes = files.size();
   hearing.is_ordered = hearing.tells_time = false;
-  RuleJudge judge(asked.rules, hearing);
+  RuleJudge rule_checker(asked.rules, hearing);
   Time line_number{};
   LogWatch patterns(asked.manifest);
   patterns.tell([&](const TraceEvent& event) {
-    judge.take({event.node, event.event, event.fields, line_number});
+    rule_checker.take({event.node, event.event, event.fields, line_number});
   });
   patterns.on_unread([&](const NodeName& node, const std::string& event, std::string_view why) {
-    judge.note_unread(node, event, line_number, why);
+    rule_checker.note_unread(node, event, line_number, why);
   });
   std::vector<std::string> sorted = files;  // functions in Lua see the order of the logs
   std::ranges::stable_sort(sorted, {}, node_of_log);
@@ -166,24 +167,24 @@ Verdict judge_logs(const std::vector<std::string>& files, const std::string& rul
       throw UsageError(fmt::format("--rules: there is no log {}", file),
                        "give a run folder, or one log file per node");
     }
-    take_log(file, asked.manifest, patterns, judge, line_number);
+    take_log(file, asked.manifest, patterns, rule_checker, line_number);
   }
-  judge.finish({});
+  rule_checker.finish({});
   Verdict verdict;
   verdict.checker = checks::invariants;
   verdict.procedure = fmt::format("over {} logs", files.size());
-  verdict.reasons = judge.not_judged();
+  verdict.reasons = rule_checker.not_judged();
   verdict.validity = verdict.reasons.empty() ? Validity::valid : Validity::unknown;
-  if (judge.broken().empty()) return verdict;
+  if (rule_checker.broken().empty()) return verdict;
   verdict.validity = Validity::invalid;
   verdict.reasons.clear();
-  for (const BrokenRule& broken : judge.broken()) {
+  for (const BrokenRule& broken : rule_checker.broken()) {
     verdict.reasons.push_back(fmt::format("rule `{}` is broken: {}", broken.rule, broken.what));
   }
   return verdict;
 }
 
-void judge_stored_rules(const fs::path& run, const std::string& rules, RunRecord& record) {
+void check_stored_rules(const fs::path& run, const std::string& rules, RunRecord& record) {
   const Asked asked = read_asked(rules, record.plan);
   RuleWatch watch(asked.manifest, record.plan, asked.rules, true);
   std::vector<NodeEvent> events = events_in_logs(run, asked, watch);

@@ -300,7 +300,7 @@ Facts facts_of_verdict(const fs::path& folder) {
   return facts;
 }
 
-std::size_t say_differences(const char* title, const Facts& before, const Facts& after) {
+std::size_t print_differences(const char* title, const Facts& before, const Facts& after) {
   std::set<std::string> names;
   for (const auto& [name, value] : before) names.insert(name);
   for (const auto& [name, value] : after) names.insert(name);
@@ -320,8 +320,8 @@ std::size_t say_differences(const char* title, const Facts& before, const Facts&
 
 ExitCode diff_runs(const fs::path& before, const fs::path& after) {
   const Facts old_verdict = facts_of_verdict(before), new_verdict = facts_of_verdict(after);
-  const std::size_t told = say_differences("Plan", facts_of_plan(before), facts_of_plan(after)) +
-                           say_differences("Outcome", old_verdict, new_verdict);
+  const std::size_t told = print_differences("Plan", facts_of_plan(before), facts_of_plan(after)) +
+                           print_differences("Outcome", old_verdict, new_verdict);
   if (told == 0) fmt::print("no difference in plan, verdict or counts\n");
   const bool is_worse =
       new_verdict.at("verdict") == "invalid" && old_verdict.at("verdict") != "invalid";
@@ -383,7 +383,7 @@ ExitCode suite_command(const SuiteFlags& flags) {
   }
   const bool is_whole = interruption.empty() && written == ExitCode::valid;
   if (is_whole) folder.close();
-  say_suite(results, folder.path(), flags.quiet);
+  print_suite(results, folder.path(), flags.quiet);
   if (!is_whole) fmt::print(stderr, "to continue, run the same command with --resume\n");
   return worse(static_cast<ExitCode>(results.exit_code), written);
 }
@@ -418,7 +418,7 @@ ExitCode merge_command(const MergeFlags& flags) {
         static_cast<int>(worse(static_cast<ExitCode>(whole.exit_code), ExitCode::environment));
   }
   const ExitCode written = write_suite_reports(whole, folder, flags.outputs, baseline);
-  say_suite(whole, folder, flags.quiet);
+  print_suite(whole, folder, flags.quiet);
   // The programs of one release for two architectures differ too, so this is not an error.
   if (whole.builds.size() > 1) {
     fmt::print(stderr, "warning: these results come from different builds of faultrig {}: {}\n",

@@ -27,10 +27,10 @@ constexpr std::size_t told_problems = 20;
 constexpr std::size_t named_cells = 3;  // of each
 
 // What GitHub Actions reads: the summary of the step, and annotations among the output.
-void tell_github(const SuiteResults& results, const SuiteChanges* changes) {
+void report_to_github(const SuiteResults& results, const SuiteChanges* changes) {
   const char* summary = std::getenv("GITHUB_STEP_SUMMARY");
   if (std::getenv("GITHUB_ACTIONS") == nullptr || summary == nullptr) return;
-  LineFile(summary).append(suite_markdown(results, changes, longest_step_summary));
+  LineFile(summary).append(suite_markdown(results, changes, max_step_summary_size));
   fmt::print("{}", github_annotations(results));
 }
 
@@ -59,12 +59,12 @@ void write_files(const SuiteResults& results, const std::filesystem::path& folde
     write_file(outputs.html, suite_html(seen_from(outputs.html, folder, results), changes));
   }
   write("junit.xml", outputs.junit, suite_junit(results, folder.string()));
-  write("summary.md", outputs.markdown, suite_markdown(results, changes, longest_comment));
+  write("summary.md", outputs.markdown, suite_markdown(results, changes, max_comment_size));
   write("metrics.txt", outputs.metrics, suite_metrics(results));
   write("suite.tap", "", suite_tap(results));
   write("badge.json", "", suite_badge(results));
   write("suite.json", outputs.json, suite_json(results));  // last: it says that all are there
-  tell_github(results, changes);
+  report_to_github(results, changes);
 }
 
 // What did not pass, and last what was not run.
@@ -78,21 +78,21 @@ std::vector<SuiteProblem> all_to_tell(const SuiteResults& results) {
   return problems;
 }
 
-void say_problem(const SuiteProblem& problem) {
+void print_problem(const SuiteProblem& problem) {
   std::string_view title = outcome_name(problem.standing);
-  const auto say_line = [&](const std::string& text) {
+  const auto print_line = [&](const std::string& text) {
     fmt::print("  {:<15} {}\n", title, text);
     title = "";
   };
   const std::size_t count = problem.cells.size();
   for (std::size_t i = 0; i < std::min(count, named_cells); ++i) {
-    say_line(visible(problem.cells[i]->id));
+    print_line(visible(problem.cells[i]->id));
   }
-  if (count > named_cells) say_line(fmt::format("and {} more", count - named_cells));
-  say_line(visible(problem.cells.front()->reason));
+  if (count > named_cells) print_line(fmt::format("and {} more", count - named_cells));
+  print_line(visible(problem.cells.front()->reason));
 }
 
-constexpr std::size_t most_told_passes =
+constexpr std::size_t max_reported_passes =
     500;  // of a suite with more cells, passes are only counted
 
 std::string word_of(const CellResult& result) {
@@ -102,9 +102,10 @@ std::string word_of(const CellResult& result) {
 
 std::string figures(const CellResult& result) {
   if (!result.reason.empty()) return visible(result.reason);
-  if (result.faults_struck == 0) return fmt::format("{} operations, no faults", result.operations);
+  if (result.faults_injected == 0)
+    return fmt::format("{} operations, no faults", result.operations);
   return fmt::format("{} operations, {} of {} faults took effect", result.operations,
-                     result.faults_effective, result.faults_struck);
+                     result.faults_effective, result.faults_injected);
 }
 
 }  // namespace
@@ -143,7 +144,7 @@ ExitCode write_suite_reports(const SuiteResults& results, const std::filesystem:
   return report_errors([&] { write_files(results, folder, outputs, baseline); });
 }
 
-void say_suite(const SuiteResults& results, const std::filesystem::path& folder, bool is_quiet) {
+void print_suite(const SuiteResults& results, const std::filesystem::path& folder, bool is_quiet) {
   const auto bad = bad_news(results);
   // First what is long: a log is read from its end.
   const auto first = std::find_if(bad.begin(), bad.end(), [](const CellResult* cell) {
@@ -163,7 +164,7 @@ void say_suite(const SuiteResults& results, const std::filesystem::path& folder,
   if (is_quiet) return;
   const std::vector<SuiteProblem> problems = all_to_tell(results);
   for (std::size_t i = 0; i < std::min(problems.size(), told_problems); ++i) {
-    say_problem(problems[i]);
+    print_problem(problems[i]);
   }
   if (problems.size() > told_problems) {
     fmt::print("  ... and {} other problems\n", problems.size() - told_problems);
@@ -187,7 +188,7 @@ void SuiteDisplay::ended(const CellResult& result) {
   last_end_ = std::chrono::steady_clock::now();
   const bool is_good = is_good_news(result.standing);
   if (!is_good) ++bad_;
-  if (is_quiet_ || (is_good && (is_live_ || cells_ > most_told_passes))) return;
+  if (is_quiet_ || (is_good && (is_live_ || cells_ > max_reported_passes))) return;
   fmt::print(stderr, "{}{:<9} {}  {}  {}\n", is_live_ ? "\r\033[K" : "", word_of(result), result.id,
              duration_words(result.seconds), figures(result));
 }

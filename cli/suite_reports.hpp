@@ -32,7 +32,7 @@ ExitCode write_suite_reports(const SuiteResults& results, const std::filesystem:
                              const std::optional<SuiteResults>& baseline);
 
 // The verdict, the cells that did not pass, and the first story.
-void say_suite(const SuiteResults& results, const std::filesystem::path& folder, bool is_quiet);
+void print_suite(const SuiteResults& results, const std::filesystem::path& folder, bool is_quiet);
 
 // The progress display of a suite. On a terminal one line is rewritten, and cells that did not pass
 // stay above it; elsewhere, as in CI, there are plain lines, a few thousand at most.

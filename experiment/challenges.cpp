@@ -77,7 +77,7 @@ void wait_before_final_reads(RunPlan& plan) {
   plan.workload_options.set("quiet_ms", 10'000);
 }
 
-Verdict judge_challenge(const JudgedRun& run, const Challenge& challenge) {
+Verdict check_challenge(const JudgedRun& run, const Challenge& challenge) {
   Verdict verdict{fmt::format("challenge-{}", challenge.name), Validity::valid, "", {}, {}, {}};
   std::optional<double> messages;
   const std::size_t operations = operations_for_messages(

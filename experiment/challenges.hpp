@@ -36,6 +36,6 @@ const Challenge& challenge_called(const std::string& name, const SourcePlace& pl
 void wait_before_final_reads(RunPlan& plan);
 
 // Messages and latencies against the targets. `run` has the verdicts of its workload already.
-Verdict judge_challenge(const JudgedRun& run, const Challenge& challenge);
+Verdict check_challenge(const JudgedRun& run, const Challenge& challenge);
 
 }  // namespace faultrig

@@ -47,7 +47,7 @@ void note_declined_final_reads(JudgedRun& run) {
 }
 
 // What the plan asks beside the promise of its workload.
-void judge_goals(JudgedRun& run) {
+void check_goals(JudgedRun& run) {
   const RunPlan& plan = run.record.plan;
   const auto add = [&](Verdict verdict) {
     doubt_if_rate_was_missed(run.record, verdict);
@@ -55,16 +55,16 @@ void judge_goals(JudgedRun& run) {
     run.judgement.verdicts.push_back(std::move(verdict));
   };
   if (!plan.limits.empty()) {
-    add(judge_service_limits(read_service_limits(plan.limits), run.history.operations(),
+    add(check_service_limits(read_service_limits(plan.limits), run.history.operations(),
                              run.record));
   }
   if (!run.record.main_ended || run.history.operations().empty()) return;
   if (!plan.availability.empty()) {
-    add(judge_availability(run, availability_in(plan.availability).value_or(0)));
+    add(check_availability(run, availability_in(plan.availability).value_or(0)));
   }
   if (plan.challenge.empty()) return;
   const Challenge& challenge = challenge_called(plan.challenge, place_of(plan, "check.challenge"));
-  if (challenge.messages > 0) add(judge_challenge(run, challenge));
+  if (challenge.messages > 0) add(check_challenge(run, challenge));
 }
 
 // How far the window of a fault reaches back before its start.
@@ -150,11 +150,11 @@ JudgedRun judge_run(RunRecord record, History history, const Workload& workload)
   run.corrected_faults =
       review_leader_faults(run.record, run.history.operations(), *workload.codec);
   run.judgement = judge(run.history, workload.checkers, budget_of(run.record.plan), &run.record);
-  run.service = judge_evidence(run.history, *workload.codec, run.record, run.judgement);
+  run.service = check_evidence(run.history, *workload.codec, run.record, run.judgement);
   doubt_losses_before_final_reads(run.record, run.judgement);
   note_declined_final_reads(run);
   doubt_fickle_nodes(run.record, run.judgement);
-  judge_goals(run);
+  check_goals(run);
   if (const ScriptedJudge* const scripted = scripted_judge_of(workload.checkers)) {
     run.figures = scripted->figures();
     run.limits = scripted->limits();

@@ -28,7 +28,7 @@ struct JudgedRun {
   std::vector<FaultRecord> corrected_faults = {};
 };
 
-// Judges by the checkers of the workload, within the budget of the record's plan, and asks whether
+// Checks by the checkers of the workload, within the budget of the record's plan, and asks whether
 // there is evidence enough (evidence.hpp).
 JudgedRun judge_run(RunRecord record, History history, const Workload& workload);
 

@@ -91,7 +91,7 @@ namespace {
 constexpr auto between_measures = std::chrono::milliseconds(100);
 
 // Nodes that lie while others do not.
-std::set<NodeName> liars_among(const RunPlan& plan, const TargetManifest& manifest) {
+std::set<NodeName> byzantine_nodes_among(const RunPlan& plan, const TargetManifest& manifest) {
   std::set<NodeName> liars;
   for (const std::string& text : plan.bugs) {
     const std::size_t at = text.find('@');
@@ -238,26 +238,26 @@ void LogClock::look(Time now) {
 }
 
 RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Script& script,
-                  const Ground& ground, const std::vector<RunObserver*>& observers) {
-  RunPlan plan = ground.folder != nullptr ? keep_scripts(asked, ground.folder->path()) : asked;
+                  const RunContext& context, const std::vector<RunObserver*>& observers) {
+  RunPlan plan = context.folder != nullptr ? keep_scripts(asked, context.folder->path()) : asked;
   Roles roles(manifest.leader_event);
   // Rules come from the plan as it was asked. The folder's copies of its scripts are for later.
   const bool is_simulated = traits_of(asked.backend).is_simulated;
   RuleWatch rules(manifest, asked, read_rules(manifest, asked), !is_simulated);
   LogWatch logs(manifest);
-  StatusWatch statuses(ground.cluster, ground.driver, logs, manifest, plan);
-  Supervisor cluster(statuses, manifest, is_simulated ? nullptr : ground.folder,
-                     [&] { return ground.driver.now(); });
+  StatusWatch statuses(context.cluster, context.driver, logs, manifest, plan);
+  Supervisor cluster(statuses, manifest, is_simulated ? nullptr : context.folder,
+                     [&] { return context.driver.now(); });
   std::optional<LineFile> fault_lines;
-  if (ground.folder != nullptr) fault_lines.emplace(ground.folder->file("faults.jsonl"));
+  if (context.folder != nullptr) fault_lines.emplace(context.folder->file("faults.jsonl"));
   const auto note = [&](const FaultRecord& fault) {
     if (fault_lines) fault_lines->append(to_stored_line(fault));
     rules.note_fault(fault);
   };
   const Nemesis nemesis =
-      make_nemesis(script.faults, plan.seed.value(), cluster, roles, note, ground.chance);
+      make_nemesis(script.faults, plan.seed.value(), cluster, roles, note, context.chance);
   GeneratorPtr faults =
-      ground.faults_ahead ? ground.faults_ahead(nemesis.schedule) : nemesis.schedule;
+      context.faults_ahead ? context.faults_ahead(nemesis.schedule) : nemesis.schedule;
   Workload& workload = script.workload;
   GeneratorPtr load = workload.main;
   std::optional<ScriptClock> clock;
@@ -268,27 +268,27 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
     load = plan.workload_script.empty() ? clock->limited(load) : clock->paced(load);
   }
   RunParts parts{cluster,
-                 ground.driver,
+                 context.driver,
                  *nemesis.injector,
                  *workload.codec,
                  clients_and_nemesis(load, faults),
                  workload.final,
-                 ground.folder,
+                 context.folder,
                  [&](const TraceEvent& event) { roles.observe(event); }};
   parts.on_trace.join(
       [&](const TraceEvent& event) { nemesis.triggers->observe(event, manifest.leader_event); });
   if (clock) {
     parts.on_trace.join(
-        [&](const TraceEvent& event) { clock->observe(event, ground.driver.now()); });
+        [&](const TraceEvent& event) { clock->observe(event, context.driver.now()); });
     parts.on_event.join([&](const Event& event) { clock->observe(event); });
   }
   parts.probe = workload.probe;
-  parts.liars = liars_among(plan, manifest);
-  parts.chance = ground.chance;
+  parts.liars = byzantine_nodes_among(plan, manifest);
+  parts.chance = context.chance;
   parts.supervisor = &cluster;
   parts.is_simulated = is_simulated;
   // A client program is started for one node, and finds other servers by itself.
-  parts.follows_leader = ground.driver.reports_leader_hints() && !manifest.client.has("command") &&
+  parts.follows_leader = context.driver.reports_leader_hints() && !manifest.client.has("command") &&
                          !plan.client_options.has("command");
   RunCallbacks callbacks;
   for (RunObserver* observer : observers) observer->follow(parts, callbacks);
@@ -298,7 +298,7 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
   statuses.follow(parts, callbacks);
   ProgressWatch progress(manifest, plan);
   progress.follow(parts, callbacks);
-  CatchUpWatch catch_up(manifest, plan, !is_simulated && ground.folder != nullptr);
+  CatchUpWatch catch_up(manifest, plan, !is_simulated && context.folder != nullptr);
   catch_up.follow(parts, callbacks);
   // A run that restarts no node has no new reason to end, so that stored simulations replay.
   if (plan.stop_on_anomaly && manifest.failures.restarts &&
@@ -309,25 +309,25 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
   }
   logs.serve_triggers(nemesis.triggers->names());
   logs.on_unread([&](const NodeName& node, const std::string& event, std::string_view why) {
-    rules.note_unread(node, event, ground.driver.now(), why);
+    rules.note_unread(node, event, context.driver.now(), why);
   });
   std::optional<LogClock> log_clock;
-  if (ground.folder != nullptr) {
+  if (context.folder != nullptr) {
     logs.follow(parts, callbacks);
-    log_clock.emplace(*ground.folder, ground.cluster.nodes()).follow(parts, callbacks);
-    if (plan.capture) log_clock->note_wall_clock(ground.driver.now());
+    log_clock.emplace(*context.folder, context.cluster.nodes()).follow(parts, callbacks);
+    if (plan.capture) log_clock->note_wall_clock(context.driver.now());
   }
   std::optional<StopOnAnomaly> stopping;
   if (plan.stop_on_anomaly && workload.online) stopping.emplace(workload).follow(parts, callbacks);
 
-  if (ground.faults_ahead) {
+  if (context.faults_ahead) {
     // A script that takes over clears these, and the run then waits for no drawn fault.
     parts.on_event.join([&](const Event&) {
       if (asked.faults.empty()) plan.faults.clear();
     });
   }
   RunRecord record = run_experiment(plan, parts, callbacks);
-  if (log_clock) log_clock->look(ground.driver.now());
+  if (log_clock) log_clock->look(context.driver.now());
   logs.read_to_end();
   if (logs.has_fallen_behind()) rules.note_delay();
   for (RunObserver* observer : observers) observer->note_in(record);

@@ -13,7 +13,7 @@
 namespace faultrig {
 
 // What a run acts on; borrowed.
-struct Ground {
+struct RunContext {
   Cluster& cluster;
   Driver& driver;
   const RunFolder* folder = nullptr;  // nullptr: nothing is stored
@@ -32,6 +32,6 @@ struct Script {
 // what only the caller knows: `repeat_with`, `version` and `costs`. The observers join in their
 // order. Throws UsageError for a fault that this cluster cannot do though its backend can.
 RunRecord conduct(const RunPlan& plan, const TargetManifest& manifest, const Script& script,
-                  const Ground& ground, const std::vector<RunObserver*>& observers);
+                  const RunContext& context, const std::vector<RunObserver*>& observers);
 
 }  // namespace faultrig

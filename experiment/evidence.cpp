@@ -22,16 +22,16 @@
 namespace faultrig {
 namespace {
 
-// So long at least a fault is in force in all before its silence means anything: every client may
+// So long at least a fault is active in all before its silence means anything: every client may
 // be waiting for one node that is gone, and then for the next leader.
 Duration longest_silence(const RunPlan& plan) { return plan.timeout + std::chrono::seconds(1); }
 
 // A cas that meets another value was tried, and whether any meets its own is chance: so many in a
 // row that never do are none.
-constexpr std::uint64_t most_declined_by_chance = 100;
+constexpr std::uint64_t max_declined_by_chance = 100;
 
 bool is_always_declined(const KindService& kind) {
-  return kind.after_first_fault == 0 && kind.declined_after_first_fault >= most_declined_by_chance;
+  return kind.after_first_fault == 0 && kind.declined_after_first_fault >= max_declined_by_chance;
 }
 
 bool was_tried(const KindService& kind) {
@@ -39,7 +39,7 @@ bool was_tried(const KindService& kind) {
          (kind.declined_after_first_fault > 0 && !is_always_declined(kind));
 }
 
-// The longest time up to `end` in which some fault was in force and a majority was up and in touch:
+// The longest time up to `end` in which some fault was active and a majority was up and in touch:
 // several short ones leave nobody the time to take over.
 Duration longest_with_majority(std::span<const FaultRecord> faults, const Names& nodes, Time end) {
   std::set<Time> changes = {end};
@@ -95,7 +95,7 @@ std::set<std::string> untried_after_first_fault(const Kinds& kinds) {
 }
 
 // Adds a doubt for each kind of operation that the faults left untried.
-void judge_kinds(const Kinds& kinds, std::span<const FaultRecord> faults, const Names& nodes,
+void check_kinds(const Kinds& kinds, std::span<const FaultRecord> faults, const Names& nodes,
                  const RunPlan& plan, Time end, Verdict& verdict) {
   if (faults.empty() || !plan.workload_script.empty()) return;
   for (const std::string& names : untried_after_first_fault(kinds)) {
@@ -118,7 +118,7 @@ void judge_kinds(const Kinds& kinds, std::span<const FaultRecord> faults, const 
 }
 
 // Whatever a run shows by fewer changes than this, of so many that were tried, is chance.
-constexpr std::uint64_t fewest_changes = 10, many_tries = 100;
+constexpr std::uint64_t min_changes = 10, many_tries = 100;
 // The same in time: changes in one second of ten, or less, where there were ten.
 constexpr std::uint64_t one_second_in = 10;
 
@@ -143,9 +143,9 @@ std::string why_too_little(const ServiceRecord& service, std::span<const Operati
   if (done == 0 || tried < many_tries) return "";
   constexpr const char* remedy =
       "try less frequent faults (nemesis.interval_ms) or a longer run (--duration)";
-  if (done < fewest_changes) {
+  if (done < min_changes) {
     return fmt::format("only {} of {} updates succeeded, but at least {} are required: {}", done,
-                       tried, fewest_changes, remedy);
+                       tried, min_changes, remedy);
   }
   // Between bursts the clients ask for nothing, so those seconds do not count.
   const std::uint64_t asked =
@@ -272,7 +272,7 @@ std::string why_too_seldom(std::uint64_t served, std::uint64_t seconds) {
                      seconds, most);
 }
 
-Verdict judge_service(const ServiceRecord& service, const RunRecord& record,
+Verdict check_service(const ServiceRecord& service, const RunRecord& record,
                       std::span<const Operation> operations) {
   Verdict verdict;
   verdict.checker = checks::activity;
@@ -282,7 +282,7 @@ Verdict judge_service(const ServiceRecord& service, const RunRecord& record,
     if (!is_application(record)) nodes.push_back(node.name);
   }
   verdict.validity = Validity::valid;
-  judge_kinds(service.kinds, faults_in_history(record), nodes, record.plan,
+  check_kinds(service.kinds, faults_in_history(record), nodes, record.plan,
               record.main_ended.value_or(Time{}), verdict);
   if (record.dropped) {
     for (const std::string& doubt : record.dropped->doubts) add_doubt(verdict, {}, doubt);
@@ -303,14 +303,14 @@ Verdict judge_service(const ServiceRecord& service, const RunRecord& record,
   return verdict;
 }
 
-std::optional<ServiceRecord> judge_evidence(const History& history, const ClientCodec& codec,
+std::optional<ServiceRecord> check_evidence(const History& history, const ClientCodec& codec,
                                             const RunRecord& record, Judgement& judgement) {
   doubt_what_saw_nothing(history, judgement.verdicts);
   std::optional<ServiceRecord> got;
   if (record.ready && record.main_ended) {
     got = measure_service(history.operations(), record.faults, whole_since(record),
                           *record.main_ended, codec);
-    Verdict service = judge_service(*got, record, history.operations());
+    Verdict service = check_service(*got, record, history.operations());
     const std::string little = why_too_little(*got, history.operations(), record.plan);
     if (service.validity == Validity::valid && !little.empty()) {
       add_doubt(service, {UnknownCause::too_few_changes}, little);

@@ -17,15 +17,15 @@ namespace faultrig {
 // operation never succeeded after the first fault, when nothing at all did while a fault was in
 // force that left a majority of the nodes, or when a node that was asked never answered, though no
 // fault kept it from that and its clients were not served elsewhere.
-Verdict judge_service(const ServiceRecord& service, const RunRecord& record,
+Verdict check_service(const ServiceRecord& service, const RunRecord& record,
                       std::span<const Operation> operations = {});
 
 // That changes succeeded in too few of these seconds to show anything, in a clause; else empty.
 std::string why_too_seldom(std::uint64_t served, std::uint64_t seconds);
 
-// Adds that to what was judged, and doubts verdicts of a run in which nothing succeeded. `codec` is
-// that of the run's clients. Returns what clients got, where the main phase came to its end.
-std::optional<ServiceRecord> judge_evidence(const History& history, const ClientCodec& codec,
+// Adds that to what was checked, and doubts verdicts of a run in which nothing succeeded. `codec`
+// is that of the run's clients. Returns what clients got, where the main phase came to its end.
+std::optional<ServiceRecord> check_evidence(const History& history, const ClientCodec& codec,
                                             const RunRecord& record, Judgement& judgement);
 
 // The nodes and links that a recorded fault took away from a quorum.

@@ -21,6 +21,6 @@ ExitCode worse(ExitCode a, ExitCode b);
 
 // What a plan promises of its runs; a promise that is not kept means that the run did not test what
 // it was meant to.
-bool keeps_promise(const RunPlan& plan, Validity validity, std::span<const Verdict> verdicts);
+bool meets_guarantee(const RunPlan& plan, Validity validity, std::span<const Verdict> verdicts);
 
 }  // namespace faultrig

@@ -24,7 +24,7 @@ Judgement judge(const History& history, std::span<const std::unique_ptr<Checker>
                 const CheckBudget& budget, const RunRecord* record);
 
 // The names of all checkers that may have a verdict on a run of this workload: its own, and those
-// that judge what the run was like.
+// that check what the run was like.
 std::vector<std::string> possible_verdicts(const Workload& workload);
 
 // Checks that the faults took effect. A run whose faults never took effect, that was cut short, or

@@ -92,7 +92,7 @@ RuleWatch::RuleWatch(const TargetManifest& manifest, const RunPlan& plan,
       ends_run_(plan.keep_last.count() > 0 ||
                 (plan.stop_on_anomaly && plan.expected_checker.empty())),
       keep_last_(plan.keep_last),
-      judge_(rules, hearing_of(manifest, plan, is_live)) {
+      checker_(rules, hearing_of(manifest, plan, is_live)) {
   for (const Rule& rule : rules) {
     names_.push_back(rule.name);
     longest_wait_ = std::max(longest_wait_, rule.within);
@@ -100,7 +100,7 @@ RuleWatch::RuleWatch(const TargetManifest& manifest, const RunPlan& plan,
   }
   asks_for_healing_ = std::ranges::count(events_of(rules), healed_event) > 0;
   // A newcomer is outside from the start on.
-  if (manifest.membership.is_given()) judge_.note_absent("the newcomer");
+  if (manifest.membership.is_given()) checker_.note_absent("the newcomer");
 }
 
 void RuleWatch::follow(RunParts& parts, RunCallbacks& callbacks) {
@@ -117,11 +117,11 @@ void RuleWatch::follow(RunParts& parts, RunCallbacks& callbacks) {
     callbacks.progress.join([this](const RunProgress& progress) {
       if (progress.phase != RunPhase::main || progress.now < forgotten_ + 2 * keep_last_) return;
       forgotten_ = progress.now - keep_last_;
-      judge_.forget_before(forgotten_);
+      checker_.forget_before(forgotten_);
     });
   }
   if (!ends_run_) return;
-  callbacks.has_seen_enough.join([&broken = judge_.broken()] {
+  callbacks.has_seen_enough.join([&broken = checker_.broken()] {
     return broken.empty() ? "" : fmt::format("rule `{}` is broken", broken.front().rule);
   });
 }
@@ -129,22 +129,22 @@ void RuleWatch::follow(RunParts& parts, RunCallbacks& callbacks) {
 // What has to follow gets its time before the nodes are stopped.
 void RuleWatch::wait_after_healing(RunParts& parts) const {
   const Duration needed = longest_wait_ + (is_live_ ? 2 * play : play);
-  const Duration least = asks_for_healing_ ? std::max(parts.rest, needed) : parts.rest;
+  const Duration minimum = asks_for_healing_ ? std::max(parts.rest, needed) : parts.rest;
   parts.rest = std::max(parts.rest, needed);
   parts.at_rest.join([] {});
-  parts.has_settled = [this, least, has_settled = parts.has_settled,
+  parts.has_settled = [this, minimum, has_settled = parts.has_settled,
                        until = std::optional<Time>()]() mutable {
-    if (!until) until = driver_->now() + least;
+    if (!until) until = driver_->now() + minimum;
     const bool have_others = !has_settled || has_settled();
-    return have_others && driver_->now() >= *until && !judge_.awaits_answers();
+    return have_others && driver_->now() >= *until && !checker_.awaits_answers();
   };
 }
 
 void RuleWatch::note_fault(const FaultRecord& fault) {
   if (fault.family != to_string(FaultFamily::membership)) return;
   for (const NodeName& node : fault.targets) {
-    judge_.note_absent(node);
-    if (!keeps_data_) judge_.renew(node);
+    checker_.note_absent(node);
+    if (!keeps_data_) checker_.renew(node);
   }
 }
 
@@ -155,7 +155,7 @@ void RuleWatch::hear(const TraceEvent& event) {
 }
 
 void RuleWatch::take(NodeEvent event) {
-  if (!is_healing_) return judge_.take(event);
+  if (!is_healing_) return checker_.take(event);
   waiting_.push_back(std::move(event));
 }
 
@@ -164,20 +164,20 @@ void RuleWatch::hold_what_waits(const RunRecord& record) {
     const auto later = std::ranges::upper_bound(waiting_, *record.healed, {}, &NodeEvent::at);
     waiting_.insert(later, {"", healed_event, Value::map({}), *record.healed});
   }
-  for (const NodeEvent& event : waiting_) judge_.take(event);
+  for (const NodeEvent& event : waiting_) checker_.take(event);
 }
 
 // A log is not numbered: what a node had still to write when it was killed is lost unseen.
 void RuleWatch::note_gaps(const RunRecord& record) {
   for (const NodeRecord& node : record.nodes) {
-    if (!node.deaths.empty()) judge_.note_gap(node.name);
+    if (!node.deaths.empty()) checker_.note_gap(node.name);
   }
   for (const FaultRecord& fault : record.faults) {
     const FaultDescription* known = find_fault(fault.kind);
     if (known == nullptr) continue;
     const bool has_killed = known->subject == FaultSubject::crash_points && fault.took_effect;
     if (known->subject != FaultSubject::processes && !has_killed) continue;
-    for (const NodeName& node : fault.targets) judge_.note_gap(node);
+    for (const NodeName& node : fault.targets) checker_.note_gap(node);
   }
 }
 
@@ -185,10 +185,10 @@ void RuleWatch::note_gaps(const RunRecord& record) {
 // something.
 void RuleWatch::note_ends(const RunRecord& record) {
   for (const NodeRecord& node : record.nodes) {
-    if (!node.deaths.empty()) judge_.note_end(node.name);
-    if (!record.environment_error.empty()) judge_.note_gap(node.name);
+    if (!node.deaths.empty()) checker_.note_end(node.name);
+    if (!record.environment_error.empty()) checker_.note_gap(node.name);
   }
-  if (record.healed) judge_.note_healed(*record.healed);
+  if (record.healed) checker_.note_healed(*record.healed);
 }
 
 void RuleWatch::note_in(RunRecord& record) {
@@ -199,8 +199,8 @@ void RuleWatch::note_in(RunRecord& record) {
   if (reads_logs_) note_gaps(record);
   note_ends(record);
   hold_what_waits(record);
-  judge_.finish(record.ended.value_or(Time{}));
-  for (const BrokenRule& broken : judge_.broken()) {
+  checker_.finish(record.ended.value_or(Time{}));
+  for (const BrokenRule& broken : checker_.broken()) {
     std::string property =
         broken.has_own_name ? broken.rule : fmt::format("rule `{}`", broken.rule);
     // The observer of a simulation may have reported it already.
@@ -215,7 +215,7 @@ void RuleWatch::note_in(RunRecord& record) {
   }
   const RulesRecord others = record.rules.value_or(RulesRecord());  // SQL invariants
   record.rules =
-      RulesRecord{names_, judge_.not_judged(), judge_.not_judged(RuleJudge::Lack::events)};
+      RulesRecord{names_, checker_.not_judged(), checker_.not_judged(RuleJudge::Lack::events)};
   std::ranges::copy(others.names, std::back_inserter(record.rules->names));
   std::ranges::copy(others.not_judged, std::back_inserter(record.rules->not_judged));
 }

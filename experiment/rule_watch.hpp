@@ -42,14 +42,14 @@ class RuleWatch final : public RunObserver {
   // For whoever has no run to follow: events in order of time, then note_in.
   void take(NodeEvent event);
   // Something that this node said was lost.
-  void note_gap(const std::string& node) { judge_.note_gap(node); }
+  void note_gap(const std::string& node) { checker_.note_gap(node); }
   // As in RuleJudge.
   void note_unread(const std::string& node, const std::string& event, Time at,
                    std::string_view why) {
-    judge_.note_unread(node, event, at, why);
+    checker_.note_unread(node, event, at, why);
   }
   void note_delay() {
-    if (reads_logs_) judge_.note_delay();
+    if (reads_logs_) checker_.note_delay();
   }
   // Notes a fault that has begun, ended or gone on. Nodes that are replaced start empty.
   void note_fault(const FaultRecord& fault);
@@ -74,7 +74,7 @@ class RuleWatch final : public RunObserver {
   // When it is over is known at the end only: until then what nodes say waits.
   bool is_healing_ = false;
   std::vector<NodeEvent> waiting_;
-  RuleJudge judge_;
+  RuleJudge checker_;
   TraceContinuity continuity_;
   Driver* driver_ = nullptr;  // of the run that is followed
 };

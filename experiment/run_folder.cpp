@@ -204,7 +204,7 @@ Judgement judge_stored(const RunRecord& record, const History& history,
   return judgement;
 }
 
-JudgedRun judge_run_folder(const fs::path& folder) {
+JudgedRun check_run_folder(const fs::path& folder) {
   JudgedRun run{record_of_run(folder), history_of_run(folder), {}, {}, {}};
   const Workload workload = make_workload(run.record.plan);
   run.judgement =

@@ -53,9 +53,10 @@ struct StoredResult {
   enum class State { judged, no_verdict, damaged, newer_format };
 
   State state = State::no_verdict;
-  RunResult result;  // unknown unless the run was judged
+  RunResult result;  // unknown unless the run was checked
   Value record;      // run.json; nil if it cannot be read
-  // What is wrong with verdict.json or run.json. A run is still judged if only run.json is damaged.
+  // What is wrong with verdict.json or run.json. A run is still checked if only run.json is
+  // damaged.
   std::optional<UsageError> error;
 
   // The validity, or why there is none: "no verdict", "unreadable", "of a newer faultrig".
@@ -78,7 +79,7 @@ Judgement judge_stored(const RunRecord& record, const History& history,
                        std::span<const std::unique_ptr<Checker>> checkers,
                        const CheckBudget& budget);
 // The same with the checkers and the budget of the run's own plan.
-JudgedRun judge_run_folder(const std::filesystem::path& folder);
+JudgedRun check_run_folder(const std::filesystem::path& folder);
 
 // The record and what else read_run_result needs, as run.json stores it.
 Value stored_form_of(const JudgedRun& run);

@@ -199,7 +199,7 @@ std::vector<ServiceLimit> read_service_limits(std::string_view text) {
   return limits;
 }
 
-Verdict judge_service_limits(const std::vector<ServiceLimit>& limits,
+Verdict check_service_limits(const std::vector<ServiceLimit>& limits,
                              std::span<const Operation> operations, const RunRecord& record) {
   Verdict verdict;
   verdict.checker = checks::service_limits;
@@ -237,7 +237,7 @@ std::optional<double> availability_in(const std::string& text) {
   return share >= 0 && share <= 1 ? std::optional(share) : std::nullopt;
 }
 
-Verdict judge_availability(const JudgedRun& run, double asked) {
+Verdict check_availability(const JudgedRun& run, double asked) {
   Verdict verdict{std::string(checks::availability), Validity::valid, "", {}, {}, {}};
   std::size_t answered = 0, excused = 0;
   BrokenProperties::Finding worst{"unavailable", "", {}, {}};

@@ -38,7 +38,7 @@ struct ServiceLimit {
 std::vector<ServiceLimit> read_service_limits(std::string_view text);
 
 // Invalid when one is missed, unknown when one could not be measured. Cost: O(n) a limit.
-Verdict judge_service_limits(const std::vector<ServiceLimit>& limits,
+Verdict check_service_limits(const std::vector<ServiceLimit>& limits,
                              std::span<const Operation> operations, const RunRecord& record);
 
 // How many of the requests must succeed: --availability.
@@ -52,7 +52,7 @@ Verdict judge_service_limits(const std::vector<ServiceLimit>& limits,
 std::optional<double> availability_in(const std::string& text);
 
 // Unknown where no request could reach its node.
-Verdict judge_availability(const JudgedRun& run, double asked);
+Verdict check_availability(const JudgedRun& run, double asked);
 
 // Latency, throughput, availability and messages per operation describe the system only if the
 // harness sent the load that the plan asks for. A slow system that keeps all clients busy is not

@@ -117,7 +117,7 @@ Sifted sift(std::string_view text, const Workload& workload, Time before,
   const auto operations = history.operations();
   const std::vector<bool> goes = workload.sieve(operations, old_ones(operations, before, suspects));
   sifted.dropped = std::count(goes.begin(), goes.end(), true);
-  if (sifted.dropped == 0) sifted.doubts.clear();  // it is all there to be judged again
+  if (sifted.dropped == 0) sifted.doubts.clear();  // it is all there to be checked again
   for (const StoredLine& line : lines) {
     if (line.operation ? goes[*line.operation] : line.at < before) continue;
     sifted.text += sifted.numbers.next(line.text);

@@ -3,7 +3,7 @@
 //
 // A history that is cut off in the middle may lack what is merely late, so a lost element is only a
 // suspicion here: its surroundings stay, and the end of the run decides. Everything else that the
-// checkers find is certain. Pure; cost: that of reading and judging the text.
+// checkers find is certain. Pure; cost: that of reading and checking the text.
 #pragma once
 
 #include <cstdint>

@@ -4,7 +4,7 @@
 // Every backend is a Cluster, which starts and stops nodes. For each further kind of fault that it
 // supports it implements one small interface, and lists it in ClusterControls.
 //
-// Calls return when the change is in force, and block for milliseconds at most. They throw
+// Calls return when the change is active, and block for milliseconds at most. They throw
 // EnvironmentError when the host refuses, never for what the tested system does (a node that dies
 // is a NodeStatus).
 #pragma once

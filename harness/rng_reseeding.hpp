@@ -13,13 +13,13 @@
 
 namespace faultrig {
 
-class ChanceTurn final : public DrawLog {
+class RngReseeding final : public DrawLog {
  public:
   // Nothing turns before `turn` is called.
-  ChanceTurn() = default;
+  RngReseeding() = default;
   // By itself, once `clock` shows `at`. `then` is told of all draws, unless it is nullptr. Both are
   // borrowed.
-  ChanceTurn(const Time& clock, Time at, std::uint64_t seed, DrawLog* then)
+  RngReseeding(const Time& clock, Time at, std::uint64_t seed, DrawLog* then)
       : clock_(&clock), at_(at), seed_(seed), then_(then) {}
 
   void turn(std::uint64_t seed) {

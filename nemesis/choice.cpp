@@ -138,8 +138,9 @@ FaultStreamOptions read_family(const RunPlan& plan, const FaultScene& scene,
     fallback.interval = milliseconds(is_link ? 1'000 : 4'000);
   }
   FaultStreamOptions stream;
-  const auto read = [&](const char* name, milliseconds usual, milliseconds low) {
-    const milliseconds common = plan.nemesis_options.milliseconds(name, usual, low, longest);
+  const auto read = [&](const char* name, milliseconds default_value, milliseconds low) {
+    const milliseconds common =
+        plan.nemesis_options.milliseconds(name, default_value, low, longest);
     return own.milliseconds(name, common, low, longest);
   };
   stream.family = family;

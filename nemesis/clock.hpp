@@ -2,7 +2,7 @@
 //
 // Idea: as with links, every active fault pushes the clock by so much, the clock shows the sum, and
 // the sum is computed afresh whenever a fault starts or ends. A drift pushes further the longer it
-// is in force, and a clock that stands still falls back further; all of it ends with the fault:
+// is active, and a clock that stands still falls back further; all of it ends with the fault:
 // then nothing but the others' pushes is left. A clock has one strobe: of several the last one
 // counts, and it starts anew when another fault sets the clock.
 //

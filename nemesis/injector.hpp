@@ -1,7 +1,7 @@
 // Performs the faults of a schedule, several at a time, records what they did, and undoes them.
 //
 // What is struck, and how that is proven and undone, is each Subject's affair; here is only which
-// faults are in force. Healing ends every one of them, also one of a family that nobody ranked.
+// faults are active. Healing ends every one of them, also one of a family that nobody ranked.
 #pragma once
 
 #include <functional>
@@ -73,7 +73,7 @@ class ClusterInjector : public FaultInjector {
   bool leaves_majority(const Strikable& what, const FaultRecord& record,
                        const Damage& others) const;
   void write_down(const FaultOrder& exact, FaultRecord& record) const;
-  // Takes the fault out of what is in force and writes its record.
+  // Takes the fault out of what is active and writes its record.
   void finish(Active::iterator fault, Time now, Refusals& refused);
   Active::iterator in_slot(const std::string& slot);
 

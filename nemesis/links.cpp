@@ -30,7 +30,7 @@ std::string StruckLinks::kind_that_bites(const FaultOrder& order) const {
 
 FaultOrder StruckLinks::aim(const FaultDescription& fault, const FaultOrder& order,
                             FaultRecord& record) {
-  Strike& strike = strikes_[record.id] = {};
+  Injection& strike = injections_[record.id] = {};
   if (fault.family == FaultFamily::link) {
     return service_links_.aim(order, cluster_, aim_.random(), record, strike.rules);
   }
@@ -87,7 +87,7 @@ Damage StruckLinks::damage_of(const FaultRecord& record) const {
     return std::ranges::count(cluster_.nodes(), end) > 0;
   };
   Damage damage;
-  for (const auto& [link, rule] : strikes_.at(record.id).rules) {
+  for (const auto& [link, rule] : injections_.at(record.id).rules) {
     const bool is_cut = rule.block != LinkRule::Block::none;
     if (is_cut && is_node(link.from) && is_node(link.to)) damage.cut.insert(link);
   }
@@ -95,7 +95,7 @@ Damage StruckLinks::damage_of(const FaultRecord& record) const {
 }
 
 void StruckLinks::strike(FaultRecord& record, Time) {
-  Strike& strike = strikes_.at(record.id);
+  Injection& strike = injections_.at(record.id);
   for (const auto& entry : strike.rules) {
     const Link& link = entry.first;
     strike.before[link] = cluster_.links().counters(link.from, link.to);
@@ -108,7 +108,7 @@ void StruckLinks::strike(FaultRecord& record, Time) {
 // Per direction, so that a one-way cut that only dropped the wrong way shows.
 void StruckLinks::prove(FaultRecord& record, Time time) {
   constexpr std::size_t shown_links = 6;
-  const std::map<Link, LinkCounters>& counters_before = strikes_.at(record.id).before;
+  const std::map<Link, LinkCounters>& counters_before = injections_.at(record.id).before;
   const std::string_view word = bite_word(record.kind);
   std::uint64_t total = 0;
   std::vector<std::pair<std::uint64_t, Link>> bitten_links;
@@ -146,7 +146,7 @@ void StruckLinks::prove(FaultRecord& record, Time time) {
 }
 
 void StruckLinks::release(const FaultRecord& record, Time, Refusals& refused) {
-  const auto strike = strikes_.extract(record.id);
+  const auto strike = injections_.extract(record.id);
   if (!strike.empty()) settle_rules(strike.mapped().rules, refused);
 }
 
@@ -154,7 +154,7 @@ void StruckLinks::release(const FaultRecord& record, Time, Refusals& refused) {
 void StruckLinks::spare(const std::vector<std::string>& core, Time, std::vector<FaultRecord>&,
                         Refusals& refused) {
   Rules left;
-  for (auto& entry : strikes_) {
+  for (auto& entry : injections_) {
     Rules& rules = entry.second.rules;
     for (auto at = rules.begin(); at != rules.end();) {
       const bool leaves = is_inside(at->first.from, core) && is_inside(at->first.to, core);
@@ -169,7 +169,7 @@ void StruckLinks::spare(const std::vector<std::string>& core, Time, std::vector<
 void StruckLinks::clear(Time, Refusals& refused) {
   attempt(refused, [&] {
     cluster_.links().heal_links();
-    in_force_.clear();
+    active_.clear();
   });
 }
 
@@ -181,17 +181,17 @@ void StruckLinks::settle_rules(const Rules& links, Refusals& refused) {
   for (const auto& entry : links) {
     const Link& link = entry.first;
     LinkRule wanted;
-    for (const auto& strike : strikes_) {
+    for (const auto& strike : injections_) {
       const auto rule = strike.second.rules.find(link);
       if (rule != strike.second.rules.end()) wanted = compose(wanted, rule->second);
     }
     attempt(refused, [&] {
-      const auto current = in_force_.find(link);
-      if (current == in_force_.end() ? wanted.is_clear() : current->second == wanted) return;
-      in_force_[link] = std::nullopt;
+      const auto current = active_.find(link);
+      if (current == active_.end() ? wanted.is_clear() : current->second == wanted) return;
+      active_[link] = std::nullopt;
       cluster_.links().set_link(link.from, link.to, wanted);
-      in_force_[link] = wanted;
-      if (wanted.is_clear()) in_force_.erase(link);
+      active_[link] = wanted;
+      if (wanted.is_clear()) active_.erase(link);
     });
   }
 }

@@ -35,7 +35,7 @@ class StruckLinks final : public Subject {
 
  private:
   using Rules = std::map<Link, LinkRule>;
-  struct Strike {
+  struct Injection {
     Rules rules;
     std::map<Link, LinkCounters> before;  // as they were when it struck
   };
@@ -50,10 +50,10 @@ class StruckLinks final : public Subject {
   Cluster& cluster_;
   Aim& aim_;
   ServiceLinks service_links_;
-  bool was_in_vain_ = false;       // the last partition between nodes
-  std::map<int, Strike> strikes_;  // by the record's id
+  bool was_in_vain_ = false;             // the last partition between nodes
+  std::map<int, Injection> injections_;  // by the record's id
   // Rules ordered and not cleared since; empty where an order was refused, so anything may hold.
-  std::map<Link, std::optional<LinkRule>> in_force_;
+  std::map<Link, std::optional<LinkRule>> active_;
 };
 
 }  // namespace faultrig

@@ -10,7 +10,7 @@
 namespace faultrig {
 namespace {
 
-constexpr std::size_t longest_answer = 160;
+constexpr std::size_t max_answer_size = 160;
 // Until a deposed leader hears from its successor, it may claim that a node has already left. That
 // node would then lose its data while it is still a member.
 constexpr Duration time_to_step_down = std::chrono::seconds(3);
@@ -18,14 +18,14 @@ constexpr const char* not_agreed = "the cluster had not agreed when the fault en
 
 std::string answer_words(const std::string& answer) {
   if (answer.empty()) return "";
-  return ", and the cluster responded: " + answer.substr(0, longest_answer);
+  return ", and the cluster responded: " + answer.substr(0, max_answer_size);
 }
 
 }  // namespace
 
 FaultOrder StruckMembers::aim(const FaultDescription& fault, const FaultOrder& order,
                               FaultRecord& record) {
-  Strike& strike = strikes_[record.id] = {};
+  Injection& strike = injections_[record.id] = {};
   if (fault.name == "join") {
     record.targets = {newcomer_};
     record.detail = newcomer_;
@@ -55,7 +55,7 @@ FaultOrder StruckMembers::aim(const FaultDescription& fault, const FaultOrder& o
 
 // A leader that can reach another node is asked for one removal only, and only while all nodes are
 // members: it would otherwise shrink the system to fewer nodes than it can grow back from.
-void StruckMembers::aim_at_leader(const FaultOrder& order, FaultRecord& record, Strike& strike) {
+void StruckMembers::aim_at_leader(const FaultOrder& order, FaultRecord& record, Injection& strike) {
   const NodeName leader = strike.leader = aim_.resolve({"leader"}).nodes.front();
   const bool is_cut_off = std::ranges::all_of(cluster_.nodes(), [&](const NodeName& node) {
     return node == leader || cluster_.links().link(leader, node).block != LinkRule::Block::none;
@@ -75,7 +75,7 @@ void StruckMembers::aim_at_leader(const FaultOrder& order, FaultRecord& record, 
                               nodes.empty() ? "no node" : fmt::format("{}", fmt::join(nodes, " ")));
 }
 
-void StruckMembers::collect_removals(Strike& strike, FaultRecord& record) {
+void StruckMembers::collect_removals(Injection& strike, FaultRecord& record) {
   for (const auto& [node, id] : std::map(strike.removals)) {
     const std::optional<ActionResult> result = cluster_.actions().action_result(id);
     if (!result) cluster_.actions().cancel_action(id);
@@ -86,7 +86,7 @@ void StruckMembers::collect_removals(Strike& strike, FaultRecord& record) {
 }
 
 Damage StruckMembers::damage_of(const FaultRecord& record) const {
-  const Strike& strike = strikes_.at(record.id);
+  const Injection& strike = injections_.at(record.id);
   Damage damage{strike.out, {}};
   damage.held.insert(strike.renewed.begin(), strike.renewed.end());
   return damage;
@@ -94,7 +94,7 @@ Damage StruckMembers::damage_of(const FaultRecord& record) const {
 
 void StruckMembers::strike(FaultRecord& record, Time) {
   for (const std::string& node : record.targets) last_[node] = record.id;
-  Strike& strike = strikes_.at(record.id);
+  Injection& strike = injections_.at(record.id);
   if (strike.leader.empty()) return;
   for (const NodeName& node : record.targets) {
     strike.asked.insert(node);
@@ -104,52 +104,52 @@ void StruckMembers::strike(FaultRecord& record, Time) {
 }
 
 void StruckMembers::prove(FaultRecord& record, Time) {
-  const auto strike = strikes_.find(record.id);
-  if (strike != strikes_.end()) collect_removals(strike->second, record);
+  const auto strike = injections_.find(record.id);
+  if (strike != injections_.end()) collect_removals(strike->second, record);
   if (!record.took_effect) {
     record.evidence.push_back({"", record.targets.empty() ? "affected no node" : not_agreed});
   }
 }
 
 void StruckMembers::release(const FaultRecord& record, Time now, Refusals&) {
-  auto strike = strikes_.extract(record.id);
+  auto strike = injections_.extract(record.id);
   if (!strike.empty()) leave_unconfirmed(strike.mapped(), now);
 }
 
 void StruckMembers::spare(const std::vector<std::string>&, Time now,
                           std::vector<FaultRecord>& records, Refusals& refused) {
-  for (auto& entry : strikes_) {
+  for (auto& entry : injections_) {
     FaultRecord& record = records.at(static_cast<std::size_t>(entry.first) - 1);
     attempt(refused, [&] { collect_removals(entry.second, record); });
     leave_unconfirmed(entry.second, now);
   }
   // A majority is one of members, so all have to be back before anybody counts.
-  strikes_.clear();
+  injections_.clear();
   end();
 }
 
-void StruckMembers::leave_unconfirmed(Strike& strike, Time now) {
+void StruckMembers::leave_unconfirmed(Injection& strike, Time now) {
   for (const NodeName& node : strike.asked) unconfirmed_[node] = now + time_to_step_down;
 }
 
 bool StruckMembers::may_be_removed(const NodeName& node) const {
   const auto waiting = unconfirmed_.find(node);
   return (waiting == unconfirmed_.end() || now_ >= waiting->second) &&
-         std::ranges::none_of(strikes_,
+         std::ranges::none_of(injections_,
                               [&](const auto& entry) { return entry.second.asked.contains(node); });
 }
 
 bool StruckMembers::is_to_be_member(const NodeName& node) const {
   const auto says = [&](auto names) {
     return std::ranges::any_of(
-        strikes_, [&](const auto& entry) { return (entry.second.*names).contains(node); });
+        injections_, [&](const auto& entry) { return (entry.second.*names).contains(node); });
   };
-  if (says(&Strike::out)) return false;
-  return node != newcomer_ || !has_begun_ || says(&Strike::in);
+  if (says(&Injection::out)) return false;
+  return node != newcomer_ || !has_begun_ || says(&Injection::in);
 }
 
 bool StruckMembers::is_to_be_renewed(const NodeName& node) const {
-  return unconfirmed_.contains(node) || std::ranges::any_of(strikes_, [&](const auto& entry) {
+  return unconfirmed_.contains(node) || std::ranges::any_of(injections_, [&](const auto& entry) {
            return entry.second.renewed.contains(node);
          });
 }
@@ -184,7 +184,7 @@ std::optional<StruckMembers::Change> StruckMembers::next_change() const {
 std::vector<int> StruckMembers::tend(std::vector<FaultRecord>& records) {
   std::vector<int> changed;
   while (const std::optional<Change> done = finish_change()) {
-    carry_out(*done);
+    execute(*done);
     const auto last = last_.find(done->node);
     if (last == last_.end()) continue;
     FaultRecord& cause = records[static_cast<std::size_t>(last->second - 1)];
@@ -225,11 +225,11 @@ std::optional<StruckMembers::Change> StruckMembers::finish_change() {
   return std::nullopt;
 }
 
-void StruckMembers::carry_out(const Change& change) {
+void StruckMembers::execute(const Change& change) {
   const NodeName& node = change.node;
   if (change.what == MemberChange::remove) {
     cluster_.kill(node);
-    for (auto& entry : strikes_) entry.second.renewed.erase(node);
+    for (auto& entry : injections_) entry.second.renewed.erase(node);
     unconfirmed_.erase(node);
     return;
   }
@@ -248,7 +248,7 @@ std::string StruckMembers::unsettled() const {
   std::vector<std::string> missing;
   for (const NodeName& node : cluster_.nodes()) {
     const bool is_asked = std::ranges::any_of(
-        strikes_, [&](const auto& entry) { return entry.second.asked.contains(node); });
+        injections_, [&](const auto& entry) { return entry.second.asked.contains(node); });
     if (!is_member(node) || is_asked || unconfirmed_.contains(node)) missing.push_back(node);
   }
   if (!missing.empty()) {

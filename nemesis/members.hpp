@@ -35,7 +35,7 @@ class StruckMembers final : public Subject {
   StruckMembers(Cluster& cluster, Aim& aim, Presence& presence)
       : cluster_(cluster), aim_(aim), presence_(presence) {}
 
-  // This one is outside from begin() to end(), but for when a `join` is in force.
+  // This one is outside from begin() to end(), but for when a `join` is active.
   void expect(const NodeName& newcomer) { newcomer_ = newcomer; }
   void begin() { has_begun_ = true; }
   void end() { has_begun_ = false; }
@@ -57,8 +57,8 @@ class StruckMembers final : public Subject {
   std::string unsettled() const;
 
  private:
-  struct Strike {
-    std::set<NodeName> out;                 // no members while it is in force
+  struct Injection {
+    std::set<NodeName> out;                 // no members while it is active
     std::set<NodeName> in;                  // members, though they are newcomers
     std::set<NodeName> renewed;             // have yet to leave, and join at once
     NodeName leader = {};                   // of `leave-isolated`
@@ -72,23 +72,23 @@ class StruckMembers final : public Subject {
 
   bool is_member(const NodeName& node) const { return !presence_.outside.contains(node); }
   bool is_down(const NodeName& node) const;
-  void aim_at_leader(const FaultOrder& order, FaultRecord& record, Strike& strike);
-  void collect_removals(Strike& strike, FaultRecord& record);
-  void leave_unconfirmed(Strike& strike, Time now);
+  void aim_at_leader(const FaultOrder& order, FaultRecord& record, Injection& strike);
+  void collect_removals(Injection& strike, FaultRecord& record);
+  void leave_unconfirmed(Injection& strike, Time now);
   bool may_be_removed(const NodeName& node) const;
   bool is_to_be_member(const NodeName& node) const;
   bool is_to_be_renewed(const NodeName& node) const;
   std::optional<Change> next_change() const;
   std::optional<Change> finish_change();
-  void carry_out(const Change& change);
+  void execute(const Change& change);
 
   Cluster& cluster_;
   Aim& aim_;
   Presence& presence_;
   NodeName newcomer_;
   bool has_begun_ = false;
-  std::map<int, Strike> strikes_;  // by the record's id
-  std::map<NodeName, int> last_;   // the record of the last fault that was aimed at the node
+  std::map<int, Injection> injections_;  // by the record's id
+  std::map<NodeName, int> last_;         // the record of the last fault that was aimed at the node
   // What the system has been told of and has not agreed to.
   std::map<NodeName, MemberChange> told_;
   // The leader was asked to remove these nodes. Each must be replaced, but not before its time.

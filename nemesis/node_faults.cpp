@@ -20,13 +20,13 @@ FaultOrder StruckClocks::aim(const FaultDescription&, const FaultOrder& order,
   record.targets = struck.nodes;
   record.detail = fmt::format("{}: {}", aim_.detail_of(words, struck),
                               clock_words(order.kind, order.parameters));
-  strikes_[record.id] = {{struck.nodes.begin(), struck.nodes.end()},
-                         clock_push(order.kind, order.parameters, record.started)};
+  injections_[record.id] = {{struck.nodes.begin(), struck.nodes.end()},
+                            clock_push(order.kind, order.parameters, record.started)};
   return {"", order.kind, record.targets, amounts_of(order.kind, order.parameters), {}, {}};
 }
 
 void StruckClocks::strike(FaultRecord& record, Time now) {
-  const Strike& strike = strikes_.at(record.id);
+  const Injection& strike = injections_.at(record.id);
   Refusals refused;
   for (const std::string& node : strike.nodes) set_clock(node, now, refused);
   if (!refused.empty()) throw EnvironmentError(refused.front());
@@ -35,16 +35,17 @@ void StruckClocks::strike(FaultRecord& record, Time now) {
 }
 
 // Other faults push the same clocks: what they do is taken off what is read.
-std::vector<FaultEvidence> StruckClocks::read(const Strike& strike, FaultRecord& record, Time now) {
+std::vector<FaultEvidence> StruckClocks::read(const Injection& strike, FaultRecord& record,
+                                              Time now) {
   // A clock that jumps to and fro is looked at again: it may have swung back before it was read.
-  constexpr int most_looks = 10'000;
+  constexpr int max_looks = 10'000;
   std::vector<FaultEvidence> lines;
   const std::chrono::nanoseconds own = strike.push.reach(now);
   for (const std::string& node : strike.nodes) {
     const std::chrono::nanoseconds others = wanted(node, now).offset - strike.push.at(now).offset;
     std::chrono::nanoseconds seen{};
     bool moved = false;
-    const int looks = strike.push.period.count() > 0 ? most_looks : 1;
+    const int looks = strike.push.period.count() > 0 ? max_looks : 1;
     for (int look = 0; look < looks && !moved; ++look) {
       seen = cluster_.clocks().clock_offset(node);
       const std::chrono::nanoseconds share = seen - others;
@@ -59,7 +60,7 @@ std::vector<FaultEvidence> StruckClocks::read(const Strike& strike, FaultRecord&
 }
 
 void StruckClocks::prove(FaultRecord& record, Time now) {
-  const Strike& strike = strikes_.at(record.id);
+  const Injection& strike = injections_.at(record.id);
   if (!strike.push.shows_at_once()) {
     for (const FaultEvidence& seen : read(strike, record, now)) {
       record.evidence.push_back({seen.target, seen.what + " at the end"});
@@ -69,7 +70,7 @@ void StruckClocks::prove(FaultRecord& record, Time now) {
 }
 
 void StruckClocks::release(const FaultRecord& record, Time now, Refusals& refused) {
-  const auto strike = strikes_.extract(record.id);
+  const auto strike = injections_.extract(record.id);
   if (strike.empty()) return;
   for (const std::string& node : strike.mapped().nodes) set_clock(node, now, refused);
 }
@@ -78,7 +79,7 @@ void StruckClocks::release(const FaultRecord& record, Time now, Refusals& refuse
 // so all are read before any fault lets go.
 void StruckClocks::spare(const std::vector<std::string>& core, Time now,
                          std::vector<FaultRecord>& records, Refusals& refused) {
-  for (const auto& [id, strike] : strikes_) {
+  for (const auto& [id, strike] : injections_) {
     const bool leaves_some = std::ranges::any_of(
         core, [&nodes = strike.nodes](const std::string& node) { return nodes.contains(node); });
     if (!leaves_some || strike.push.shows_at_once()) continue;
@@ -89,7 +90,7 @@ void StruckClocks::spare(const std::vector<std::string>& core, Time now,
       }
     });
   }
-  for (auto& entry : strikes_) {
+  for (auto& entry : injections_) {
     for (const std::string& node : core) entry.second.nodes.erase(node);
   }
 }
@@ -104,7 +105,7 @@ void StruckClocks::clear(Time now, Refusals& refused) {
 
 ClockSetting StruckClocks::wanted(const std::string& node, Time now) const {
   ClockSetting wanted;
-  for (const auto& entry : strikes_) {
+  for (const auto& entry : injections_) {
     if (entry.second.nodes.contains(node)) wanted = wanted + entry.second.push.at(now);
   }
   return wanted;
@@ -114,15 +115,15 @@ ClockSetting StruckClocks::wanted(const std::string& node, Time now) const {
 void StruckClocks::set_clock(const std::string& node, Time now, Refusals& refused) {
   attempt(refused, [&] {
     const bool is_skewed = std::ranges::any_of(
-        strikes_, [&](const auto& entry) { return entry.second.nodes.contains(node); });
+        injections_, [&](const auto& entry) { return entry.second.nodes.contains(node); });
     skewed_.insert(node);  // also when the call is refused half-way
     cluster_.clocks().set_clock(node, wanted(node, now));
     if (!is_skewed) skewed_.erase(node);
   });
 }
 
-std::uint64_t StruckDisks::Strike::disturbed(const DiskCounters& now,
-                                             const DiskCounters& then) const {
+std::uint64_t StruckDisks::Injection::disturbed(const DiskCounters& now,
+                                                const DiskCounters& then) const {
   const std::uint64_t count = refuses(rule) ? now.refused : now.delayed;
   const std::uint64_t before = refuses(rule) ? then.refused : then.delayed;
   return count > before ? count - before : 0;
@@ -133,7 +134,7 @@ FaultOrder StruckDisks::aim(const FaultDescription&, const FaultOrder& order, Fa
   const ResolvedTargets struck = aim_.resolve(words);
   Amounts amounts = amounts_of(order.kind, order.parameters);
   record.targets = struck.nodes;
-  Strike& strike = strikes_[record.id] = {};
+  Injection& strike = injections_[record.id] = {};
   for (const std::string& node : struck.nodes) strike.before[node] = {};
   std::string what;
   if (order.kind == "disk-full") {
@@ -153,14 +154,14 @@ FaultOrder StruckDisks::aim(const FaultDescription&, const FaultOrder& order, Fa
 // Few programs go on without their disk.
 Damage StruckDisks::damage_of(const FaultRecord& record) const {
   Damage damage;
-  const Strike& strike = strikes_.at(record.id);
+  const Injection& strike = injections_.at(record.id);
   if (!refuses(strike.rule)) return damage;
   for (const auto& entry : strike.before) damage.held.insert(entry.first);
   return damage;
 }
 
 void StruckDisks::strike(FaultRecord& record, Time) {
-  Strike& strike = strikes_.at(record.id);
+  Injection& strike = injections_.at(record.id);
   for (auto& [node, before] : strike.before) before = cluster_.disks().disk_counters(node);
   Refusals refused;
   for (const auto& entry : strike.before) set_disk(entry.first, refused);
@@ -168,7 +169,7 @@ void StruckDisks::strike(FaultRecord& record, Time) {
 }
 
 void StruckDisks::prove(FaultRecord& record, Time) {
-  const Strike& strike = strikes_.at(record.id);
+  const Injection& strike = injections_.at(record.id);
   for (const auto& [node, before] : strike.before) {
     const std::uint64_t count = strike.disturbed(cluster_.disks().disk_counters(node), before);
     if (count > 0) record.took_effect = true;
@@ -182,14 +183,14 @@ void StruckDisks::prove(FaultRecord& record, Time) {
 }
 
 void StruckDisks::release(const FaultRecord& record, Time, Refusals& refused) {
-  const auto strike = strikes_.extract(record.id);
+  const auto strike = injections_.extract(record.id);
   if (strike.empty()) return;
   for (const auto& entry : strike.mapped().before) set_disk(entry.first, refused);
 }
 
 void StruckDisks::spare(const std::vector<std::string>& core, Time,
                         std::vector<FaultRecord>& records, Refusals& refused) {
-  for (auto& [id, strike] : strikes_) {
+  for (auto& [id, strike] : injections_) {
     FaultRecord& record = records.at(static_cast<std::size_t>(id) - 1);
     attempt(refused, [&, &struck = strike, &before = strike.before] {
       for (const std::string& node : core) {
@@ -220,7 +221,7 @@ void StruckDisks::clear(Time, Refusals& refused) {
 
 void StruckDisks::set_disk(const std::string& node, Refusals& refused) {
   DiskRule wanted;
-  for (const auto& entry : strikes_) {
+  for (const auto& entry : injections_) {
     if (!entry.second.before.contains(node)) continue;
     const DiskRule& rule = entry.second.rule;
     wanted.sync_delay += rule.sync_delay;

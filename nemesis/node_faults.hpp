@@ -31,7 +31,7 @@ class StruckClocks final : public Subject {
   void clear(Time now, Refusals& refused) override;
 
  private:
-  struct Strike {
+  struct Injection {
     std::set<std::string> nodes;
     ClockPush push;
   };
@@ -39,12 +39,12 @@ class StruckClocks final : public Subject {
   ClockSetting wanted(const std::string& node, Time now) const;
   void set_clock(const std::string& node, Time now, Refusals& refused);
   // Reads the clocks that the fault pushes and sees whether they are where it pushed them.
-  std::vector<FaultEvidence> read(const Strike& strike, FaultRecord& record, Time now);
+  std::vector<FaultEvidence> read(const Injection& strike, FaultRecord& record, Time now);
 
   Cluster& cluster_;
   Aim& aim_;
-  std::map<int, Strike> strikes_;  // by the record's id
-  std::set<std::string> skewed_;   // that we set and that may not be right again
+  std::map<int, Injection> injections_;  // by the record's id
+  std::set<std::string> skewed_;         // that we set and that may not be right again
 };
 
 // Injects disk faults into running nodes: synced writes take longer, by the sum of what all faults
@@ -69,7 +69,7 @@ class StruckDisks final : public Subject {
   void clear(Time now, Refusals& refused) override;
 
  private:
-  struct Strike {
+  struct Injection {
     std::map<std::string, DiskCounters> before;  // of each node, as they were when it struck
     DiskRule rule;
     // Calls that it has disturbed, of those that a node has counted.
@@ -81,9 +81,9 @@ class StruckDisks final : public Subject {
   Cluster& cluster_;
   Aim& aim_;
   Presence& presence_;
-  std::map<int, Strike> strikes_;  // by the record's id
-  std::set<std::string> ruled_;    // that got a rule from us and may still have it
-  std::set<std::string> failed_;   // whose calls we let fail, so that their programs may have ended
+  std::map<int, Injection> injections_;  // by the record's id
+  std::set<std::string> ruled_;          // that got a rule from us and may still have it
+  std::set<std::string> failed_;  // whose calls we let fail, so that their programs may have ended
 };
 
 // The fault `stall`: threads of a node are held up for a moment as they return from system calls,

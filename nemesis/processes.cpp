@@ -51,7 +51,7 @@ FaultOrder StruckProcesses::aim(const FaultDescription& fault, const FaultOrder&
   }
   record.targets = struck.nodes;
   record.detail = aim_.detail_of(words, struck);
-  Strike& strike = strikes_[record.id] = {};
+  Injection& strike = injections_[record.id] = {};
   FaultOrder exact{"", order.kind, record.targets, amounts_of(order.kind, order.parameters),
                    {}, {}};
   if (fault.in_turn) {
@@ -68,14 +68,14 @@ FaultOrder StruckProcesses::aim(const FaultDescription& fault, const FaultOrder&
 }
 
 Damage StruckProcesses::damage_of(const FaultRecord& record) const {
-  const Strike& strike = strikes_.at(record.id);
+  const Injection& strike = injections_.at(record.id);
   Damage damage{strike.held_down, {}};
   damage.held.insert(strike.held_still.begin(), strike.held_still.end());
   return damage;
 }
 
 void StruckProcesses::strike(FaultRecord& record, Time) {
-  const Strike& strike = strikes_.at(record.id);
+  const Injection& strike = injections_.at(record.id);
   for (const std::string& node : strike.held_down) {
     if (record.family == to_string(FaultFamily::maintenance)) {
       stop_gracefully(record, node);
@@ -88,7 +88,7 @@ void StruckProcesses::strike(FaultRecord& record, Time) {
   if (!strike.to_restart.empty()) step(record);
 }
 
-void StruckProcesses::take_down(const Strike& strike, FaultRecord& record,
+void StruckProcesses::take_down(const Injection& strike, FaultRecord& record,
                                 const std::string& node) {
   const NodeStatus before = cluster_.status(node);
   down_.insert(node);  // also when the call is refused half-way, so that it is started
@@ -188,12 +188,12 @@ void StruckProcesses::damage_files(const FileDamage& damage, FaultRecord& record
 }
 
 bool StruckProcesses::has_step(const FaultRecord& record) const {
-  const auto strike = strikes_.find(record.id);
-  return strike != strikes_.end() && !strike->second.to_restart.empty();
+  const auto strike = injections_.find(record.id);
+  return strike != injections_.end() && !strike->second.to_restart.empty();
 }
 
 void StruckProcesses::step(FaultRecord& record) {
-  Strike& strike = strikes_.at(record.id);
+  Injection& strike = injections_.at(record.id);
   const std::string node = strike.to_restart.back();
   strike.to_restart.pop_back();
   take_down(strike, record, node);
@@ -208,7 +208,7 @@ void StruckProcesses::step(FaultRecord& record) {
 }
 
 void StruckProcesses::prove(FaultRecord& record, Time) {
-  const Strike& strike = strikes_.at(record.id);
+  const Injection& strike = injections_.at(record.id);
   for (const auto& [node, id] : std::map(stopping_)) {
     if (id == record.id) record.evidence.push_back({node, finish_stop(node)});
   }
@@ -229,7 +229,7 @@ void StruckProcesses::prove(FaultRecord& record, Time) {
 }
 
 void StruckProcesses::release(const FaultRecord& record, Time now, Refusals& refused) {
-  const auto strike = strikes_.extract(record.id);
+  const auto strike = injections_.extract(record.id);
   if (strike.empty()) return;
   for (const std::string& node : strike.mapped().held_still) settle(node, now, refused);
   for (const std::string& node : strike.mapped().held_down) settle(node, now, refused);
@@ -237,8 +237,8 @@ void StruckProcesses::release(const FaultRecord& record, Time now, Refusals& ref
 
 void StruckProcesses::spare(const std::vector<std::string>& core, Time, std::vector<FaultRecord>&,
                             Refusals&) {
-  for (auto& entry : strikes_) {
-    Strike& strike = entry.second;
+  for (auto& entry : injections_) {
+    Injection& strike = entry.second;
     for (const std::string& node : core) {
       strike.held_still.erase(node);
       strike.held_down.erase(node);
@@ -289,11 +289,11 @@ void StruckProcesses::wake_node(const std::string& node, int stopped) {
 
 bool StruckProcesses::is_held_down(const std::string& node) const {
   return std::ranges::any_of(
-      strikes_, [&](const auto& entry) { return entry.second.held_down.contains(node); });
+      injections_, [&](const auto& entry) { return entry.second.held_down.contains(node); });
 }
 
 bool StruckProcesses::is_held(const std::string& node) const {
-  return std::ranges::any_of(strikes_, [&](const auto& entry) {
+  return std::ranges::any_of(injections_, [&](const auto& entry) {
     return entry.second.held_down.contains(node) || entry.second.held_still.contains(node);
   });
 }

@@ -61,7 +61,7 @@ class StruckProcesses final : public Subject {
   std::vector<int> tend(std::vector<FaultRecord>& records) override;
 
  private:
-  struct Strike {
+  struct Injection {
     std::set<std::string> held_down;
     std::set<std::string> held_still;
     std::vector<std::string> to_restart;  // the next one last
@@ -69,7 +69,7 @@ class StruckProcesses final : public Subject {
     std::optional<FileDamage> damage;     // on those held down
   };
 
-  void take_down(const Strike& strike, FaultRecord& record, const std::string& node);
+  void take_down(const Injection& strike, FaultRecord& record, const std::string& node);
   void stop_gracefully(FaultRecord& record, const std::string& node);
   // Kills a node that has not exited since its SIGTERM. Returns the evidence.
   std::string finish_stop(const std::string& node);
@@ -82,8 +82,8 @@ class StruckProcesses final : public Subject {
   Cluster& cluster_;
   Aim& aim_;
   const Presence& presence_;
-  std::map<int, Strike> strikes_;  // by the record's id
-  std::set<std::string> down_;     // killed by us, not started since
+  std::map<int, Injection> injections_;  // by the record's id
+  std::set<std::string> down_;           // killed by us, not started since
   // Paused by us, not resumed or killed since; how many processes were seen to stop.
   std::map<std::string, int> still_;
   std::map<std::string, int> stopping_;  // sent SIGTERM and not seen to exit; the id of the record

@@ -23,7 +23,7 @@
 namespace faultrig {
 
 // The faults of a run come and go together: `busy`, then `calm` for as long as that, and again.
-// Nothing is in force in the calm, so that the system can recover.
+// Nothing is active in the calm, so that the system can recover.
 struct Tides {
   std::chrono::milliseconds busy{};
   std::chrono::milliseconds calm{};  // zero: none

@@ -79,7 +79,7 @@ class Subject {
   virtual void spare(const std::vector<std::string>& core, Time now,
                      std::vector<FaultRecord>& records, Refusals& refused) = 0;
   virtual void settle(const std::string& node, Time now, Refusals& refused) = 0;
-  // Once no fault is in force: undoes what a refused step left behind.
+  // Once no fault is active: undoes what a refused step left behind.
   virtual void clear(Time now, Refusals& refused) = 0;
 
   // What takes its time goes on by itself, also after the fault has ended. Returns the ids of the

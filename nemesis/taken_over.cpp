@@ -34,7 +34,7 @@ class TakenOver final : public Generator {
         schedule_.take();
         continue;
       }
-      // What is offered is carried out without another question.
+      // What is offered is executed without another question.
       if (operation->time > context.now + between_questions) {
         return Pending{context.now + between_questions};
       }

@@ -41,7 +41,7 @@ struct Tie {
 // operations that are not to be called by what they did, by event. Where there are `ties`, rows are
 // numbered from 1.
 std::string close_up_chart(std::span<const Operation> operations, std::int64_t impossible,
-                           const FaultsInForce* faults,
+                           const ActiveFaults* faults,
                            const std::map<std::int64_t, std::string>& labels = {},
                            std::span<const Tie> ties = {});
 

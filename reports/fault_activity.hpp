@@ -1,4 +1,4 @@
-// What clients still got done while a fault was in force, and outside of all faults: whether a run
+// What clients still got done while a fault was active, and outside of all faults: whether a run
 // tried the target under faults, or only waited for them to end.
 //
 // Cost: O((n + f) log n) for n operations and f faults.
@@ -21,7 +21,7 @@ struct FaultActivity {
   // Operations that succeeded within a fault's window (completed in it), by kind; one entry a
   // fault, in the order of the records. A kind that never succeeded there is not listed.
   std::vector<CountByKind> during;
-  CountByKind under_any;  // completed while at least one fault was in force
+  CountByKind under_any;  // completed while at least one fault was active
 };
 
 FaultActivity fault_activity(std::span<const Operation> operations,

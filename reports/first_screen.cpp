@@ -19,12 +19,12 @@ namespace faultrig {
 namespace {
 
 constexpr std::size_t label_width = 15;
-constexpr std::size_t most_steps = 10;    // of the story
-constexpr std::size_t most_in_force = 3;  // in force at that time
-constexpr std::size_t most_others = 3;    // verdicts beside the one that leads
-constexpr std::size_t most_warnings = 3;
-constexpr std::size_t most_kinds = 5;  // of faults
-constexpr std::size_t longest_remark = 240;
+constexpr std::size_t max_steps = 10;  // of the story
+constexpr std::size_t max_active = 3;  // in force at that time
+constexpr std::size_t max_others = 3;  // verdicts beside the one that leads
+constexpr std::size_t max_warnings = 3;
+constexpr std::size_t max_kinds = 5;  // of faults
+constexpr std::size_t max_remark_size = 240;
 
 class ScreenText {
  public:
@@ -37,7 +37,7 @@ class ScreenText {
   // The label stands in front of the first line only.
   void entry(std::string_view label, std::string_view text) {
     const std::string lines =
-        visible(wrapped(shown(text, longest_remark), std::string(label_width, ' '), width_));
+        visible(wrapped(shown(text, max_remark_size), std::string(label_width, ' '), width_));
     text_ += fmt::format("  {:<13}{}", label, lines.substr(std::min(label_width, lines.size())));
   }
   // Commands are never broken: they are copied.
@@ -62,7 +62,7 @@ bool says_the_same(std::string_view lead, std::string_view step) {
   return lead.size() == step.size() && !lead.empty() && lead.substr(1) == step.substr(1);
 }
 
-void tell_chapter(const Chapter& chapter, std::string_view lead, ScreenText& text) {
+void print_chapter(const Chapter& chapter, std::string_view lead, ScreenText& text) {
   if (!chapter.excerpt.empty()) text.line("");
   for (const std::string& line : chapter.excerpt) text.line("    " + visible_line(line));
   // The headline may be the first step. A list of independent reasons is still printed in full.
@@ -70,20 +70,20 @@ void tell_chapter(const Chapter& chapter, std::string_view lead, ScreenText& tex
   const bool has_lead =
       !chapter.steps.empty() && !is_list && says_the_same(lead, chapter.steps[0].text);
   if (!has_lead || chapter.steps.size() > 1) text.line("");
-  for (std::size_t i = has_lead ? 1 : 0; i < chapter.steps.size() && i < most_steps; ++i) {
+  for (std::size_t i = has_lead ? 1 : 0; i < chapter.steps.size() && i < max_steps; ++i) {
     text.paragraph(chapter.steps[i].text, 2);
   }
-  const std::string hidden = hidden_words(chapter.steps, most_steps);
+  const std::string hidden = hidden_words(chapter.steps, max_steps);
   if (!hidden.empty()) text.paragraph(hidden, 2);
   text.line("");
   if (chapter.in_force) {
-    const FaultsInForce& faults = *chapter.in_force;
+    const ActiveFaults& faults = *chapter.in_force;
     if (faults.empty()) text.entry("active fault", "none at that time");
     const std::string_view label = chapter.are_faults_earlier ? "prior fault" : "active fault";
-    for (std::size_t i = 0; i < faults.size() && i < most_in_force; ++i) {
+    for (std::size_t i = 0; i < faults.size() && i < max_active; ++i) {
       text.entry(i == 0 ? label : "", faults[i].words);
     }
-    const std::string hidden_faults = hidden_words(faults, most_in_force);
+    const std::string hidden_faults = hidden_words(faults, max_active);
     if (!hidden_faults.empty()) text.entry("", hidden_faults);
   }
   for (std::size_t i = 0; i < chapter.helps.size(); ++i) {
@@ -92,17 +92,17 @@ void tell_chapter(const Chapter& chapter, std::string_view lead, ScreenText& tex
 }
 
 // Those that are not valid, beside the first.
-void tell_others(const Report& report, const Story& told, ScreenText& text) {
+void print_others(const Report& report, const Story& told, ScreenText& text) {
   const std::string leading = told.chapters.empty() ? "" : told.chapters.front().checker;
   std::size_t count = 0;
   for (const Verdict& verdict : report.verdicts) {
     if (verdict.validity == Validity::valid || verdict.checker == leading) continue;
-    if (count++ >= most_others) continue;
+    if (count++ >= max_others) continue;
     const std::string why = verdict.reasons.empty() ? "" : "; " + verdict.reasons.front();
     text.entry(count == 1 ? "also" : "", fmt::format("{}: {}{}", verdict_word(verdict.validity),
                                                      check_title(verdict.checker), why));
   }
-  if (count > most_others) text.entry("", fmt::format("... and {} more", count - most_others));
+  if (count > max_others) text.entry("", fmt::format("... and {} more", count - max_others));
 }
 
 std::string names_of_checks(const Report& report) {
@@ -135,15 +135,15 @@ std::string fault_counts(const RunRecord& record) {
   std::vector<std::pair<std::string, std::size_t>> sorted(kinds.begin(), kinds.end());
   std::ranges::stable_sort(sorted, std::greater(), &std::pair<std::string, std::size_t>::second);
   std::vector<std::string> parts;
-  for (std::size_t i = 0; i < sorted.size() && i < most_kinds; ++i) {
+  for (std::size_t i = 0; i < sorted.size() && i < max_kinds; ++i) {
     parts.push_back(fmt::format("{} {}", sorted[i].second, sorted[i].first));
   }
-  if (sorted.size() > most_kinds) parts.emplace_back("others");
+  if (sorted.size() > max_kinds) parts.emplace_back("others");
   return fmt::format("{} injected, {} took effect{}{}", record.faults.size(), effective,
                      parts.empty() ? "" : ": ", parts.empty() ? "" : listed(parts));
 }
 
-void tell_run(const Report& report, std::string_view lead, ScreenText& text) {
+void print_run(const Report& report, std::string_view lead, ScreenText& text) {
   const RunRecord& record = *report.record;
   if (record.dropped) text.entry("", dropped_words(*record.dropped));
   if (!record.unasked_services.empty()) {
@@ -152,7 +152,7 @@ void tell_run(const Report& report, std::string_view lead, ScreenText& text) {
   text.entry("faults", fault_counts(record));
   if (!record.crash_sites.empty())
     text.entry("crash sites", crash_site_summary(record.crash_sites));
-  // A system that spreads news is judged by how many messages it takes, and how long.
+  // A system that spreads news is checked by how many messages it takes, and how long.
   const std::vector<std::string> figures = message_words(report);
   for (std::size_t i = 0; i < figures.size() && figures.size() > 1; ++i) {
     text.entry(i == 0 ? "messages" : "", figures[i]);
@@ -163,10 +163,10 @@ void tell_run(const Report& report, std::string_view lead, ScreenText& text) {
   if (!record.interrupted.empty()) text.entry("interrupted", record.interrupted);
   if (!record.saw_enough.empty()) text.entry("ended early", record.saw_enough);
   const std::vector<std::string> warnings = warnings_of(record);
-  for (std::size_t i = 0; i < warnings.size() && i < most_warnings; ++i) {
+  for (std::size_t i = 0; i < warnings.size() && i < max_warnings; ++i) {
     text.entry(i == 0 ? "warnings" : "", warnings[i]);
   }
-  const std::string hidden = hidden_words(warnings, most_warnings);
+  const std::string hidden = hidden_words(warnings, max_warnings);
   if (!hidden.empty()) text.entry("", hidden);
   for (const std::string& sentence : record.decided_by) text.entry("cause", sentence);
   const bool is_valid = report.validity == Validity::valid;
@@ -196,16 +196,16 @@ std::string first_screen(const Report& report, const Story& told, const Screen& 
     text.line(verdict + ": " + visible_line(check_title(told.chapters.front().checker)));
     if (!told.caveat.empty()) text.paragraph(told.caveat, 0);
     text.paragraph(told.lead, 0);
-    tell_chapter(told.chapters.front(), told.lead, text);
+    print_chapter(told.chapters.front(), told.lead, text);
     const std::string& pitfall = told.chapters.front().pitfall;
     if (!pitfall.empty() && (report.record == nullptr || report.record->hints.empty())) {
       text.entry("likely cause", pitfall);
     }
-    tell_others(report, told, text);
+    print_others(report, told, text);
   }
   if (report.record != nullptr) text.entry("run", experiment_words(*report.record));
   text.entry("operations", operation_counts(report));
-  if (report.record != nullptr) tell_run(report, told.lead, text);
+  if (report.record != nullptr) print_run(report, told.lead, text);
   if (!screen.next.empty()) text.line("");
   for (const NextStep& step : screen.next) text.command(step);
   return text.take();

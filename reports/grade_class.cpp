@@ -47,11 +47,11 @@ std::string_view css_of_item(ItemStanding standing) {
   return standing == ItemStanding::earned ? "good" : standing == ItemStanding::lost ? "bad" : "odd";
 }
 
-// What nobody has judged has no number, since a 0 looks like lost points.
+// What nobody has graded has no number, since a 0 looks like lost points.
 std::string item_cell(const ItemGrade& item) {
   return fmt::format("<td class='number {}' title='{}'>{}</td>", css_of_item(item.standing),
                      escape_markup(item.reason),
-                     item.is_judged() ? fmt::format("{}", item.points()) : "?");
+                     item.is_graded() ? fmt::format("{}", item.points()) : "?");
 }
 
 std::string points_cell(const Grade& grade) {
@@ -69,7 +69,7 @@ std::string class_row(const Grade& grade, std::size_t number) {
   return text + "</tr>\n";
 }
 
-// Points that are missing since nobody has judged the items yet look like points that are lost.
+// Points that are missing since nobody has graded the items yet look like points that are lost.
 std::vector<std::string> notes_on(const Grade& grade) {
   std::vector<std::string> notes = for_staff_of(grade);
   const auto waiting = std::ranges::count(grade.items, ItemStanding::waiting, &ItemGrade::standing);

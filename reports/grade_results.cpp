@@ -31,9 +31,11 @@ int share_of_seeds(const Grade& grade) {
   return asked == 0 ? 100 : static_cast<int>(judged * 100 / asked);
 }
 
-constexpr std::size_t longest_output = 60'000;
+constexpr std::size_t max_output_size = 60'000;
 
-std::string plain_text(const std::string& text) { return visible(shortened(text, longest_output)); }
+std::string plain_text(const std::string& text) {
+  return visible(shortened(text, max_output_size));
+}
 
 Value test_of(const ItemGrade& item, std::size_t number) {
   const bool is_earned = item.standing == ItemStanding::earned;
@@ -124,7 +126,7 @@ int Grade::most() const {
 
 int Grade::not_judged() const {
   int sum = 0;
-  for (const ItemGrade& item : items) sum += item.is_judged() ? 0 : item.most;
+  for (const ItemGrade& item : items) sum += item.is_graded() ? 0 : item.most;
   return sum;
 }
 

@@ -35,14 +35,14 @@ struct ItemGrade {
   std::string story;          // what proves it
   std::string repeat_with;    // the command that shows it at home
   std::string hint;           // of the lab
-  std::uint64_t asked = 0;    // seeds that should judge it
-  std::uint64_t seeds = 0;    // judged
+  std::uint64_t asked = 0;    // seeds that should grade it
+  std::uint64_t seeds = 0;    // graded
   std::uint64_t unknown = 0;  // of these, those that said neither yes nor no
   std::vector<std::string> for_staff;  // what a person should look at
   std::string basis;                   // of what the judgement is a function; may be empty
 
   int points() const { return standing == ItemStanding::earned ? most : 0; }
-  bool is_judged() const {
+  bool is_graded() const {
     return standing == ItemStanding::earned || standing == ItemStanding::lost;
   }
 };
@@ -51,7 +51,7 @@ struct Grade {
   std::string lab;
   std::string submission;
   std::string version;  // of faultrig
-  std::string refusal;  // why nothing could be judged, to the student: it does not compile
+  std::string refusal;  // why nothing could be graded, to the student: it does not compile
   std::vector<ItemGrade> items;
   std::vector<std::string> for_staff;
   double seconds = 0;
@@ -62,7 +62,7 @@ struct Grade {
   int not_judged() const;  // points that nobody has decided on
 };
 
-// "17 of 20 points, 1 item lost, 1 note for staff". What was not judged is said, since it has no
+// "17 of 20 points, 1 item lost, 1 note for staff". What was not graded is said, since it has no
 // points: "12 of 20 points, 5 not judged". So are items that time left with some of their seeds.
 std::string summary_of(const Grade& grade);
 // The whole of a lost item: why, the story, the hint, the command.

@@ -26,7 +26,7 @@ Value to_value(const Hour& hour);
 // "7080000 earlier operations judged and dropped; the history is whole from 3480.000 s on"
 std::string dropped_words(const DroppedRecord& dropped);
 
-// `title`: what runs. `state`: a clause on how far the judging has come.
+// `title`: what runs. `state`: a clause on how far the checking has come.
 std::string hours_page(const std::string& title, const std::string& state,
                        std::span<const Hour> hours);
 

@@ -16,8 +16,8 @@ namespace faultrig {
 
 std::string junit_xml(const Report& report);
 
-// The same in parts, where several histories are judged: a suite for each, or for the file that was
-// none, and the document around them.
+// The same in parts, where several histories are checked: a suite for each, or for the file that
+// was none, and the document around them.
 std::string junit_suite(const Report& report);
 std::string junit_suite(const std::string& file, const std::string& error);
 std::string junit_document(const std::vector<std::string>& suites);

@@ -1,5 +1,5 @@
 // What every report is made from: the record of a run (absent for `faultrig check FILE`), its
-// operations and the verdicts. Reports turn facts into words and pictures; they judge nothing and
+// operations and the verdicts. Reports turn facts into words and pictures; they check nothing and
 // touch no file.
 #pragma once
 
@@ -17,14 +17,14 @@ class Transcript;
 
 // Borrowed; must outlive the call it is given to.
 struct Report {
-  const RunRecord* record = nullptr;  // nullptr: only a history was judged
+  const RunRecord* record = nullptr;  // nullptr: only a history was checked
   std::span<const Operation> operations;
   std::span<const Verdict> verdicts;
   Validity validity = Validity::unknown;  // the worst of all
   int exit_code = 0;
-  std::string source = {};    // the file of a history that was judged alone; may be empty
-  std::string not_read = {};  // why the run could not be read: what there is was not judged
-  bool is_running = false;    // the run goes on: nothing is judged yet
+  std::string source = {};    // the file of a history that was checked alone; may be empty
+  std::string not_read = {};  // why the run could not be read: what there is was not checked
+  bool is_running = false;    // the run goes on: nothing is checked yet
   const MessageLog* messages = nullptr;  // what was said in the run, where somebody knows
   const NodeLogs* logs = nullptr;        // what its nodes wrote, likewise
   // What the reader of the history left out or took for granted.

@@ -15,7 +15,7 @@
 namespace faultrig {
 namespace {
 
-std::string describe_run(const HuntFinding& finding) {
+std::string describe_run(const SearchFinding& finding) {
   std::map<std::string, int> counts;
   for (const FaultRecord& fault : finding.faults) ++counts[fault.kind];
   std::vector<std::string> faults;
@@ -30,7 +30,7 @@ std::string describe_run(const HuntFinding& finding) {
                      finding.settings);
 }
 
-std::string describe_frequency(const HuntFinding& finding, const HuntReport& report) {
+std::string describe_frequency(const SearchFinding& finding, const LiveSearchReport& report) {
   const std::string plan =
       finding.attempts == 0 ? "its plan was not run again"
                             : fmt::format("its plan reproduced it in {} of {}", finding.reproduced,
@@ -39,15 +39,16 @@ std::string describe_frequency(const HuntFinding& finding, const HuntReport& rep
                      counted(report.valid + report.invalid + report.unknown, "run"), plan);
 }
 
-std::vector<const HuntFinding*> findings_under(const std::string& cause, const HuntReport& report) {
-  std::vector<const HuntFinding*> found;
-  for (const HuntFinding& finding : report.findings) {
+std::vector<const SearchFinding*> findings_under(const std::string& cause,
+                                                 const LiveSearchReport& report) {
+  std::vector<const SearchFinding*> found;
+  for (const SearchFinding& finding : report.findings) {
     if (finding.cause == cause) found.push_back(&finding);
   }
   return found;
 }
 
-std::string hunt_row(std::string_view title, const std::string& text) {
+std::string search_row(std::string_view title, const std::string& text) {
   constexpr std::size_t indent = 13;
   std::string lines = wrapped(visible_line(text), std::string(indent, ' '));
   return visible(lines.replace(0, indent, fmt::format("  {:<11}", title)));
@@ -65,7 +66,7 @@ constexpr const char* timeline_style =
     ".timeline .failure i{background:#d1242f}.timeline .failure{font-weight:600}";
 
 // One row for each fault, the latest few before the failure, with a bar for the time it was active.
-std::string fault_timeline(const HuntFinding& finding) {
+std::string fault_timeline(const SearchFinding& finding) {
   constexpr std::size_t max_rows = 12;
   const Time end = std::max({finding.length, finding.failed_at.value_or(Time{}), Time(1)});
   const auto row = [&](const char* css, Time from, Time to, const std::string& text) {
@@ -103,10 +104,10 @@ std::string explanation_excerpt(const std::string& explanation) {
                      end == std::string::npos ? "" : "\n...");
 }
 
-std::string finding_sections(const HuntReport& report, const std::string& link_prefix) {
+std::string finding_sections(const LiveSearchReport& report, const std::string& link_prefix) {
   std::string html = report.findings.empty() ? "" : "<h2>Findings</h2>\n";
   int number = 0;
-  for (const HuntFinding* finding : findings_under("", report)) {
+  for (const SearchFinding* finding : findings_under("", report)) {
     html += fmt::format("<section data-entry><h3>{}. {}</h3>\n", ++number,
                         escape_markup(shown(finding->name)));
     if (!finding->explanation.empty()) html += explanation_excerpt(finding->explanation);
@@ -119,7 +120,7 @@ std::string finding_sections(const HuntReport& report, const std::string& link_p
         fmt::format("<p>Seen {}. The plan has {}. {}</p>\n{}", describe_frequency(*finding, report),
                     escape_markup(describe_run(*finding)), run_link(link_prefix, finding->folder),
                     command_line(fmt::format("plan{}", number), finding->command));
-    for (const HuntFinding* other : findings_under(finding->name, report)) {
+    for (const SearchFinding* other : findings_under(finding->name, report)) {
       html += fmt::format("<p>Probably of the same cause: <b>{}</b>, in {}. {}</p>\n",
                           escape_markup(shown(other->name)), counted(other->runs, "run"),
                           run_link(link_prefix, other->folder));
@@ -129,22 +130,22 @@ std::string finding_sections(const HuntReport& report, const std::string& link_p
   return html;
 }
 
-std::string note_rows(const char* title, const std::vector<HuntNote>& notes,
+std::string note_rows(const char* title, const std::vector<SearchNote>& notes,
                       std::size_t max_rows = 4) {
   constexpr std::size_t max_length = 200;
   std::string text;
-  for (const HuntNote& note : std::span(notes).first(std::min(notes.size(), max_rows))) {
-    text += hunt_row(std::exchange(title, ""), fmt::format("{}: {}", counted(note.runs, "run"),
-                                                           shown(note.text, max_length)));
+  for (const SearchNote& note : std::span(notes).first(std::min(notes.size(), max_rows))) {
+    text += search_row(std::exchange(title, ""), fmt::format("{}: {}", counted(note.runs, "run"),
+                                                             shown(note.text, max_length)));
   }
   if (notes.size() <= max_rows) return text;
-  return text + hunt_row("", fmt::format("{} more in the report", notes.size() - max_rows));
+  return text + search_row("", fmt::format("{} more in the report", notes.size() - max_rows));
 }
 
-std::string note_section(const char* title, const std::vector<HuntNote>& notes,
+std::string note_section(const char* title, const std::vector<SearchNote>& notes,
                          const std::string& link_prefix) {
   std::string html = notes.empty() ? "" : fmt::format("<h2>{}</h2>\n", title);
-  for (const HuntNote& note : notes) {
+  for (const SearchNote& note : notes) {
     html += fmt::format("<p><b>{}</b> like this: {} {}</p>\n", counted(note.runs, "run"),
                         markup_with_code(shown(note.text)),
                         note.folder.empty() ? "" : run_link(link_prefix, note.folder));
@@ -152,23 +153,23 @@ std::string note_section(const char* title, const std::vector<HuntNote>& notes,
   return html;
 }
 
-std::string traceback_rows(const std::vector<HuntTraceback>& tracebacks) {
+std::string traceback_rows(const std::vector<SearchTraceback>& tracebacks) {
   constexpr std::size_t max_rows = 10;
-  std::vector<HuntNote> notes;
+  std::vector<SearchNote> notes;
   notes.reserve(tracebacks.size());
-  for (const HuntTraceback& traceback : tracebacks) {
+  for (const SearchTraceback& traceback : tracebacks) {
     const std::string place = traceback.stack.empty() ? "" : ", at " + traceback.stack.front();
     notes.push_back({traceback.runs, traceback.message + place, traceback.folder});
   }
   return note_rows("tracebacks", notes, max_rows);
 }
 
-std::string traceback_sections(const HuntReport& report, const std::string& link_prefix) {
+std::string traceback_sections(const LiveSearchReport& report, const std::string& link_prefix) {
   if (report.tracebacks.empty()) return "";
   std::string html =
       "<h2>Tracebacks</h2>\n<p>Nodes logged these and kept running. Likely programming errors come "
       "first, and then the rarest.</p>\n";
-  for (const HuntTraceback& traceback : report.tracebacks) {
+  for (const SearchTraceback& traceback : report.tracebacks) {
     std::string lines = shown(traceback.message);
     for (const std::string& frame : traceback.stack) lines += "\n    at " + shown(frame);
     html += fmt::format("<p><b>{}</b>, first on {}. {}</p>\n<pre>{}</pre>\n",
@@ -185,41 +186,41 @@ Value text_values(const std::vector<std::string>& texts) {
 
 }  // namespace
 
-std::string hunt_counts(const HuntReport& report) {
+std::string search_counts(const LiveSearchReport& report) {
   return fmt::format("{}: {} valid, {} invalid, {} unknown; {}",
                      counted(report.valid + report.invalid + report.unknown, "run"), report.valid,
                      report.invalid, report.unknown,
                      counted(findings_under("", report).size(), "distinct finding"));
 }
 
-std::string hunt_text(const HuntReport& report) {
+std::string search_text(const LiveSearchReport& report) {
   std::string text;
   int number = 0;
-  for (const HuntFinding* finding : findings_under("", report)) {
+  for (const SearchFinding* finding : findings_under("", report)) {
     text += fmt::format("\n{}. {} ({})\n", ++number, shown(finding->name),
                         counted(finding->runs, "run"));
-    if (!finding->reasons.empty()) text += hunt_row("why", shown(finding->reasons.front()));
+    if (!finding->reasons.empty()) text += search_row("why", shown(finding->reasons.front()));
     const char* title = "with it";
-    for (const HuntFinding* other : findings_under(finding->name, report)) {
-      text += hunt_row(std::exchange(title, ""),
-                       fmt::format("{} ({})", shown(other->name), counted(other->runs, "run")));
+    for (const SearchFinding* other : findings_under(finding->name, report)) {
+      text += search_row(std::exchange(title, ""),
+                         fmt::format("{} ({})", shown(other->name), counted(other->runs, "run")));
     }
-    text += hunt_row("smallest", describe_run(*finding));
-    text += hunt_row("seen", describe_frequency(*finding, report));
+    text += search_row("smallest", describe_run(*finding));
+    text += search_row("seen", describe_frequency(*finding, report));
     text += fmt::format("  {:<11}{}\n", "reproduce", visible_line(finding->command));
   }
   text += "\n";
-  if (!report.clocks.empty()) text += hunt_row("clocks", shown(report.clocks, 400));
+  if (!report.clocks.empty()) text += search_row("clocks", shown(report.clocks, 400));
   text += traceback_rows(report.tracebacks);
   text += note_rows("warnings", report.warnings) + note_rows("unknown", report.unknowns);
   const char* title = "not tried";
   for (const auto& [reason, names] : report.not_exercised) {
-    text += hunt_row(std::exchange(title, ""), fmt::format("{}: {}", listed(names), reason));
+    text += search_row(std::exchange(title, ""), fmt::format("{}: {}", listed(names), reason));
   }
   return text + fmt::format("  {:<11}{}/index.html\n", "report", visible_line(report.folder));
 }
 
-std::string hunt_page(const HuntReport& report, const std::string& link_prefix) {
+std::string search_page(const LiveSearchReport& report, const std::string& link_prefix) {
   std::string body =
       finding_sections(report, link_prefix) + traceback_sections(report, link_prefix);
   if (!report.clocks.empty()) {
@@ -243,13 +244,13 @@ std::string hunt_page(const HuntReport& report, const std::string& link_prefix) 
   const std::string title = "Search of " + report.target;
   return list_page(title, timeline_style,
                    page_banner(to_string(report.validity), verdict_word(report.validity),
-                               hunt_counts(report), title),
+                               search_counts(report), title),
                    body + "</table></div>\n");
 }
 
-std::string hunt_json(const HuntReport& report) {
+std::string search_json(const LiveSearchReport& report) {
   Value::List findings;
-  for (const HuntFinding& finding : report.findings) {
+  for (const SearchFinding& finding : report.findings) {
     findings.push_back(Value::map({{"check", finding.check},
                                    {"name", finding.name},
                                    {"runs", finding.runs},
@@ -262,7 +263,7 @@ std::string hunt_json(const HuntReport& report) {
                                    {"listed_under", finding.cause}}));
   }
   Value::List tracebacks;
-  for (const HuntTraceback& traceback : report.tracebacks) {
+  for (const SearchTraceback& traceback : report.tracebacks) {
     tracebacks.push_back(Value::map({{"message", traceback.message},
                                      {"stack", text_values(traceback.stack)},
                                      {"node", traceback.node},

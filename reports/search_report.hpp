@@ -13,12 +13,12 @@
 namespace faultrig {
 
 // One distinct failure, and the smallest run that shows it.
-struct HuntFinding {
+struct SearchFinding {
   std::string check;  // "linearizable"
   std::string name;   // "linearizable: stale read"
   std::uint64_t runs = 0;
   std::vector<std::string> reasons = {};
-  std::string folder = {};    // of that run, relative to HuntReport::folder
+  std::string folder = {};    // of that run, relative to LiveSearchReport::folder
   std::string settings = {};  // "register, 3 nodes, 10 s, snapshot_entries = 16"
   std::string command = {};   // which runs its plan again
   std::vector<FaultRecord> faults = {};
@@ -32,35 +32,35 @@ struct HuntFinding {
 };
 
 // Runs that have one warning, or one cause for their lack of a verdict.
-struct HuntNote {
+struct SearchNote {
   std::uint64_t runs = 0;
   std::string text;    // of the first
-  std::string folder;  // of the first, relative to HuntReport::folder; may be empty
+  std::string folder;  // of the first, relative to LiveSearchReport::folder; may be empty
 };
 
 // One distinct traceback of a node that kept running. The texts are those of its first occurrence.
-struct HuntTraceback {
+struct SearchTraceback {
   std::uint64_t runs = 0;
   std::string message;
   std::vector<std::string> stack;  // innermost frame first
   std::string node;
-  bool is_programming_error = false;  // judging by its message
-  std::string folder;                 // relative to HuntReport::folder; may be empty
+  bool is_programming_error = false;  // checking by its message
+  std::string folder;                 // relative to LiveSearchReport::folder; may be empty
 };
 
 struct FaultCount {
   std::uint64_t injected = 0, effective = 0;
 };
 
-struct HuntReport {
+struct LiveSearchReport {
   std::string target;
   std::string folder;  // which holds the page and the runs that were kept
   Validity validity = Validity::unknown;
   std::uint64_t valid = 0, invalid = 0, unknown = 0;  // runs, without those made for shrinking
-  std::vector<HuntFinding> findings = {};
-  std::vector<HuntNote> unknowns = {}, warnings = {};  // the most frequent first
-  std::vector<HuntTraceback> tracebacks = {};          // programming errors first, then the rarest
-  std::map<std::string, FaultCount> faults = {};       // by kind
+  std::vector<SearchFinding> findings = {};
+  std::vector<SearchNote> unknowns = {}, warnings = {};  // the most frequent first
+  std::vector<SearchTraceback> tracebacks = {};   // programming errors first, then the rarest
+  std::map<std::string, FaultCount> faults = {};  // by kind
   // What no run has exercised: kinds of faults, workloads or actions, by the reason.
   std::map<std::string, std::vector<std::string>> not_exercised = {};
   // The same for faults that do not apply to the target. Only the JSON lists these.
@@ -70,10 +70,10 @@ struct HuntReport {
 };
 
 // "41 runs: 30 valid, 8 invalid, 3 unknown; 2 distinct findings".
-std::string hunt_counts(const HuntReport& report);
-std::string hunt_text(const HuntReport& report);
+std::string search_counts(const LiveSearchReport& report);
+std::string search_text(const LiveSearchReport& report);
 // Links to runs begin with `link_prefix`, which leads from the page to the report's folder.
-std::string hunt_page(const HuntReport& report, const std::string& link_prefix);
-std::string hunt_json(const HuntReport& report);
+std::string search_page(const LiveSearchReport& report, const std::string& link_prefix);
+std::string search_json(const LiveSearchReport& report);
 
 }  // namespace faultrig

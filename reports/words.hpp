@@ -41,7 +41,7 @@ Time ended_at(const Operation& operation);
 std::string fault_clause(const FaultRecord& fault);
 // All evidence in a few words: "5 nodes: 1 process ended each"; empty when there is none.
 std::string evidence_words(const FaultRecord& fault);
-// True when the fault was in force at some instant of [from, to].
+// True when the fault was active at some instant of [from, to].
 bool in_force(const FaultRecord& fault, Time from, Time to);
 
 // Why links and recovery were not measured to the end after healing; empty when they were.

@@ -1,4 +1,4 @@
-// Processes that carry out parts of a campaign: started, awaited and ended. The one place outside
+// Processes that execute parts of a campaign: started, awaited and ended. The one place outside
 // the live shell that starts any; what is started, the command line says.
 //
 // Each is a process group of its own, so that Ctrl-C reaches it through us and once; and each is

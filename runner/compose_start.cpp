@@ -72,7 +72,8 @@ void adopt_leader(const live::ClientChoice& choice, StartedTarget& target) {
   if (manifest.leader_log.empty()) manifest.leader_event.clear();
 }
 
-ClientPorts named_ports(const live::Services& services, const live::ClientWish& wish, int common) {
+ClientPorts named_ports(const live::Services& services, const live::ClientPreference& wish,
+                        int common) {
   ClientPorts ports;
   for (const live::ServiceNode& node : services.nodes) {
     if (std::ranges::count(wish.ask, services.plans[node.service].name) == 0) continue;
@@ -86,7 +87,7 @@ ClientPorts named_ports(const live::Services& services, const live::ClientWish& 
 std::string start_and_choose(const ServiceStartParts& parts, live::ServiceCluster& cluster,
                              StartedTarget& target) {
   const live::Services& services = *cluster.services();
-  const live::ClientWish wish = client_wish(services, parts.plan);
+  const live::ClientPreference wish = client_preference(services, parts.plan);
   const live::SurveyParts survey{parts.cluster, cluster, parts.folder, parts.plan.ready,
                                  [&] { return parts.cancellation.is_requested(); }};
   live::ClientChoice choice;

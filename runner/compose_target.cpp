@@ -69,7 +69,7 @@ std::size_t misfits(const live::ClientProtocol& protocol, const Options& options
 
 // The plan is checked, and its default workload chosen, before any service runs. For that, this
 // stands in for the protocol that the probes will find.
-std::string provisional_protocol(const Services& services, const live::ClientWish& wish) {
+std::string provisional_protocol(const Services& services, const live::ClientPreference& wish) {
   for (const live::KnownSystem& system : live::known_systems()) {
     for (const ServicePlan& service : services.plans) {
       const bool may_be_used = wish.ask.empty() || std::ranges::count(wish.ask, service.name) > 0;
@@ -99,7 +99,7 @@ std::vector<std::string> workloads_of(const Services& services, const std::strin
 }
 
 // For clients that no probe can choose: of HTTP, of JSON lines, or a program.
-int settle_other_clients(Services& services, const live::ClientWish& wish) {
+int settle_other_clients(Services& services, const live::ClientPreference& wish) {
   const std::vector<std::string> known = names_of_services(services);
   if (wish.ask.empty() && known.size() > 1) {
     const std::vector<std::string> offer = live::lines_for_application(services);
@@ -149,8 +149,8 @@ TargetManifest manifest_of_services(const Services& services) {
 
 }  // namespace
 
-live::ClientWish client_wish(const Services& services, const RunPlan& plan) {
-  live::ClientWish wish{services.file, services.wish.ask, {}, services.wish.client};
+live::ClientPreference client_preference(const Services& services, const RunPlan& plan) {
+  live::ClientPreference wish{services.file, services.wish.ask, {}, services.wish.client};
   wish.options.take(plan.client_options);
   const std::string given = wish.options.text("protocol", "");
   if (wish.options.has("command")) return wish;
@@ -174,7 +174,7 @@ ComposeTarget compose_target(Services services, const RunPlan& plan) {
     service.is_database = live::system_of_image(service.image) != nullptr;
   }
   services.wish.ask = named_services(services, plan);
-  const live::ClientWish wish = client_wish(services, plan);
+  const live::ClientPreference wish = client_preference(services, plan);
   TargetManifest manifest = manifest_of_services(services);
   std::string protocol = wish.options.text("protocol", "");
   if (wish.protocols.empty()) {

@@ -28,7 +28,7 @@ TargetManifest manifest_of_compose(const std::string& path);
 void take_services(const ComposeTarget& target, RunPlan& plan);
 live::ReadyBackend machines_of(const ComposeTarget& target, const RunPlan& plan);
 // What the user has settled. It has no protocols if the clients do not speak to a known database.
-live::ClientWish client_wish(const live::Services& services, const RunPlan& plan);
+live::ClientPreference client_preference(const live::Services& services, const RunPlan& plan);
 // How the file was read and what is ignored in it: for the terminal, before the start.
 std::string words_before_start(const ComposeTarget& target, const RunPlan& plan);
 

@@ -329,11 +329,11 @@ class LiveRunner final : public InProcessRunner {
       return counted->restarts_of(node);
     };
     tap.clients->unasked = target.unasked;
-    Ground ground{*counted, *driver, &folder};
+    RunContext context{*counted, *driver, &folder};
     if (turn) observers.push_back(&*turn);
-    const RunPlan& followed = turn ? turn->lend_to(ground, experiment) : plan;
+    const RunPlan& followed = turn ? turn->attach_to(context, experiment) : plan;
     RunRecord record =
-        conduct(followed, manifest, {experiment.faults, workload}, ground, observers);
+        conduct(followed, manifest, {experiment.faults, workload}, context, observers);
 
     note_services(manifest, target.unasked, record);
     if (turn) record.folder = folder_in_machine(record.plan);

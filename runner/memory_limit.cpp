@@ -66,9 +66,9 @@ std::size_t available_memory() {
   if (const auto kilobytes = number_behind("/proc/meminfo", "MemAvailable:")) {
     bytes = *kilobytes * 1024;
   }
-  const auto most = number_behind("/sys/fs/cgroup/memory.max", "");
+  const auto limit = number_behind("/sys/fs/cgroup/memory.max", "");
   const auto used = number_behind("/sys/fs/cgroup/memory.current", "");
-  if (most && used) bytes = std::min(bytes, *most - std::min(*most, *used));
+  if (limit && used) bytes = std::min(bytes, *limit - std::min(*limit, *used));
   return bytes;
 }
 

@@ -23,9 +23,9 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::size_t longest_log_line = 400;
-constexpr std::size_t longest_quote = 80;
-constexpr std::uintmax_t most_log_bytes = 32 << 20;
+constexpr std::size_t max_log_line_size = 400;
+constexpr std::size_t max_quote_size = 80;
+constexpr std::uintmax_t max_log_bytes = 32 << 20;
 
 // A trace line as "raft.commit {"index":96}"; its node and its own clock are told by the table.
 // What is no such line is shown as it is.
@@ -78,7 +78,7 @@ void collect(const StoredLog& log, const LeaderWatcher& watcher, Collected& all)
   std::error_code missing;
   const std::uintmax_t size = fs::file_size(log.file, missing);
   if (missing) return;
-  each_line(log, size > most_log_bytes ? size - most_log_bytes : 0,
+  each_line(log, size > max_log_bytes ? size - max_log_bytes : 0,
             [&](std::string_view line, Time at) {
               std::string event;
               std::string words = log.is_trace ? traced(line, event) : std::string(line);
@@ -86,7 +86,7 @@ void collect(const StoredLog& log, const LeaderWatcher& watcher, Collected& all)
                 all.leaders.push_back({at, log.node, *term});
               }
               ++all.counts[event];
-              all.lines.push_back({event, {at, log.node, shown(words, longest_log_line)}});
+              all.lines.push_back({event, {at, log.node, shown(words, max_log_line_size)}});
             });
 }
 
@@ -112,7 +112,7 @@ std::string strange_trace_lines(const fs::path& run, const NodeName& node) {
   std::string first;
   std::string text;  // from the beginning of a line
   for (std::uint64_t read = 0;;) {
-    const std::string more = read < most_log_bytes ? read_from(file, read) : "";
+    const std::string more = read < max_log_bytes ? read_from(file, read) : "";
     text += more;
     if (more.empty()) text += '\n';
     std::size_t begin = 0;
@@ -120,7 +120,7 @@ std::string strange_trace_lines(const fs::path& run, const NodeName& node) {
       const std::string_view line = std::string_view(text).substr(begin, end - begin);
       const std::size_t start = line.find_first_not_of(" \t\r");
       if (start == std::string_view::npos || line[start] == '{') continue;
-      if (++count == 1) first = shown(line, longest_quote);
+      if (++count == 1) first = shown(line, max_quote_size);
     }
     text.erase(0, begin);
     if (more.empty()) break;

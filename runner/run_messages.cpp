@@ -43,7 +43,7 @@ std::optional<MessageLog> messages_of(const Report& report, const std::filesyste
   }
 }
 
-constexpr std::uintmax_t longest_capture = std::uintmax_t{512} << 20;
+constexpr std::uintmax_t max_capture_size = std::uintmax_t{512} << 20;
 constexpr std::size_t longest_message = 1 << 20;
 
 // Big-endian, as on the wire.
@@ -250,7 +250,7 @@ std::optional<MessageLog> captured_messages(const std::filesystem::path& run, Ti
   std::error_code missing;
   const std::uintmax_t size = std::filesystem::file_size(file, missing);
   const std::optional<Time> zero = wall_clock_at_zero(run);
-  if (missing || size > longest_capture || !zero) return std::nullopt;
+  if (missing || size > max_capture_size || !zero) return std::nullopt;
   const std::string capture = read_file(file);
   // The run knows the wall clock by the time of a file, which may be some milliseconds old. Answers
   // would then come after the operations that they end.

@@ -1,4 +1,4 @@
-// From a judged run to what a person gets of it: the files in its folder and the words on the
+// From a checked run to what a person gets of it: the files in its folder and the words on the
 // terminal; the same for every backend.
 #pragma once
 
@@ -35,7 +35,7 @@ void write_named_files(const Report& report, const OutputOptions& options);
 // The plan may name its target by a path, which differs from host to host.
 std::string portable_target_name(const RunPlan& plan);
 
-// The strongest promises that the history keeps, whatever the workload is judged by. `model` is
+// The strongest promises that the history keeps, whatever the workload is checked by. `model` is
 // that of the workload.
 void say_ladder(const History& history, const std::string& model, const RunPlan& plan);
 

@@ -52,9 +52,9 @@ bool is_told_anew(const fs::path& run, const std::string& name) {
   return may_be && stored_value(run / "run.json").find(told_name) != nullptr;
 }
 
-void tell_in_reports(const fs::path& run, const std::vector<std::string>& sentences) {
+void add_to_reports(const fs::path& run, const std::vector<std::string>& sentences) {
   store_sentences(run / "run.json", sentences);
-  const JudgedRun judged = judge_run_folder(run);
+  const JudgedRun judged = check_run_folder(run);
   Report report = report_of(judged, exit_code_of(judged.judgement.validity, judged.record));
   const PageExtras extras(report, run);
   extras.lend_to(report);

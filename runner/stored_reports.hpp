@@ -9,7 +9,7 @@ namespace faultrig {
 
 // run.json, story.txt and the page get these sentences, in place of those of an earlier call.
 // Throws EnvironmentError.
-void tell_in_reports(const std::filesystem::path& run, const std::vector<std::string>& sentences);
+void add_to_reports(const std::filesystem::path& run, const std::vector<std::string>& sentences);
 // Whether a file of that name has been written again so, and is no longer what the run left.
 bool is_told_anew(const std::filesystem::path& run, const std::string& name);
 

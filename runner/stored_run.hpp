@@ -21,7 +21,7 @@ struct StoredRun {
   std::string build;        // its build_id(); empty before release 0.4
   std::string digest;       // empty for a live run, and for one that never came to its end
   std::string interrupted;  // why it was cut short; empty when it was not
-  std::string validity;     // "valid", "invalid" ...; empty when it was not judged
+  std::string validity;     // "valid", "invalid" ...; empty when it was not checked
   std::string repeat_with;  // the command that repeats it
 };
 

@@ -15,7 +15,7 @@ namespace faultrig {
 // Bodies are those of Maelstrom's lin-kv workload without cas; a missing key reads as nil. Every
 // value is written once in a run, in whatever key, so that a read names the write that it saw. A
 // session is a process: it asks one node (harness/run/interpreter), and is retired once an outcome
-// is unknown. Judged by causal consistency, which needs no clock that the sessions share; and,
+// is unknown. Checked by causal consistency, which needs no clock that the sessions share; and,
 // where the target promises that its nodes come to agree, by what they show in the end.
 // Implemented in causal_register.cpp.
 
@@ -47,12 +47,12 @@ GeneratorPtr causal_register_load(const CausalRegisterLoadOptions& options);
 // Bodies are those of Maelstrom's lin-kv workload without cas; a missing key reads as nil. Every
 // value is written once in a run. A session is a process: it asks one node for all of its life
 // (harness/run/interpreter), and is retired once an outcome is unknown; sessions that move are not
-// here, since bodies carry nothing by which a node could know what they have seen elsewhere. Judged
-// by read your writes, monotonic reads, monotonic writes and writes follow reads, each by itself;
-// and, where the target promises that its nodes come to agree, by what they show in the end. A
-// target must promise the four to a client that stays with its node.
-// Source: Terry et al., "Session guarantees for weakly consistent replicated data" (PDIS 1994).
-// Implemented in session.cpp.
+// here, since bodies carry nothing by which a node could know what they have seen elsewhere.
+// Checked by read your writes, monotonic reads, monotonic writes and writes follow reads, each by
+// itself; and, where the target promises that its nodes come to agree, by what they show in the
+// end. A target must promise the four to a client that stays with its node. Source: Terry et al.,
+// "Session guarantees for weakly consistent replicated data" (PDIS 1994). Implemented in
+// session.cpp.
 
 inline constexpr const char* session_summary =
     "hot registers: sessions that read their own and others' writes (session guarantees)";

@@ -3,7 +3,7 @@
 // Bodies are those of Maelstrom's g-counter: {type: add, delta} -> add_ok; {type: read} ->
 // {type: read_ok, value}. Deltas are 1 ... `most`, with `negative = true` (pn-counter) also
 // -most ... -1. After healing replicas are left alone for `quiet_ms`, and every client reads once
-// more. Judged by counter: final reads show all that was acknowledged and any choice of what is
+// more. Checked by counter: final reads show all that was acknowledged and any choice of what is
 // unknown; reads before that may be behind, unless `promise = "linearizable"`. A target must
 // promise that an add counts once, however often it was sent between its nodes.
 #pragma once

@@ -1,6 +1,6 @@
 // Workload `echo`: every answer says what was asked.
 //
-// Bodies are those of Maelstrom's echo: {type: echo, echo} -> {type: echo_ok, echo}. Judged by
+// Bodies are those of Maelstrom's echo: {type: echo, echo} -> {type: echo_ok, echo}. Checked by
 // echo. A target must promise nothing else.
 #pragma once
 

@@ -17,7 +17,7 @@ namespace faultrig {
 // (Dynamo, the shopping cart).
 //
 // Bodies: add {key, element} -> add_ok; read {key} -> read_ok {value: [elements]}; delete {key} ->
-// delete_ok empties the cart. Every element is new in a run. A missing cart reads as empty. Judged
+// delete_ok empties the cart. Every element is new in a run. A missing cart reads as empty. Checked
 // at the end: what was acknowledged is in the final reads (checkers/invariants/cart), and all nodes
 // show the same where the target promises that.
 // Implemented in cart.cpp.
@@ -58,10 +58,10 @@ GeneratorPtr cart_load(const CartLoadOptions& options, std::shared_ptr<UsedKeys>
 // missing key reads as nil. Every key is written and deleted by one worker, so by one node; every
 // value is new in a run. After healing replicas are left alone for `quiet_ms`, or as long as the
 // target promises to need to agree, if that is longer; then every node is asked for every key.
-// Judged by deleted (final reads; with `promise = "linearizable"` all reads), and, where the target
-// promises it, by whether the nodes agree. A target must promise that a deletion covers what its
-// client has written before through the same node, and that it is not undone.
-// Implemented in delete.cpp.
+// Checked by deleted (final reads; with `promise = "linearizable"` all reads), and, where the
+// target promises it, by whether the nodes agree. A target must promise that a deletion covers what
+// its client has written before through the same node, and that it is not undone. Implemented in
+// delete.cpp.
 
 inline constexpr const char* delete_summary =
     "keys are written, deleted and never reused: no deleted key reappears (resurrection)";

@@ -17,7 +17,7 @@ namespace faultrig {
 //   {type: release, key: 3, owner: 1} -> {type: release_ok}; this owner does not: error 22
 //
 // Each acquire of a lock gives a larger token than all before it, so that what the lock guards can
-// refuse a holder that was thought dead. Judged by linearizability against the model fenced-lock.
+// refuse a holder that was thought dead. Checked by linearizability against the model fenced-lock.
 // A client that does not know whether it got a lock releases it.
 
 class LockCodec : public ClientCodec {

@@ -3,7 +3,7 @@
 // Bodies in the style of Maelstrom, which has no such workload: {type: enqueue, value} ->
 // enqueue_ok; {type: dequeue} -> {type: dequeue_ok, value}, with null for an empty queue. After
 // healing every client dequeues until its node says that the queue is empty.
-// Judged by total-queue: nothing acknowledged is lost, nothing comes out twice (allowed with
+// Checked by total-queue: nothing acknowledged is lost, nothing comes out twice (allowed with
 // `at_least_once = true`) or from nowhere. A target must promise that a dequeue that was answered
 // with null found the queue empty. A dequeue without an answer may have taken a value with it.
 #pragma once

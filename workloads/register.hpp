@@ -3,7 +3,7 @@
 // Bodies are those of Maelstrom's lin-kv workload, so any program that speaks it can be tested.
 // A missing key reads as nil. Every value written to a key is new by default, so that a story can
 // say which write a read saw, and the search is fast; `distinct = false` draws from few values.
-// Judged by linearizability of a cas-register for each key.
+// Checked by linearizability of a cas-register for each key.
 #pragma once
 
 #include <cstdint>

@@ -4,7 +4,7 @@
 // its broadcast (broadcast, read -> messages); no topology is sent. After healing replicas are left
 // alone for `quiet_ms`, or until they are at rest, and every client reads once more: what its node
 // says then is final.
-// Judged by set-full: no acknowledged element is lost, none shown twice or out of thin air; with
+// Checked by set-full: no acknowledged element is lost, none shown twice or out of thin air; with
 // `promise = "linearizable"` none is missing from any read that began after it was acknowledged.
 // A target must promise that what one node acknowledged reaches all of them without further adds.
 // Reads are few (read_weight 1 of 20), since each carries all elements.
@@ -51,8 +51,8 @@ class KnownElements {
 
  private:
   static bool set_bit(std::vector<bool>& bits, const Value& element) {
-    constexpr std::int64_t most = 100'000'000;
-    if (!element.is_integer() || element.as_integer() < 0 || element.as_integer() >= most) {
+    constexpr std::int64_t limit = 100'000'000;
+    if (!element.is_integer() || element.as_integer() < 0 || element.as_integer() >= limit) {
       return false;
     }
     const auto place = static_cast<std::size_t>(element.as_integer());

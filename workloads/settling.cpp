@@ -12,7 +12,7 @@ namespace {
 
 constexpr Duration between_rounds = std::chrono::milliseconds(500);
 constexpr Duration after_failure = std::chrono::milliseconds(100);
-constexpr int most_patiences = 3;
+constexpr int max_timeouts = 3;
 
 using Reads = std::vector<OperationSpec>;
 
@@ -116,7 +116,7 @@ class Settling final : public Generator {
 
   // When the nodes are, or have to pass for being, at rest, if nothing else happens.
   Time rests_at() const {
-    const Time latest = earliest_ + phase_->patience * most_patiences;
+    const Time latest = earliest_ + phase_->patience * max_timeouts;
     if (nothing_is_missing_) return earliest_;
     const Duration silence = all_have_answered() ? unrest_ : std::max(unrest_, phase_->patience);
     return std::clamp(last_news_ + silence, earliest_, latest);

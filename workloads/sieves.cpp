@@ -12,8 +12,8 @@ namespace {
 constexpr std::int64_t one_key_in = 1'000;
 
 std::int64_t operations_of_newest_keys(const RunPlan& plan) {
-  constexpr std::int64_t most = 50'000;
-  return plan.rate == 0 ? most : std::min(most, plan.rate * plan.keep_last.count() / 1'000);
+  constexpr std::int64_t limit = 50'000;
+  return plan.rate == 0 ? limit : std::min(limit, plan.rate * plan.keep_last.count() / 1'000);
 }
 
 struct HashOfValue {

@@ -1,4 +1,4 @@
-// Which operations a long run can do without, once they have been judged and nothing certain was
+// Which operations a long run can do without, once they have been checked and nothing certain was
 // found in them.
 //
 // What is left is a history of its own. It is never wrong where the whole one is right, whatever
@@ -41,7 +41,7 @@ class KeptKeys {
 
 // Retired keys, each as a whole, once they have been read again (register.hpp).
 Sieve register_sieve(const KeptKeys& kept);
-// Everything: each read is judged alone.
+// Everything: each read is checked alone.
 Sieve bank_sieve();
 // Values that came out or whose enqueue failed, and dequeues that took nothing. The last value that
 // was put in stays, and so does the last dequeue that found the queue empty. If values may be

@@ -13,8 +13,8 @@ namespace faultrig {
 //
 // Bodies are Maelstrom's: {type: txn, txn: [["r", k, null], ["append", k, v]]} -> {type: txn_ok,
 // txn: [["r", k, [...]], ["append", k, v]]}, with ["w", k, v] and single values for registers. A
-// key that nobody wrote reads as null, a list also as []. A transaction that was not carried out is
-// a definite error (30 for a conflict). Judged by a level of isolation
+// key that nobody wrote reads as null, a list also as []. A transaction that was not executed is
+// a definite error (30 for a conflict). Checked by a level of isolation
 // (checkers/transactions/isolation.hpp): strict-serializable, unless --promise names another.
 
 class TransactionCodec : public ClientCodec {

@@ -2,7 +2,7 @@
 //
 // Bodies are those of Maelstrom's unique-ids: {type: generate} -> {type: generate_ok, id}, ids of
 // any JSON type. After healing every client asks once more, so that nodes that lost their memory
-// get a chance to start over. Judged by unique-ids. A target must promise no order of the ids.
+// get a chance to start over. Checked by unique-ids. A target must promise no order of the ids.
 #pragma once
 
 #include "harness/client.hpp"

@@ -39,7 +39,7 @@ struct Workload {
   // nobody does, no run is valid. Filled in by the catalogue.
   bool judges_answers = true;
   // What a target must promise for these verdicts to mean anything, but for what the history is
-  // held against as a whole; in words that manifests use. Filled in by the catalogue.
+  // checked against as a whole; in words that manifests use. Filled in by the catalogue.
   std::vector<std::string> needs;
 };
 

@@ -195,7 +195,7 @@ std::optional<OrderStep> OrderTree::choose(std::span<const OfferedStep> offered)
     return std::nullopt;
   }
   Level level = level_behind(offered);
-  if (level.to_try.empty() || depth_ == most_steps) {
+  if (level.to_try.empty() || depth_ == max_steps) {
     drop_ = level.to_try.empty() ? Drop::seen : Drop::too_long;
     return std::nullopt;
   }
@@ -250,7 +250,7 @@ void OrderTree::find_races(std::size_t second) {
 // Sees to it that some run goes from before `first` towards `second` without it.
 void OrderTree::reverse(std::size_t first, std::size_t second) {
   Level& level = levels_[first];
-  std::bitset<most_steps> without;  // what does not need `first`
+  std::bitset<max_steps> without;  // what does not need `first`
   std::optional<OrderStep> opening;
   for (std::size_t i = first + 1; i <= second; ++i) {
     if (i < second && levels_[i].before[first]) continue;

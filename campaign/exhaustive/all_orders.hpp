@@ -34,7 +34,7 @@ struct OrderBounds {
 
 class OrderTree final : public sim::Chooser {
  public:
-  static constexpr std::size_t most_steps = 512;  // of an order
+  static constexpr std::size_t max_steps = 512;  // of an order
 
   explicit OrderTree(OrderBounds bounds) : bounds_(bounds) {}
 
@@ -45,7 +45,7 @@ class OrderTree final : public sim::Chooser {
   enum class Drop {
     none,
     seen,      // whatever could follow is the same as an earlier run
-    too_long,  // it has more than `most_steps`
+    too_long,  // it has more than `max_steps`
     differs,   // the same steps led to something else than before: see difference()
   };
   Drop drop() const { return drop_; }
@@ -69,7 +69,7 @@ class OrderTree final : public sim::Chooser {
     sim::OrderStep taken;
     std::optional<sim::StepOutcome> outcome;  // once it has been taken
     sim::StepOutcome of_all;                  // with any crash point so far
-    std::bitset<most_steps> before;           // the steps that have to come before it
+    std::bitset<max_steps> before;            // the steps that have to come before it
   };
 
   Level level_behind(std::span<const sim::OfferedStep> offered) const;
@@ -84,7 +84,7 @@ class OrderTree final : public sim::Chooser {
   std::string difference_;
 };
 
-// A small run in every order, each judged as a whole run is: first without a crash, then with one
+// A small run in every order, each checked as a whole run is: first without a crash, then with one
 // more at a time. So a find has the fewest crashes, and a search that is ended early has finished
 // something.
 //
@@ -94,12 +94,12 @@ class OrderTree final : public sim::Chooser {
 // The orders with up to so many crashes.
 struct OrdersCovered {
   int crashes = 0;
-  std::uint64_t orders = 0;    // that were run to their end and judged
+  std::uint64_t orders = 0;    // that were run to their end and checked
   std::uint64_t too_long = 0;  // that were given up
   bool is_finished = false;    // none is left, and none was given up
 };
 
-// Requires the runner of a simulation from this file.
+// Requires the runner of a simulation whose plan has been made small, as below.
 class ExhaustiveStrategy final : public Strategy {
  public:
   ExhaustiveStrategy(const Runner& runner, OrderBounds bounds, std::uint64_t max_runs)

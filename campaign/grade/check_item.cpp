@@ -37,7 +37,7 @@ constexpr const char* declines_everything = "declines everything";
 // In so many runs some node does what every run asks for, and not always the same one.
 constexpr std::uint64_t enough_to_log = 10;
 // Fewer seeds than one in so many are no judgement.
-constexpr std::uint64_t fewest_judged = 10;
+constexpr std::uint64_t min_checked = 10;
 // For runs that do not repeat: so many more are made of a seed that failed, and so many must fail.
 constexpr int live_repeats = 5, live_failures = 2;
 // A scenario that has not occurred with the lab's seeds gets so many for each of its variants, and
@@ -71,8 +71,8 @@ struct ScenarioRuns {
 
 class OneItem {
  public:
-  OneItem(const LabItem& item, const ReadyItem& ready, const ItemJudging& judging)
-      : item_(item), ready_(ready), judging_(judging), grade_(waiting_item(item)) {}
+  OneItem(const LabItem& item, const ReadyItem& ready, const ItemGrading& judging)
+      : item_(item), ready_(ready), grading_(judging), grade_(waiting_item(item)) {}
 
   ItemGrade judge(const std::vector<std::uint64_t>& seeds) {
     grade_.asked = seeds.size();
@@ -92,15 +92,15 @@ class OneItem {
   void run_seeds(const std::vector<std::uint64_t>& seeds) {
     const bool is_start = grade_.seeds == 0;
     const std::size_t at_once =
-        !traits_.is_simulated || judging_.threads < 2 ? 1 : most_runs_at_once;
+        !traits_.is_simulated || grading_.threads < 2 ? 1 : max_runs_at_once;
     for (std::size_t from = 0; from < seeds.size() && is_open(); from += at_once) {
       const std::size_t count = std::min(at_once, seeds.size() - from);
       std::vector<std::optional<SeedLook>> looks(count);
-      parallel_for(count, at_once == 1 ? 1 : judging_.threads, [&](std::size_t i) {
+      parallel_for(count, at_once == 1 ? 1 : grading_.threads, [&](std::size_t i) {
         const bool is_first =
-            is_start && from + i == 0;  // who is slow enough is judged all the same
-        if (!is_first && judging_.is_over && judging_.is_over()) return;
-        const auto messages = [this] { return judging_.messages ? judging_.messages() : 0; };
+            is_start && from + i == 0;  // who is slow enough is graded all the same
+        if (!is_first && grading_.is_over && grading_.is_over()) return;
+        const auto messages = [this] { return grading_.messages ? grading_.messages() : 0; };
         const std::uint64_t before = messages();
         looks[i] = look(seeds[from + i]);
         looks[i]->messages += messages() - before;
@@ -138,9 +138,9 @@ class OneItem {
   }
 
   Trial trial_of(const RunRequest& request) const {
-    const bool is_limited = judging_.patience && traits_.is_simulated;
+    const bool is_limited = grading_.patience && traits_.is_simulated;
     return ready_.of(request.seed)
-        .run(request, is_limited ? Cancellation(judging_.patience()) : Cancellation());
+        .run(request, is_limited ? Cancellation(grading_.patience()) : Cancellation());
   }
   JudgedRun run(std::uint64_t seed) const { return trial_of({seed}).run; }
 
@@ -158,10 +158,10 @@ class OneItem {
         if (asked != logged.end()) asked->second.insert(event.node);
       };
     }
-    if (judging_.disk_bytes) judging_.disk_bytes();  // of runs before
+    if (grading_.disk_bytes) grading_.disk_bytes();  // of runs before
     const Trial trial = trial_of(request);
     SeedLook look = look_at(trial.run, item_);
-    if (judging_.disk_bytes) look.disk_bytes = judging_.disk_bytes();
+    if (grading_.disk_bytes) look.disk_bytes = grading_.disk_bytes();
     if (!traits_.is_simulated) {
       look.disk_bytes = fullest_disk_in(trial.folder, trial.run.record);
       if (trial.run.record.messages) look.messages = trial.run.record.messages->nodes;
@@ -180,7 +180,7 @@ class OneItem {
       return;
     }
     if (!look.failure.empty()) return traits_.is_simulated ? confirm(look) : confirm_outside(look);
-    if (!judge_disk(look)) return;
+    if (!check_disk(look)) return;
     ++grade_.seeds;
     if (look.is_unknown) ++grade_.unknown;
     note_scenario(look);
@@ -198,13 +198,13 @@ class OneItem {
     first_seed_ = first_seed_.value_or(look.seed);
     for (const auto& [event, nodes] : look.logged)
       logged_[event].insert(nodes.begin(), nodes.end());
-    if (grade_.seeds == enough_to_log && !judge_logs()) return;
+    if (grade_.seeds == enough_to_log && !check_logs()) return;
     const auto is_hopeless = [this](const auto& kind) {
       const bool is_silent = grade_.seeds >= enough_silent_runs &&
                              kind.second.asked >= enough_requests && kind.second.answered == 0;
       return (item_.answered > 0 && is_silent) || is_always_declined(kind.second);
     };
-    if (std::any_of(answers_.begin(), answers_.end(), is_hopeless)) judge_answers();
+    if (std::any_of(answers_.begin(), answers_.end(), is_hopeless)) check_answers();
   }
 
   void note_scenario(const SeedLook& look) {
@@ -218,7 +218,7 @@ class OneItem {
   }
 
   // False if a scenario never occurred. What it tests was not seen to work, and not seen to fail.
-  bool judge_scenarios() {
+  bool check_scenarios() {
     for (const auto& [name, scenario] : scenarios_) {
       if (scenario.conclusive > 0) continue;
       const std::string why = is_out_of_time_               ? "time ran out"
@@ -239,7 +239,7 @@ class OneItem {
   void confirm(const SeedLook& first) {
     const JudgedRun again = run(first.seed);
     const SeedLook second = look_at(again, item_);
-    if (second.failure == too_slow && !judging_.is_cpu_limit_stated && !second.ends.any &&
+    if (second.failure == too_slow && !grading_.is_cpu_limit_stated && !second.ends.any &&
         again.record.interrupted.starts_with(cpu_limit_reached)) {
       grade_.standing = ItemStanding::unjudged;
       grade_.reason =
@@ -314,7 +314,7 @@ class OneItem {
   }
 
   // A program that ends in most runs would else be paid for what these could not show.
-  bool judge_ends() {
+  bool check_ends() {
     if (ended_ * 2 <= grade_.seeds) return true;
     const JudgedRun first = run(*first_end_);
     const NodeEnds ends = look_at(first, item_).ends;
@@ -333,7 +333,7 @@ class OneItem {
   }
 
   // False when the item was lost for it.
-  bool judge_answers() {
+  bool check_answers() {
     for (const auto& [kind, answers] : answers_) {
       const bool is_enough =
           answers.answered * 100 >= answers.asked * static_cast<std::uint64_t>(item_.answered);
@@ -361,7 +361,7 @@ class OneItem {
 
   // A program that never logs a leader has shown no election, and where it is always the same node
   // nobody has taken over.
-  bool judge_logs() {
+  bool check_logs() {
     for (const auto& [event, nodes] : logged_) {
       if (nodes.size() > 1 || (nodes.size() == 1 && grade_.seeds < enough_to_log)) continue;
       const std::string seeds = counted(grade_.seeds, "seed");
@@ -386,7 +386,7 @@ class OneItem {
     return false;
   }
 
-  bool judge_disk(const SeedLook& look) {
+  bool check_disk(const SeedLook& look) {
     const std::uint64_t kb = look.disk_bytes / 1'000;
     if (item_.disk_kb == 0 || kb <= static_cast<std::uint64_t>(item_.disk_kb)) return true;
     lose("too much on the disk",
@@ -395,7 +395,7 @@ class OneItem {
     return false;
   }
 
-  bool judge_successes() {
+  bool check_successes() {
     const auto few = std::ranges::find_if(answers_, [this](const auto& kind) {
       const Answers& answers = kind.second;
       return answers.asked >= enough_requests &&
@@ -409,7 +409,7 @@ class OneItem {
     return false;
   }
 
-  bool judge_messages() {
+  bool check_messages() {
     std::uint64_t answered = 0;
     for (const auto& [kind, answers] : answers_) answered += answers.answered;
     const double each =
@@ -431,13 +431,13 @@ class OneItem {
   }
 
   void decide(std::size_t asked_for) {
-    if (grade_.seeds > 0 && (!judge_ends() || !judge_answers() || !judge_successes() ||
-                             !judge_logs() || !judge_messages())) {
+    if (grade_.seeds > 0 && (!check_ends() || !check_answers() || !check_successes() ||
+                             !check_logs() || !check_messages())) {
       return;
     }
-    const bool has_all_scenarios = judge_scenarios();
+    const bool has_all_scenarios = check_scenarios();
     const std::uint64_t telling = telling_seeds();
-    if (telling == 0 || telling * fewest_judged < asked_for) return leave_open(telling);
+    if (telling == 0 || telling * min_checked < asked_for) return leave_open(telling);
     if (!has_all_scenarios) return;
     grade_.standing = ItemStanding::earned;
     grade_.reason = fmt::format("no failure in {}: the failure rate is below {:.2g} %{}",
@@ -470,7 +470,7 @@ class OneItem {
 
   const LabItem& item_;
   const ReadyItem& ready_;
-  const ItemJudging& judging_;
+  const ItemGrading& grading_;
   const BackendTraits traits_ = ready_.of(0).traits();
   ItemGrade grade_;
   std::map<std::string, Answers> answers_;
@@ -542,8 +542,8 @@ ItemGrade waiting_item(const LabItem& item) {
   return grade;
 }
 
-ItemGrade judge_item(const LabItem& item, const ReadyItem& ready,
-                     const std::vector<std::uint64_t>& seeds, const ItemJudging& judging) {
+ItemGrade check_item(const LabItem& item, const ReadyItem& ready,
+                     const std::vector<std::uint64_t>& seeds, const ItemGrading& judging) {
   return OneItem(item, ready, judging).judge(seeds);
 }
 

@@ -1,4 +1,4 @@
-// One item of a lab, judged by many simulated runs of one student's work.
+// One item of a lab, graded by many simulated runs of one student's work.
 //
 // A failure counts when the same seed fails again. A program that goes another way the second time
 // looks at something beside its inputs, and loses the item for that: else chance would hide every
@@ -30,9 +30,9 @@
 namespace faultrig {
 
 // For one item, however many threads there are.
-inline constexpr unsigned most_runs_at_once = 8;
+inline constexpr unsigned max_runs_at_once = 8;
 
-struct ItemJudging {
+struct ItemGrading {
   unsigned threads = 1;
   bool is_cpu_limit_stated = true;  // if not, a run that exceeds it leaves the item ungraded
   std::function<bool()> is_over;    // the item has had its time; asked before every seed
@@ -54,8 +54,8 @@ struct ReadyItem {
 
 // As it stands before its turn.
 ItemGrade waiting_item(const LabItem& item);
-ItemGrade judge_item(const LabItem& item, const ReadyItem& ready,
-                     const std::vector<std::uint64_t>& seeds, const ItemJudging& judging);
+ItemGrade check_item(const LabItem& item, const ReadyItem& ready,
+                     const std::vector<std::uint64_t>& seeds, const ItemGrading& judging);
 
 // The messages that reached a node long after newer ones had. Students seldom expect them, and the
 // damage that they do often shows only seconds later, so a failure's explanation names them.

@@ -26,14 +26,14 @@ namespace fs = std::filesystem;
 
 constexpr std::chrono::milliseconds between_glances{200};
 constexpr std::chrono::seconds beyond_its_time{30};  // to build, and for the run that is going on
-constexpr int most_workers_an_item = 2;
+constexpr int max_workers_per_item = 2;
 
-struct Judged {
+struct Submission {
   Grade grade;
   fs::path file;     // that its worker keeps
   std::string text;  // of that file, as it was read last
   std::chrono::nanoseconds started{};
-  int workers_for_item = 0;  // that ended while the same item was judged
+  int workers_for_item = 0;  // that ended while the same item was graded
   bool is_late = false;
   GroupFolder group;  // where there are any
 };
@@ -58,11 +58,11 @@ class ClassRun {
            const std::function<void(std::size_t, const Grade&)>& told)
       : lab_(lab), works_(works), options_(options), told_(told) {
     for (const ClassWork& work : works) {
-      Judged judged;
+      Submission judged;
       judged.grade = blank_grade(lab, work, options);
       if (options.earlier) keep_earlier(judged.grade, work);
-      judged_.push_back(std::move(judged));
-      told_(judged_.size() - 1, judged_.back().grade);
+      submissions_.push_back(std::move(judged));
+      told_(submissions_.size() - 1, submissions_.back().grade);
     }
   }
 
@@ -81,7 +81,7 @@ class ClassRun {
     }
     ClassGrades result;
     result.interrupted = options_.cancellation.reason().why;
-    for (Judged& judged : judged_) result.grades.push_back(std::move(judged.grade));
+    for (Submission& judged : submissions_) result.grades.push_back(std::move(judged.grade));
     return result;
   }
 
@@ -89,13 +89,13 @@ class ClassRun {
   void keep_earlier(Grade& grade, const ClassWork& work) const {
     note_basis(grade, lab_, digest_of_work(work.work));
     if (const std::optional<Grade> before = options_.earlier(work.name))
-      keep_judged(grade, *before);
+      keep_graded(grade, *before);
     name_mistakes(lab_, grade);  // in the words of today
   }
 
   // From there on.
   std::size_t first_open(std::size_t number) const {
-    while (number < works_.size() && judged_[number].grade.is_complete) ++number;
+    while (number < works_.size() && submissions_[number].grade.is_complete) ++number;
     return number;
   }
 
@@ -107,7 +107,7 @@ class ClassRun {
   int slowdown() const { return options_.counts_cpu_time ? max_slowdown : 1; }
 
   void begin(std::size_t number) {
-    Judged& judged = judged_[number];
+    Submission& judged = submissions_[number];
     const fs::path room = scratch_.path() / std::to_string(number);
     fs::create_directories(room / "private");
     fs::permissions(room / "private", fs::perms(0700));
@@ -119,7 +119,7 @@ class ClassRun {
   }
 
   void start(std::size_t number) {
-    const Judged& judged = judged_[number];
+    const Submission& judged = submissions_[number];
     const auto spent =
         std::chrono::duration_cast<std::chrono::milliseconds>(machine_time() - judged.started);
     WorkerOrder order;
@@ -136,7 +136,7 @@ class ClassRun {
 
   // What its worker has written down since.
   void glance(std::size_t number) {
-    Judged& judged = judged_[number];
+    Submission& judged = submissions_[number];
     std::string text = read_file(judged.file);
     if (text == judged.text) return;
     Grade grade = read_grade_json(text, judged.file.string());
@@ -151,7 +151,7 @@ class ClassRun {
   void take_end(const ChildProcesses::Ended& ended) {
     glance(ended.number);
     running_.erase(ended.number);
-    Judged& judged = judged_[ended.number];
+    Submission& judged = submissions_[ended.number];
     if (!judged.grade.is_complete) {
       const auto last = last_lines(judged.file.parent_path() / "output.txt", 1);
       const std::string why = last.empty() ? fmt::format("exit code {}", ended.exit_code) : last[0];
@@ -170,13 +170,13 @@ class ClassRun {
 
   // A worker does not end by itself, so the work made it do so, if it happens again: by a flood of
   // messages, say. False: another worker is to go on. True: there is nothing to go on with.
-  bool give_up_item(Judged& judged, const std::string& why) {
+  bool give_up_item(Submission& judged, const std::string& why) {
     const auto item =
         std::find_if(judged.grade.items.begin(), judged.grade.items.end(),
                      [](const ItemGrade& one) { return one.standing == ItemStanding::waiting; });
     if (item == judged.grade.items.end()) return true;
     item->for_staff.push_back("the grading process ended: " + why);
-    if (++judged.workers_for_item == most_workers_an_item) {
+    if (++judged.workers_for_item == max_workers_per_item) {
       judged.workers_for_item = 0;
       item->standing = ItemStanding::lost;
       item->finding = "floods the grader";
@@ -191,7 +191,7 @@ class ClassRun {
 
   void end_what_is_late() {
     for (const std::size_t number : running_) {
-      Judged& judged = judged_[number];
+      Submission& judged = submissions_[number];
       if (judged.is_late ||
           machine_time() < judged.started + options_.time * slowdown() + beyond_its_time)
         continue;
@@ -204,9 +204,9 @@ class ClassRun {
   const std::vector<ClassWork>& works_;
   const ClassOptions& options_;
   const std::function<void(std::size_t, const Grade&)>& told_;
-  std::vector<Judged> judged_;
+  std::vector<Submission> submissions_;
   std::set<std::size_t> running_;
-  ScratchRoom scratch_;
+  GradingFolder scratch_;
   ChildProcesses processes_;  // ends before the room is removed
 };
 

@@ -36,11 +36,11 @@ struct ClassOptions {
   unsigned jobs = 1;                 // submissions at a time; runs of a single one
   std::string version;               // of faultrig
   Cancellation cancellation;
-  // What was judged of a submission before, by its name; may be empty (kept_grades.hpp).
+  // What was graded of a submission before, by its name; may be empty (kept_grades.hpp).
   std::function<std::optional<Grade>(const std::string&)> earlier;
   // For one submission, of which so many runs go on at once. May return nullptr.
   std::function<GroupFolder(unsigned runs_at_once)> make_group;
-  // The program that carries this out (judge_work), and its arguments.
+  // The program that carries this out (grade_work), and its arguments.
   std::function<std::vector<std::string>(const WorkerOrder&)> command_of_worker;
 };
 
@@ -54,7 +54,7 @@ ClassGrades grade_class(const Lab& lab, const std::vector<ClassWork>& works,
                         const ClassOptions& options,
                         const std::function<void(std::size_t, const Grade&)>& told);
 
-// The end of a grading whose items have not all been judged. Nobody loses them for that, unless the
+// The end of a grading whose items have not all been graded. Nobody loses them for that, unless the
 // time was up for work that is known to be what takes so long, or for tests: what they try is
 // quick.
 

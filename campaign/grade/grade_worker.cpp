@@ -24,7 +24,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr int most_slow_items = 2;
+constexpr int max_slow_items = 2;
 
 // Beside the private one, since a confined program must be able to go there.
 fs::path submission_folder(const fs::path& worker_file) {
@@ -50,7 +50,7 @@ class OneWork {
       : lab_(lab), order_(order), grade_(read_grade_json(read_file(order.file), order.file)) {}
 
   void judge() {
-    if (lab_.tests) return judge_students_tests();
+    if (lab_.tests) return grade_students_tests();
     const fs::path folder = submission_folder(order_.file);
     fs::remove_all(folder);  // of a worker that has ended
     fs::create_directories(folder);
@@ -70,7 +70,7 @@ class OneWork {
   }
 
  private:
-  void judge_students_tests() {
+  void grade_students_tests() {
     const fs::path file = file_of_tests(lab_, order_.work);
     if (file.empty()) return refuse(fmt::format("There is no {}.\n", lab_.tests->file));
     for (std::size_t i = 0; i < grade_.items.size(); ++i) {
@@ -79,8 +79,8 @@ class OneWork {
       const LabItem& item = find_item(lab_, grade.id);
       const std::string basis = grade.basis;
       try {
-        grade = judge_tests(item, ready_tests(lab_, item, file), lab_.seeds,
-                            judging_of(grade_.items.size() - i));
+        grade = grade_tests(item, ready_tests(lab_, item, file), lab_.seeds,
+                            grading_of(grade_.items.size() - i));
       } catch (const UsageError& error) {
         return refuse("Your tests cannot be run: " + without_folder(error.what(), file) + "\n");
       }
@@ -110,21 +110,21 @@ class OneWork {
   }
 
   // An equal share of what is left of the time.
-  ItemJudging judging_of(std::size_t items_left) const {
+  ItemGrading grading_of(std::size_t items_left) const {
     const std::chrono::nanoseconds used = time_used();
     const auto left = std::max(std::chrono::nanoseconds(0), order_.time - used);
     const std::chrono::nanoseconds end = used + left / static_cast<std::int64_t>(items_left);
-    ItemJudging judging;
+    ItemGrading judging;
     judging.threads = order_.jobs;
     judging.is_cpu_limit_stated = !is_mit_lab();
     judging.is_over = [this, end] { return has_used(end); };
     judging.messages = messages_in_this_thread;
     judging.disk_bytes = take_fullest_disk;
-    const unsigned runs_at_once = std::min(order_.jobs, most_runs_at_once);
-    const Patience patience = patience_with_programs(runs_at_once);
-    judging.patience = [patience, most_mb = lab_.sent_mb]() -> std::function<Stop()> {
-      if (most_mb == 0) return patience_with_run(patience);
-      return [time = patience_with_run(patience), messages = patience_with_messages(most_mb)] {
+    const unsigned runs_at_once = std::min(order_.jobs, max_runs_at_once);
+    const TimeLimits patience = limits_for_programs(runs_at_once);
+    judging.patience = [patience, max_mb = lab_.sent_mb]() -> std::function<Stop()> {
+      if (max_mb == 0) return limit_on_run(patience);
+      return [time = limit_on_run(patience), messages = limit_on_messages(max_mb)] {
         const Stop flood = messages();
         return flood.empty() ? Stop(time()) : flood;
       };
@@ -188,7 +188,7 @@ class OneWork {
       if (above.finding == forks_endlessly) return forked_before;
       if (above.finding == too_slow) ++slow;
     }
-    return slow < most_slow_items ? "" : too_slow_before;
+    return slow < max_slow_items ? "" : too_slow_before;
   }
 
   // False when the work is not run any more.
@@ -202,8 +202,8 @@ class OneWork {
     const std::string basis = grade.basis;
     try {
       const ReadyItem ready = threaded_ ? threaded_->ready(item) : ready_item(item, manifest);
-      grade = judge_item(item, ready, threaded_ ? seeds_for_threads(lab_) : lab_.seeds,
-                         judging_of(items_left));
+      grade = check_item(item, ready, threaded_ ? seeds_for_threads(lab_) : lab_.seeds,
+                         grading_of(items_left));
       grade.basis = basis;
       // There the kit logs the events, so advice on logging would mislead.
       if (is_mit_lab() && grade.finding == "events are missing") grade.hint = item.hint;
@@ -241,6 +241,6 @@ class OneWork {
 
 }  // namespace
 
-void judge_work(const Lab& lab, const WorkerOrder& order) { OneWork(lab, order).judge(); }
+void grade_work(const Lab& lab, const WorkerOrder& order) { OneWork(lab, order).judge(); }
 
 }  // namespace faultrig

@@ -1,4 +1,4 @@
-// The process that judges one student's work, item by item, and writes down each as it is done.
+// The process that grades one student's work, item by item, and writes down each as it is done.
 //
 // It may run out of memory or hang on what the work does: then whoever grades the class starts
 // another one, which goes on with the item after those that are written down.
@@ -14,7 +14,7 @@ namespace faultrig {
 struct WorkerOrder {
   std::string work;                  // what was handed in: a folder, or the one file
   std::string file;                  // the grade.json that it keeps, in a folder of its own
-  std::chrono::milliseconds time{};  // until all items have been judged
+  std::chrono::milliseconds time{};  // until all items have been graded
   bool counts_cpu_time = false;      // against `time`, in simulated runs (charged_time)
   unsigned jobs = 1;                 // runs at a time
   std::string control_group;         // the folder of that in which the work runs; may be empty
@@ -25,6 +25,6 @@ struct WorkerOrder {
 inline constexpr int flooded_worker_exit = 5;
 
 // Leaves processes of the work behind. Throws EnvironmentError.
-void judge_work(const Lab& lab, const WorkerOrder& order);
+void grade_work(const Lab& lab, const WorkerOrder& order);
 
 }  // namespace faultrig

@@ -193,9 +193,9 @@ GoBuild prepare_go_build(const LabProgram& program, const fs::path& work,
 
 namespace {
 
-constexpr std::uintmax_t most_files = 10'000;
-constexpr std::uintmax_t most_bytes = std::uintmax_t{200} << 20;
-constexpr std::uintmax_t most_built_bytes = std::uintmax_t{2} << 30;
+constexpr std::uintmax_t max_files = 10'000;
+constexpr std::uintmax_t max_bytes = std::uintmax_t{200} << 20;
+constexpr std::uintmax_t max_built_bytes = std::uintmax_t{2} << 30;
 constexpr std::size_t build_lines = 30;
 constexpr int first_stranger = 1'000'000'000;  // user ids far from any that a machine gives out
 
@@ -242,8 +242,8 @@ bool is_left_by_us(const fs::path& folder, const fs::path& work, const fs::path&
 
 std::string too_much_work() {
   return fmt::format(
-      "Your submission has more than {} files or {} MB. Submit only the source code.\n", most_files,
-      most_bytes >> 20);
+      "Your submission has more than {} files or {} MB. Submit only the source code.\n", max_files,
+      max_bytes >> 20);
 }
 
 // Links, sockets and the like stay behind. What is too much for a student's work is said.
@@ -262,7 +262,7 @@ std::string copy_work(const fs::path& from, const fs::path& to) {
       }
     } else if (at->is_regular_file()) {
       bytes += at->file_size();
-      if (++files > most_files || bytes > most_bytes) return too_much_work();
+      if (++files > max_files || bytes > max_bytes) return too_much_work();
       copy_work_file(at->path(), place);
     }
   }
@@ -272,7 +272,7 @@ std::string copy_work(const fs::path& from, const fs::path& to) {
 std::string copy_given(const Lab& lab, const fs::path& given, const fs::path& to) {
   if (fs::is_directory(given)) return copy_work(folder_with(given, lab.programs), to);
   if (!fs::is_regular_file(given)) return "";
-  if (fs::file_size(given) > most_bytes) return too_much_work();
+  if (fs::file_size(given) > max_bytes) return too_much_work();
   copy_work_file(given, to / given.filename());
   return "";
 }
@@ -365,7 +365,7 @@ struct ConfinedRun {
 
 // Without a program of its own: only how it would be confined is told.
 ConfinedRun run_confined(const Confinement& limits, const std::vector<std::string>& own,
-                         const fs::path& output, const Patience& timeout,
+                         const fs::path& output, const TimeLimits& timeout,
                          const fs::path& shown = {}) {
   ConfinedRun tried;
   {
@@ -377,7 +377,7 @@ ConfinedRun run_confined(const Confinement& limits, const std::vector<std::strin
     processes.start(0, command, output);
     const std::chrono::nanoseconds deadline = timeout.clock() + timeout.with_work;
     // Time in which a busy machine lets the compiler wait is not the student's.
-    const auto why_over = patience_with_run(timeout);
+    const auto why_over = limit_on_run(timeout);
     while (true) {
       if (const auto ended = processes.wait(std::chrono::milliseconds(100))) {
         tried.exit_code = ended->exit_code;
@@ -386,8 +386,8 @@ ConfinedRun run_confined(const Confinement& limits, const std::vector<std::strin
       if (!why_over().empty() && timeout.clock() > deadline) {
         tried.why_stopped = fmt::format("it took more than {} minutes",
                                         timeout.with_work / std::chrono::minutes(1));
-      } else if (limits.may_write && size_of_folder(limits.folder) > most_built_bytes) {
-        tried.why_stopped = fmt::format("it wrote more than {} GB", most_built_bytes >> 30);
+      } else if (limits.may_write && size_of_folder(limits.folder) > max_built_bytes) {
+        tried.why_stopped = fmt::format("it wrote more than {} GB", max_built_bytes >> 30);
       }
       if (!tried.why_stopped.empty()) break;  // and with `processes` it ends
     }

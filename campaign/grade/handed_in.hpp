@@ -37,7 +37,7 @@ std::string missing_for(const Lab& lab, const std::filesystem::path& work);
 
 // How a build is timed, and how what it leaves running is ended.
 struct BuildControl {
-  Patience limit = {std::chrono::minutes(3), std::chrono::minutes(3)};
+  TimeLimits limit = {std::chrono::minutes(3), std::chrono::minutes(3)};
   std::function<void()> clean_up = end_programs;
 };
 

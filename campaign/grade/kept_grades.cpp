@@ -38,7 +38,7 @@ std::uint64_t digest_of_file(const fs::path& file, std::uint64_t start) {
 
 std::string basis_of(const Grade& grade, const Lab& lab, const LabItem& item, std::uint64_t work) {
   std::string text = fmt::format("{}\n{}\n{}\n{}\n{}\n", grade.version, work, lab.seeds, lab.leader,
-                                 item.judged_by);
+                                 item.graded_by);
   for (const LabProgram& program : lab.programs) text += text_of(program, lab);
   for (const std::string& script : scripts_of(item)) {
     text += read_file(fs::path(lab.folder) / script);
@@ -89,7 +89,7 @@ void note_basis(Grade& grade, const Lab& lab, std::uint64_t work) {
   }
 }
 
-void keep_judged(Grade& grade, const Grade& earlier) {
+void keep_graded(Grade& grade, const Grade& earlier) {
   if (!earlier.refusal.empty()) return;  // to find that out again takes a moment
   for (ItemGrade& item : grade.items) {
     const auto before = std::ranges::find(earlier.items, item.id, &ItemGrade::id);

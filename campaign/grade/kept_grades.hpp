@@ -1,7 +1,7 @@
 // Keeps grades so that they need not be computed again: a class that was interrupted goes on, and a
-// changed lab judges the items that it changes.
+// changed lab grades the items that it changes.
 //
-// An item's judgement is a function of its basis: the work, the program that judges, and what
+// An item's judgement is a function of its basis: the work, the program that grades, and what
 // lab.toml and the item's scripts say that can change a run. Titles, points, hints and mistakes are
 // no part of it. Cost: one look at every file of the work.
 #pragma once
@@ -26,8 +26,8 @@ std::uint64_t digest_of_work(const std::filesystem::path& work);
 void note_basis(Grade& grade, const Lab& lab, std::uint64_t work);
 
 // Takes over what `earlier` decided on the same basis, with points and words as they are now. An
-// item that time left with some of its seeds is judged again. The grade is complete when nothing is
+// item that time left with some of its seeds is graded again. The grade is complete when nothing is
 // left.
-void keep_judged(Grade& grade, const Grade& earlier);
+void keep_graded(Grade& grade, const Grade& earlier);
 
 }  // namespace faultrig

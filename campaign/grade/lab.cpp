@@ -231,7 +231,7 @@ std::string text_of(const TomlTable& table, const std::vector<std::string>& left
   return text + "}";
 }
 
-std::string what_judges(const TomlTable& item, const TomlTable& root) {
+std::string grading_inputs(const TomlTable& item, const TomlTable& root) {
   std::string text = text_of(item, {"title", "points", "hint", "visibility"});
   for (const std::string& name : plan_tables_of_labs()) {
     if (root.tables.contains(name)) text += name + text_of(root.tables.at(name));
@@ -277,7 +277,7 @@ LabItem read_item(const TomlTable& table, const TomlTable& root, const std::stri
                         fmt::format("item `{}` does not define its efficiency limit", item.id),
                         "set messages = N, the maximum number of messages per answered request");
   }
-  item.judged_by = what_judges(table, root) + (item.crashes_fail ? "crashes_fail" : "");
+  item.graded_by = grading_inputs(table, root) + (item.crashes_fail ? "crashes_fail" : "");
   const std::string rules_of_all = root.table("check").options.text("rules", "");
   for (LabSchedule& schedule : schedules_of_item(root, table, file)) {
     // Other items are lost by these already.
@@ -299,7 +299,7 @@ void add_needed(std::vector<LabItem>& items) {
     for (const std::string& need : item.needs) {
       const auto above = std::find_if(items.begin(), items.end(),
                                       [&](const LabItem& one) { return one.id == need; });
-      item.judged_by += above->judged_by;
+      item.graded_by += above->graded_by;
     }
   }
 }
@@ -333,7 +333,7 @@ LabMistake read_mistake(const Options& options, const Lab& lab) {
 std::vector<std::uint64_t> read_lab_seeds(const Options& options) {
   if (!options.has("seeds")) return {1};
   std::vector<std::uint64_t> seeds;
-  for (const SeedRange& range : read_seed_ranges(options, "seeds", most_lab_seeds)) {
+  for (const SeedRange& range : read_seed_ranges(options, "seeds", max_lab_seeds)) {
     const std::vector<std::uint64_t> more = range.all();
     seeds.insert(seeds.end(), more.begin(), more.end());
   }

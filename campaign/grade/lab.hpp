@@ -76,7 +76,7 @@ struct LabItem {
   std::vector<std::string> needs;      // ids of items above, without which it is lost
   std::vector<std::string> logs;       // events that nodes must log, or it is lost
   std::string bug;                     // of tests: what they are to find
-  std::string judged_by;               // all that lab.toml says and a judgement depends on
+  std::string graded_by;               // all that lab.toml says and a judgement depends on
   RunPlan plan;                        // without target and seed
   std::vector<RunPlan> more_plans;     // seeds take turns among `plan` and these
   std::size_t variants = 0;            // so many at their end are variants
@@ -129,7 +129,7 @@ struct Lab {
 Lab read_lab(std::string_view toml, const std::string& folder, std::string_view hidden = "");
 
 // In one range. More take no grader to an end.
-inline constexpr std::uint64_t most_lab_seeds = 1'000'000;
+inline constexpr std::uint64_t max_lab_seeds = 1'000'000;
 
 // Throws UsageError with the nearest id.
 const LabItem& find_item(const Lab& lab, const std::string& id);

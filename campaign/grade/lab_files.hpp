@@ -34,7 +34,7 @@ ReadyItem ready_item(const LabItem& item, const std::string& manifest_file);
 // The target.toml by which a student's program is run. It lies beside the folder `work`.
 
 // A stepped program runs behind faultrig_confine, within `limits`. One with threads has a machine
-// for walls, and runs there as a user who cannot write what its run is judged by.
+// for walls, and runs there as a user who cannot write what its run is graded by.
 std::string manifest_of_work(const Lab& lab, const LabProgram& program, const Confinement& limits);
 
 // The file that has the item's `arguments` in its command; without any, `manifest` itself.

@@ -20,7 +20,7 @@ constexpr const char* owner_file = "owner";
 
 }  // namespace
 
-ScratchRoom::ScratchRoom() {
+GradingFolder::GradingFolder() {
   remove_left_rooms();
   std::string name = (fs::temp_directory_path() / (std::string(room_prefix) + "XXXXXX")).string();
   if (::mkdtemp(name.data()) == nullptr) {
@@ -38,7 +38,7 @@ ScratchRoom::ScratchRoom() {
   fs::rename(nameless, path_ / owner_file);
 }
 
-ScratchRoom::~ScratchRoom() {
+GradingFolder::~GradingFolder() {
   std::error_code ignored;
   fs::remove_all(path_, ignored);
 }

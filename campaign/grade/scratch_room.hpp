@@ -11,12 +11,12 @@
 
 namespace faultrig {
 
-class ScratchRoom {
+class GradingFolder {
  public:
-  ScratchRoom();  // throws EnvironmentError
-  ~ScratchRoom();
-  ScratchRoom(const ScratchRoom&) = delete;
-  ScratchRoom& operator=(const ScratchRoom&) = delete;
+  GradingFolder();  // throws EnvironmentError
+  ~GradingFolder();
+  GradingFolder(const GradingFolder&) = delete;
+  GradingFolder& operator=(const GradingFolder&) = delete;
   const std::filesystem::path& path() const { return path_; }
 
  private:

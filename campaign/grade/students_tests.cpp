@@ -97,7 +97,7 @@ void expect_model(const std::string& script) {
 
 constexpr std::size_t tests_at_once = 8;
 
-JudgedRun run_test(Runner& runner, std::uint64_t seed, const ItemJudging& judging) {
+JudgedRun run_test(Runner& runner, std::uint64_t seed, const ItemGrading& judging) {
   return runner.run({seed}, judging.patience ? Cancellation(judging.patience()) : Cancellation())
       .run;
 }
@@ -110,7 +110,7 @@ struct TestedSeeds {
 };
 
 TestedSeeds until_failure(Runner& runner, const TriedTests& tests,
-                          const std::vector<std::uint64_t>& seeds, const ItemJudging& judging) {
+                          const std::vector<std::uint64_t>& seeds, const ItemGrading& judging) {
   TestedSeeds all;
   for (std::size_t from = 0; from < seeds.size(); from += tests_at_once) {
     if (from > 0 && judging.is_over && judging.is_over()) break;
@@ -164,8 +164,8 @@ TriedTests ready_tests(const Lab& lab, const LabItem& item, const fs::path& file
   return {tried_on(lab, plan, item.bug), tried_on(lab, plan, ""), verdict_of_plan};
 }
 
-ItemGrade judge_tests(const LabItem& item, const TriedTests& tests,
-                      const std::vector<std::uint64_t>& seeds, const ItemJudging& judging) {
+ItemGrade grade_tests(const LabItem& item, const TriedTests& tests,
+                      const std::vector<std::uint64_t>& seeds, const ItemGrading& judging) {
   ItemGrade grade = waiting_item(item);
   grade.standing = ItemStanding::lost;
   const std::string home = fmt::format("--item {}", item.id);

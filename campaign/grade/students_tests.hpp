@@ -14,7 +14,7 @@
 
 namespace faultrig {
 
-// Students' tests, judged by a planted bug: it is found when the tests fail with it for one seed at
+// Students' tests, graded by a planted bug: it is found when the tests fail with it for one seed at
 // least, and without it for none. So whoever cries wolf now and then finds nothing.
 
 // The students' tests on the target with the item's bug, and on the target as it should be.
@@ -24,11 +24,11 @@ struct TriedTests {
   std::function<Validity(const JudgedRun&)> verdict;  // of the tests; invalid: they fail
 };
 
-ItemGrade judge_tests(const LabItem& item, const TriedTests& tests,
-                      const std::vector<std::uint64_t>& seeds, const ItemJudging& judging);
+ItemGrade grade_tests(const LabItem& item, const TriedTests& tests,
+                      const std::vector<std::uint64_t>& seeds, const ItemGrading& judging);
 
 // Tests that students hand in, made ready to be tried on a lab's target: a plan of theirs, or the
-// lab's plan judged by a model of theirs. Neither runs anything of theirs but the model, in Lua
+// lab's plan graded by a model of theirs. Neither runs anything of theirs but the model, in Lua
 // without files or clocks.
 
 // The file that the lab asks for, in what was handed in; empty when it is not there.

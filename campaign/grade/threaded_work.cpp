@@ -83,7 +83,7 @@ class ThreadedRunner final : public Runner {
     if (read_run_result(trial.folder).state != StoredResult::State::judged) {
       throw refused(fmt::format("{}", fmt::join(last_lines(output, lines_of_refusal), " ")));
     }
-    trial.run = judge_run_folder(trial.folder);
+    trial.run = check_run_folder(trial.folder);
     RunRecord& record = trial.run.record;
     const bool was_stopped = fs::exists(trial.folder / "console.txt");
     if (was_stopped || is_cut_short_by_computer(record)) {

@@ -1,5 +1,5 @@
 // Work with threads, locks and sleeps of its own, which no simulation can step. Each of its runs is
-// a `faultrig run` in a machine that repeats, and is read back from its run folder.
+// a `faultrig run` in a deterministic VM, and is read back from its run folder.
 //
 // A machine takes another course when any byte in it is another one, names and times of files
 // included. So the work is kept in a place that depends on its content alone, and one function
@@ -18,7 +18,7 @@
 
 namespace faultrig {
 
-// A run that this computer could not carry out: nothing is known of the work.
+// A run that this computer could not execute: nothing is known of the work.
 struct RunRefused : std::runtime_error {
   using std::runtime_error::runtime_error;
 };

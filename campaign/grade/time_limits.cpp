@@ -22,17 +22,17 @@ using std::chrono::seconds;
 
 // Most runs take a tenth of a second. Two items that are lost for their time, with two runs each,
 // must be over within the eight minutes that a submission has.
-constexpr seconds most_work{30};
-constexpr seconds most_sleep{60};
+constexpr seconds max_work{30};
+constexpr seconds max_sleep{60};
 constexpr seconds between_readings{1};
 // A reading looks at all processes of the machine, which takes seconds where that is busy. It must
 // not become what the run waits for: at most one part in so many of its time.
 constexpr int share_of_readings = 20;
 
-class RunPatience {
+class RunTimeLimit {
  public:
-  explicit RunPatience(const Patience& patience)
-      : patience_(patience), next_(patience.clock() + between_readings) {}
+  explicit RunTimeLimit(const TimeLimits& patience)
+      : time_limits_(patience), next_(patience.clock() + between_readings) {}
 
   std::string ask() {
     if (reason_.empty()) look();
@@ -41,10 +41,10 @@ class RunPatience {
 
  private:
   void look() {
-    const std::chrono::nanoseconds now = patience_.clock();
+    const std::chrono::nanoseconds now = time_limits_.clock();
     if (now < next_) return;
-    const ProgramTime time = patience_.processor();
-    const std::chrono::nanoseconds read = patience_.clock();
+    const ProgramTime time = time_limits_.processor();
+    const std::chrono::nanoseconds read = time_limits_.clock();
     next_ = read +
             std::max<std::chrono::nanoseconds>(between_readings, share_of_readings * (read - now));
     // The first second is free, since most runs end in it.
@@ -58,17 +58,17 @@ class RunPatience {
     slept_ += std::max(std::chrono::nanoseconds(0), now - *last_at_ - worked - waited);
     last_at_ = read;  // nobody slept meanwhile
     last_ = time;
-    if (worked_ > patience_.with_work) {
+    if (worked_ > time_limits_.with_work) {
       reason_ = fmt::format("{} {} s in one run", cpu_limit_reached,
-                            std::chrono::duration_cast<seconds>(patience_.with_work).count());
+                            std::chrono::duration_cast<seconds>(time_limits_.with_work).count());
     }
-    if (slept_ > patience_.with_sleep) {
+    if (slept_ > time_limits_.with_sleep) {
       reason_ = fmt::format("the program slept for more than {} s in one run",
-                            std::chrono::duration_cast<seconds>(patience_.with_sleep).count());
+                            std::chrono::duration_cast<seconds>(time_limits_.with_sleep).count());
     }
   }
 
-  Patience patience_;
+  TimeLimits time_limits_;
   std::chrono::nanoseconds next_;
   std::optional<std::chrono::nanoseconds> last_at_;  // when the processor time was read
   ProgramTime last_;
@@ -77,10 +77,10 @@ class RunPatience {
   std::string reason_;
 };
 
-constexpr std::size_t most_steps_a_moment = 20'000;
+constexpr std::size_t max_steps_per_instant = 20'000;
 constexpr NodeTime moment = std::chrono::milliseconds(1);
 // A short message takes a program as long as so many bytes of a long one.
-constexpr std::uint64_t least_bytes_a_message = 500;
+constexpr std::uint64_t min_bytes_per_message = 500;
 
 thread_local std::uint64_t sent_messages = 0;  // a run stays within its thread
 thread_local std::uint64_t sent_bytes = 0;
@@ -110,7 +110,7 @@ class GuardedNode final : public Node {
       began_ = clocks.monotonic;
       steps_ = 0;
     }
-    if (++steps_ >= most_steps_a_moment) {
+    if (++steps_ >= max_steps_per_instant) {
       throw std::runtime_error(
           fmt::format("it has taken {} steps within a millisecond: does it set timers of no "
                       "length, again and again?",
@@ -125,7 +125,7 @@ class GuardedNode final : public Node {
       const auto* send = std::get_if<SendEffect>(&effect);
       if (send != nullptr && others_.contains(send->message.dest)) {
         ++sent_messages;
-        sent_bytes += std::max(least_bytes_a_message, bytes_of(send->message.wire_body()));
+        sent_bytes += std::max(min_bytes_per_message, bytes_of(send->message.wire_body()));
       }
       if (const auto* write = std::get_if<DiskWrite>(&effect)) {
         const std::size_t kept = write->kind == DiskWrite::Kind::append ? sizes_[write->file] : 0;
@@ -158,8 +158,8 @@ class GuardedNode final : public Node {
 
 }  // namespace
 
-Patience patience_with_programs(unsigned runs_at_once) {
-  return {most_work * runs_at_once, most_sleep};
+TimeLimits limits_for_programs(unsigned runs_at_once) {
+  return {max_work * runs_at_once, max_sleep};
 }
 
 std::chrono::nanoseconds charged_time(std::chrono::nanoseconds real, std::chrono::nanoseconds cpu,
@@ -167,8 +167,8 @@ std::chrono::nanoseconds charged_time(std::chrono::nanoseconds real, std::chrono
   return std::clamp<std::chrono::nanoseconds>(cpu / std::max(jobs, 1u), real / max_slowdown, real);
 }
 
-std::function<std::string()> patience_with_run(const Patience& patience) {
-  return [run = RunPatience(patience)]() mutable { return run.ask(); };
+std::function<std::string()> limit_on_run(const TimeLimits& patience) {
+  return [run = RunTimeLimit(patience)]() mutable { return run.ask(); };
 }
 
 const SimulatedTarget* guarded_target(const SimulatedTarget* target) {
@@ -188,11 +188,11 @@ std::uint64_t messages_in_this_thread() { return sent_messages; }
 
 std::uint64_t take_fullest_disk() { return std::exchange(fullest_disk, 0); }
 
-std::function<Stop()> patience_with_messages(int most_mb) {
-  const std::uint64_t most = sent_bytes + static_cast<std::uint64_t>(most_mb) * 1'000'000;
-  return [most, most_mb] {
+std::function<Stop()> limit_on_messages(int max_mb) {
+  const std::uint64_t most = sent_bytes + static_cast<std::uint64_t>(max_mb) * 1'000'000;
+  return [most, max_mb] {
     if (sent_bytes <= most) return Stop();
-    return Stop(fmt::format("nodes sent each other more than {} MB in one run", most_mb),
+    return Stop(fmt::format("nodes sent each other more than {} MB in one run", max_mb),
                 StopCause::flood);
   };
 }

@@ -20,7 +20,7 @@ namespace faultrig {
 // How the reason begins when a run has used up its CPU time.
 inline constexpr const char* cpu_limit_reached = "the program worked for more than";
 
-struct Patience {
+struct TimeLimits {
   std::chrono::milliseconds with_work;
   std::chrono::milliseconds with_sleep;
   std::function<ProgramTime()> processor = time_of_programs;
@@ -28,7 +28,7 @@ struct Patience {
 };
 
 // `runs_at_once` share the time of the programs.
-Patience patience_with_programs(unsigned runs_at_once);
+TimeLimits limits_for_programs(unsigned runs_at_once);
 
 // How much of its time limit a submission has used: its CPU time for each job. On a host that is
 // so busy that this passes `max_slowdown` times slower than real time, the wait counts too.
@@ -37,7 +37,7 @@ std::chrono::nanoseconds charged_time(std::chrono::nanoseconds real, std::chrono
                                       unsigned jobs);
 
 // Begins now. To be asked during the run: why it has to end, or nothing.
-std::function<std::string()> patience_with_run(const Patience& patience);
+std::function<std::string()> limit_on_run(const TimeLimits& patience);
 
 // Students' programs as nodes of a simulation that ends: virtual time stands still while a program
 // asks for one step after the other, so it would wait for ever for one that does so without end.
@@ -54,6 +54,6 @@ std::uint64_t take_fullest_disk();
 // For a run that begins now in the calling thread, to be asked during it: why it has to end, or
 // nothing. It ends when its nodes have sent each other more than about so many megabytes of JSON,
 // where each message counts as 500 bytes at least. Unlike time, that is the same on every machine.
-std::function<Stop()> patience_with_messages(int most_mb);
+std::function<Stop()> limit_on_messages(int max_mb);
 
 }  // namespace faultrig

@@ -13,7 +13,7 @@ namespace faultrig {
 namespace {
 
 // More often than this a second is all the time.
-constexpr std::uint64_t most_a_second = 40;
+constexpr std::uint64_t max_per_second = 40;
 
 enum class Sort : std::uint64_t { on_node, between_nodes, across, before, faults };
 
@@ -24,7 +24,7 @@ class BehaviourSummary {
     const Time end = notes.notes.empty() ? Time{} : notes.notes.back().at;
     const auto seconds =
         static_cast<std::uint64_t>(std::chrono::ceil<std::chrono::seconds>(end).count());
-    const std::uint64_t most = std::min(RunNotes::most_of_a_name, most_a_second * (seconds + 1));
+    const std::uint64_t most = std::min(RunNotes::max_per_name, max_per_second * (seconds + 1));
     for (std::size_t i = 0; i < notes.names.size(); ++i) {
       hashes_.push_back(hash_of_word(notes.names[i]) | 1);
       words_.push_back(notes.times[i] > most ? 0 : hashes_.back());

@@ -20,7 +20,7 @@ namespace {
 
 constexpr std::uint64_t searched_at_once = 8;
 
-double share_of_shortest_run(const VariantMeans& means, const RunPlan& plan) {
+double share_of_shortest_run(const VariantOptions& means, const RunPlan& plan) {
   const auto shortest =
       means.shortest_storm.count() > 0 ? means.shortest_storm : means.shortest_run;
   return static_cast<double>(shortest.count()) / static_cast<double>(plan.duration.count());
@@ -34,8 +34,8 @@ double work_of(const RunRecord& record) {
 
 using std::chrono::milliseconds;
 
-constexpr int most_clients_of_crowds = 40;  // with many more, a history may stay undecided
-constexpr int most_rate_of_crowds = 10'000;
+constexpr int max_clients_of_crowds = 40;  // with many more, a history may stay undecided
+constexpr int max_rate_of_crowds = 10'000;
 
 int crowded(int asked, double load, int most) {
   return std::max(asked, std::min(static_cast<int>(asked * load), most));
@@ -43,7 +43,7 @@ int crowded(int asked, double load, int most) {
 
 // 0 stays: as many as possible.
 int rate_with(int asked, double load) {
-  if (load >= 1 || asked == 0) return crowded(asked, load, most_rate_of_crowds);
+  if (load >= 1 || asked == 0) return crowded(asked, load, max_rate_of_crowds);
   return std::max(1, static_cast<int>(asked * load));
 }
 
@@ -82,13 +82,13 @@ void end_by(milliseconds latest, Options& step) {
 // Faults spread over a run, after a fifth of it in which something can be stored. Every family
 // comes once before one comes again: most bugs need one family, and which is not known. As in a
 // plan, two faults of one family never overlap.
-std::vector<Options> storm_of(int strikes, milliseconds run, const VariantMeans& means,
+std::vector<Options> storm_of(int injections, milliseconds run, const VariantOptions& means,
                               Random& random) {
   std::vector<Options> steps;
   std::vector<std::size_t> turns;
   std::map<std::size_t, std::size_t> last_step;  // by family
-  const milliseconds gap = run * 7 / 10 / strikes;
-  for (int i = 0; i < strikes && !means.draw_by_family.empty(); ++i) {
+  const milliseconds gap = run * 7 / 10 / injections;
+  for (int i = 0; i < injections && !means.draw_by_family.empty(); ++i) {
     if (turns.empty()) {
       turns.resize(means.draw_by_family.size());
       std::iota(turns.begin(), turns.end(), std::size_t{0});
@@ -139,10 +139,10 @@ FaultChoice only(FaultFamily family, FaultChoice faults) {
 }
 
 // Simulated runs start at once, and can have any load and any latency.
-void add_means_of_simulation(const Experiment& experiment, VariantMeans& means) {
+void add_simulation_options(const Experiment& experiment, VariantOptions& means) {
   means.shortest_run = std::chrono::seconds(1);
   means.shortest_storm = std::chrono::milliseconds(400);
-  const bool is_timed = may_judge_by_time(experiment.plan, experiment.manifest);
+  const bool is_timed = may_check_by_time(experiment.plan, experiment.manifest);
   means.takes_loads = !is_timed && experiment.plan.workload_script.empty();
   const Options given = backend_options(experiment.plan, experiment.plan.backend);
   if (is_timed || given.has("latency_min_us") || given.has("latency_max_us")) return;
@@ -157,13 +157,13 @@ void add_means_of_simulation(const Experiment& experiment, VariantMeans& means) 
 
 SearchStrategy::SearchStrategy(const Runner& runner, SeedRange seeds, bool stops_at_failure)
     : plan_(runner.experiment().plan),
-      ground_(search_ground(runner)),
+      context_(search_context(runner)),
       seeds_(seeds),
       stops_at_failure_(stops_at_failure),
       random_(Random(seeds.first).fork("search")),
       next_seed_(seeds.first),
-      shares_(share_of_shortest_run(ground_.means, plan_)),
-      sightings_(ground_.leader_event, ground_.expected_events) {}
+      shares_(share_of_shortest_run(context_.means, plan_)),
+      sightings_(context_.leader_event, context_.expected_events) {}
 
 std::vector<RunRequest> SearchStrategy::next_batch(Tally&) {
   batch_ = std::vector<SearchedRun>(std::min(searched_at_once, seeds_.count() - made_));
@@ -175,14 +175,14 @@ std::vector<RunRequest> SearchStrategy::next_batch(Tally&) {
     RunRequest& request = requests.emplace_back();
     request.seed = variant.seed;
     request.listener = &searched.notes;
-    if (!variant.is_seed_alone()) request.plan = plan_of(plan_, variant, ground_.means);
+    if (!variant.is_seed_alone()) request.plan = plan_of(plan_, variant, context_.means);
   }
   return requests;
 }
 
 RunVariant SearchStrategy::next_variant(std::size_t way_index, const Random& random) {
-  const VariantMeans& means = ground_.means;
-  SearchWay way = search_ways[way_index];
+  const VariantOptions& means = context_.means;
+  SearchTactic way = search_tactics[way_index];
   if (!means.slow_down) way.low = way.high = {};
   // Unchanged runs skip no seed, so they find what --seeds finds after as many of them.
   constexpr std::uint64_t apart = 1'000'000;
@@ -216,14 +216,14 @@ std::uint64_t SearchStrategy::seen_once() const {
       std::ranges::count_if(runs_by_feature_, [](const auto& known) { return known.second == 1; }));
 }
 
-RunPlan plan_of(const RunPlan& asked, const RunVariant& variant, const VariantMeans& means) {
+RunPlan plan_of(const RunPlan& asked, const RunVariant& variant, const VariantOptions& means) {
   RunPlan plan = asked;
   plan.seed = variant.seed;
   if (variant.duration) plan.duration = std::min(plan.duration, *variant.duration);
   if (variant.first && !plan.nemesis_options.has("first_ms")) {
     plan.nemesis_options.set("first_ms", variant.first->count());
   }
-  plan.clients = crowded(plan.clients, variant.load, most_clients_of_crowds);
+  plan.clients = crowded(plan.clients, variant.load, max_clients_of_crowds);
   plan.rate = rate_with(plan.rate, variant.load);
   if (!variant.faults.empty()) plan.fault_script = variant.faults;
   if (variant.latency) means.slow_down(*variant.latency, plan);
@@ -236,11 +236,11 @@ RunPlan plan_of(const RunPlan& asked, const RunVariant& variant, const VariantMe
   return plan;
 }
 
-RunVariant fresh_variant(const RunPlan& asked, const SearchWay& way, std::uint64_t seed,
-                         const VariantMeans& means, Random random) {
+RunVariant fresh_variant(const RunPlan& asked, const SearchTactic& way, std::uint64_t seed,
+                         const VariantOptions& means, Random random) {
   RunVariant variant;
   variant.seed = seed;
-  const bool is_storm = way.strikes > 0 && means.shortest_storm.count() > 0;
+  const bool is_storm = way.injections > 0 && means.shortest_storm.count() > 0;
   if (means.takes_loads) variant.load = way.load;
   if (way.length < 1) {
     const double length = means.takes_loads ? way.length : way.thinned_length();
@@ -248,7 +248,7 @@ RunVariant fresh_variant(const RunPlan& asked, const SearchWay& way, std::uint64
                                 is_storm ? means.shortest_storm : means.shortest_run);
     const milliseconds whole = std::min(*variant.duration, asked.duration);
     variant.first = whole * 3 / 10;
-    if (is_storm) variant.faults = storm_of(way.strikes, whole, means, random);
+    if (is_storm) variant.faults = storm_of(way.injections, whole, means, random);
   }
   if (way.high.count() > 0) {
     variant.latency = some_length(way.low.count(), way.high.count(), random);
@@ -257,7 +257,7 @@ RunVariant fresh_variant(const RunPlan& asked, const SearchWay& way, std::uint64
 }
 
 double WorkShares::length_of(std::size_t way) const {
-  return std::min(1.0, std::max(search_ways[way].thinned_length(), shortest_));
+  return std::min(1.0, std::max(search_tactics[way].thinned_length(), shortest_));
 }
 
 // Before a way has had a run, that of the others for as long a one.
@@ -274,20 +274,20 @@ double WorkShares::usual_work(std::size_t way) const {
 std::size_t WorkShares::next_by_share() const {
   const auto done_at = [&](std::size_t way) {
     return (accounts_[way].work + (accounts_[way].under_way + 1) * usual_work(way)) /
-           search_ways[way].share;
+           search_tactics[way].share;
   };
   std::size_t best = 0;
   for (std::size_t way = 1; way < accounts_.size(); ++way) {
-    if (search_ways[way].share > 0 && done_at(way) < done_at(best)) best = way;
+    if (search_tactics[way].share > 0 && done_at(way) < done_at(best)) best = way;
   }
   return best;
 }
 
 std::size_t WorkShares::next() {
   constexpr double longest_opening = 0.6;  // and every run has a cost besides its length
-  const bool opens = opened_ < opening_ways.size() &&
-                     opening_length_ + length_of(opening_ways[opened_]) <= longest_opening;
-  const std::size_t way = opens ? opening_ways[opened_++] : next_by_share();
+  const bool opens = opened_ < opening_tactics.size() &&
+                     opening_length_ + length_of(opening_tactics[opened_]) <= longest_opening;
+  const std::size_t way = opens ? opening_tactics[opened_++] : next_by_share();
   if (opens) opening_length_ += length_of(way);
   accounts_[way].under_way += 1;
   return way;
@@ -300,16 +300,16 @@ void WorkShares::note(std::size_t way, double work) {
   own.work += work;
 }
 
-SearchGround search_ground(const Runner& runner) {
+SearchContext search_context(const Runner& runner) {
   const Experiment& experiment = runner.experiment();
   const RunPlan& plan = experiment.plan;
   const std::function<bool(Capability)> can = [backend = plan.backend](Capability capability) {
     return backend_cannot(backend, capability).empty();
   };
-  SearchGround ground;
-  VariantMeans& means = ground.means;
-  ground.leader_event = experiment.manifest.leader_event;
-  ground.expected_events = events_of(read_rules(experiment.manifest, plan));
+  SearchContext context;
+  VariantOptions& means = context.means;
+  context.leader_event = experiment.manifest.leader_event;
+  context.expected_events = events_of(read_rules(experiment.manifest, plan));
   std::vector<NodeName> nodes;
   for (int i = 0; i < plan.nodes; ++i) nodes.push_back(node_name(plan, i));
   for (const std::string& family : fault_families()) {
@@ -318,8 +318,8 @@ SearchGround search_ground(const Runner& runner) {
     Random any(0);
     if (!draw(any).kind.empty()) means.draw_by_family.emplace_back(std::move(draw));
   }
-  if (runner.traits().is_simulated) add_means_of_simulation(experiment, means);
-  return ground;
+  if (runner.traits().is_simulated) add_simulation_options(experiment, means);
+  return context;
 }
 
 }  // namespace faultrig

@@ -38,19 +38,19 @@ namespace faultrig {
 //
 // Work is counted by what was simulated and not by a clock, so a search repeats. Cost: nothing.
 
-struct SearchWay {
+struct SearchTactic {
   double length = 1;  // as a part of the plan's duration
   // Between these lies the longest latency; 0: as the plan has it.
   std::chrono::milliseconds low{}, high{};
-  double share = 0;  // of the work after the opening
-  double load = 1;   // times as many requests as the plan has; above 1, as many clients as well
-  int strikes = 0;   // faults of a storm; 0: those that the seed draws
+  double share = 0;    // of the work after the opening
+  double load = 1;     // times as many requests as the plan has; above 1, as many clients as well
+  int injections = 0;  // faults of a storm; 0: those that the seed draws
 
   // With the plan's load, a run of this length costs about as much: timers go on in any case.
   double thinned_length() const { return load < 1 ? length * std::sqrt(load) : length; }
 };
 
-inline constexpr std::array<SearchWay, 9> search_ways = {{
+inline constexpr std::array<SearchTactic, 9> search_tactics = {{
     {1, {}, {}, 0.85},
     {0.04, {}, {}, 0, 1, 4},
     {0.1, {}, {}, 0, 1, 6},
@@ -63,7 +63,7 @@ inline constexpr std::array<SearchWay, 9> search_ways = {{
 }};
 
 // The ways of the first runs, as far as they are cheap.
-inline constexpr std::array<std::size_t, 5> opening_ways = {1, 2, 3, 2, 4};
+inline constexpr std::array<std::size_t, 5> opening_tactics = {1, 2, 3, 2, 4};
 
 class WorkShares {
  public:
@@ -86,7 +86,7 @@ class WorkShares {
   double shortest_;
   std::size_t opened_ = 0;     // runs of the opening
   double opening_length_ = 0;  // of all of them
-  std::array<Account, search_ways.size()> accounts_{};
+  std::array<Account, search_tactics.size()> accounts_{};
 };
 
 // One run as a search asks for it: a seed, perhaps with a slower network, a shorter run, another
@@ -99,7 +99,7 @@ struct RunVariant {
   std::optional<std::chrono::milliseconds> latency;   // of the slowest messages
   std::optional<std::chrono::milliseconds> first;     // about when faults begin
   std::vector<Options> faults;                        // none: drawn from the seed
-  double load = 1;                                    // as in SearchWay
+  double load = 1;                                    // as in SearchTactic
 
   bool is_seed_alone() const {
     return !duration && !latency && !first && faults.empty() && load == 1;
@@ -107,7 +107,7 @@ struct RunVariant {
 };
 
 // What the ground of a search can do.
-struct VariantMeans {
+struct VariantOptions {
   std::chrono::milliseconds shortest_run{5'000};  // that is worth starting
   std::chrono::milliseconds shortest_storm{0};    // 0: nodes are too slow to start for storms
   bool takes_loads = false;  // another load costs little, and breaks nothing that is promised
@@ -119,21 +119,21 @@ struct VariantMeans {
 
 // In a slower network or a shorter run nobody asks that clients are served in time, and limits on
 // latency and errors hold for seeds as they are alone.
-RunPlan plan_of(const RunPlan& asked, const RunVariant& variant, const VariantMeans& means);
+RunPlan plan_of(const RunPlan& asked, const RunVariant& variant, const VariantOptions& means);
 
-RunVariant fresh_variant(const RunPlan& asked, const SearchWay& way, std::uint64_t seed,
-                         const VariantMeans& means, Random random);
+RunVariant fresh_variant(const RunPlan& asked, const SearchTactic& way, std::uint64_t seed,
+                         const VariantOptions& means, Random random);
 
 // What a search may change in the runs of a plan, which depends on the plan and on the backend.
 
-struct SearchGround {
-  VariantMeans means;
+struct SearchContext {
+  VariantOptions means;
   std::string leader_event;                  // of the system; may be empty
   std::vector<std::string> expected_events;  // that it is known to log, for what was never seen
 };
 
 // Borrows the runner's experiment.
-SearchGround search_ground(const Runner& runner);
+SearchContext search_context(const Runner& runner);
 
 // Requires a deterministic backend.
 class SearchStrategy : public Strategy {
@@ -168,7 +168,7 @@ class SearchStrategy : public Strategy {
   RunVariant next_variant(std::size_t way, const Random& random);
 
   const RunPlan& plan_;
-  SearchGround ground_;
+  SearchContext context_;
   SeedRange seeds_;
   bool stops_at_failure_;
   Random random_;

@@ -23,7 +23,7 @@ namespace faultrig {
 struct Floors {
   std::uint64_t operations = 0;            // that succeeded
   std::uint64_t faults = 0;                // that took effect
-  std::uint64_t updates_under_faults = 0;  // that succeeded while a fault was in force
+  std::uint64_t updates_under_faults = 0;  // that succeeded while a fault was active
   friend bool operator==(const Floors&, const Floors&) = default;
 };
 

@@ -23,8 +23,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::size_t longest_story = 20'000;
-constexpr std::size_t longest_headline = 300;
+constexpr std::size_t max_story_size = 20'000;
+constexpr std::size_t max_headline_size = 300;
 
 std::string shortened_text(const std::string& text, std::size_t most) {
   if (text.size() <= most) return text;
@@ -64,7 +64,7 @@ CellResult without_verdict(const PlannedCell& cell, const fs::path& runs) {
   const auto lines = last_lines(runs / child_output_name, 20);
   std::string last = lines.empty() ? "" : lines.back();
   if (last.starts_with("faultrig: ")) last.erase(0, last.find(' ') + 1);
-  result.headline = shortened_text(visible(last), longest_headline);
+  result.headline = shortened_text(visible(last), max_headline_size);
   result.story = visible(fmt::format("{}\n", fmt::join(lines, "\n")));
   return result;
 }
@@ -78,21 +78,21 @@ CellResult cell_result_with(const PlannedCell& cell, const RunResult& run,
   if (result.workload.empty()) result.workload = run.workload;
   if (run.seed) result.seed = fmt::format("{}", *run.seed);
   for (const auto& [kind, counts] : run.operations) result.operations += counts.ok;
-  result.faults_struck = run.faults;
+  result.faults_injected = run.faults;
   result.faults_effective = run.effective_faults;
   result.updates_under_faults = run.updates_under_faults;
   for (const Finding& finding : run.findings) result.findings.push_back(finding.name());
   result.repeat_with = with_known_program(run.repeat_with);
   if (!story.empty()) {
     result.headline =
-        shortened_text(run.headline.empty() ? run.reason() : run.headline, longest_headline);
-    result.story = shortened_text(with_known_program(story), longest_story);
+        shortened_text(run.headline.empty() ? run.reason() : run.headline, max_headline_size);
+    result.story = shortened_text(with_known_program(story), max_story_size);
   }
   if (!run.environment_error.empty() && run.validity == Validity::unknown) {
     const std::string& error = run.environment_error;
-    result.headline = shortened_text(error.substr(0, error.find('\n')), longest_headline);
+    result.headline = shortened_text(error.substr(0, error.find('\n')), max_headline_size);
   }
-  if (breaks_promise_of_plan(result)) {
+  if (violates_plan_guarantee(result)) {
     result.headline = "the plan expects a different verdict than the run had";
   }
   return result;
@@ -146,7 +146,7 @@ std::string below_floor(const CellResult& result, const Floors& floors) {
   return "";
 }
 
-void judge_anomaly(CellResult& result, const Expectation& expectation) {
+void assess_anomaly(CellResult& result, const Expectation& expectation) {
   const std::string found =
       result.findings.empty() ? "an anomaly" : fmt::format("{}", fmt::join(result.findings, ", "));
   if (!expectation.is_anomaly) {
@@ -161,7 +161,7 @@ void judge_anomaly(CellResult& result, const Expectation& expectation) {
   }
 }
 
-void judge_valid(CellResult& result, const Expectation& expectation) {
+void assess_valid(CellResult& result, const Expectation& expectation) {
   if (expectation.is_anomaly) {
     result.standing = Standing::missing_anomaly;
     result.reason = fmt::format(
@@ -177,7 +177,7 @@ bool ended_with(const CellResult& result, ExitCode code) {
   return result.exit_code == static_cast<int>(code);
 }
 
-void judge_other(CellResult& result) {
+void assess_other(CellResult& result) {
   constexpr int by_signal = 128;  // and more, as shells say it
   const bool is_refusal =
       ended_with(result, ExitCode::environment) || ended_with(result, ExitCode::usage);
@@ -253,7 +253,7 @@ std::optional<CellResult> finished_before(const PlannedCell& cell, const fs::pat
   return result;
 }
 
-bool breaks_promise_of_plan(const CellResult& result) {
+bool violates_plan_guarantee(const CellResult& result) {
   return result.verdict == Validity::valid && ended_with(result, ExitCode::unknown);
 }
 
@@ -261,13 +261,13 @@ void assess(CellResult& result, const Expectation& expectation, std::string_view
   result.reason.clear();
   result.fingerprint.clear();
   if (result.verdict == Validity::invalid) {
-    judge_anomaly(result, expectation);
+    assess_anomaly(result, expectation);
     const std::string& first = result.findings.empty() ? result.headline : result.findings.front();
     result.fingerprint = fmt::format("{} {}: {}", result.target, result.workload, first);
-  } else if (result.exit_code == 0 || (expectation.is_anomaly && breaks_promise_of_plan(result))) {
-    judge_valid(result, expectation);
+  } else if (result.exit_code == 0 || (expectation.is_anomaly && violates_plan_guarantee(result))) {
+    assess_valid(result, expectation);
   } else {
-    judge_other(result);
+    assess_other(result);
   }
   apply_quarantine(result, expectation, today);
 }

@@ -36,7 +36,7 @@ std::optional<CellResult> finished_before(const PlannedCell& cell,
 // Compares the run of a cell with its expected result.
 
 // The run is valid, and its plan promises another verdict.
-bool breaks_promise_of_plan(const CellResult& result);
+bool violates_plan_guarantee(const CellResult& result);
 
 // Sets standing, reason and fingerprint from the figures and the verdict of the run. `today` is
 // like 2027-03-01. What the suite expects goes before what a plan promises.

@@ -25,7 +25,7 @@ constexpr const char* cells_name = "cells";
 constexpr std::string_view copy_prefix = "copy-";
 constexpr std::uintmax_t largest_run = 10'000'000;  // bytes, of nearly all
 // A process that was killed as it made another one leaves its lock to that one, which ends at once.
-constexpr std::chrono::seconds patience_with_the_dead{2};
+constexpr std::chrono::seconds stale_lock_timeout{2};
 
 Value head_value(const JournalHead& head) {
   return Value::map({{"format", suite_format},
@@ -116,7 +116,7 @@ std::optional<SuiteFolder> SuiteFolder::resume(const fs::path& root, const std::
     if (lines.empty() || lines.front().integer_or("format", 1) > suite_format) continue;
     const JournalHead stored = head_from(lines.front());
     if (!go_together(stored, head)) continue;
-    auto lock = lock_folder(path, patience_with_the_dead);
+    auto lock = lock_folder(path, stale_lock_timeout);
     std::error_code none;
     if (!lock || !fs::exists(path / journal_name, none)) continue;
     SuiteFolder folder(path, stored, std::move(*lock));

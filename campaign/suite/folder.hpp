@@ -33,9 +33,9 @@ struct JournalHead {
 };
 
 // Makes a folder ours as long as the result is open; nothing where somebody else has it for longer
-// than `patience` (live/host/folder_lock.hpp).
+// than `timeout` (live/host/folder_lock.hpp).
 using LockFolder = std::function<std::optional<Descriptor>(const std::filesystem::path& folder,
-                                                           std::chrono::milliseconds patience)>;
+                                                           std::chrono::milliseconds timeout)>;
 
 class SuiteFolder {
  public:

@@ -20,8 +20,8 @@ namespace {
 
 constexpr std::chrono::milliseconds longest_wait{200};
 constexpr std::chrono::seconds to_start_and_heal{5};  // of a live run, beside its main phase
-constexpr int most_refusals = 2;
-constexpr int most_examples = 5;  // run folders kept of cells that show the same
+constexpr int max_refusals = 2;
+constexpr int max_examples = 5;  // run folders kept of cells that show the same
 
 unsigned cores_for(const PlannedCell& cell, unsigned all) {
   return cell.backend.is_deterministic ? 1 : std::min(2u, all);
@@ -193,12 +193,12 @@ void SuiteRun::start_copy() {
   const auto is_enough = [this](std::size_t number, CellResult result) {
     if (has_more_seeds(result, number)) return true;
     assess(result, cells_[number].cell.expectation, options_.today);
-    return !deserves_folder(result) || !folder_.take_example(problem_name(result), most_examples);
+    return !deserves_folder(result) || !folder_.take_example(problem_name(result), max_examples);
   };
   const std::size_t number = cells_.size() + copies_++;
-  const auto carry_out = [&] { return copy->carry_out(*simulated_, cell_of, is_enough); };
+  const auto execute = [&] { return copy->execute(*simulated_, cell_of, is_enough); };
   processes_.start_copy(
-      number, [&] { return with_exit_codes(carry_out); }, copy->output());
+      number, [&] { return with_exit_codes(execute); }, copy->output());
   started_[number] = {.cores = 1, .at = machine_time(), .copy = copy};
   ++copies_for_them_;
 }
@@ -282,7 +282,7 @@ void SuiteRun::take_result(CellResult result, std::size_t number) {
         "free some disk space, then run the same command with --resume to continue");
   }
   if (result.exit_code == static_cast<int>(ExitCode::environment) && !is_stopping_ &&
-      ++tries_[number].refused < most_refusals) {
+      ++tries_[number].refused < max_refusals) {
     wait_again(number);
     return;
   }
@@ -292,7 +292,7 @@ void SuiteRun::take_result(CellResult result, std::size_t number) {
 bool SuiteRun::has_more_seeds(const CellResult& result, std::size_t number) const {
   const Expectation& expected = cells_[number].cell.expectation;
   const bool is_valid = result.verdict == Validity::valid && result.exit_code == 0;
-  return expected.is_anomaly && (is_valid || breaks_promise_of_plan(result)) &&
+  return expected.is_anomaly && (is_valid || violates_plan_guarantee(result)) &&
          tries_.at(number).missed + 1 < expected.attempts;
 }
 
@@ -300,7 +300,7 @@ bool SuiteRun::deserves_folder(const CellResult& result) const {
   if (options_.keeps_all) return true;
   const auto examples = examples_.find(problem_name(result));
   return !is_good_news(result.standing) &&
-         (examples == examples_.end() || examples->second < most_examples);
+         (examples == examples_.end() || examples->second < max_examples);
 }
 
 void SuiteRun::keep(CellResult result, std::size_t number) {

@@ -20,7 +20,7 @@ namespace {
 constexpr std::string_view repetition = "/run=";  // at the end of an id
 
 constexpr std::array<std::string_view, 3> way_words = {"hash", "slice", "balanced"};
-constexpr std::uint64_t most_shards = 100'000;
+constexpr std::uint64_t max_shards = 100'000;
 
 UsageError no_shard(std::string_view text) {
   return UsageError(fmt::format("--shard `{}` is not a valid shard", text),
@@ -146,9 +146,9 @@ Shard parse_shard(std::string_view text) {
   if (slash == std::string_view::npos) throw no_shard(text);
   shard.number = part_of_shard(rest.substr(0, slash), text);
   shard.of = part_of_shard(rest.substr(slash + 1), text);
-  if (shard.number < 1 || shard.number > shard.of || shard.of > most_shards) {
+  if (shard.number < 1 || shard.number > shard.of || shard.of > max_shards) {
     throw UsageError(fmt::format("--shard `{}`: shards are numbered from 1 to {}", text,
-                                 std::clamp<std::uint64_t>(shard.of, 1, most_shards)),
+                                 std::clamp<std::uint64_t>(shard.of, 1, max_shards)),
                      "if your CI system counts from 0, add 1");
   }
   return shard;

@@ -40,9 +40,9 @@ Trial simulate_until_signal(Runner& runner, const RunRequest& request) {
 // Gives the result, after the folder of `faultrig run` where it is wanted. For that the run is made
 // again, the same: it holds the traces of the nodes, and keeping them makes every run a third
 // longer. One that was cut short before an anomaly has no result, and `code` says why.
-std::optional<CellResult> carry_out_one(const SimulatingCopy::One& one,
-                                        const std::function<bool(const CellResult&)>& is_enough,
-                                        std::vector<std::uint32_t>* behaviour, ExitCode& code) {
+std::optional<CellResult> run_one(const SimulatingCopy::One& one,
+                                  const std::function<bool(const CellResult&)>& is_enough,
+                                  std::vector<std::uint32_t>* behaviour, ExitCode& code) {
   Runner& runner = *one.cell.runner;
   NoteTaker notes;
   const Trial trial = simulate_until_signal(
@@ -92,7 +92,7 @@ std::vector<CellResult> results_in(std::string& text, const fs::path& file) {
 }  // namespace
 
 SimulatedCells::SimulatedCells(std::vector<std::size_t> numbers, const SeedWorth* worth)
-    : numbers_(std::move(numbers)), worth_(size() <= most_cells ? worth : nullptr) {
+    : numbers_(std::move(numbers)), worth_(size() <= max_cells ? worth : nullptr) {
   if (worth_ != nullptr) claims_.emplace();
 }
 
@@ -125,8 +125,8 @@ SimulatingCopy::SimulatingCopy(const fs::path& stem)
   write_file(results_, "");
 }
 
-ExitCode SimulatingCopy::carry_out(const SimulatedCells& cells, const CellOf& cell_of,
-                                   const IsEnough& is_enough) const {
+ExitCode SimulatingCopy::execute(const SimulatedCells& cells, const CellOf& cell_of,
+                                 const IsEnough& is_enough) const {
   keep_memory();
   std::signal(SIGXFSZ, SIG_IGN);  // a file size limit is then reported like a full disk
   LineFile results(results_);
@@ -143,8 +143,8 @@ ExitCode SimulatingCopy::carry_out(const SimulatedCells& cells, const CellOf& ce
     const auto is_enough_of_it = [&](const CellResult& one) { return is_enough(*number, one); };
     const SeedWorth* const worth = cells.worth();
     std::vector<std::uint32_t> behaviour;
-    auto result = carry_out_one(cell_of(*number), is_enough_of_it,
-                                worth != nullptr ? &behaviour : nullptr, code);
+    auto result =
+        run_one(cell_of(*number), is_enough_of_it, worth != nullptr ? &behaviour : nullptr, code);
     if (worth != nullptr) worth->note(*number, behaviour);
     // If the suite was killed, --resume makes the whole run, which may show more.
     if (!result || (code == ExitCode::interrupted && ::getppid() != suite)) return code;
@@ -183,7 +183,7 @@ std::vector<CellResult> results_of_copy(const fs::path& file) {
 SeedWorth::SeedWorth(const std::vector<PlannedCell>& cells) : cells_(cells) {
   std::map<std::string, std::size_t> known;
   for (const PlannedCell& cell : cells) {
-    const std::size_t next = known.size() % most_cells;
+    const std::size_t next = known.size() % max_cells;
     combinations_.push_back(known.try_emplace(id_of(cell.cell, ""), next).first->second);
   }
 }

@@ -1,4 +1,4 @@
-// Simulated cells of a suite, carried out in copies of the suite's process (ChildProcesses), which
+// Simulated cells of a suite, executed in copies of the suite's process (ChildProcesses), which
 // have loaded and understood everything already.
 //
 // A cell costs what it costs in a campaign: its result is a line in a file of its copy. Where
@@ -46,7 +46,7 @@ class SeedWorth {
  private:
   struct Shared {
     std::array<std::atomic<std::uint64_t>, std::size_t{1} << 17> seen;
-    std::array<std::atomic<std::uint8_t>, most_cells> dull;  // by combination: a bit a run
+    std::array<std::atomic<std::uint8_t>, max_cells> dull;  // by combination: a bit a run
   };
   const std::vector<PlannedCell>& cells_;
   std::vector<std::size_t> combinations_;  // by cell
@@ -75,7 +75,7 @@ class SimulatedCells {
     std::atomic<std::size_t> looked{0};  // at so many places in all passes, or more
   };
   struct Claims {
-    std::array<std::atomic<bool>, most_cells> is_taken;  // by place
+    std::array<std::atomic<bool>, max_cells> is_taken;  // by place
   };
   std::size_t places() const { return size() * (claims_ ? SeedWorth::ranks : 1); }
 
@@ -105,8 +105,8 @@ class SimulatingCopy {
 
   // In the copy. Ends early with a cell that leaves no result, and then with the exit code of its
   // `faultrig run`.
-  ExitCode carry_out(const SimulatedCells& cells, const CellOf& cell_of,
-                     const IsEnough& is_enough) const;
+  ExitCode execute(const SimulatedCells& cells, const CellOf& cell_of,
+                   const IsEnough& is_enough) const;
 
   // For the process that made the copy.
   const std::filesystem::path& output() const { return output_; }

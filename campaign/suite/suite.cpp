@@ -134,7 +134,7 @@ using Texts = std::vector<std::string>;
 const Texts floor_keys = {"least_operations", "least_faults", "least_updates_under_faults"};
 const Texts expectation_keys = {"expect", "attempts", "quarantine", "until"};
 
-constexpr std::int64_t most_attempts = 1000;
+constexpr std::int64_t max_attempts = 1000;
 
 Texts joined(std::initializer_list<Texts> lists) {
   Texts all;
@@ -192,7 +192,7 @@ Expectation read_expectation(const Options& options, Expectation expectation) {
     }
   }
   expectation.attempts = static_cast<std::uint64_t>(options.integer(
-      "attempts", static_cast<std::int64_t>(expectation.attempts), 1, most_attempts));
+      "attempts", static_cast<std::int64_t>(expectation.attempts), 1, max_attempts));
   if (options.has("attempts") && !expectation.is_anomaly) {
     throw options.error("attempts",
                         "`attempts` applies only to a cell that is expected to be invalid",
@@ -362,13 +362,13 @@ struct NamedSeed {
 
 std::vector<NamedSeed> seeds_axis(const Options& matrix) {
   std::vector<NamedSeed> seeds;
-  for (const SeedRange& range : read_seed_ranges(matrix, "seeds", most_cells)) {
+  for (const SeedRange& range : read_seed_ranges(matrix, "seeds", max_cells)) {
     for (const std::uint64_t seed : range.all()) {
       seeds.push_back({seed, fmt::format("{}", seed), 2 * seeds.size()});
     }
   }
   const std::int64_t usual = matrix.has("seeds") ? 0 : 1;
-  const auto fresh = matrix.integer("fresh_seeds", usual, 0, static_cast<std::int64_t>(most_cells));
+  const auto fresh = matrix.integer("fresh_seeds", usual, 0, static_cast<std::int64_t>(max_cells));
   for (std::int64_t i = 0; i < fresh; ++i) {
     const auto round = static_cast<std::uint64_t>(2 * i + 1);  // in turn with those of the file
     seeds.push_back({std::nullopt, fmt::format("fresh{}", i + 1), round});
@@ -439,8 +439,8 @@ struct Axes {
     std::size_t count = 1;
     for (const std::size_t size : {targets.size(), plans.size(), workloads.size(), faults.size(),
                                    backends.size(), options.size(), seeds.size()}) {
-      count *= std::min(size, most_cells + 1);
-      if (count > most_cells) return most_cells + 1;
+      count *= std::min(size, max_cells + 1);
+      if (count > max_cells) return max_cells + 1;
     }
     return count;
   }
@@ -568,8 +568,8 @@ void add_cells(const TomlTable& matrix, const TomlTable& run, const Floors& floo
                       "a target contains a password, which the ids of its cells would show",
                       "write a manifest, and give the password as one of its [options]");
   }
-  if (axes.combinations() > most_cells - std::min(most_cells, suite.cells.size())) {
-    throw plain.error("", fmt::format("the suite has more than {} cells", most_cells),
+  if (axes.combinations() > max_cells - std::min(max_cells, suite.cells.size())) {
+    throw plain.error("", fmt::format("the suite has more than {} cells", max_cells),
                       "shorten an axis, such as seeds");
   }
   const RunOptions common =

@@ -47,7 +47,7 @@ std::string digest_of(const Suite& suite);
 // From the tables [matrix] and [run] to cells: every combination of the axes, but for exceptions.
 
 // A suite with more cells is refused; this many simulations take a machine an hour.
-inline constexpr std::size_t most_cells = 200'000;
+inline constexpr std::size_t max_cells = 200'000;
 
 // Adds the cells of one matrix. `run` holds what is the same for all cells, `floors` what the gate
 // asks of all. An exception that is about no cell is a doubt of the suite, unless the file has

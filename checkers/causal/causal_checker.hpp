@@ -1,4 +1,4 @@
-// Judges a history of reads and writes of keys against the promises about causality, each decided
+// Checks a history of reads and writes of keys against the promises about causality, each decided
 // by itself, with the operations that break it (see causal_level.hpp for the promises).
 //
 // Written values must be distinct per key; a history with a value written twice is unknown, with

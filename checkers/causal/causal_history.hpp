@@ -1,5 +1,5 @@
 // A history of reads and writes as integer arrays: sessions, who read from whom, and which session
-// wrote which key. Everything that judges causality works on these and on nothing else.
+// wrote which key. Everything that checks causality works on these and on nothing else.
 //
 // Operations get numbers session by session, so a session is a range of numbers and the past of an
 // operation is one bound a session. A process is a session. What is left out: failed operations,
@@ -53,7 +53,7 @@ struct CausalHistory {
   std::vector<std::uint32_t> writes_begin;  // of a slot, in `writes`; one more than slots
   std::vector<std::uint32_t> writes;        // ascending within a slot
   std::vector<BaselessRead> baseless;       // in order of invocation
-  std::string refusal;                      // why it cannot be judged; empty when it can
+  std::string refusal;                      // why it cannot be checked; empty when it can
 
   std::uint32_t size() const { return static_cast<std::uint32_t>(session_of.size()); }
   std::uint32_t sessions() const { return static_cast<std::uint32_t>(session_begin.size()) - 1; }
@@ -94,7 +94,7 @@ class SmallNumbers {
   std::uint32_t count() const { return count_; }
 
  private:
-  static constexpr std::int64_t most_small = 1 << 20;
+  static constexpr std::int64_t max_small = 1 << 20;
   static constexpr std::uint32_t none = std::numeric_limits<std::uint32_t>::max();
 
   static std::optional<std::size_t> small_integer(const Thing& thing) {
@@ -104,7 +104,7 @@ class SmallNumbers {
     } else if (thing && thing->is_integer()) {
       integer = thing->as_integer();
     }
-    if (integer < 0 || integer >= most_small) return std::nullopt;
+    if (integer < 0 || integer >= max_small) return std::nullopt;
     return static_cast<std::size_t>(integer);
   }
   std::uint32_t number_of_small(std::size_t integer) {

@@ -28,7 +28,7 @@ class CausalJudge {
     std::string_view procedure;
   };
 
-  // The history must outlive the judge.
+  // The history must outlive the checker.
   CausalJudge(const CausalHistory& history, const CausalLimits& limits);
 
   // Each level once costs something, again nothing. A refused history has the empty answer.

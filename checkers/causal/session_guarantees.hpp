@@ -1,6 +1,6 @@
 // The four session guarantees of Terry et al. ("Session guarantees for weakly consistent replicated
 // data", PDIS 1994), each told apart by what a client can see. A client sees no replica, so each
-// guarantee is judged as far as the others make it visible:
+// guarantee is checked as far as the others make it visible:
 //
 // read your writes     a read returns something that the process itself had overwritten (it had
 //                      seen the value, then wrote another), or the initial value after its write

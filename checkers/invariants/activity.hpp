@@ -24,7 +24,7 @@ class ActivityChecker final : public Checker {
   std::vector<std::string> required_;
 };
 
-// For histories that are there to be judged as they are: some kinds of operation may never have
+// For histories that are there to be checked as they are: some kinds of operation may never have
 // succeeded, as long as something was shown.
 std::unique_ptr<Checker> make_shown_checker();
 

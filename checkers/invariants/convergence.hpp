@@ -16,7 +16,7 @@ namespace faultrig {
 // has failed never happened. An unknown mutation may take effect between two final reads, and
 // whoever is asked later then shows it: the values and elements that it would bring are left out of
 // the comparison, and a key whose unknown mutation may remove something from a set, or do what is
-// not known here, is not judged. Two values of which no unknown mutation could bring either are a
+// not known here, is not checked. Two values of which no unknown mutation could bring either are a
 // disagreement, whatever the unknown ones do. What all show is no matter of this checker.
 //
 // Source: Vogels, "Eventually Consistent" (CACM 2009). Cost: O(n log n) in the values shown.
@@ -27,7 +27,7 @@ std::unique_ptr<Checker> make_convergence_checker();
 // element is in every final read of its set, and nothing is there that nobody has added.
 //
 // Operations: add (value: the element, added once in a history), read and final_read (value: a
-// list), delete (empties the set of its key). Only final reads are judged; what an earlier one
+// list), delete (empties the set of its key). Only final reads are checked; what an earlier one
 // shows may be old. An element is owed when its add was ok and no deletion may have come after it:
 // each that did not fail ended, ok, before the add began. Cost: linear in the elements shown.
 //
@@ -50,8 +50,8 @@ class CartChecker final : public Checker {
 // show a value that had been written by then, and that an earlier read did not find; but an unknown
 // deletion may just have reached the one who was asked first. Nor one that nobody wrote. And it
 // finds something where a write was acknowledged before it began, and nobody has tried to delete
-// the key; with `linearizable`, nobody since that write began. Eventual (the default) judges final
-// reads only: what replicas show before that may be old. With `linearizable` every read is judged,
+// the key; with `linearizable`, nobody since that write began. Eventual (the default) checks final
+// reads only: what replicas show before that may be old. With `linearizable` every read is checked,
 // and an unknown deletion is done once it was seen.
 //
 // Source: scylla#8970; Riak, deletions and tombstones. Cost: O(n log n).

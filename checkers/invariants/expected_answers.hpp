@@ -14,7 +14,7 @@ namespace faultrig {
 std::unique_ptr<Checker> make_echo_checker();
 
 // MapReduce must return the counts that a single process would compute. Operations: count, with a
-// text as input and a map of its words to their numbers as output. Nothing else is judged: a job
+// text as input and a map of its words to their numbers as output. Nothing else is checked: a job
 // that failed has counted nothing. Cost: linear in the texts.
 
 std::unique_ptr<Checker> make_word_count_checker();

@@ -47,8 +47,8 @@ void compare_with_past(std::vector<const Operation*> operations, bool may_be_equ
 }
 
 // A refused request must change nothing. What the guarded thing held at first is not known, so
-// reads are judged once a write has been accepted. Nil: the history does not say what was written.
-void judge_reads(const ObjectOperations& object, PropertyFindings& findings) {
+// reads are checked once a write has been accepted. Nil: the history does not say what was written.
+void check_reads(const ObjectOperations& object, PropertyFindings& findings) {
   std::map<Value, const Operation*> refused;  // by value; nullptr: another write may explain it
   const Operation* accepted = nullptr;        // the first to end
   for (const Operation* operation : object.operations) {
@@ -76,7 +76,7 @@ void judge_reads(const ObjectOperations& object, PropertyFindings& findings) {
   }
 }
 
-void judge_lock(const ObjectOperations& object, PropertyFindings& findings, FencingTotals& totals) {
+void check_lock(const ObjectOperations& object, PropertyFindings& findings, FencingTotals& totals) {
   std::vector<const Operation*> acquires, writes;
   std::map<std::int64_t, const Operation*> owners;
   for (const Operation* operation : object.operations) {
@@ -106,7 +106,7 @@ void judge_lock(const ObjectOperations& object, PropertyFindings& findings, Fenc
                   std::vector<Operation>{before, after});
     });
   });
-  judge_reads(object, findings);
+  check_reads(object, findings);
   totals.acquires += acquires.size();
   totals.writes += writes.size();
 }
@@ -120,7 +120,7 @@ class FencingChecker final : public Checker {
     findings.stand_alone_for(name());
     FencingTotals totals;
     for (const ObjectOperations& object : objects_of(history)) {
-      judge_lock(object, findings, totals);
+      check_lock(object, findings, totals);
     }
     if (totals.acquires == 0) findings.leave_open("no acquire was given a token");
     return std::move(findings).verdict(name(), "lock by lock",

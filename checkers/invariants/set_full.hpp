@@ -20,8 +20,8 @@
 // time.
 //
 // What it cannot see: two reads, each showing what the other lacks, both concurrent with the adds
-// (linearizability of model `set` does). Judged where reads end a run: "lost" of a history that was
-// cut off in the middle may only mean "late".
+// (linearizability of model `set` does). Checked where reads end a run: "lost" of a history that
+// was cut off in the middle may only mean "late".
 //
 // Cost: linear in operations plus the elements that all reads show together. Jepsen's walks all
 // elements for every read; here reads are walked backwards, and a run of "shown by every read from

@@ -76,9 +76,9 @@ class Log {
   }
 
   void judge() {
-    for (const auto& [poll, entries] : polls_) judge_order(*poll, entries);
-    for (const auto& [poll, entries] : polls_) judge_gaps(*poll, entries);
-    for (const auto& [poll, entries] : polls_) judge_messages(*poll, entries);
+    for (const auto& [poll, entries] : polls_) check_order(*poll, entries);
+    for (const auto& [poll, entries] : polls_) check_gaps(*poll, entries);
+    for (const auto& [poll, entries] : polls_) check_messages(*poll, entries);
     for (const Operation* list : lists_) judge_committed(*list);
   }
   std::size_t size() const { return offsets_.size(); }
@@ -126,7 +126,7 @@ class Log {
     });
   }
 
-  void judge_messages(const Operation& poll, const std::vector<Entry>& entries) {
+  void check_messages(const Operation& poll, const std::vector<Entry>& entries) {
     const auto find = [&](const auto& sends, const Value& message) -> const Operation* {
       const auto send = sends.find(message);
       return send == sends.end() ? nullptr : send->second;
@@ -179,7 +179,7 @@ class Log {
     });
   }
 
-  void judge_order(const Operation& poll, const std::vector<Entry>& entries) {
+  void check_order(const Operation& poll, const std::vector<Entry>& entries) {
     const auto falls = std::ranges::adjacent_find(
         entries, [](const Entry& a, const Entry& b) { return b.offset <= a.offset; });
     if (falls != entries.end()) {
@@ -196,7 +196,7 @@ class Log {
     }
   }
 
-  void judge_gaps(const Operation& poll, const std::vector<Entry>& entries) {
+  void check_gaps(const Operation& poll, const std::vector<Entry>& entries) {
     auto known = offsets_.lower_bound(asked_from(poll));
     for (const Entry& entry : entries) {
       for (; known != offsets_.end() && known->first < entry.offset; ++known) {

@@ -28,7 +28,7 @@ namespace faultrig {
 // committed: messages then come again, or where they should. Cost: polls are compared with what is
 // known between their first and their last offset: linear in what they show.
 //
-// Histories in the form of Jepsen and Maelstrom go to this file.
+// Histories in the form of Jepsen and Maelstrom go to the checker of consumers, below.
 
 std::unique_ptr<Checker> make_kafka_checker();
 

@@ -1,6 +1,6 @@
 // A model that is chosen at run time; checkers/models/model.hpp says what each function means.
 //
-// All that judges objects is written for this one type, so it is compiled once and not for each
+// All that checks objects is written for this one type, so it is compiled once and not for each
 // model. A command travels as plain words, which only its model can read (model_behind.hpp).
 // Cost: a virtual call a step, some nanoseconds.
 #pragma once

@@ -1,5 +1,5 @@
 // Linearizability, which composes and which people mean by "consistent", and the weaker promises
-// that the same models can be held against (checkers/promises.hpp has them all).
+// that the same models can be checked against (checkers/promises.hpp has them all).
 //
 // linearizable implies sequential, and for registers regular, which implies safe; sequential and
 // regular do not imply each other.

@@ -1,6 +1,6 @@
 // The smallest part of a failing history that still fails: delta debugging (Zeller and Hildebrandt
 // 2002, "Simplifying and isolating failure-inducing input", ddmin by complements) where every
-// candidate is closed under observation and judged again by the search, so that
+// candidate is closed under observation and checked again by the search, so that
 // a core is always a contradiction of the whole history.
 //
 // Where mutations accumulate, whole elements of a collection are left out, and else only operations
@@ -260,7 +260,7 @@ class CoreShrinker {
     if (!is_decision(result.end)) is_minimal_ = false;
     if (result.end != SearchEnd::impossible) return false;
     // A part that takes far longer than what it is a part of will hardly show the same.
-    most_ = std::max(least_steps, 8 * result.steps);
+    most_ = std::max(min_steps, 8 * result.steps);
     return true;
   }
 
@@ -269,7 +269,7 @@ class CoreShrinker {
   SearchLimits limits_;
   std::vector<Sighting> sightings_;
   ObservationGraph graph_;
-  static constexpr std::uint64_t least_steps = 20'000;
+  static constexpr std::uint64_t min_steps = 20'000;
 
   std::vector<std::uint32_t> obvious_;
   std::uint64_t most_ = ~std::uint64_t{0};  // steps for one try

@@ -34,10 +34,10 @@ std::optional<std::pair<FastVerdict, std::string>> decide_fast(const AnyModel& m
 // Queues and stacks that are wrong show it in few of their values, mostly in one or two.
 //
 // Leaving out all that is about some elements keeps a history linearizable (models/collection.hpp),
-// so a few elements without an order convict the whole. Every value is judged alone, then pairs,
+// so a few elements without an order convict the whole. Every value is checked alone, then pairs,
 // those first that the fewest operations are about; each gets a share in proportion. Values that
 // have orders prove nothing.
-// Cost: linear in the length for each pair, and no more pairs than `most_operations` allows.
+// Cost: linear in the length for each pair, and no more pairs than `max_operations` allows.
 
 // Nothing where no few elements contradict each other, or the model has none.
 std::optional<Decision> contradiction_of_few_elements(AnyModel& model,
@@ -88,12 +88,12 @@ class FewElements {
 
   std::optional<Decision> run() {
     for (std::size_t i = 0; i < elements_.size(); ++i) {
-      if (fails({i})) return convicted();
+      if (fails({i})) return violation();
     }
     // (0, 1), (0, 2), (1, 2), (0, 3) ...
     for (std::size_t j = 1; j < elements_.size(); ++j) {
       for (std::size_t i = 0; i < j; ++i) {
-        if (fails({i, j})) return convicted();
+        if (fails({i, j})) return violation();
         if (is_over()) return std::nullopt;
       }
     }
@@ -102,10 +102,10 @@ class FewElements {
 
  private:
   static constexpr std::uint64_t steps_an_operation = 100;
-  static constexpr std::uint64_t most_operations = 10;  // looked at, times all there are
+  static constexpr std::uint64_t max_operations = 10;  // looked at, times all there are
 
   bool is_over() const {
-    return looked_at_ > most_operations * intervals_.size() || steps_ >= limits_.steps ||
+    return looked_at_ > max_operations * intervals_.size() || steps_ >= limits_.steps ||
            limits_.stop.stop_requested();
   }
 
@@ -125,7 +125,7 @@ class FewElements {
     return result_.end == SearchEnd::impossible;
   }
 
-  Decision convicted() {
+  Decision violation() {
     result_.steps = steps_;
     result_.order.clear();  // it is that of a part
     return {std::move(result_), "few values alone", std::move(part_)};

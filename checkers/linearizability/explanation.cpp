@@ -32,7 +32,7 @@ std::vector<const Operation*> failed_authors(AnyModel& model, const Subhistory& 
         const auto command = model.compile(*operation);
         if (!model.is_pure(command) && model.written(command) == seen) author = operation;
       } catch (const ModelMismatch&) {
-        // What failed was never judged, so it may be something that the model does not know.
+        // What failed was never checked, so it may be something that the model does not know.
       }
     }
     if (author != nullptr && std::ranges::count(authors, author) == 0) authors.push_back(author);

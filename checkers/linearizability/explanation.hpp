@@ -175,11 +175,11 @@ class ElementCoreShrinker {
     is_minimal_ = is_minimal_ && is_decision(result.end);
     if (result.end != SearchEnd::impossible) return false;
     // A part that takes far longer than what it is a part of will hardly show the same.
-    most_ = std::max(least_steps, 8 * result.steps);
+    most_ = std::max(min_steps, 8 * result.steps);
     return true;
   }
 
-  static constexpr std::uint64_t least_steps = 20'000;
+  static constexpr std::uint64_t min_steps = 20'000;
 
   std::vector<Operation> operations_;
   const ModelFactory& models_;

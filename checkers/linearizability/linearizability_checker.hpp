@@ -1,4 +1,4 @@
-// Judges whether each object of a history behaved as if it took one operation at a time, in an
+// Checks whether each object of a history behaved as if it took one operation at a time, in an
 // order that keeps real time (Herlihy and Wing 1990). Splits by key, searches the keys in
 // parallel, and proves an invalid by the longest prefix and a minimal core.
 //

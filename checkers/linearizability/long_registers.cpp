@@ -205,12 +205,12 @@ std::optional<LongRegisters> read_long_registers(const ReadPiece& read, std::str
   return reader.finish();
 }
 
-std::optional<Verdict> judge_long_registers(const LongRegisters& history, const CheckBudget& budget,
+std::optional<Verdict> check_long_registers(const LongRegisters& history, const CheckBudget& budget,
                                             const std::stop_token& stop) {
   // Each key gets a share by its length, and so none waits long for a hard one.
-  constexpr std::uint64_t most_steps_an_operation = 500;
+  constexpr std::uint64_t max_steps_per_operation = 500;
   const std::uint64_t steps_an_operation = std::min(
-      most_steps_an_operation, budget.steps / std::max<std::size_t>(history.operations, 1));
+      max_steps_per_operation, budget.steps / std::max<std::size_t>(history.operations, 1));
   const std::size_t keys = history.registers.size();
   const std::size_t at_a_time =
       std::max<std::size_t>(1, std::min<std::size_t>(budget.threads, keys));

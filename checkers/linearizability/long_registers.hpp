@@ -47,7 +47,7 @@ std::optional<LongRegisters> read_long_registers(const ReadPiece& read, std::str
                                                  const Value& initial);
 
 // Valid, or invalid without evidence. Nothing where some key is hard and none is refuted.
-std::optional<Verdict> judge_long_registers(const LongRegisters& history, const CheckBudget& budget,
+std::optional<Verdict> check_long_registers(const LongRegisters& history, const CheckBudget& budget,
                                             const std::stop_token& stop);
 
 }  // namespace faultrig

@@ -17,9 +17,9 @@
 namespace faultrig {
 namespace {
 
-class ModelJudge final : public ObjectJudge {
+class ModelChecker final : public ObjectJudge {
  public:
-  explicit ModelJudge(ModelFactory models) : models_(std::move(models)) {}
+  explicit ModelChecker(ModelFactory models) : models_(std::move(models)) {}
 
   void judge(const Subhistory& subhistory, const SearchLimits& limits,
              ObjectResult& result) const override {
@@ -127,7 +127,7 @@ class ModelJudge final : public ObjectJudge {
 }  // namespace
 
 std::unique_ptr<ObjectJudge> make_model_judge(ModelFactory models) {
-  return std::make_unique<ModelJudge>(std::move(models));
+  return std::make_unique<ModelChecker>(std::move(models));
 }
 
 }  // namespace faultrig

@@ -1,4 +1,4 @@
-// Judges the subhistory of one object, for a model that is chosen at run time by its name.
+// Checks the subhistory of one object, for a model that is chosen at run time by its name.
 #pragma once
 
 #include <cstddef>
@@ -19,7 +19,7 @@ namespace faultrig {
 
 struct ObjectResult {
   bool is_decided = false;
-  std::string mismatch;  // why the model cannot judge this object; empty when it can
+  std::string mismatch;  // why the model cannot check this object; empty when it can
   // What is wrong with answers that the model could read only in part; empty when nothing is. A
   // contradiction stands all the same, an order proves less than all.
   std::string complaint;
@@ -35,7 +35,7 @@ struct ObjectResult {
 std::string procedures_of(std::string_view model, std::span<const ObjectResult> results);
 
 struct ReadsResult {
-  std::string refusal;                // why this cannot be judged; empty when it can
+  std::string refusal;                // why this cannot be checked; empty when it can
   const Operation* broken = nullptr;  // the first read that breaks the promise
 };
 
@@ -61,8 +61,8 @@ class ObjectJudge {
   virtual ReadsResult judge_reads(const Subhistory& subhistory, ReadPromise promise) const = 0;
 };
 
-// Makes judges of models whose names are those of scripts (is_script_name); set by programs that
-// have an interpreter, before anything is judged. Throws ModelMismatch for a script that cannot
+// Makes checkers of models whose names are those of scripts (is_script_name); set by programs that
+// have an interpreter, before anything is checked. Throws ModelMismatch for a script that cannot
 // run.
 inline std::unique_ptr<ObjectJudge> (*make_scripted_judge)(const std::string& name,
                                                            Value initial) = nullptr;

@@ -31,9 +31,9 @@ RegisterOperation on_register(const PartAccess& access, const Interval& interval
   return operation;
 }
 
-class PartsJudge {
+class PartsChecker {
  public:
-  PartsJudge(AnyModel& model, std::span<const Interval> intervals, const SearchLimits& limits)
+  PartsChecker(AnyModel& model, std::span<const Interval> intervals, const SearchLimits& limits)
       : intervals_(intervals), limits_(limits) {
     const ObjectParts object = model.parts();
     are_sums_ = object.are_sums;
@@ -42,7 +42,7 @@ class PartsJudge {
     for (std::size_t i = 0; i < parts_.size(); ++i) parts_[i].initial = object.initial[i];
     std::vector<PartAccess> accesses;
     std::size_t all = 0;
-    for (std::uint32_t i = 0; i < intervals.size() && all <= most_accesses; ++i) {
+    for (std::uint32_t i = 0; i < intervals.size() && all <= max_accesses; ++i) {
       accesses.clear();
       model.add_accesses(intervals[i].command, accesses);
       all += accesses.size();
@@ -52,7 +52,7 @@ class PartsJudge {
         parts_[access.part].accesses.push_back(access);
       }
     }
-    if (all > most_accesses) parts_.clear();
+    if (all > max_accesses) parts_.clear();
   }
 
   std::optional<Decision> run() {
@@ -63,8 +63,8 @@ class PartsJudge {
     if (pending.empty()) return std::nullopt;
     for (std::uint64_t share = first_share; !pending.empty(); share *= 8) {
       for (Part* part : pending) {
-        judge(*part, limits_.after(steps_, share * part->intervals.size()));
-        if (part->decided && part->decided->end == SearchEnd::impossible) return convicted(*part);
+        check(*part, limits_.after(steps_, share * part->intervals.size()));
+        if (part->decided && part->decided->end == SearchEnd::impossible) return violation(*part);
         if (steps_ >= limits_.steps || limits_.stop.stop_requested()) return std::nullopt;
       }
       std::erase_if(pending, [](const Part* part) { return part->decided.has_value(); });
@@ -74,10 +74,10 @@ class PartsJudge {
   }
 
  private:
-  static constexpr std::size_t most_accesses = 4'000'000;
+  static constexpr std::size_t max_accesses = 4'000'000;
   static constexpr std::uint64_t first_share = 200;  // steps an operation
 
-  void judge(Part& part, const SearchLimits& limits) {
+  void check(Part& part, const SearchLimits& limits) {
     if (are_sums_) {
       steps_ += part.intervals.size();
       const auto beyond = read_beyond_bounds(part.initial, part.accesses, spans_of(part));
@@ -120,7 +120,7 @@ class PartsJudge {
 
   // Operations about one part contradict each other without the rest only where they are about
   // nothing else.
-  Decision convicted(const Part& part) const {
+  Decision violation(const Part& part) const {
     Decision decision = decision_of(SearchEnd::impossible);
     decision.result.stuck_at = part.decided->stuck_at;
     if (!is_product_) return decision;
@@ -203,7 +203,7 @@ bool may_wrap(std::int64_t initial, std::span<const PartAccess> accesses) {
 
 std::optional<Decision> decide_by_parts(AnyModel& model, std::span<const Interval> intervals,
                                         const SearchLimits& limits) {
-  return PartsJudge(model, intervals, limits).run();
+  return PartsChecker(model, intervals, limits).run();
 }
 
 std::optional<std::size_t> read_beyond_bounds(std::int64_t initial,

@@ -1,4 +1,4 @@
-// Objects made of parts that no operation mixes (models/model.hpp): each part is judged
+// Objects made of parts that no operation mixes (models/model.hpp): each part is checked
 // alone.
 //
 // Take an order of the whole and leave out all but one part: what every operation finds and leaves

@@ -1,4 +1,4 @@
-// Linearizability of registers, judged while the history grows: the frontier search of
+// Linearizability of registers, checked while the history grows: the frontier search of
 // register/frontier.hpp, fed event by event, a frontier for each key.
 //
 // An event is fed once the outcome of every operation of its key that was invoked before it is

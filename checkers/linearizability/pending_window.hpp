@@ -19,7 +19,7 @@
 
 namespace faultrig {
 
-struct SearchPatience {
+struct PendingWindow {
   std::int64_t events = Operation::never;
 
   bool is_endless() const { return events == Operation::never; }
@@ -34,6 +34,6 @@ struct SearchPatience {
 // that found no order, with endless patience. The result counts the steps of both.
 SearchResult search_impatiently_first(
     std::span<const Interval> intervals, const SearchLimits& limits,
-    const std::function<SearchResult(const SearchLimits&, SearchPatience)>& search);
+    const std::function<SearchResult(const SearchLimits&, PendingWindow)>& search);
 
 }  // namespace faultrig

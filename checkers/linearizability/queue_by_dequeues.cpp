@@ -44,7 +44,7 @@ class DequeueModel : public AccumulatingModel {
 
   // `unknown_dequeues`: their invocations, ascending.
   DequeueModel(std::vector<KnownEnqueue> enqueues, std::vector<std::int64_t> unknown_dequeues,
-               bool is_ever_empty, SearchPatience patience);
+               bool is_ever_empty, PendingWindow pending_window);
 
   const std::vector<KnownEnqueue>& enqueues() const { return enqueues_; }
   // In order of completion, the unknown ones last, in order of invocation.
@@ -89,7 +89,7 @@ class DequeueModel : public AccumulatingModel {
   std::vector<std::int64_t> earliest_from_;  // invocation among certain ones from here on
   std::vector<std::int64_t> unknown_dequeues_;
   bool is_ever_empty_;
-  SearchPatience patience_;
+  PendingWindow pending_window_;
   SequenceTable states_;
   ModelState initial_;
 };
@@ -100,7 +100,7 @@ namespace {
 
 using Kind = DequeueModel::Kind;
 constexpr std::uint32_t nobody = fast_numbers::none;
-constexpr std::size_t most_guesses = 100'000;
+constexpr std::size_t max_guesses = 100'000;
 
 // The history as the search sees it.
 struct DequeuesOnly {
@@ -128,7 +128,7 @@ void add_guesses(DequeuesOnly& queue, std::span<const Interval> intervals) {
   std::ranges::sort(values);
   const auto again = std::ranges::unique(values);
   values.erase(again.begin(), again.end());
-  if (values.size() * queue.unknown_numbers.size() > most_guesses) return;
+  if (values.size() * queue.unknown_numbers.size() > max_guesses) return;
   for (const std::uint32_t number : queue.unknown_numbers) {
     for (const std::uint32_t value : values) {
       add_dequeue(queue, intervals[number], number, {Kind::take_unknown, value});
@@ -243,11 +243,11 @@ class WholeOrder {
 
 DequeueModel::DequeueModel(std::vector<KnownEnqueue> enqueues,
                            std::vector<std::int64_t> unknown_dequeues, bool is_ever_empty,
-                           SearchPatience patience)
+                           PendingWindow pending_window)
     : enqueues_(std::move(enqueues)),
       unknown_dequeues_(std::move(unknown_dequeues)),
       is_ever_empty_(is_ever_empty),
-      patience_(patience) {
+      pending_window_(pending_window) {
   std::ranges::sort(enqueues_, {}, [](const KnownEnqueue& enqueue) {
     return std::pair(enqueue.completed_at, enqueue.invoked_at);
   });
@@ -295,7 +295,7 @@ std::optional<std::uint32_t> DequeueModel::first_that_may_leave(const Content& c
   }
   for (std::uint32_t i = certain_; i < enqueues_.size(); ++i) {
     if (enqueues_[i].invoked_at >= before) break;
-    if (!patience_.is_over(enqueues_[i].invoked_at, before) && fits(i)) return i;
+    if (!pending_window_.is_over(enqueues_[i].invoked_at, before) && fits(i)) return i;
   }
   return std::nullopt;
 }
@@ -305,7 +305,7 @@ std::optional<DequeueModel::Taken> DequeueModel::take(ModelState state, const Co
                                                       std::int64_t deadline) {
   Content next = content(state);
   while (next.unknown_used < unknown_dequeues_.size() &&
-         patience_.is_over(unknown_dequeues_[next.unknown_used], deadline)) {
+         pending_window_.is_over(unknown_dequeues_[next.unknown_used], deadline)) {
     ++next.unknown_used;
   }
   if (command.kind == Kind::take_unknown) {
@@ -317,7 +317,7 @@ std::optional<DequeueModel::Taken> DequeueModel::take(ModelState state, const Co
   const auto taken = first_that_may_leave(next, command.value, before);
   if (!taken) return std::nullopt;
   std::erase_if(next.beyond, [&](std::uint32_t number) {
-    return number >= certain_ && patience_.is_over(enqueues_[number].invoked_at, before);
+    return number >= certain_ && pending_window_.is_over(enqueues_[number].invoked_at, before);
   });
   next.beyond.insert(std::ranges::upper_bound(next.beyond, *taken), *taken);
   next.now = std::max(next.now, invoked_at);
@@ -353,11 +353,11 @@ std::optional<Decision> decide_queue_by_dequeues(const AnyModel& model,
   const bool has_guesses = queue.enqueues.empty() || queue.unknown_numbers.empty() ||
                            queue.commands.back().kind == Kind::take_unknown;
   if (!has_guesses) return std::nullopt;
-  const auto search = [&](const SearchLimits& within, SearchPatience patience) {
+  const auto search = [&](const SearchLimits& within, PendingWindow pending_window) {
     ModelBehind<DequeueModel> dequeues(queue.enqueues, queue.unknown_dequeues, queue.is_ever_empty,
-                                       patience);
-    SearchResult result = Search(dequeues, queue.dequeues, within, patience).run();
-    DequeueModel again(queue.enqueues, queue.unknown_dequeues, queue.is_ever_empty, patience);
+                                       pending_window);
+    SearchResult result = Search(dequeues, queue.dequeues, within, pending_window).run();
+    DequeueModel again(queue.enqueues, queue.unknown_dequeues, queue.is_ever_empty, pending_window);
     result.order = WholeOrder(queue, again).of(result.order, result.end == SearchEnd::linearizable);
     return result;
   };

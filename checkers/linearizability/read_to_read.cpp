@@ -13,8 +13,8 @@ namespace {
 // How many transfers the first look at a configuration takes in, and each further one.
 constexpr std::size_t transfers_at_first = 12;
 constexpr std::size_t transfers_each_look = 4;
-constexpr std::size_t most_transfers_a_link = 28;
-constexpr std::size_t most_unknown_a_link = 4;
+constexpr std::size_t max_transfers_per_link = 28;
+constexpr std::size_t max_unknown_per_link = 4;
 // What these add to the doubt, in pairs of operations that are out of order. Measured, not derived.
 constexpr std::int64_t doubt_an_operation = 3;
 constexpr std::int64_t doubt_an_unknown_one = 50;
@@ -98,7 +98,7 @@ void ReadToRead::add_unknown_transfers() {
       unknown_, deadline_, {}, [&](std::uint32_t number) { return intervals_[number].invoked_at; });
   for (auto i = static_cast<std::size_t>(begun - unknown_.begin()); i-- > 0;) {
     if ((words_[unknown_words_ + i / 64] >> (i % 64) & 1) != 0) continue;
-    if (transfers_.size() - certain == most_unknown_a_link) {
+    if (transfers_.size() - certain == max_unknown_per_link) {
       has_left_out_ = true;
       break;
     }
@@ -235,8 +235,8 @@ void ReadToRead::expand(const Waiting& from) {
   for (const std::uint32_t read : reads_) {
     if (weights_.of[read] == sum && is_link(0, read)) return link(from, 0, read);
   }
-  if (!are_all && room >= most_transfers_a_link) has_left_out_ = true;
-  if (!are_all && room < most_transfers_a_link) {
+  if (!are_all && room >= max_transfers_per_link) has_left_out_ = true;
+  if (!are_all && room < max_transfers_per_link) {
     wait(layer_, {from.doubt + doubt_a_look, from.placed, from.node, from.looks + 1});
   }
   twins_.assign(transfers_.size(), 0);

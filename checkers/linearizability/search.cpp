@@ -24,11 +24,11 @@ constexpr std::uint64_t steps_a_configuration = 4;
 }  // namespace
 
 Search::Search(AnyModel& model, std::span<const Interval> intervals, const SearchLimits& limits,
-               SearchPatience patience)
+               PendingWindow pending_window)
     : model_(model),
       intervals_(intervals),
       limits_(limits),
-      patience_(patience),
+      pending_window_(pending_window),
       certain_(certain_numbers(intervals)),
       groups_(noticeable_groups(model, intervals)),
       kinds_(intervals),
@@ -202,10 +202,10 @@ bool Search::is_hopeless() {
 }
 
 void Search::pass_over_old_unknown() {
-  if (patience_.is_endless() || is_done()) return;
+  if (pending_window_.is_endless() || is_done()) return;
   for (std::uint32_t group = 0; group < groups_.size(); ++group) {
     for (std::uint32_t next = open_of(group);
-         next != none && patience_.is_over(intervals_[next].invoked_at, deadline());
+         next != none && pending_window_.is_over(intervals_[next].invoked_at, deadline());
          next = open_of(group)) {
       counters_.increment(words_.data() + group_words_, group);
     }

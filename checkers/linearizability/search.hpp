@@ -47,9 +47,9 @@ namespace faultrig {
 class Search {
  public:
   // Keeps references to the model and the intervals; results speak of the intervals' numbers.
-  // With `patience` (pending_window.hpp) finding no order proves nothing.
+  // With `pending_window` (pending_window.hpp) finding no order proves nothing.
   Search(AnyModel& model, std::span<const Interval> intervals, const SearchLimits& limits,
-         SearchPatience patience = {});
+         PendingWindow pending_window = {});
 
   SearchResult run();
   // Within other limits, from where it has ended; the steps so far count.
@@ -118,7 +118,7 @@ class Search {
   AnyModel& model_;
   std::span<const Interval> intervals_;
   SearchLimits limits_;
-  SearchPatience patience_;
+  PendingWindow pending_window_;
   std::vector<std::uint32_t> certain_;  // numbers of the certain intervals
   std::vector<UnknownGroup> groups_;
   CommandKinds kinds_;

@@ -18,7 +18,7 @@ namespace faultrig {
 namespace {
 
 // Steps of the general search in its first turn, and what the other is ahead from then on.
-constexpr std::uint64_t least_first_turn = 5'000;
+constexpr std::uint64_t min_first_turn = 5'000;
 constexpr std::uint64_t first_turn_an_operation = 10;
 constexpr std::uint64_t head_start_an_operation = 200;
 
@@ -28,7 +28,7 @@ class Turns {
       : limits_(limits),
         operations_(intervals.size()),
         search_(model, intervals,
-                limits.after(0, least_first_turn + first_turn_an_operation * operations_)),
+                limits.after(0, min_first_turn + first_turn_an_operation * operations_)),
         general_(search_.run()) {}
 
   bool lacks_only_a_turn() const {
@@ -69,8 +69,8 @@ class Turns {
 
  private:
   // For one of the two, where the other has taken these steps and bytes.
-  SearchLimits beside(std::uint64_t steps, std::size_t bytes, std::uint64_t most_steps) const {
-    SearchLimits limits = limits_.after(steps, most_steps);
+  SearchLimits beside(std::uint64_t steps, std::size_t bytes, std::uint64_t max_steps) const {
+    SearchLimits limits = limits_.after(steps, max_steps);
     limits.bytes -= std::min(limits.bytes, bytes);
     return limits;
   }
@@ -84,8 +84,8 @@ class Turns {
 
 Decision search_one_sum(AnyModel& model, std::span<const Interval> intervals,
                         const SearchLimits& limits) {
-  const auto search = [&](const SearchLimits& within, SearchPatience patience) {
-    return Search(model, intervals, within, patience).run();
+  const auto search = [&](const SearchLimits& within, PendingWindow pending_window) {
+    return Search(model, intervals, within, pending_window).run();
   };
   return {search_impatiently_first(intervals, limits, search),
           std::string(Decision::general_search),
@@ -93,11 +93,11 @@ Decision search_one_sum(AnyModel& model, std::span<const Interval> intervals,
 }
 
 constexpr std::int64_t moments_an_event = 1 << 20;
-constexpr std::size_t most_accesses_an_operation = 16;  // on average; large sets are too dear
+constexpr std::size_t max_accesses_per_operation = 16;  // on average; large sets are too dear
 constexpr std::uint64_t entries_a_step = 4;
 // The rest was measured, not derived.
-constexpr std::int32_t least_weight = 4;
-constexpr std::int32_t most_weight = 60;  // then the neighbourhood begins anew
+constexpr std::int32_t min_weight = 4;
+constexpr std::int32_t max_weight = 60;  // then the neighbourhood begins anew
 constexpr std::int64_t weight_of_unknown = 2;
 constexpr std::size_t farthest_neighbour = 8;
 
@@ -136,11 +136,11 @@ OrderRepair::OrderRepair(AnyModel& model, std::span<const Interval> intervals)
       const auto number = static_cast<std::uint32_t>(accesses_.size());
       accesses_.push_back({i, access.part, static_cast<std::uint32_t>(access.seen.value_or(none)),
                            static_cast<std::uint32_t>(access.written.value_or(none)),
-                           access.seen ? least_weight : 0});
+                           access.seen ? min_weight : 0});
       parts_[access.part].entries.push_back({moments_[i], number});
       if (!is_certain && access.written) parts_[access.part].unknown.push_back(number);
     }
-    if (accesses_.size() > most_accesses_an_operation * intervals.size()) {
+    if (accesses_.size() > max_accesses_per_operation * intervals.size()) {
       first_access_.clear();
       return;
     }
@@ -293,11 +293,11 @@ OrderRepair::Choice OrderRepair::best_moment(std::uint32_t interval, Moment from
   }
   changes_.push_back({until, 0});
   gaps_.clear();
-  std::int64_t least = never;
+  std::int64_t minimum = never;
   for (const Change& change : changes_) {
-    if (change.at - from >= 2 && cost <= least) {
-      if (cost < least) gaps_.clear();
-      least = cost;
+    if (change.at - from >= 2 && cost <= minimum) {
+      if (cost < minimum) gaps_.clear();
+      minimum = cost;
       gaps_.push_back({from, change.at - from});
     }
     from = change.at;
@@ -306,7 +306,7 @@ OrderRepair::Choice OrderRepair::best_moment(std::uint32_t interval, Moment from
   if (gaps_.empty()) return {moments_[interval], never};
   const auto [begin, length] = gaps_[below(gaps_.size())];
   const auto within = static_cast<Moment>(below(static_cast<std::uint64_t>(length - 1)));
-  return {begin + 1 + within, least};
+  return {begin + 1 + within, minimum};
 }
 
 // One of unknown outcome stays, goes to where the reader may see it, or does not happen.
@@ -384,7 +384,7 @@ void OrderRepair::repair(std::uint32_t read) {
   // Others make room, or just move on at no cost.
   improve(accesses_[neighbour_of(read)].interval, reader);
   improve(accesses_[neighbour_of(neighbour_of(read))].interval, reader);
-  if (!is_mended() && ++accesses_[read].weight > most_weight) shake(reader);
+  if (!is_mended() && ++accesses_[read].weight > max_weight) shake(reader);
 }
 
 // Some access near it in its part, or another of that one's operation.
@@ -404,7 +404,7 @@ void OrderRepair::shake(std::uint32_t interval) {
   for (auto i = static_cast<std::uint32_t>(interval - std::min<std::size_t>(interval, around));
        i < end; ++i) {
     for (std::uint32_t access = first_access_[i]; access < first_access_[i + 1]; ++access) {
-      accesses_[access].weight = std::min(accesses_[access].weight, least_weight);
+      accesses_[access].weight = std::min(accesses_[access].weight, min_weight);
     }
     if (!intervals_[i].is_certain()) continue;
     const auto half = static_cast<std::uint64_t>(end_of(i) - begin_of(i)) / 2;

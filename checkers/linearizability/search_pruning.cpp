@@ -54,7 +54,7 @@ CommandKinds::CommandKinds(std::span<const Interval> intervals) {
 
 NeededValues::NeededValues(const AnyModel& model, std::span<const Interval> intervals)
     : model_(model), intervals_(intervals) {
-  constexpr std::size_t most_a_piece = 8;  // accesses; whole reads of large sets are too dear
+  constexpr std::size_t max_per_piece = 8;  // accesses; whole reads of large sets are too dear
   const ObjectParts parts = model.parts();
   if (parts.are_sums || parts.initial.size() < 2) return;
   std::map<std::pair<std::uint32_t, std::int64_t>, std::uint32_t> numbers;
@@ -87,7 +87,7 @@ NeededValues::NeededValues(const AnyModel& model, std::span<const Interval> inte
       }
     }
     begin_.push_back(static_cast<std::uint32_t>(accesses_.size()));
-    if (accesses_.size() > most_a_piece * (intervals.size() + 1)) {
+    if (accesses_.size() > max_per_piece * (intervals.size() + 1)) {
       begin_.clear();
       return;
     }

@@ -22,8 +22,8 @@ std::int32_t cost_of_unknown(const StackHistory& history, const StackSearchRound
 std::optional<StackBalance> balance_for(const AnyModel& model, const StackHistory& history,
                                         std::span<const Interval> intervals,
                                         const StackSearchRound& round) {
-  constexpr std::uint32_t most_values = 32;
-  if (!round.is_hasty || history.count_unknown() == 0 || history.values > most_values) return {};
+  constexpr std::uint32_t max_values = 32;
+  if (!round.is_quick || history.count_unknown() == 0 || history.values > max_values) return {};
   return StackBalance(history, intervals, model.contents(model.initial()));
 }
 
@@ -33,7 +33,7 @@ Decision decide_stack(const AnyModel& model, std::span<const Interval> intervals
                       const SearchLimits& limits) {
   // What is dear enough to keep the search narrow, and cheap enough to be tried, differs. Measured.
   constexpr std::int32_t bit = Surprise::bit;
-  constexpr std::pair<StackSearchRound, std::uint64_t> hasty_rounds[] = {
+  constexpr std::pair<StackSearchRound, std::uint64_t> quick_rounds[] = {
       // and steps an operation
       {{true, 100, 10 * bit, 2}, 100},
       {{true, 150, 40 * bit, 2}, 100},
@@ -52,7 +52,7 @@ Decision decide_stack(const AnyModel& model, std::span<const Interval> intervals
     if (result.end != SearchEnd::linearizable && !is_longer) std::swap(result.order, all.order);
     all = std::move(result);
   };
-  for (const auto& [round, steps] : hasty_rounds) {
+  for (const auto& [round, steps] : quick_rounds) {
     const std::uint64_t enough =
         (has_unknown ? steps : steps_without_unknown) * intervals.size() + 10'000;
     try_round(round, std::min(limits.steps / 10, enough));
@@ -232,7 +232,7 @@ std::uint32_t StackSearch::pop_of_top() const {
 bool StackSearch::is_due_at_once(std::uint32_t pop) const {
   const std::uint32_t value = history_.actions[pop].value;
   if (history_.earlier_pops[pop] > deadline()) return false;
-  if (round_.is_hasty) return true;
+  if (round_.is_quick) return true;
   return first_to_end_[std::size_t{2} * value] == none &&
          !history_.is_pushed(value, deadline(), certain(pop).completed_at);
 }
@@ -334,7 +334,7 @@ void StackSearch::expand(std::uint32_t from) {
   // In haste only where what is due cannot come otherwise.
   const bool is_stuck = history_.actions[cursor_.due()].kind != Kind::push;
   const bool may_pop_unknown =
-      top() != ground && open_of(0) != none && (!round_.is_hasty || is_stuck);
+      top() != ground && open_of(0) != none && (!round_.is_quick || is_stuck);
   const std::uint32_t fitting = pop_of_top();
   for (const std::uint32_t number : open_) {
     const bool is_push = history_.actions[number].kind == Kind::push;

@@ -58,7 +58,7 @@ Decision decide_stack(const AnyModel& model, std::span<const Interval> intervals
 // Cost: exponential in the number of operations that overlap, at worst; linear in the length.
 
 struct StackSearchRound {
-  bool is_hasty = false;
+  bool is_quick = false;
   std::int32_t percent_for_unknown = 100;  // how dear operations of unknown outcome are
   // Scores, as in configuration_store.hpp:
   std::int32_t for_the_last = 0;  // cost of the last one of a kind that is left; of n, an nth of it

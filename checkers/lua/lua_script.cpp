@@ -175,7 +175,7 @@ void open_pure_libraries(lua_State* lua) {
   lua_settop(lua, 0);
 }
 
-void take_chance_away(lua_State* lua, std::initializer_list<const char*> names) {
+void remove_randomness(lua_State* lua, std::initializer_list<const char*> names) {
   lua_getglobal(lua, LUA_MATHLIBNAME);
   for (const char* name : names) {
     lua_pushnil(lua);
@@ -283,8 +283,8 @@ LuaScript::LuaScript(const ScriptFile& file, std::string_view words, const Scrip
       }
       run(0, 0);
     }
-    take_chance_away(lua, {"randomseed"});
-    if (words.empty()) take_chance_away(lua, {"random"});
+    remove_randomness(lua, {"randomseed"});
+    if (words.empty()) remove_randomness(lua, {"random"});
     load(file);
   } catch (...) {
     lua_close(lua);

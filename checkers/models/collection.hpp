@@ -11,7 +11,7 @@
 namespace faultrig {
 
 // What queues and stacks share: values go in, come out once, and an empty one says so. They differ
-// only in which value comes out (this file, this file, this file).
+// only in which value comes out.
 //
 // An output of nil is "was empty". A removal whose outcome is unknown took whatever was its turn,
 // or found nothing, or never happened.

@@ -1,4 +1,4 @@
-// A key-value map, judged one key at a time (linearizability is local: Herlihy and Wing 1990,
+// A key-value map, checked one key at a time (linearizability is local: Herlihy and Wing 1990,
 // theorem 1): get, put, append (text is joined, a list grows by one), cas ([from, to]), delete;
 // read and write are other words for get and put. An absent key is nil.
 #pragma once

@@ -1,4 +1,4 @@
-// What a sequential object does: the specification a concurrent history is held against.
+// What a sequential object does: the specification a concurrent history is checked against.
 //
 // A model compiles operations to small commands once, then steps from state to state. States are
 // numbers in the model's own table of values, so that a search keeps millions of configurations as

@@ -2,8 +2,9 @@
 //
 // An ok cas found `from` and left `to`; or, when its output is `false`, it looked and found
 // something else (a store that says so makes a statement that can be wrong). A failed operation
-// claims nothing (it is not even judged), so a cas that failed for want of a match and one that was
-// refused look alike. A read of nil reads the initial value: "never written" is how stores say it.
+// claims nothing (it is not even checked), so a cas that failed for want of a match and one that
+// was refused look alike. A read of nil reads the initial value: "never written" is how stores say
+// it.
 #pragma once
 
 #include <optional>

@@ -1,4 +1,4 @@
-// Every model has one row here: its type, which judges are made of, and the words for people.
+// Every model has one row here: its type, which checkers are made of, and the words for people.
 #pragma once
 
 #include <string_view>

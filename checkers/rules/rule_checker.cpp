@@ -16,7 +16,7 @@ namespace {
 
 using rule_words::ticked;
 
-constexpr std::size_t longest_complaint = 400;  // of a function
+constexpr std::size_t max_complaint_size = 400;  // of a function
 
 std::optional<Value> number_in_text(const Value& field) {
   if (!field.is_string() || field.as_string().empty()) return std::nullopt;
@@ -115,7 +115,7 @@ void RuleJudge::take(const NodeEvent& event, const Concerned& concerned) {
     return report(
         followed, event.node, event.at,
         fmt::format("{} logged {} at {}{}", event.node, ticked({event.name}), when(event.at),
-                    has_fields ? ": " + shown(event.fields.to_string(), longest_complaint) : ""));
+                    has_fields ? ": " + shown(event.fields.to_string(), max_complaint_size) : ""));
   }
   const Rule::Form form = followed.rule.form;
   for (const bool as_subject : {false, true}) {
@@ -242,7 +242,7 @@ void RuleJudge::ask_script(Followed& followed, const NodeEvent* event, Time end)
             ? fmt::format("{} at {} ({}): ", shown(event->name, rule_words::longest_shown),
                           when(event->at), node)
             : "";
-    report(followed, node, end, where + shown(wrong, longest_complaint));
+    report(followed, node, end, where + shown(wrong, max_complaint_size));
   } catch (const ScriptError& error) {
     followed.failure = error.what();
   }
@@ -349,8 +349,8 @@ void RuleJudge::reach(Followed& followed, const NodeEvent& event, bool is_subjec
   const Value* const order = number_of(event, rule.order);
   auto& [subjects, others] = followed.reached[keys()];
   if (!(is_subject ? others : subjects).empty()) ++followed.judged;
-  const auto accuse = [&](const Waiting& one, const Value& at, const Waiting& before,
-                          const Value& lower) {
+  const auto report_violation = [&](const Waiting& one, const Value& at, const Waiting& before,
+                                    const Value& lower) {
     const auto said = [&](const Waiting& who, const Value& in, const std::string& field) {
       return fmt::format("{} with {} {} at {} ({}): {} {}",
                          shown(who.name, rule_words::longest_shown), rule.order, rule_words::of(in),
@@ -363,11 +363,13 @@ void RuleJudge::reach(Followed& followed, const NodeEvent& event, bool is_subjec
   const Waiting now{keys(), {*value, event.node, event.at}, event.name};
   if (is_subject) {
     for (auto one = others.begin(); one != others.end() && one->first < *order; ++one) {
-      if (one->second.event.value > *value) return accuse(now, *order, one->second, one->first);
+      if (one->second.event.value > *value)
+        return report_violation(now, *order, one->second, one->first);
     }
   } else {
     for (auto one = subjects.upper_bound(*order); one != subjects.end(); ++one) {
-      if (one->second.event.value < *value) return accuse(one->second, one->first, now, *order);
+      if (one->second.event.value < *value)
+        return report_violation(one->second, one->first, now, *order);
     }
   }
   const auto [place, is_first] = (is_subject ? subjects : others).try_emplace(*order, now);
@@ -514,7 +516,7 @@ void RuleJudge::report_absence(Followed& followed, const Said& event, std::strin
                                  fmt::join(nodes, " and "));
 }
 
-std::string RuleJudge::why_not_judged(const Followed& followed) const {
+std::string RuleJudge::why_not_checked(const Followed& followed) const {
   const Rule& rule = followed.rule;
   if (!followed.failure.empty()) return "its function failed, " + followed.failure;
   if (followed.events == 0) {
@@ -565,7 +567,7 @@ std::vector<std::string> RuleJudge::not_judged(Lack lack) const {
           fmt::format("it skipped {} event{}: {}", skipped.count,
                       skipped.count == 1 ? "" : "s, first this one", skipped.first));
     } else if (!was_tried && (lack == Lack::anything || lacks_events(followed))) {
-      add(followed.failure.empty() ? "tried" : "checked", why_not_judged(followed));
+      add(followed.failure.empty() ? "tried" : "checked", why_not_checked(followed));
     }
   }
   return reasons;

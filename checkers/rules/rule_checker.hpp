@@ -177,7 +177,7 @@ class RuleJudge {
   void ask_script(Followed& followed, const NodeEvent* event, Time end);
   static bool lacks_others(const Followed& followed);
   bool lacks_events(const Followed& followed) const;
-  std::string why_not_judged(const Followed& followed) const;
+  std::string why_not_checked(const Followed& followed) const;
   std::set<std::string> incomplete_logs(const Followed& followed) const;
   // A violation that rests on the absence of an event: certain only if no log is incomplete.
   void report_absence(Followed& followed, const Said& event, std::string what);

@@ -24,7 +24,7 @@
 
 namespace faultrig {
 
-// The rules that the file makes, to be judged by a RuleScript each run. Throws ScriptError, also
+// The rules that the file makes, to be checked by a RuleScript each run. Throws ScriptError, also
 // for a file that makes none.
 std::vector<Rule> read_rule_script(const ScriptFile& file);
 

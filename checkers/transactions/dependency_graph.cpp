@@ -64,7 +64,7 @@ class GraphBuilder {
   }
 
   std::uint32_t new_node() {
-    if (nodes_ + 1 >= DependencyGraph::most_nodes) throw std::length_error("too many transactions");
+    if (nodes_ + 1 >= DependencyGraph::max_nodes) throw std::length_error("too many transactions");
     return nodes_++;
   }
 
@@ -406,7 +406,7 @@ DependencyGraph::DependencyGraph(std::uint32_t transactions, std::uint32_t nodes
 }
 
 DependencyGraph dependency_graph(const TransactionHistory& history, const GraphOptions& options) {
-  if (history.size() >= DependencyGraph::most_nodes / 4) {
+  if (history.size() >= DependencyGraph::max_nodes / 4) {
     throw std::length_error("too many transactions");
   }
   return GraphBuilder(history, options).graph();

@@ -54,7 +54,7 @@ class DependencyGraph {
     std::uint32_t kind : 4;
     Dependency dependency() const { return static_cast<Dependency>(kind); }
   };
-  static constexpr std::uint32_t most_nodes = std::uint32_t{1} << 28;
+  static constexpr std::uint32_t max_nodes = std::uint32_t{1} << 28;
 
   struct FullEdge {
     std::uint32_t from;
@@ -92,7 +92,7 @@ struct GraphOptions {
   bool has_all_missed = false;
 };
 
-// Throws std::length_error for a history beyond most_nodes.
+// Throws std::length_error for a history beyond max_nodes.
 DependencyGraph dependency_graph(const TransactionHistory& history, const GraphOptions& options);
 
 // Strongly connected components (Tarjan 1972, without recursion): only there are cycles. Cost:

@@ -21,7 +21,7 @@ namespace faultrig {
 // is that of the key. So each is kept, unless another one continues it. Cost: linear; of keys with
 // contradictions, in all that was read of them.
 
-struct ToldOrder {
+struct ObservedOrder {
   std::uint32_t key;
   std::vector<std::uint32_t> versions;  // of different writers one after the other
   // Acknowledged writes of the key that it does not show; they come after it.
@@ -29,7 +29,7 @@ struct ToldOrder {
 };
 
 // Several of one key stand side by side.
-std::vector<ToldOrder> told_orders(const TransactionHistory& history);
+std::vector<ObservedOrder> observed_orders(const TransactionHistory& history);
 
 namespace {
 
@@ -49,7 +49,10 @@ class DirtyWriteSearch {
  public:
   DirtyWriteSearch(const TransactionHistory& history, std::span<const VersionPair> known,
                    std::uint64_t& steps, const CycleLimits& limits)
-      : history_(history), orders_(told_orders(history)), steps_(steps), edges_(history.size()) {
+      : history_(history),
+        orders_(observed_orders(history)),
+        steps_(steps),
+        edges_(history.size()) {
     for (std::uint32_t i = 0; i < orders_.size(); ++i) add_order(i);
     for (const VersionPair& pair : known) add(pair, none);
     if (limits.has_sessions) add_sessions();
@@ -95,7 +98,7 @@ class DirtyWriteSearch {
   }
 
   void add_order(std::uint32_t number) {
-    const ToldOrder& order = orders_[number];
+    const ObservedOrder& order = orders_[number];
     for (std::size_t i = 1; i < order.versions.size(); ++i) {
       add({order.versions[i - 1], order.versions[i]}, number);
     }
@@ -255,7 +258,7 @@ class DirtyWriteSearch {
   }
 
   const TransactionHistory& history_;
-  const std::vector<ToldOrder> orders_;
+  const std::vector<ObservedOrder> orders_;
   std::uint64_t& steps_;
   std::vector<std::vector<WriteEdge>> edges_;  // of a transaction
   std::vector<bool> is_closed_;
@@ -275,7 +278,7 @@ class OrderCollector {
     }
   }
 
-  std::vector<ToldOrder> collect() {
+  std::vector<ObservedOrder> collect() {
     auto contradictions = contradictory_lists(history_);
     for (std::uint32_t key = 0; key < history_.keys.size(); ++key) {
       if (history_.has_order(key)) {
@@ -296,7 +299,7 @@ class OrderCollector {
   }
 
   void add(std::uint32_t key, const Versions& shown) {
-    ToldOrder order{key, {}, {}};
+    ObservedOrder order{key, {}, {}};
     for (const std::uint32_t version : shown) {
       if (!counts(version) || is_shown_[version]) continue;
       is_shown_[version] = true;
@@ -312,7 +315,7 @@ class OrderCollector {
   const TransactionHistory& history_;
   std::vector<Versions> written_;  // by key
   std::vector<bool> is_shown_;     // in the order that is added
-  std::vector<ToldOrder> orders_;
+  std::vector<ObservedOrder> orders_;
 };
 
 using ListsOfKeys = std::unordered_map<std::uint32_t, std::vector<ReadList>>;
@@ -371,7 +374,7 @@ DirtyWrites find_dirty_writes(const TransactionHistory& history, std::span<const
   return DirtyWriteSearch(history, known, steps, orders).find();
 }
 
-std::vector<ToldOrder> told_orders(const TransactionHistory& history) {
+std::vector<ObservedOrder> observed_orders(const TransactionHistory& history) {
   return OrderCollector(history).collect();
 }
 

@@ -4,7 +4,7 @@
 
 namespace faultrig {
 EventReach::EventReach(const EventGraph& events, std::span<const Source> sources, bool has_lanes,
-                       std::size_t most_bytes) {
+                       std::size_t max_bytes) {
   order_ = sorted(events);
   has_cycle_ = order_.size() < events.size();
   if (has_cycle_) return;
@@ -12,9 +12,9 @@ EventReach::EventReach(const EventGraph& events, std::span<const Source> sources
   std::size_t lanes = 0;
   for (const Source& source : sources) lanes = std::max(lanes, std::size_t{source.lane} + 1);
   const std::size_t bytes = events.size() * lanes * sizeof(std::uint32_t);
-  has_bits_ = !has_lanes || bytes > most_bytes;
+  has_bits_ = !has_lanes || bytes > max_bytes;
   stride_ = has_bits_ ? (sources.size() + 63) / 64 : lanes;
-  if (has_bits_ && events.size() * stride_ * sizeof(std::uint64_t) > most_bytes) return;
+  if (has_bits_ && events.size() * stride_ * sizeof(std::uint64_t) > max_bytes) return;
   is_ready_ = true;
   for (std::uint32_t i = 0; i < sources.size(); ++i) {
     lane_of_[sources[i].event] = has_bits_ ? i : sources[i].lane;

@@ -13,7 +13,7 @@
 
 namespace faultrig {
 
-// What happens one after the other when transactions are carried out, and what must come before
+// What happens one after the other when transactions are executed, and what must come before
 // what. A transaction is one event, or two where it reads a snapshot of an earlier moment: its
 // snapshot (even) and its commit (odd). A level of isolation is kept where these can be put in an
 // order (Cerone, Gotsman, PODC 2016). Cost: linear in the dependencies.
@@ -109,7 +109,7 @@ class EventReach {
   // `sources`: events that will be asked about; only these may be `from`. Without `has_lanes`
   // theirs do not count.
   EventReach(const EventGraph& events, std::span<const Source> sources, bool has_lanes,
-             std::size_t most_bytes);
+             std::size_t max_bytes);
 
   // Events, each after those that lead to it; those on cycles, and what they lead to, are left
   // out.

@@ -25,10 +25,10 @@ namespace faultrig {
 // Pavlogiannis, PLDI 2025). Causality is kept when that goes round with nothing that was seen.
 // Cost: for each transaction and each read the number of sessions; the former in memory too.
 
-// False also where it takes more than `most_bytes` to tell. Requires registers, and `effects` of
+// False also where it takes more than `max_bytes` to tell. Requires registers, and `effects` of
 // them.
 bool keeps_causality(const TransactionHistory& history, const TransactionEffects& effects,
-                     std::size_t most_bytes);
+                     std::size_t max_bytes);
 
 namespace {
 
@@ -227,14 +227,14 @@ class CausalScan {
 }  // namespace
 
 bool keeps_causality(const TransactionHistory& history, const TransactionEffects& effects,
-                     std::size_t most_bytes) {
+                     std::size_t max_bytes) {
   if (effects.is_contradictory || !are_writers_known(history, effects)) return false;
   CausalScan scan(history, effects);
-  return scan.bytes() <= most_bytes && scan.holds();
+  return scan.bytes() <= max_bytes && scan.holds();
 }
 
-bool holds_at_first_sight(const TransactionHistory& history, IsolationLevel level,
-                          std::size_t most_bytes, std::uint64_t& steps) {
+bool holds_by_quick_check(const TransactionHistory& history, IsolationLevel level,
+                          std::size_t max_bytes, std::uint64_t& steps) {
   const CycleLimits limits = limits_of(level);
   const bool needs_order = limits.rule == CycleRule::any || limits.rule == CycleRule::items ||
                            limits.rule == CycleRule::updates || limits.rule == CycleRule::changes;
@@ -249,7 +249,7 @@ bool holds_at_first_sight(const TransactionHistory& history, IsolationLevel leve
   if (needs_order) {
     return serial_schedule(history, transaction_effects(history, nullptr), steps).has_value();
   }
-  if (is_causal && keeps_causality(history, transaction_effects(history, nullptr), most_bytes)) {
+  if (is_causal && keeps_causality(history, transaction_effects(history, nullptr), max_bytes)) {
     return true;
   }
   // A phantom is no anomaly of the views, so only the whole graph shows it.
@@ -261,7 +261,7 @@ bool holds_at_first_sight(const TransactionHistory& history, IsolationLevel leve
     pairs = *seen;
   }
   if (is_causal) {
-    InferredOrder order = infer_causes(history, most_bytes, steps, limits.has_sessions);
+    InferredOrder order = infer_causes(history, max_bytes, steps, limits.has_sessions);
     if (order.kind != InferredOrder::Kind::open) return false;
     pairs = std::move(order.pairs);
   }

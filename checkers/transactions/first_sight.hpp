@@ -12,7 +12,7 @@ namespace faultrig {
 
 // False says nothing. Requires registers without a known first version, no complaints and no
 // misses. `steps` is what may still be spent, and is reduced. Cost: nearly linear.
-bool holds_at_first_sight(const TransactionHistory& history, IsolationLevel level,
-                          std::size_t most_bytes, std::uint64_t& steps);
+bool holds_by_quick_check(const TransactionHistory& history, IsolationLevel level,
+                          std::size_t max_bytes, std::uint64_t& steps);
 
 }  // namespace faultrig

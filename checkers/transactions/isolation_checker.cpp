@@ -274,10 +274,10 @@ Validity search_writers(const TransactionHistory& history, IsolationLevel level,
   return WriterSearch(history, level, assumptions, budget).run();
 }
 
-IsolationAnswer judge_isolation(const TransactionHistory& history, const CheckBudget& budget,
+IsolationAnswer check_isolation(const TransactionHistory& history, const CheckBudget& budget,
                                 const Assumptions& assumptions,
                                 std::optional<IsolationLevel> asked) {
-  IsolationAnswer answer = judge_known_reads(history, budget, assumptions, asked);
+  IsolationAnswer answer = check_known_reads(history, budget, assumptions, asked);
   if (!history.open_reads.empty()) close_open_reads(history, budget, assumptions, asked, answer);
   if (!history.has_real_time) leave_real_time_open(answer);
   return answer;

@@ -52,7 +52,7 @@ struct IsolationAnswer {
 };
 
 // `asked`: where this level holds, levels that do not follow from it may stay unknown.
-IsolationAnswer judge_isolation(const TransactionHistory& history, const CheckBudget& budget,
+IsolationAnswer check_isolation(const TransactionHistory& history, const CheckBudget& budget,
                                 const Assumptions& assumptions = {},
                                 std::optional<IsolationLevel> asked = std::nullopt);
 

@@ -35,10 +35,10 @@ constexpr std::array<IsolationLevel, 9> levels_of_orders = {
     IsolationLevel::prefix,
     IsolationLevel::cursor_stability};
 
-class IsolationJudge {
+class IsolationChecker {
  public:
-  IsolationJudge(const TransactionHistory& history, const CheckBudget& budget,
-                 const Assumptions& assumptions)
+  IsolationChecker(const TransactionHistory& history, const CheckBudget& budget,
+                   const Assumptions& assumptions)
       : history_(history),
         is_list_(history.kind == TransactionHistory::Kind::lists),
         steps_(budget.steps),
@@ -49,7 +49,7 @@ class IsolationJudge {
         std::count(history.is_committed.begin(), history.is_committed.end(), true));
   }
 
-  IsolationAnswer judge(std::optional<IsolationLevel> asked) {
+  IsolationAnswer check(std::optional<IsolationLevel> asked) {
     if (history_.has_other_operations) {
       answer_.why_unknown = first_complaint(history_);
       return std::move(answer_);
@@ -57,7 +57,7 @@ class IsolationJudge {
     const bool may_be_quick = !is_list_ && history_.order.empty() && history_.complaints.empty() &&
                               history_.misses.empty() && assumed_.pairs.empty() &&
                               assumed_.contradictions.empty();
-    if (may_be_quick && asked && holds_at_first_sight(history_, *asked, max_bytes_, steps_)) {
+    if (may_be_quick && asked && holds_by_quick_check(history_, *asked, max_bytes_, steps_)) {
       answer_.of_level[number_of(*asked)] = Validity::valid;
       keep_what_is_contained();
       return std::move(answer_);
@@ -90,7 +90,7 @@ class IsolationJudge {
 
   Validity decide(IsolationLevel level) {
     const CycleLimits limits = limits_of(level);
-    if (std::ranges::count(levels_of_orders, level) == 0) return judge(level)[level];
+    if (std::ranges::count(levels_of_orders, level) == 0) return check(level)[level];
     find_in_reads(history_, answer_.plain);
     find_in_assumptions(history_, assumed_.contradictions, answer_.plain);
     const Tangle certain = tangle_of(dependency_graph(history_, {true, true, {}, assumed_.pairs}));
@@ -108,7 +108,7 @@ class IsolationJudge {
   std::uint64_t steps_left() const { return steps_; }
 
  private:
-  // The levels that allow dirty reads are judged by these alone.
+  // The levels that allow dirty reads are checked by these alone.
   void look_for_dirty_writes(const Tangle& certain) {
     bool is_weaker_broken = false;
     for (const IsolationLevel level : isolation_levels()) {
@@ -118,8 +118,8 @@ class IsolationJudge {
       validity = is_weaker_broken ? Validity::invalid : Validity::valid;
       if (is_weaker_broken || (has_all_orders(history_) && !has_cycle(certain, limits))) continue;
       // Hardly anybody asks for that level, and everybody waits: half a second at most.
-      constexpr std::uint64_t most = 500'000;
-      std::uint64_t share = std::min(steps_ / 10, most);
+      constexpr std::uint64_t limit = 500'000;
+      std::uint64_t share = std::min(steps_ / 10, limit);
       steps_ -= share;
       DirtyWrites found = find_dirty_writes(history_, assumed_.pairs, share, limits);
       steps_ += share;
@@ -383,17 +383,17 @@ class IsolationJudge {
 
 }  // namespace
 
-IsolationAnswer judge_known_reads(const TransactionHistory& history, const CheckBudget& budget,
+IsolationAnswer check_known_reads(const TransactionHistory& history, const CheckBudget& budget,
                                   const Assumptions& assumptions,
                                   std::optional<IsolationLevel> asked) {
-  return IsolationJudge(history, budget, assumptions).judge(asked);
+  return IsolationChecker(history, budget, assumptions).check(asked);
 }
 
 Validity decide_level(const TransactionHistory& history, IsolationLevel level,
                       const Assumptions& assumptions, CheckBudget& budget) {
-  IsolationJudge judge(history, budget, assumptions);
-  const Validity validity = judge.decide(level);
-  budget.steps = judge.steps_left();
+  IsolationChecker check(history, budget, assumptions);
+  const Validity validity = check.decide(level);
+  budget.steps = check.steps_left();
   return validity;
 }
 

@@ -12,7 +12,7 @@
 
 namespace faultrig {
 
-IsolationAnswer judge_known_reads(const TransactionHistory& history, const CheckBudget& budget,
+IsolationAnswer check_known_reads(const TransactionHistory& history, const CheckBudget& budget,
                                   const Assumptions& assumptions,
                                   std::optional<IsolationLevel> asked);
 

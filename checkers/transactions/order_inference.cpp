@@ -13,7 +13,7 @@ namespace {
 // Versions that transactions left behind and whose order reads do not tell, by key.
 // Keys with fewer than `least` are left out.
 std::vector<std::vector<std::uint32_t>> open_versions(const TransactionHistory& history,
-                                                      std::size_t least) {
+                                                      std::size_t minimum) {
   const VersionOrders orders(history, {});
   std::vector<std::vector<std::uint32_t>> open;
   for (std::uint32_t key = 0; key < history.keys.size(); ++key) {
@@ -21,7 +21,7 @@ std::vector<std::vector<std::uint32_t>> open_versions(const TransactionHistory& 
     for (const std::uint32_t version : orders.open_of(key)) {
       if (history.versions[version].is_last) versions.push_back(version);
     }
-    if (versions.size() >= least) open.push_back(std::move(versions));
+    if (versions.size() >= minimum) open.push_back(std::move(versions));
   }
   return open;
 }
@@ -69,7 +69,7 @@ class PairInference {
           limits_.level.has_sessions, limits_.level.has_real_time, {}, result.pairs};
       const EventGraph events(dependency_graph(history_, options), limits_.level);
       const EventReach reach(events, sources_of(events), limits_.level.has_sessions,
-                             limits_.most_bytes);
+                             limits_.max_bytes);
       spend(events.size());
       if (reach.has_cycle()) {
         result.kind = InferredOrder::Kind::cycle;
@@ -91,8 +91,8 @@ class PairInference {
       std::swap(found_, result.pairs);
       // What is known stays known, so that it is all when nothing was added.
       // With very many pairs the last few are left to the search, which is cheaper than going on.
-      const std::size_t least_gain = before > many_pairs ? before / 10 : 1;
-      const bool is_settled = result.open.empty() || result.open.size() + least_gain > before;
+      const std::size_t min_gain = before > many_pairs ? before / 10 : 1;
+      const bool is_settled = result.open.empty() || result.open.size() + min_gain > before;
       before = result.open.size();
       if (!is_settled && !limits_.is_one_round) continue;
       const bool is_late = limits_.is_one_round && misses_a_cause(events, reach);
@@ -318,11 +318,11 @@ InferredOrder infer_order(const TransactionHistory& history, const VersionReader
   return PairInference(history, readers, limits, steps).infer(known);
 }
 
-InferredOrder infer_causes(const TransactionHistory& history, std::size_t most_bytes,
+InferredOrder infer_causes(const TransactionHistory& history, std::size_t max_bytes,
                            std::uint64_t& steps, bool has_sessions) {
   const VersionReaders readers(history, transaction_effects(history, nullptr));
   const CycleLimits limits{CycleRule::causes, has_sessions, false};
-  return infer_order(history, readers, {}, {limits, true, most_bytes}, steps);
+  return infer_order(history, readers, {}, {limits, true, max_bytes}, steps);
 }
 
 std::optional<std::vector<VersionPair>> pairs_seen_together(const TransactionHistory& history,

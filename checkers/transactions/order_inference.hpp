@@ -34,7 +34,7 @@ struct InferenceLimits {
   CycleLimits level;
   // Only what was seen counts, so that one round is enough: for causal consistency.
   bool is_one_round = false;
-  std::size_t most_bytes;
+  std::size_t max_bytes;
 };
 
 // `known`: pairs that are taken for granted. `steps` is what may still be spent, and is reduced.
@@ -42,7 +42,7 @@ InferredOrder infer_order(const TransactionHistory& history, const VersionReader
                           const std::vector<VersionPair>& known, const InferenceLimits& limits,
                           std::uint64_t& steps);
 // The same for causal consistency of registers.
-InferredOrder infer_causes(const TransactionHistory& history, std::size_t most_bytes,
+InferredOrder infer_causes(const TransactionHistory& history, std::size_t max_bytes,
                            std::uint64_t& steps, bool has_sessions = true);
 
 // What atomic visibility says of the order of versions (Biswas, Enea, OOPSLA 2019): who saw a

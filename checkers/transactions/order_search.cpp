@@ -413,7 +413,7 @@ void GrowingOrder::move() {
 }
 
 OrderAnswer find_order(const TransactionHistory& history, const std::vector<VersionPair>& known,
-                       const CycleLimits& limits, std::size_t most_bytes, std::uint64_t& steps) {
+                       const CycleLimits& limits, std::size_t max_bytes, std::uint64_t& steps) {
   const VersionOrders orders(history, {});
   const TransactionEffects effects =
       limits.rule == CycleRule::changes
@@ -436,7 +436,7 @@ OrderAnswer find_order(const TransactionHistory& history, const std::vector<Vers
     }
   }
   const VersionReaders readers(history, effects);
-  InferredOrder inferred = infer_order(history, readers, known, {limits, false, most_bytes}, steps);
+  InferredOrder inferred = infer_order(history, readers, known, {limits, false, max_bytes}, steps);
   answer.pairs = std::move(inferred.pairs);
   answer.open = inferred.open.size();
   if (inferred.kind == InferredOrder::Kind::cycle) answer.kind = OrderAnswer::Kind::impossible;

@@ -1,4 +1,4 @@
-// Looks for an order in which transactions could have been carried out at a level of isolation,
+// Looks for an order in which transactions could have been executed at a level of isolation,
 // where reads leave the order of versions open (registers, appends nobody read): first what is
 // certain (order_inference.hpp), then a search over the rest (order_search.cpp).
 //
@@ -28,7 +28,7 @@ struct OrderAnswer {
 // Requires a level that EventGraph::decides(). `known`: pairs that are taken for granted. `steps`
 // is what may still be spent, and is reduced.
 OrderAnswer find_order(const TransactionHistory& history, const std::vector<VersionPair>& known,
-                       const CycleLimits& limits, std::size_t most_bytes, std::uint64_t& steps);
+                       const CycleLimits& limits, std::size_t max_bytes, std::uint64_t& steps);
 
 // An order of events that is kept up while edges come and go (Pearce and Kelly, JEA 2007).
 //

@@ -96,7 +96,7 @@ class SerialScheduler {
         const std::uint32_t chosen = *next;
         waiting_.erase(next);
         is_waiting_[chosen] = false;
-        carry_out(chosen);
+        execute(chosen);
       } else if (!learn()) {
         return std::nullopt;
       }
@@ -203,7 +203,7 @@ class SerialScheduler {
     return none;
   }
 
-  void carry_out(std::uint32_t one) {
+  void execute(std::uint32_t one) {
     place_[one] = static_cast<std::uint32_t>(order_.size());
     order_.push_back(one);
     for (const KeyVersion& read : effects_.reads_of(one)) --missing_readers_[read.version];
@@ -278,14 +278,14 @@ class SerialScheduler {
 
   // Everybody waits. False when no choice is to blame, or that cannot be told.
   bool learn() {
-    constexpr std::size_t most = 1000;
+    constexpr std::size_t limit = 1000;
     std::vector<std::uint32_t> path{waiting_.front()};
     std::vector<Wait> waits;
     std::size_t begin = 0;  // of the cycle, as long as everybody waits for one alone
     bool is_alone = true;
     for (std::size_t i = 0; i < path.size(); ++i) {
       waits.push_back(wait_of(path[i]));
-      if (waits.back().others.empty() || path.size() > most || steps_ == 0) return false;
+      if (waits.back().others.empty() || path.size() > limit || steps_ == 0) return false;
       spend(waits.back().others.size() * path.size());
       is_alone = is_alone && waits.back().others.size() == 1;
       for (const std::uint32_t other : waits.back().others) {
@@ -351,15 +351,15 @@ bool is_in_order_of_begin(const TransactionHistory& history) {
 }
 
 // Only transactions that have an end count.
-std::uint64_t most_under_way(const TransactionHistory& history) {
-  std::uint64_t most = 0, now = 0;
+std::uint64_t max_in_flight(const TransactionHistory& history) {
+  std::uint64_t limit = 0, now = 0;
   for (const TransactionMoment& moment : moments_of(history)) {
     if (moment.transaction == none || history.lives[moment.transaction].end == Operation::never)
       continue;
     now = moment.is_end ? now - 1 : now + 1;
-    most = std::max(most, now);
+    limit = std::max(limit, now);
   }
-  return most;
+  return limit;
 }
 
 // Carries all of them out again, without a thought.
@@ -449,7 +449,7 @@ std::optional<std::vector<std::uint32_t>> serial_schedule(const TransactionHisto
   if (effects.is_contradictory || !are_writers_known(history, effects)) return std::nullopt;
   if (!is_in_order_of_begin(history)) return std::nullopt;
   // Each time that something is taken back, all who are under way are looked at again.
-  const std::uint64_t each = std::max<std::uint64_t>(2000, 30 * most_under_way(history));
+  const std::uint64_t each = std::max<std::uint64_t>(2000, 30 * max_in_flight(history));
   std::uint64_t share = std::min(steps / 2, each * history.size() + 10'000);
   steps -= share;
   auto order = SerialScheduler(history, effects, share).find();

@@ -29,7 +29,7 @@ class TransactionChecker : public Checker {
     const TransactionHistory transactions =
         transaction_history(history.operations(), initial_, assumptions_.has_initial_state,
                             assumptions_.has_real_time, assumptions_.is_excerpt);
-    const IsolationAnswer answer = judge_isolation(transactions, budget, assumptions_, level_);
+    const IsolationAnswer answer = check_isolation(transactions, budget, assumptions_, level_);
     const bool is_list = transactions.kind == TransactionHistory::Kind::lists;
     Verdict verdict;
     verdict.checker = name();

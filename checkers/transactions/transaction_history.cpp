@@ -48,13 +48,13 @@ class ValuesAhead {
  private:
   static constexpr std::size_t distance = 3;
   static constexpr std::size_t line = 64;
-  static constexpr std::size_t most_lines = 4;
+  static constexpr std::size_t max_lines = 4;
 
   static void fetch(const void* place) { __builtin_prefetch(place); }
   static void fetch_items(const Value::List& list) {
     const char* const begin = reinterpret_cast<const char*>(list.data());
     const std::size_t bytes = list.size() * sizeof(Value);
-    for (std::size_t at = 0; at < bytes && at < most_lines * line; at += line) fetch(begin + at);
+    for (std::size_t at = 0; at < bytes && at < max_lines * line; at += line) fetch(begin + at);
   }
 
   const Operation* at(std::size_t number) const {

@@ -68,7 +68,7 @@ struct TransactionHistory {
     std::int64_t end;    // of the completion, or Operation::never
     Outcome outcome;
   };
-  // A rule that the history or an answer breaks, so that not everything in it can be judged.
+  // A rule that the history or an answer breaks, so that not everything in it can be checked.
   struct Complaint {
     std::uint32_t transaction;
     std::string words;

@@ -9,11 +9,11 @@
 
 namespace faultrig {
 
-constexpr std::size_t fewest_slots = 64;
+constexpr std::size_t min_slots = 64;
 
 std::uint32_t& KeyNumbers::place_of(const Value& name) {
   const bool is_small = name.is_integer() && name.as_integer() >= 0 &&
-                        name.as_integer() < static_cast<std::int64_t>(most_small);
+                        name.as_integer() < static_cast<std::int64_t>(max_small);
   if (!is_small) return others_[name];
   const auto at = static_cast<std::size_t>(name.as_integer());
   if (at >= small_.size()) small_.resize(std::max(at + 1, small_.size() * 2), 0);
@@ -49,7 +49,7 @@ std::size_t VersionTable::slot_of(std::uint32_t key, const Value& value, Hash ha
 
 void VersionTable::reserve(std::size_t values) {
   reserve_large(entries_, values);
-  const std::size_t slots = std::max(fewest_slots, std::bit_ceil(values * 2 + 1));
+  const std::size_t slots = std::max(min_slots, std::bit_ceil(values * 2 + 1));
   if (slots > slots_.size()) resize(slots);
 }
 
@@ -67,7 +67,7 @@ void VersionTable::resize(std::size_t slots) {
 }
 
 VersionTable::Found VersionTable::insert(std::uint32_t key, const Value& value) {
-  if (entries_.size() * 2 >= slots_.size()) resize(std::max(fewest_slots, slots_.size() * 2));
+  if (entries_.size() * 2 >= slots_.size()) resize(std::max(min_slots, slots_.size() * 2));
   const Hash hash = hash_of(key, value);
   Slot& slot = slots_[slot_of(key, value, hash)];
   if (slot.number != none) return {slot.number, false};

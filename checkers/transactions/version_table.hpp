@@ -19,7 +19,7 @@ class KeyNumbers {
   std::uint32_t size() const { return next_; }
 
  private:
-  static constexpr std::size_t most_small = std::size_t{1} << 22;
+  static constexpr std::size_t max_small = std::size_t{1} << 22;
   std::uint32_t& place_of(const Value& name);
 
   std::vector<std::uint32_t> small_;  // one more than the number of a small whole key; 0 for none

@@ -1,4 +1,4 @@
-// `faultrig grade`: students' work judged by the items of a lab, and one run of it shown at home.
+// `faultrig grade`: students' work graded by the items of a lab, and one run of it shown at home.
 #include "cli/grade/grade_command.hpp"
 
 #include <fmt/format.h>
@@ -73,7 +73,7 @@ void write_class_reports(const GradeFlags& flags, const std::vector<Grade>& grad
   if (!flags.junit.empty()) write_file(flags.junit, junit);
 }
 
-void say_items(const Grade& grade) {
+void print_items(const Grade& grade) {
   if (!grade.refusal.empty()) fmt::print("\n{}", visible(grade.refusal));
   for (const ItemGrade& item : grade.items) {
     fmt::print("\n{:>3} of {:<3} {}\n", item.points(), item.most, visible(item.title));
@@ -85,7 +85,7 @@ void say_items(const Grade& grade) {
 }
 
 std::uint64_t seed_of(const std::string& text) {
-  const SeedRange seeds = read_seed_range(text, "--seed", most_lab_seeds);
+  const SeedRange seeds = read_seed_range(text, "--seed", max_lab_seeds);
   if (seeds.count() == 1) return seeds.first;
   throw UsageError("--seed takes a single seed", "omit it to run all of the lab's seeds");
 }
@@ -115,7 +115,7 @@ void explain_failure(const Runner& runner, const Trial& trial, const LabItem& it
     sentences.insert(sentences.begin(), "The scenario: " + scenario);
   }
   if (sentences.empty()) return;
-  tell_in_reports(trial.folder, sentences);
+  add_to_reports(trial.folder, sentences);
   if (is_quiet) return;
   for (const std::string& sentence : sentences) fmt::print("\n{}", visible(wrapped(sentence, "")));
 }
@@ -180,7 +180,7 @@ ExitCode show_run(const Lab& lab, const GradeFlags& flags) {
   return lab.tests ? show_tests(lab, item, work, flags) : show_program(lab, item, work, flags);
 }
 
-// An old or broken file is no reason to stop: its work is judged again.
+// An old or broken file is no reason to stop: its work is graded again.
 std::optional<Grade> grade_of_before(const GradeFlags& flags, const std::string& submission) {
   const fs::path file = fs::path(flags.results_folder) / submission / "grade.json";
   if (flags.anew || !fs::exists(file)) return std::nullopt;
@@ -196,24 +196,24 @@ class ClassProgress {
  public:
   explicit ClassProgress(std::size_t all) : all_(all) {}
 
-  // `was_judged`: now, and not before.
-  void note_end(bool was_judged) {
+  // `was_graded`: now, and not before.
+  void note_end(bool was_graded) {
     ++done_;
-    if (was_judged) ++judged_;
-    if (!was_judged || done_ == all_) return;
+    if (was_graded) ++graded_;
+    if (!was_graded || done_ == all_) return;
     const auto spent = std::chrono::duration<double>(machine_time() - began_).count();
-    const double left = spent / static_cast<double>(judged_) * static_cast<double>(all_ - done_);
+    const double left = spent / static_cast<double>(graded_) * static_cast<double>(all_ - done_);
     fmt::print(stderr, "{} of {} graded, about {:.0f} min left\n", done_, all_,
                std::ceil(left / 60));
   }
 
  private:
-  std::size_t all_, done_ = 0, judged_ = 0;
+  std::size_t all_, done_ = 0, graded_ = 0;
   std::chrono::nanoseconds began_ = machine_time();
 };
 
-ClassGrades grade_and_tell(const Lab& lab, const std::vector<ClassWork>& works,
-                           const GradeFlags& flags) {
+ClassGrades grade_and_report(const Lab& lab, const std::vector<ClassWork>& works,
+                             const GradeFlags& flags) {
   const Interruption signals;
   ClassOptions options = class_options(flags, lab, signals);
   options.earlier = [&flags](const std::string& name) { return grade_of_before(flags, name); };
@@ -310,7 +310,7 @@ void add_lab(CLI::App& app, SelectedCommand& command) {
                     "Write the student edition, without hidden seeds or solutions");
 }
 
-constexpr rlim_t most_memory = rlim_t{2} << 30;  // of ours, which floods of messages would fill
+constexpr rlim_t max_memory = rlim_t{2} << 30;  // of ours, which floods of messages would fill
 
 const SimulatedTarget* guarded_program(const TargetManifest& manifest) {
   return guarded_target(live::stepped_target(manifest));
@@ -318,7 +318,7 @@ const SimulatedTarget* guarded_program(const TargetManifest& manifest) {
 
 int exit_code_of_work(const Lab& lab, const WorkerOrder& order) {
   try {
-    judge_work(lab, order);
+    grade_work(lab, order);
     return static_cast<int>(ExitCode::valid);
   } catch (const std::bad_alloc&) {
     fmt::print(stderr, "faultrig: {}\n", words_of_no_memory());
@@ -334,7 +334,7 @@ ExitCode grade_command(const GradeFlags& flags) {
   if (flags.seed) return show_run(lab, flags);
   derive_hidden_seeds(lab, flags.secret);
   if (!flags.seeds) warn_of_public_seeds(lab);
-  if (flags.seeds) lab.seeds = read_seed_range(*flags.seeds, "--seeds", most_lab_seeds).all();
+  if (flags.seeds) lab.seeds = read_seed_range(*flags.seeds, "--seeds", max_lab_seeds).all();
   const std::vector<ClassWork> works = name_work(flags.work);
   if (!flags.gradescope.empty() && works.size() != 1) {
     throw UsageError("--gradescope needs a single submission",
@@ -351,9 +351,9 @@ ExitCode grade_command(const GradeFlags& flags) {
   }
   // Gradescope shows its results to the student, who has to hear why there are none.
   if (!lab.tests && flags.gradescope.empty()) refuse_without_tools(lab, works);
-  const ClassGrades result = grade_and_tell(lab, works, flags);
+  const ClassGrades result = grade_and_report(lab, works, flags);
   write_class_reports(flags, result.grades);
-  if (!flags.quiet && result.grades.size() == 1) say_items(result.grades.front());
+  if (!flags.quiet && result.grades.size() == 1) print_items(result.grades.front());
   if (!flags.quiet) {
     fmt::print("\n{}\n", (fs::path(flags.results_folder) / "index.html").string());
   }
@@ -371,14 +371,14 @@ void add_grade_commands(CLI::App& app, SelectedCommand& command) {
 ExitCode grade_one(const GradeFlags& flags) {
   rlimit memory{};
   ::getrlimit(RLIMIT_DATA, &memory);
-  memory.rlim_cur = std::min(most_memory, memory.rlim_max);  // a machine gets more
+  memory.rlim_cur = std::min(max_memory, memory.rlim_max);  // a machine gets more
   ::setrlimit(RLIMIT_DATA, &memory);
   live::adopt_orphans();
   find_program_target = guarded_program;
   Lab lab = find_lab(flags.lab);
   lab.is_live = flags.live;
   derive_hidden_seeds(lab, flags.secret);
-  if (flags.seeds) lab.seeds = read_seed_range(*flags.seeds, "--seeds", most_lab_seeds).all();
+  if (flags.seeds) lab.seeds = read_seed_range(*flags.seeds, "--seeds", max_lab_seeds).all();
   WorkerOrder order;
   order.work = flags.work.front();
   order.file = flags.worker;

@@ -29,9 +29,9 @@ struct GradeFlags {
   std::string control_group;
   std::string secret;  // a file from which the hidden seeds derive; may be empty
   bool quiet = false;
-  bool anew = false;   // judges again what was judged
+  bool anew = false;   // grades again what was graded
   bool live = false;   // work with threads runs live, not in a machine
-  std::string worker;  // of a process that judges one submission: the grade.json that it keeps
+  std::string worker;  // of a process that grades one submission: the grade.json that it keeps
   bool worker_counts_cpu_time = false;
 };
 

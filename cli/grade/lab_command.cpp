@@ -71,7 +71,7 @@ void keep_named(const std::vector<std::string>& names, std::vector<LabSolution>&
   });
 }
 
-// Students are judged by the lab's seeds, so these must find what is wrong, and more of them would
+// Students are graded by the lab's seeds, so these must find what is wrong, and more of them would
 // hide that they do not. What is right must stand all that are asked for; of several right ones the
 // first has to stand the hidden seeds as well, which take most of the time. A wrong solution is
 // done when it has lost one of the items that it is to lose.
@@ -80,7 +80,7 @@ class LabCheck {
   LabCheck(const LabFlags& flags, const Lab& lab, const std::vector<LabSolution>& solutions,
            const std::vector<ClassWork>& works)
       : flags_(flags), lab_(lab), solutions_(solutions), works_(works), grades_(works.size()) {
-    if (flags.seeds) seeds_ = read_seed_range(*flags.seeds, "--seeds", most_lab_seeds).count();
+    if (flags.seeds) seeds_ = read_seed_range(*flags.seeds, "--seeds", max_lab_seeds).count();
   }
 
   // False when it was interrupted.
@@ -96,7 +96,7 @@ class LabCheck {
       if (!grade({i}, seeds, {})) return false;
       if (!seeds && !lab_.tests) seeds = fmt::format("1..{}", lab_.public_seeds);
     }
-    return judge_wrong(wrong, seeds_ > lab_.seeds.size() ? std::nullopt : flags_.seeds);
+    return grade_wrong_solution(wrong, seeds_ > lab_.seeds.size() ? std::nullopt : flags_.seeds);
   }
 
   const std::vector<Grade>& grades() const { return grades_; }
@@ -121,7 +121,8 @@ class LabCheck {
   bool is_right(std::size_t solution) const { return solutions_[solution].loses.empty(); }
 
   // By the first item that each is to lose, then by the second those that have passed it.
-  bool judge_wrong(std::vector<std::size_t> open, const std::optional<std::string>& seeds) {
+  bool grade_wrong_solution(std::vector<std::size_t> open,
+                            const std::optional<std::string>& seeds) {
     if (flags_.all_items) return open.empty() || grade(open, seeds, {});
     for (std::size_t turn = 0;; ++turn) {
       std::erase_if(open, [&](std::size_t i) {
@@ -158,7 +159,7 @@ class LabCheck {
     const Interruption signals;
     const ClassOptions options = class_options(grading, lab_, signals);
     ClassGrades result = grade_class(lab_, works, options, [&](std::size_t at, const Grade& grade) {
-      if (is_right(chosen[at]) || turn) say_new_items(grade);
+      if (is_right(chosen[at]) || turn) print_new_items(grade);
       if (!grade.is_complete || turn) return;
       fmt::print("{:<24} {}\n", grade.submission, summary_of(grade));
       std::fflush(stdout);
@@ -173,7 +174,7 @@ class LabCheck {
   }
 
   // Thousands of seeds take hours.
-  void say_new_items(const Grade& grade) {
+  void print_new_items(const Grade& grade) {
     for (const ItemGrade& item : grade.items) {
       if (item.standing == ItemStanding::waiting) continue;
       if (!said_.insert(grade.submission + " " + item.id).second) continue;
@@ -234,8 +235,8 @@ ExitCode lab_package_command(const LabFlags& flags) {
   if (!flags.for_students) warn_of_public_seeds(lab);
   const std::string content =
       flags.for_students ? packed_for_students(lab) : packed_for_gradescope(lab);
-  const std::string usual = lab.name + (flags.for_students ? "-for-students.zip" : ".zip");
-  const std::string file = flags.output.empty() ? usual : flags.output;
+  const std::string default_name = lab.name + (flags.for_students ? "-for-students.zip" : ".zip");
+  const std::string file = flags.output.empty() ? default_name : flags.output;
   write_file(file, content);
   fmt::print("{} ({:.1f} MB)\n", file, static_cast<double>(content.size()) / 1e6);
   if (flags.for_students) return ExitCode::valid;

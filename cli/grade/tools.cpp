@@ -55,7 +55,7 @@ std::vector<std::string> words_of_worker(const GradeFlags& flags, const WorkerOr
 
 ClassOptions class_options(const GradeFlags& flags, const Lab& lab, const Interruption& signals) {
   // Refused once, and not by every worker.
-  if (flags.seeds) read_seed_range(*flags.seeds, "--seeds", most_lab_seeds);
+  if (flags.seeds) read_seed_range(*flags.seeds, "--seeds", max_lab_seeds);
   ClassOptions options;
   options.items = flags.items;
   options.time = flags.time ? parse_duration(*flags.time, "--time") : lab.time_limit;

@@ -29,11 +29,11 @@ using std::chrono::milliseconds;
 
 // New findings are printed at once. The counts are one line that is rewritten on a terminal, and
 // else a line every half minute.
-Hunt::Progress hunt_progress(milliseconds budget) {
+LiveSearch::Progress live_search_progress(milliseconds budget) {
   using std::chrono::seconds;
   using std::chrono::steady_clock;
   return [budget, start = steady_clock::now(), next_line = seconds(0)](
-             const HuntReport& report, const std::vector<std::string>& fresh) mutable {
+             const LiveSearchReport& report, const std::vector<std::string>& fresh) mutable {
     const auto now = std::chrono::duration_cast<seconds>(steady_clock::now() - start);
     const bool is_live = on_terminal(stderr);
     if (is_live) fmt::print(stderr, "\r\033[K");
@@ -43,20 +43,20 @@ Hunt::Progress hunt_progress(milliseconds budget) {
     if (!is_live && now < next_line) return;
     next_line = now + seconds(30);
     fmt::print(stderr, "{:>4} s of {} s  {}{}", now.count(), budget.count() / 1'000,
-               hunt_counts(report), is_live ? "" : "\n");
+               search_counts(report), is_live ? "" : "\n");
   };
 }
 
-void write_named_page(const HuntReport& report, const std::string& file) {
+void write_named_page(const LiveSearchReport& report, const std::string& file) {
   const fs::path from = fs::absolute(file).lexically_normal().parent_path();
   const fs::path way = fs::absolute(report.folder).lexically_normal().lexically_relative(from);
-  write_file(file, hunt_page(report, "./" + way.string() + "/"));
+  write_file(file, search_page(report, "./" + way.string() + "/"));
 }
 
-void write_hunt_files(const HuntReport& report, const RunFlags& flags) {
+void write_search_files(const LiveSearchReport& report, const RunFlags& flags) {
   const fs::path folder = report.folder;
-  write_file(folder / "findings.json", hunt_json(report));
-  write_file(folder / "index.html", hunt_page(report, ""));
+  write_file(folder / "findings.json", search_json(report));
+  write_file(folder / "index.html", search_page(report, ""));
   if (report.findings.empty()) return;
   const fs::path runs = flags.runs_folder, first = folder / report.findings.front().folder;
   std::error_code ignored;  // the report names the run in any case
@@ -65,9 +65,9 @@ void write_hunt_files(const HuntReport& report, const RunFlags& flags) {
 }
 
 // The end of a campaign writes the JUnit file, with a test case for each of the tally's checks.
-void list_findings_as_checks(const HuntReport& report, Tally& tally) {
+void list_findings_as_checks(const LiveSearchReport& report, Tally& tally) {
   tally.first_failure.reset();
-  for (const HuntFinding& finding : report.findings) {
+  for (const SearchFinding& finding : report.findings) {
     Verdict& verdict = tally.checks.emplace_back();
     verdict.checker = finding.name;
     verdict.validity = Validity::invalid;
@@ -97,12 +97,13 @@ ExitCode run_hunt(Experiment experiment, const RunFlags& flags) {
   const unsigned threads = flags.threads && !runner->traits().uses_remote_hosts
                                ? static_cast<unsigned>(*flags.threads)
                                : runner->default_threads();
-  const Hunt::Progress show = hunt_progress(budget);
-  Hunt hunt(*runner, variation, seeds, flags.until_anomaly,
-            [&](const HuntReport& report, const std::vector<std::string>& fresh) {
-              write_hunt_files(report, flags);  // first, in case we are killed
-              if (!flags.quiet) show(report, fresh);
-            });
+  const LiveSearch::Progress show = live_search_progress(budget);
+  LiveSearch live_search(
+      *runner, variation, seeds, flags.until_anomaly,
+      [&](const LiveSearchReport& report, const std::vector<std::string>& fresh) {
+        write_search_files(report, flags);  // first, in case we are killed
+        if (!flags.quiet) show(report, fresh);
+      });
 
   // The last fifth of the budget is for findings that still have no small plan.
   const Interruption interruption;
@@ -110,39 +111,42 @@ ExitCode run_hunt(Experiment experiment, const RunFlags& flags) {
   const Cancellation early = interruption.cancellation().with_budget(budget * 4 / 5);
   std::atomic<bool> ends_early = false;
   const Cancellation exploring([&] {
-    if (early.is_requested() && hunt.needs_shrinking()) ends_early = true;
+    if (early.is_requested() && live_search.needs_shrinking()) ends_early = true;
     return ends_early ? early.reason() : whole.reason();
   });
   Tally tally;
-  ExitCode code = report_errors([&] { tally = hunt.explore({threads, exploring}); });
+  ExitCode code = report_errors([&] { tally = live_search.explore({threads, exploring}); });
   if (!flags.quiet && on_terminal(stderr)) fmt::print(stderr, "\r\033[K");
-  if (const std::optional<Trial>& failed = hunt.failed_smoke_test()) {
+  if (const std::optional<Trial>& failed = live_search.failed_smoke_test()) {
     fmt::print("The search stopped because its first run, without faults, did not start:\n\n{}",
                output_of(runner->keep(*failed)));
     tally.doubt = failed->result.reason();
     tally.first_failure.reset();
     code = worse(code, failed->result.exit_code);
-    if (!hunt.has_findings()) return worse(code, end_campaign(*runner, tally, ""));
+    if (!live_search.has_findings()) return worse(code, end_campaign(*runner, tally, ""));
   }
   if (code != ExitCode::valid && tally.doubt.empty()) tally.doubt = "an error ended the search";
-  if (code == ExitCode::valid && !tally.error && hunt.needs_shrinking() && !whole.is_requested()) {
+  if (code == ExitCode::valid && !tally.error && live_search.needs_shrinking() &&
+      !whole.is_requested()) {
     if (!flags.quiet)
       fmt::print(stderr, "shrinking the findings; press Ctrl-C to print them now\n");
-    code = report_errors([&] { hunt.shrink_findings({threads, whole.with_budget(budget / 5)}); });
+    code = report_errors([&] {
+      live_search.shrink_findings({threads, whole.with_budget(budget / 5)});
+    });
   }
 
-  HuntReport report = hunt.finish();
+  LiveSearchReport report = live_search.finish();
   tally.was_cancelled = whole.is_by_signal();
   list_findings_as_checks(report, tally);
   report.validity = final_validity(*runner, tally);
   code = worse(code, report_errors([&] {
-                 write_hunt_files(report, flags);
+                 write_search_files(report, flags);
                  if (flags.html) write_named_page(report, *flags.html);
                }));
-  fmt::print("{}  {}", verdict_word(report.validity), hunt_counts(report));
+  fmt::print("{}  {}", verdict_word(report.validity), search_counts(report));
   if (report.findings.empty() && !tally.doubt.empty()) fmt::print("; {}", tally.doubt);
   fmt::print("{}", flags.quiet ? fmt::format("  ({})\n", visible_line(report.folder))
-                               : "\n" + hunt_text(report));
+                               : "\n" + search_text(report));
   return worse(code, end_campaign(*runner, tally, ""));
 }
 
@@ -169,7 +173,7 @@ ExitCode run_parallel_attempts(Experiment experiment, const RunFlags& flags) {
     if (is_found || (trial.was_cancelled && !is_invalid)) return;
     is_found = plan.expected_verdict.empty()
                    ? is_invalid
-                   : keeps_promise(plan, result.validity, result.verdicts);
+                   : meets_guarantee(plan, result.validity, result.verdicts);
     if (is_found || !shown_run || shown_run->result.validity < result.validity) shown_run = trial;
   };
   const Interruption interruption;

@@ -99,7 +99,7 @@ void print_coverage(const SearchStrategy& search) {
 
 // `faultrig run --exhaustive`: a few operations in every order, and what that has covered.
 
-constexpr int most_crashes_and_timers = 100;
+constexpr int max_crashes_and_timers = 100;
 
 void refuse_bound(const char* flag, int value, int low, int high) {
   if (low <= value && value <= high) return;
@@ -109,9 +109,9 @@ void refuse_bound(const char* flag, int value, int low, int high) {
 
 void refuse_wrong_bounds(const RunFlags& flags) {
   const ExhaustiveFlags& bounds = flags.exhaustive;
-  refuse_bound("--operations", bounds.operations, 1, sim::OrderSettings::most_operations);
-  refuse_bound("--crashes", bounds.crashes.value_or(0), 0, most_crashes_and_timers);
-  refuse_bound("--timers", bounds.timers, 0, most_crashes_and_timers);
+  refuse_bound("--operations", bounds.operations, 1, sim::OrderSettings::max_operations);
+  refuse_bound("--crashes", bounds.crashes.value_or(0), 0, max_crashes_and_timers);
+  refuse_bound("--timers", bounds.timers, 0, max_crashes_and_timers);
   refuse_bound("--max-runs", bounds.most_runs, 1, INT32_MAX);
   if (traits_of(flags.fields.at("--backend")).is_simulated) return;
   throw UsageError("--exhaustive only works in simulations", "remove --backend");
@@ -148,7 +148,7 @@ std::string crashes_in_words(int crashes) {
   return fmt::format("with up to {} {}", crashes, crashes == 1 ? "crash" : "crashes");
 }
 
-void say_small_run(const SmallRun& small) {
+void print_small_run(const SmallRun& small) {
   const RunPlan& plan = small.ready.plan;
   fmt::print("{} on {}, seed {}: {}\n", counted(small.operations.size(), "operation"),
              counted(static_cast<std::uint64_t>(plan.nodes), "node"), *plan.seed,
@@ -163,7 +163,7 @@ std::string why_unfinished(const OrdersCovered& covered, const ExhaustiveStrateg
   if (!orders.difference().empty()) return "the program is not deterministic";
   if (covered.too_long == 0) return "--max-runs was reached";
   return fmt::format("{} had more than {} steps", counted(covered.too_long, "other"),
-                     OrderTree::most_steps);
+                     OrderTree::max_steps);
 }
 
 void say_covered(const OrdersCovered& covered, const ExhaustiveStrategy& strategy,
@@ -175,7 +175,7 @@ void say_covered(const OrdersCovered& covered, const ExhaustiveStrategy& strateg
 }
 
 // What `finished` does not mean.
-void say_left_out(const SmallRun& small, OrderBounds bounds) {
+void print_omitted(const SmallRun& small, OrderBounds bounds) {
   const char* title = "not tried";
   const auto say = [&](const std::string& what, const std::string& flags) {
     fmt::print("  {:<10} {}  (try {})\n", std::exchange(title, ""), what, flags);
@@ -285,7 +285,7 @@ ExitCode run_exhaustive(const RunFlags& asked) {
                            flags.exhaustive.timers};
   const SmallRun small = small_run(*experiment.simulation, flags.exhaustive.operations, bounds,
                                    flags.seed.has_value());
-  say_small_run(small);
+  print_small_run(small);
   const auto runner = make_simulation_runner(experiment_of(small.ready), output_options(flags));
   ExhaustiveStrategy strategy(*runner, bounds,
                               static_cast<std::uint64_t>(flags.exhaustive.most_runs));
@@ -311,7 +311,7 @@ ExitCode run_exhaustive(const RunFlags& asked) {
   if (!strategy.difference().empty()) {
     fmt::print("  {:<10} {}\n", "differs", shown(strategy.difference()));
   }
-  if (validity == Validity::valid) say_left_out(small, bounds);
+  if (validity == Validity::valid) print_omitted(small, bounds);
   return end_campaign(*runner, tally, "the interleaving that failed");
 }
 

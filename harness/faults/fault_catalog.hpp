@@ -110,7 +110,7 @@ struct FaultDescription {
   std::size_t fewest_nodes = 1;  // with which it can do anything
   std::vector<FaultParameter> parameters = {};
   QuorumEffect quorum = QuorumEffect::none;
-  bool holds_down = false;  // its targets do not run while it is in force, each or in turn
+  bool holds_down = false;  // its targets do not run while it is active, each or in turn
   Isolation isolation = Isolation::none;
   FaultPhrases phrases = {};
   bool isolates_leader = false;  // a random schedule adds a `partition-leader` of the same length

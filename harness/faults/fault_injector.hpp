@@ -61,7 +61,7 @@ struct CrashSite {
   std::uint64_t hits = 0;  // how often a node was killed there
 };
 
-// While it is in force its targets are down on purpose, each or in turn.
+// While it is active its targets are down on purpose, each or in turn.
 bool holds_down(const FaultRecord& record);
 bool strikes_clocks(const FaultRecord& record);
 // Whether the name of the kind claims that it hit the leader.
@@ -92,7 +92,7 @@ class FaultInjector {
   // Goes on with what takes its time, as a node that joins does, in force or being undone. Called
   // again and again during a run. Throws EnvironmentError.
   virtual void tend(Time now) { (void)now; }
-  // What a fault has changed and is not undone yet, though no fault is in force: "n3 has not joined
+  // What a fault has changed and is not undone yet, though no fault is active: "n3 has not joined
   // again"; empty: nothing.
   virtual std::string unsettled() const { return ""; }
   // Nodes that do not belong to the system just now, which clients know.

@@ -111,7 +111,7 @@ class Generator {
   virtual ~Generator() = default;
   // May draw from the chance of the context, anew each time.
   virtual Offer offer(const GeneratorContext& context) = 0;
-  // The operation that it offered last is carried out; nothing has happened since.
+  // The operation that it offered last is executed; nothing has happened since.
   virtual void take() {}
   virtual void update(const GeneratorContext& context, const GeneratorEvent& event) {
     (void)context;

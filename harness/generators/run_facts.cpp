@@ -8,7 +8,7 @@ namespace faultrig {
 namespace {
 
 // As Maelstrom waits before it reads for the last time; its programs repair every few seconds.
-constexpr Duration usual_unrest = std::chrono::seconds(10);
+constexpr Duration default_settling_time = std::chrono::seconds(10);
 
 // Bundled systems promise how soon their nodes agree, where they do not do so at once.
 bool is_bundled(const RunPlan& plan) { return plan.target.find('/') == std::string::npos; }
@@ -17,7 +17,7 @@ Duration unrest_of(const RunPlan& plan) {
   const bool is_said = plan.convergence.count() > 0 || plan.workload_options.has("quiet_ms") ||
                        plan.workload_options.text("promise", "") == "linearizable";
   const bool is_known = traits_of(plan.backend).is_simulated && is_bundled(plan);
-  return is_said || is_known ? Duration{} : usual_unrest;
+  return is_said || is_known ? Duration{} : default_settling_time;
 }
 
 using std::chrono::milliseconds;
@@ -25,7 +25,7 @@ using std::chrono::milliseconds;
 constexpr Duration shortest_outage = milliseconds(200);
 constexpr int silences_of_an_outage = 10;  // as long as so many usual ones
 // A system that has been silent for so long may need a fault's end, which starts nodes again.
-constexpr Duration longest_patience = milliseconds(20'000);
+constexpr Duration max_timeout = milliseconds(20'000);
 
 }  // namespace
 
@@ -45,16 +45,16 @@ RunFacts facts_of(const RunPlan& plan) {
   return facts;
 }
 
-ServiceSoFar::ServiceSoFar(Duration usual_silence)
-    : longest_usual_(std::max(shortest_outage, usual_silence * silences_of_an_outage)) {}
+ServiceSoFar::ServiceSoFar(Duration normal_silence)
+    : max_normal_silence_(std::max(shortest_outage, normal_silence * silences_of_an_outage)) {}
 
 void ServiceSoFar::begin(Time now) { last_ = now; }
 
 void ServiceSoFar::note(Time now) {
   const Duration silence = now - last_.value_or(now);
   last_ = now;
-  if (!is_disturbed_) longest_usual_ = std::max(longest_usual_, silence * 2);
-  if (silence <= longest_usual_) {
+  if (!is_disturbed_) max_normal_silence_ = std::max(max_normal_silence_, silence * 2);
+  if (silence <= max_normal_silence_) {
     served_ += silence;
     return;
   }
@@ -63,14 +63,14 @@ void ServiceSoFar::note(Time now) {
 }
 
 void ServiceSoFar::note_idle(Time now) {
-  if (last_ && now - *last_ <= longest_usual_) note(now);
+  if (last_ && now - *last_ <= max_normal_silence_) note(now);
 }
 
 // A quarter more than half, since the next outage may be longer than those before.
 bool ServiceSoFar::can_bear_a_fault(Time now) const {
   if (!last_) return true;
   const Duration silence = now - *last_;
-  if (silence > longest_usual_) return silence > longest_patience;
+  if (silence > max_normal_silence_) return silence > max_timeout;
   if (outages_ == 0) return true;
   return served_ >= (silent_ + silent_ / outages_) * 5 / 4;
 }

@@ -19,8 +19,8 @@ namespace faultrig {
 
 class ServiceSoFar {
  public:
-  // `usual_silence` lies between two answers of a system that serves everybody.
-  explicit ServiceSoFar(Duration usual_silence = {});
+  // `normal_silence` lies between two answers of a system that serves everybody.
+  explicit ServiceSoFar(Duration normal_silence = {});
 
   // From now on clients ask.
   void begin(Time now);
@@ -28,13 +28,13 @@ class ServiceSoFar {
   void note(Time now);
   // No client has a request to send. A system that was serving counts as serving still.
   void note_idle(Time now);
-  // A fault strikes: from the first one on silences may be outages.
+  // A fault is injected: from the first one on silences may be outages.
   void disturb() { is_disturbed_ = true; }
   // Whether a fault may strike: see above. A system that stays silent is not waited for for ever.
   bool can_bear_a_fault(Time now) const;
 
  private:
-  Duration longest_usual_;  // a longer silence is an outage
+  Duration max_normal_silence_;  // a longer silence is an outage
   bool is_disturbed_ = false;
   std::optional<Time> last_;
   Duration served_{}, silent_{};  // between answers: usual silences, and outages that are over

@@ -39,7 +39,7 @@ KeyValueStep key_value_step(const Value& request, const Value* found) {
       std::nullopt};
 }
 
-// Nothing for a request that a key-value store can carry out.
+// Nothing for a request that a key-value store can execute.
 std::optional<Value::Map> wrong_with(const std::string& service, const Value& request) {
   const std::string type = request.string_or("type", "");
   std::vector<const char*> fields = {"key"};

@@ -32,13 +32,13 @@ struct PlanValues {
   std::chrono::milliseconds latency{0};  // of messages between servers, beside the network's own
   std::chrono::milliseconds settle{20'000};  // for connectivity and the first success after healing
   bool capture = false;                      // write capture.pcapng
-  // A long run judges and drops what is older than this while it goes on. 0: all is kept.
+  // A long run checks and drops what is older than this while it goes on. 0: all is kept.
   std::chrono::milliseconds keep_last{0};
-  // What the history is held against, a word of checkers/promises.hpp; "none"; empty: what the
-  // workload is usually held against.
+  // What the history is checked against, a word of checkers/promises.hpp; "none"; empty: what the
+  // workload is usually checked against.
   std::string promise;
   std::string rules;             // more than the manifest has, with semicolons between them
-  std::string challenge;         // whose targets are judged (experiment/challenges.hpp): "3d"
+  std::string challenge;         // whose targets are checked (experiment/challenges.hpp): "3d"
   std::string limits;            // on latency, errors and rate (experiment/service_limits.hpp)
   std::string availability;      // "total", or the share of requests that must succeed
   bool stop_on_anomaly = false;  // end the main phase at the first certain violation

@@ -18,7 +18,7 @@ namespace faultrig {
 //
 // A value is secret if its key says so, as in `client.password` or `target.api_key`. A part of any
 // other text is secret if it is the password of a URL, or follows `password=`, `--password` or the
-// like. Plans hold only references to secrets; see this file.
+// like. Plans hold only references to secrets; see below.
 
 // It has no conversion to text or to a Value and no formatter, so printing one does not compile.
 class Secret {

@@ -54,7 +54,7 @@ struct InterpreterOptions {
   std::vector<std::string> nodes;  // at least 1
   bool has_nemesis = true;
   // A client whose node refuses it rests: thousands of refusals a second say no more than ten, and
-  // all are kept and judged. The first rest is some 2 ms long, each further one in a row twice
+  // all are kept and checked. The first rest is some 2 ms long, each further one in a row twice
   // that, up to some 100 ms: what is soon over is seen soon. Chance keeps clients out of step.
   bool refused_rest = false;
   // Holds the generator to its contract.

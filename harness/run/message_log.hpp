@@ -44,14 +44,14 @@ inline constexpr std::string_view life_ends = "host.end";
 class MessageLog {
  public:
   using Number = std::uint64_t;  // of a message, from 1
-  static constexpr std::size_t usual_size = 300'000;
+  static constexpr std::size_t default_size = 300'000;
 
-  explicit MessageLog(Time until, std::size_t most = usual_size) : until_(until), most_(most) {}
+  explicit MessageLog(Time until, std::size_t most = default_size) : until_(until), limit_(most) {}
 
   // 0 after the end of the log; the others take that and do nothing.
   Number sent(SeenMessage message) {
     if (message.sent > until_) return 0;
-    if (messages_.size() >= most_) {
+    if (messages_.size() >= limit_) {
       messages_.pop_front();
       ++dropped_;
     }
@@ -70,7 +70,7 @@ class MessageLog {
   }
   void mark(SeenMark mark) {
     if (mark.at > until_) return;
-    if (marks_.size() >= most_) marks_.pop_front();
+    if (marks_.size() >= limit_) marks_.pop_front();
     marks_.push_back(std::move(mark));
   }
 
@@ -89,7 +89,7 @@ class MessageLog {
   }
 
   Time until_;
-  std::size_t most_;
+  std::size_t limit_;
   Number dropped_ = 0;  // of the earliest
   std::deque<SeenMessage> messages_;
   std::deque<SeenMark> marks_;

@@ -5,7 +5,7 @@
 // which is the recovery time -> (if there was none) wait for one, and read again -> stop.
 //
 // Healing happens on every way out: the end, an interruption, an error. An EnvironmentError in the
-// middle ends the run but not the record: it is noted, and what history exists is kept and judged.
+// middle ends the run but not the record: it is noted, and what history exists is kept and checked.
 #pragma once
 
 #include <concepts>

@@ -1,4 +1,4 @@
-// An observer follows a run while it goes on: a display, a checker that judges on the way, somebody
+// An observer follows a run while it goes on: a display, a checker that checks on the way, somebody
 // who may want it to stop. Asked once before the run begins and once after it has ended.
 #pragma once
 

@@ -175,13 +175,13 @@ struct SimulationRecord {
   std::uint64_t events = 0;
 };
 
-// What the nodes' traces gave to judge.
+// What the nodes' traces gave to check.
 struct TraceRecord {
   std::uint64_t lines = 0;
   std::vector<NodeName> with_gaps;  // lines of theirs are missing
 };
 
-// What was held against the events that nodes logged; broken rules are broken invariants.
+// What was checked against the events that nodes logged; broken rules are broken invariants.
 struct RulesRecord {
   std::vector<std::string> names;
   std::vector<std::string> not_judged;  // why: "no node logged `voted`"
@@ -196,7 +196,7 @@ struct StatusRecord {
   std::vector<std::string> not_checked = {};  // why: "no line matched `roles.term_log`"
 };
 
-// What a long run has judged and dropped while it went on.
+// What a long run has checked and dropped while it went on.
 struct DroppedRecord {
   Time until{};  // the history is whole from here on
   std::int64_t operations = 0;
@@ -206,7 +206,7 @@ struct DroppedRecord {
 // What the run itself cost, beside the experiment; measured by whoever ran it.
 struct RunCosts {
   std::optional<Duration> first_operation;  // since the program was started
-  std::int64_t operations = 0;              // judged
+  std::int64_t operations = 0;              // checked
   Duration judging{};
   Duration reporting{};
 };
@@ -244,11 +244,11 @@ struct RunRecord {
   std::optional<FinalReadsRecord> final_reads;  // where the workload marks them
   std::vector<FaultRecord> faults;
   std::vector<CrashSite> crash_sites;
-  // When a fault of clocks begins or ends, and from time to time while one is in force.
+  // When a fault of clocks begins or ends, and from time to time while one is active.
   std::vector<ClockReading> clocks;
   std::vector<BrokenInvariant> broken_invariants;  // in the order of discovery
   std::optional<SimulationRecord> simulation;
-  std::optional<TraceRecord> traces;           // where trace invariants were judged
+  std::optional<TraceRecord> traces;           // where trace invariants were checked
   std::optional<RulesRecord> rules;            // where there are any
   std::optional<MessageCounts> messages;       // where somebody counted them
   std::optional<DroppedRecord> dropped;        // where anything was

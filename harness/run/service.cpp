@@ -18,7 +18,7 @@ bool is_heard_of(const Operation& operation) {
   return !transport_failure_of(*operation.error) && error_word(*operation.error) != cut_off_word;
 }
 
-constexpr int most_in_vain = 3;
+constexpr int max_failed_attempts = 3;
 constexpr Duration long_enough = std::chrono::seconds(5);
 
 bool may_still_come(const std::string& word, const std::vector<FaultRecord>& faults, Time now) {
@@ -30,7 +30,7 @@ bool may_still_come(const std::string& word, const std::vector<FaultRecord>& fau
     if (!fault.ended && now - fault.started >= long_enough) return false;
     if (fault.ended) ++in_vain;
   }
-  return in_vain < most_in_vain;
+  return in_vain < max_failed_attempts;
 }
 
 }  // namespace

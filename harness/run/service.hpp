@@ -26,7 +26,7 @@ struct KindService {
   bool updates = false;                 // it may change something
   std::uint64_t ok = 0;                 // answered, and done
   std::uint64_t after_first_fault = 0;  // of these, completed after the first fault struck
-  std::uint64_t under_faults = 0;       // of these, completed while a fault was in force
+  std::uint64_t under_faults = 0;       // of these, completed while a fault was active
   // Answered with a reason not to do it, as a cas that met another value, after the first fault.
   std::uint64_t declined_after_first_fault = 0;
   friend bool operator==(const KindService&, const KindService&) = default;
@@ -48,7 +48,7 @@ struct ServiceRecord {
   friend bool operator==(const ServiceRecord&, const ServiceRecord&) = default;
 };
 
-// The times at which some fault was in force.
+// The times at which some fault was active.
 class FaultWindows {
  public:
   explicit FaultWindows(std::span<const FaultRecord> faults);
@@ -95,7 +95,7 @@ bool is_refusal(std::string_view error);
 // Whether a run should go on since faults that its plan asks for have had no effect yet.
 
 // The first of a plan's words (a family or a kind) none of whose faults took effect, though one
-// still may: not where several have come and gone without any, nor where one has been in force for
+// still may: not where several have come and gone without any, nor where one has been active for
 // some seconds, whose effect healing will show. A swarm is awaited until any fault of it took
 // effect. Empty where there is nothing to wait for.
 std::string awaited_effect(const std::vector<std::string>& words,

@@ -48,7 +48,7 @@ class EventQueue {
       for (; place > 0 && is_later(event, near_[place - 1]); --place)
         near_[place] = near_[place - 1];
       near_[place] = event;
-      if (near_.size() > most_near) put_off();
+      if (near_.size() > max_near) put_off();
     }
   }
   // nullptr when nothing waits. Good until something is added or taken.
@@ -75,7 +75,7 @@ class EventQueue {
   Scheduled take() { return take(soonest()); }
 
  private:
-  static constexpr std::size_t most_near = 32;
+  static constexpr std::size_t max_near = 32;
   static constexpr std::uint64_t last_order = (std::uint64_t{1} << 56) - 1;  // a century away
 
   static bool is_later(const Scheduled& a, const Scheduled& b) {
@@ -83,7 +83,7 @@ class EventQueue {
   }
   // The later half of what is near.
   void put_off() {
-    const auto half = near_.begin() + most_near / 2;
+    const auto half = near_.begin() + max_near / 2;
     for (auto at = near_.begin(); at != half; ++at) {
       far_.push_back(*at);
       std::push_heap(far_.begin(), far_.end(), is_later);
@@ -91,7 +91,7 @@ class EventQueue {
     near_.erase(near_.begin(), half);
   }
   void bring_near() {
-    while (!far_.empty() && near_.size() < most_near / 2) {
+    while (!far_.empty() && near_.size() < max_near / 2) {
       std::pop_heap(far_.begin(), far_.end(), is_later);
       near_.push_back(far_.back());
       far_.pop_back();

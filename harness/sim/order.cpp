@@ -91,7 +91,7 @@ std::optional<OrderSettings> read_order(const RunPlan& plan) {
     return std::nullopt;
   }
   OrderSettings order;
-  const std::int64_t count = sim.integer("order_operations", 0, 1, OrderSettings::most_operations);
+  const std::int64_t count = sim.integer("order_operations", 0, 1, OrderSettings::max_operations);
   order.from = std::chrono::milliseconds(sim.integer("order_from_ms", 0, 0, day_in_ms));
   order.operations.resize(static_cast<std::size_t>(plan.clients));
   for (const Options& step : plan.workload_script) {

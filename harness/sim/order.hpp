@@ -76,7 +76,7 @@ class Chooser {
 };
 
 struct OrderSettings {
-  static constexpr int most_operations = 100;
+  static constexpr int max_operations = 100;
   std::vector<int> operations;  // by client
   Time from{};
   std::vector<OrderStep> steps;

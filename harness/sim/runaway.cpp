@@ -13,7 +13,7 @@
 namespace faultrig::sim {
 namespace {
 
-constexpr std::size_t most_told = 4;
+constexpr std::size_t max_reported = 4;
 
 }  // namespace
 
@@ -42,7 +42,7 @@ std::string Runaway::words(Time now) const {
   std::vector<std::pair<std::uint64_t, std::string>> kinds;
   for (const auto& [kind, count] : kinds_) kinds.emplace_back(count, kind);
   std::ranges::stable_sort(kinds, [](const auto& a, const auto& b) { return a.first > b.first; });
-  if (kinds.size() > most_told) kinds.resize(most_told);
+  if (kinds.size() > max_reported) kinds.resize(max_reported);
   std::vector<std::string> told;
   for (const auto& [count, kind] : kinds) told.push_back(fmt::format("{} {}", count, kind));
   return fmt::format(

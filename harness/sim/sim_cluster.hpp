@@ -1,6 +1,6 @@
 // Backend `sim`: the cluster port and the driver over one simulation.
 //
-// Everything that runs on this machine's processors in virtual time: a call is in force at once,
+// Everything that runs on this machine's processors in virtual time: a call is active at once,
 // and a wait costs nothing but what happens meanwhile.
 #pragma once
 

@@ -102,7 +102,7 @@ class Simulation {
   void advance(Time limit);
   // Why nothing happens any more, though time goes on: the nodes did not let it pass (runaway.hpp),
   // or there was no memory left. Empty while all is well. A run that is given up has shown nothing
-  // of its end, so it must be stopped and not judged by it.
+  // of its end, so it must be stopped and not checked by it.
   const std::string& given_up() const { return given_up_; }
   // Tells the target's observer that the nodes have been left alone for long enough.
   void at_rest();
@@ -133,7 +133,7 @@ class Simulation {
   // Gives up what the worker has in flight and its connection.
   void disconnect(WorkerId worker);
   // The administrator of a node asks another one, from the client machine of the same number, one
-  // request at a time; as clients do, but nobody judges it.
+  // request at a time; as clients do, but nobody checks it.
   void request_as_administrator(std::size_t administrator, std::size_t node, Value body);
   // The answer, once there is one, or why there is none.
   std::optional<ClientResult> take_administrators_result(std::size_t administrator);
@@ -279,7 +279,7 @@ class Simulation {
   const SimulatedTarget& target_;
   SimulationSettings settings_;
   Time now_{};
-  ChanceTurn turn_;
+  RngReseeding turn_;
   Random random_;
   std::vector<NodeName> names_;
   std::vector<Machine> machines_;

@@ -56,7 +56,7 @@ class LinkAgent {
   // `agent` returns nullptr while the agent is away.
   explicit LinkAgent(std::function<AgentCaller*()> agent) : agent_(std::move(agent)) {}
 
-  // Both are in force until they are asked for anew with the same name, or healed.
+  // Both are active until they are asked for anew with the same name, or healed.
   void impose(const LinkRequest& request);
   void impose(const ShapeRequest& request);
   LinkCounters counters(const CountersRequest& request);

@@ -27,7 +27,7 @@ namespace {
 
 constexpr const char* units_mark = "units-were-running";
 constexpr std::chrono::milliseconds between_unit_looks{500}, between_counts{5};
-constexpr std::chrono::seconds signal_patience{3};
+constexpr std::chrono::seconds signal_timeout{3};
 
 struct CommandEnd {
   bool has_worked = false;
@@ -209,7 +209,7 @@ int HostUnits::kill() {
   expect_systemctl("stop --no-block", place_.units);
   // What `Restart=` has started between the two gets no time to shut down either.
   systemctl("kill --signal=KILL --kill-who=main", place_.units);
-  const auto deadline = std::chrono::steady_clock::now() + signal_patience;
+  const auto deadline = std::chrono::steady_clock::now() + signal_timeout;
   // The stop may start processes of its own, so they are counted again.
   while (true) {
     std::vector<std::string> numbers;
@@ -224,7 +224,7 @@ int HostUnits::kill() {
 // How many processes are in the state that the signal leads to. Only its parent hears that a
 // process has stopped, and systemd does not pass that on; so we have to look again.
 int HostUnits::signal_all(bool stops) {
-  const auto deadline = std::chrono::steady_clock::now() + signal_patience;
+  const auto deadline = std::chrono::steady_clock::now() + signal_timeout;
   while (true) {
     systemctl(stops ? "kill --signal=STOP" : "kill --signal=CONT", place_.units);
     const ProcessCounts counts = processes();

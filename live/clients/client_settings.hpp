@@ -34,7 +34,7 @@ struct ClientSettings {
   std::map<std::string, std::string> hosts = {};    // more host names, each with its node
   std::filesystem::path folder = {};                // of the manifest
   std::shared_ptr<ClientRun> run = std::make_shared<ClientRun>();
-  // Filled in by with_login() of this file; each is empty unless it is given.
+  // Filled in by with_login(); each is empty unless it is given.
   std::shared_ptr<const TlsContext> tls = {};
   std::string user = {}, password = {}, token = {};
   std::optional<std::uint64_t> seed = {};  // of the run; without one, clients vary nothing

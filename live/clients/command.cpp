@@ -38,14 +38,14 @@ namespace {
 namespace asio = boost::asio;
 namespace process = boost::process::v2;
 
-constexpr std::size_t longest_answer = std::size_t{16} << 20;
+constexpr std::size_t max_answer_size = std::size_t{16} << 20;
 constexpr std::chrono::milliseconds time_to_start{10'000};
 // After so many a program counts as stuck. One that has said nothing yet may still be starting:
 // ended for that, it would never get there on a busy machine.
-constexpr int most_silences = 5;
-constexpr int most_silences_at_first = 30;
+constexpr int max_silences = 5;
+constexpr int max_silences_at_first = 30;
 // So often may the programs of a run end before any of them has answered.
-constexpr int most_ends_at_first = 5;
+constexpr int max_ends_at_first = 5;
 constexpr std::size_t last_lines_shown = 30;  // a whole traceback
 constexpr const char* last_try_log = "last-client.txt";
 
@@ -58,10 +58,10 @@ struct FirstSteps {
   std::chrono::steady_clock::time_point first_end;
 
   // Whether there is no use in starting another one.
-  bool are_in_vain(std::chrono::milliseconds patience) {
+  bool are_futile(std::chrono::milliseconds patience) {
     const auto now = std::chrono::steady_clock::now();
     if (ends++ == 0) first_end = now;
-    return !have_answered && ends >= most_ends_at_first && now - first_end >= patience;
+    return !have_answered && ends >= max_ends_at_first && now - first_end >= patience;
   }
 };
 
@@ -108,7 +108,7 @@ class ProgramConversation final : public Conversation {
       if (!has_ended) throw;
     }
     if (is_last_try_ && !first_steps_->have_answered) refuse_program();
-    if (!program_->log.empty() && first_steps_->are_in_vain(program_->patience_at_first)) {
+    if (!program_->log.empty() && first_steps_->are_futile(program_->startup_timeout)) {
       first_steps_->wants_last_try = !first_steps_->has_last_try;
     }
     throw LostPeer("the client program ended" + last_words());
@@ -117,7 +117,7 @@ class ProgramConversation final : public Conversation {
   // It may be slow and not stuck, and it takes long to start. A late answer is recognised by its
   // id.
   bool give_up() override {
-    const int most = has_answered_ ? most_silences : most_silences_at_first;
+    const int most = has_answered_ ? max_silences : max_silences_at_first;
     if (running_ == nullptr || is_writing_ || ++silences_ > most) {
       hang_up();
       return false;
@@ -168,7 +168,7 @@ class ProgramConversation final : public Conversation {
         if (server.is_string()) goes_to(server.as_string());
         co_return answer;
       }
-      if (received_.size() > longest_answer) {
+      if (received_.size() > max_answer_size) {
         throw StrangeAnswer("the response line does not end");
       }
       const asio::mutable_buffer room(chunk_.data(), chunk_.size());

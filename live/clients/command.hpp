@@ -26,7 +26,7 @@ struct ClientProgram {
   std::map<std::string, std::string> values = {};  // {manifest} and the like
   std::vector<std::string> nodes = {};             // of the run
   // For so long programs may end before any has answered: a cluster may still look for its leader.
-  std::chrono::milliseconds patience_at_first{3'000};
+  std::chrono::milliseconds startup_timeout{3'000};
 };
 
 ClientMaker command_client(const ClientSettings& settings, const ClientProgram& program);

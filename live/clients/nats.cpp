@@ -23,7 +23,7 @@ namespace {
 namespace asio = boost::asio;
 
 constexpr int no_responders = 503;  // nobody listens to the subject: the stream has no leader
-constexpr int most_elements = 1'000'000;
+constexpr int max_elements = 1'000'000;
 
 // The server said no, with a code of its own where it has one.
 struct NatsRefusal : std::runtime_error {
@@ -212,7 +212,7 @@ class NatsConversation final : public Conversation {
     const Value consumer = heard(message);
     const std::string next = fmt::format("$JS.API.CONSUMER.MSG.NEXT.{}.{}", settings_.prefix,
                                          consumer.string_or("name", ""));
-    const std::string batch = fmt::format(R"({{"batch":{},"no_wait":true}})", most_elements);
+    const std::string batch = fmt::format(R"({{"batch":{},"no_wait":true}})", max_elements);
     co_await wire_.publish(next, batch);
     Value::List elements;
     while (true) {

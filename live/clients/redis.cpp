@@ -189,13 +189,13 @@ bool is_failed_login(std::string_view error) {
 
 // `sentinel_port` is one port, or a table with a port for each node.
 std::uint16_t sentinel_port_of(Options options, const std::string& node) {
-  constexpr std::int64_t usual = 26'379;
+  constexpr std::int64_t default_port = 26'379;
   const auto given = options.entries().find("sentinel_port");
   if (given != options.entries().end() && given->second.value.is_map()) {
     const Value* const own = given->second.value.find(node);
-    options.set("sentinel_port", own == nullptr ? Value(usual) : *own);
+    options.set("sentinel_port", own == nullptr ? Value(default_port) : *own);
   }
-  return static_cast<std::uint16_t>(options.integer("sentinel_port", usual, 1, 65'535));
+  return static_cast<std::uint16_t>(options.integer("sentinel_port", default_port, 1, 65'535));
 }
 
 class RedisConversation final : public Conversation {

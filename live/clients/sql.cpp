@@ -80,8 +80,8 @@ struct SqlKnowledge : SqlAccess {
   bool has_tables = false;           // some client has found or made them
   bool is_described = false;         // some client has asked for the server's version
   struct Search {
-    std::size_t steps = 0;    // from the client's own node to the one that it asks
-    bool is_in_vain = false;  // that one was asked, and has not shown to have the role
+    std::size_t steps = 0;   // from the client's own node to the one that it asks
+    bool is_futile = false;  // that one was asked, and has not shown to have the role
   };
   std::map<std::pair<int, bool>, Search> searches;  // by worker, and whether it is for a standby
 };
@@ -137,7 +137,7 @@ class SqlConversation final : public Conversation {
     for (const Connection& connection : connections_) {
       if (connection.session != nullptr) connection.session->close();
     }
-    if (seeks_primary_) search().is_in_vain = true;
+    if (seeks_primary_) search().is_futile = true;
   }
   // Making tables takes longer than a request on a busy machine.
   std::chrono::milliseconds extra_time() const override {
@@ -162,11 +162,11 @@ class SqlConversation final : public Conversation {
 
   std::string next_server(const std::string& own) {
     const std::vector<std::string>& nodes = settings_.nodes;
-    if (search().is_in_vain) {
+    if (search().is_futile) {
       ++search().steps;
       session_->close();
     }
-    search().is_in_vain = true;
+    search().is_futile = true;
     const auto first = static_cast<std::size_t>(std::ranges::find(nodes, own) - nodes.begin());
     goes_to(nodes.at((first + search().steps) % nodes.size()));
     return server();
@@ -180,7 +180,7 @@ class SqlConversation final : public Conversation {
       throw SqlRefusal(wants_standby_ ? "this node is the primary" : "this node is a standby",
                        false);
     }
-    search().is_in_vain = false;
+    search().is_futile = false;
   }
 
   asio::awaitable<void> describe_server() {

@@ -83,7 +83,8 @@ std::string listening_words(const ServiceView& view) {
 
 class ClientChooser {
  public:
-  ClientChooser(const std::vector<NodeFindings>& nodes, const ClientWish& wish, Waiting waiting)
+  ClientChooser(const std::vector<NodeFindings>& nodes, const ClientPreference& wish,
+                Waiting waiting)
       : nodes_(nodes), wish_(wish), waiting_(waiting) {}
 
   std::variant<ClientChoice, AwaitedService> choose() {
@@ -470,7 +471,7 @@ class ClientChooser {
   }
 
   const std::vector<NodeFindings>& nodes_;
-  const ClientWish& wish_;
+  const ClientPreference& wish_;
   Waiting waiting_;
   std::optional<AwaitedService> awaited_;
   Servers servers_;  // that clients use
@@ -481,7 +482,7 @@ class ClientChooser {
 
 }  // namespace
 
-std::uint16_t ClientWish::port_of(const NodeName& node) const {
+std::uint16_t ClientPreference::port_of(const NodeName& node) const {
   constexpr std::int64_t highest = 65'535;
   const std::int64_t common = options.integer("port", 0, 1, highest);
   const bool has_table = options.has("ports") && options.entries().at("ports").value.is_map();
@@ -490,7 +491,8 @@ std::uint16_t ClientWish::port_of(const NodeName& node) const {
 }
 
 std::variant<ClientChoice, AwaitedService> choose_clients(const std::vector<NodeFindings>& nodes,
-                                                          const ClientWish& wish, Waiting waiting) {
+                                                          const ClientPreference& wish,
+                                                          Waiting waiting) {
   return ClientChooser(nodes, wish, waiting).choose();
 }
 

@@ -29,7 +29,7 @@ struct NodeFindings {
 };
 
 // What the user has settled.
-struct ClientWish {
+struct ClientPreference {
   std::string file;
   std::vector<std::string> ask;     // services; empty if open
   std::set<std::string> protocols;  // the known ones that fit the options and the workload
@@ -66,7 +66,8 @@ enum class Waiting { for_everything, for_required, no_longer };
 // Returns the choice, or whom to wait for. Throws UsageError, with the lines to add, if the user
 // has to decide, and EnvironmentError if the chosen servers cannot serve our clients.
 std::variant<ClientChoice, AwaitedService> choose_clients(const std::vector<NodeFindings>& nodes,
-                                                          const ClientWish& wish, Waiting waiting);
+                                                          const ClientPreference& wish,
+                                                          Waiting waiting);
 
 // A service that has shown nothing new for this long is not expected to.
 inline constexpr std::chrono::seconds quiet_period{5};

@@ -191,7 +191,7 @@ Value plain_value(std::string_view key, const YamlTree& tree) {
 }
 
 struct Wish {
-  ComposeWish wish;
+  ComposeOptions wish;
   std::vector<std::string> jobs, left_out;
 };
 
@@ -353,23 +353,23 @@ void name_containers(Services& services) {
 }
 
 // Until a service and all that it waits for may be healthy.
-std::chrono::milliseconds patience_for(const Services& services, const ServicePlan& plan,
-                                       std::map<std::string, std::chrono::milliseconds>& known) {
+std::chrono::milliseconds timeout_for(const Services& services, const ServicePlan& plan,
+                                      std::map<std::string, std::chrono::milliseconds>& known) {
   if (const auto found = known.find(plan.name); found != known.end()) return found->second;
   std::chrono::milliseconds before{0};
   for (const ServiceNeed& need : plan.needs) {
-    before = std::max(before, patience_for(services, *services.find(need.service), known));
+    before = std::max(before, timeout_for(services, *services.find(need.service), known));
   }
   constexpr std::chrono::milliseconds most = std::chrono::minutes(30);
   const auto own = plan.health ? plan.health->patience : std::chrono::milliseconds(0);
   return known[plan.name] = std::min(before + own, most);
 }
 
-std::chrono::milliseconds patience_of(const Services& services) {
+std::chrono::milliseconds timeout_of(const Services& services) {
   std::chrono::milliseconds longest{0};
   std::map<std::string, std::chrono::milliseconds> known;
   for (const ServicePlan& plan : services.plans) {
-    longest = std::max(longest, patience_for(services, plan, known));
+    longest = std::max(longest, timeout_for(services, plan, known));
   }
   return longest + std::chrono::minutes(1);
 }
@@ -488,7 +488,7 @@ Services services_of(const YamlTree& root, const std::string& project,
   if (services.nodes.empty()) throw reading.error(root, "this file has no service to run");
   join_networks(services, reading);
   services.wish = wish.wish;
-  services.patience = patience_of(services);
+  services.patience = timeout_of(services);
   for (const std::string& name : unset) {
     reading.notes.push_back(
         fmt::format("{}: the variable {} is not set, so it is empty", reading.file, name));

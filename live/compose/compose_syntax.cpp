@@ -302,10 +302,10 @@ std::int64_t ComposeReading::bytes(const YamlTree& value, std::string_view name)
   if (unit.ends_with('i')) unit.pop_back();
   constexpr std::string_view steps = "kmgt";
   const std::size_t step = unit.empty() ? 0 : steps.find(unit) + 1;
-  constexpr double most = 1e15;
+  constexpr double limit = 1e15;
   if (number && unit.size() <= 1 && (unit.empty() || step > 0)) {
     const double size = *number * static_cast<double>(std::int64_t{1} << (10 * step));
-    if (size <= most) return static_cast<std::int64_t>(size);
+    if (size <= limit) return static_cast<std::int64_t>(size);
   }
   throw error(value, fmt::format("`{}` must be a size, not {}", name, value.text),
               "for example, write 64m or 1g");

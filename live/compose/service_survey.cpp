@@ -46,7 +46,7 @@ class WatchedNode {
     findings_.unchanged_for = SurveyClock::now() - changed_;
   }
 
-  void probe(const SurveyParts& parts, const ClientWish& wish) {
+  void probe(const SurveyParts& parts, const ClientPreference& wish) {
     if (findings_.view.ports.empty()) return;
     if (!hints_) hints_ = hints_for(*parts.services.services(), wish);
     std::vector<Endpoint> found;
@@ -73,7 +73,7 @@ class WatchedNode {
   }
 
  private:
-  ProbeHints hints_for(const Services& services, const ClientWish& wish) const {
+  ProbeHints hints_for(const Services& services, const ClientPreference& wish) const {
     const auto given = [&](const char* option, const std::string& fallback) {
       const bool is_text =
           wish.options.has(option) && wish.options.entries().at(option).value.is_string();
@@ -92,13 +92,13 @@ class WatchedNode {
     return hints;
   }
 
-  bool is_usual(std::uint16_t port, const ClientWish& wish) const {
+  bool is_usual(std::uint16_t port, const ClientPreference& wish) const {
     return port == wish.port_of(findings_.name) || port == sentinel_port ||
            std::ranges::count(known_systems(), port, &KnownSystem::port) > 0;
   }
 
   // A cluster bus has a higher port than its server, so it is not reached once that is found.
-  std::vector<std::uint16_t> ports_in_order(const ClientWish& wish) const {
+  std::vector<std::uint16_t> ports_in_order(const ClientPreference& wish) const {
     std::vector<std::uint16_t> ports(findings_.view.ports.begin(), findings_.view.ports.end());
     std::erase_if(ports, [&](std::uint16_t port) {
       return std::ranges::count(internal_ports, port) > 0 && !is_usual(port, wish);
@@ -157,7 +157,7 @@ class Survey {
                        &parts_.folder);
   }
 
-  void probe(const ClientWish& wish) {
+  void probe(const ClientPreference& wish) {
     in_parallel(nodes_.size(), [&](std::size_t i) { nodes_[i].probe(parts_, wish); });
   }
 
@@ -175,7 +175,8 @@ class Survey {
 
 }  // namespace
 
-std::optional<ClientChoice> survey_services(const SurveyParts& parts, const ClientWish& wish) {
+std::optional<ClientChoice> survey_services(const SurveyParts& parts,
+                                            const ClientPreference& wish) {
   Survey survey(parts);
   SurveyClock::time_point required_until = SurveyClock::now();
   while (!parts.is_cancelled()) {

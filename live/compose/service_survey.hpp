@@ -26,7 +26,7 @@ struct SurveyParts {
 // Both throw EnvironmentError if the services are not ready within the timeout.
 //
 // Returns nothing if it was cancelled. Also throws what choose_clients does.
-std::optional<ClientChoice> survey_services(const SurveyParts& parts, const ClientWish& wish);
+std::optional<ClientChoice> survey_services(const SurveyParts& parts, const ClientPreference& wish);
 // For clients that need no probe, whose ports are set already. Returns false if it was cancelled.
 bool await_services(const SurveyParts& parts);
 

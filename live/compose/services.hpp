@@ -44,7 +44,7 @@ struct ServiceMount {
 };
 
 // Slow machines are no reason to give up.
-inline constexpr std::chrono::milliseconds shortest_patience{10'000};
+inline constexpr std::chrono::milliseconds min_timeout{10'000};
 
 // A command in the container that succeeds once the service serves.
 struct HealthCheck {
@@ -110,7 +110,7 @@ struct ServiceNode {
 };
 
 // The block x-faultrig.
-struct ComposeWish {
+struct ComposeOptions {
   std::vector<std::string> ask;  // services; empty: chosen once they listen
   std::vector<std::string> workloads, promises;
   std::string leader_log;
@@ -140,7 +140,7 @@ struct Services {
   std::vector<ServiceNode> nodes;  // in the order of the file
   // The addresses of all nodes and client hosts, if the file fixes any. Otherwise empty.
   std::map<std::string, std::uint32_t> addresses;
-  ComposeWish wish;
+  ComposeOptions wish;
   std::vector<std::string> notes;              // what does not hold here, with its place
   std::chrono::milliseconds patience{60'000};  // for all to get ready, by their health checks
 

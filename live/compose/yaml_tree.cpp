@@ -97,8 +97,8 @@ class TreeBuilder final : public YAML::EventHandler {
   }
 
   void add(YamlTree tree, YAML::anchor_t anchor, std::size_t size) {
-    if (size > most_yaml_nodes) {
-      throw error(tree, fmt::format("the file expands to more than {} values", most_yaml_nodes),
+    if (size > max_yaml_nodes) {
+      throw error(tree, fmt::format("the file expands to more than {} values", max_yaml_nodes),
                   "use fewer nested aliases");
     }
     if (anchor != 0) anchors_[anchor] = {tree, size};

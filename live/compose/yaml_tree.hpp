@@ -2,7 +2,7 @@
 // (`<<`) are merged, as Docker Compose does it.
 //
 // Source: yaml.org/spec/1.2.2, yaml.org/type/merge.html. Cost: linear in what the document means;
-// one that would grow beyond most_yaml_nodes by its aliases is refused.
+// one that would grow beyond max_yaml_nodes by its aliases is refused.
 #pragma once
 
 #include <cstddef>
@@ -16,7 +16,7 @@
 
 namespace faultrig::live {
 
-inline constexpr std::size_t most_yaml_nodes = 100'000;
+inline constexpr std::size_t max_yaml_nodes = 100'000;
 
 struct YamlField;
 struct YamlTree {

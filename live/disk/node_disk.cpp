@@ -23,7 +23,7 @@ namespace faultrig::live {
 namespace {
 
 // A program that says nothing for so long is stuck.
-constexpr int patience_ms = 30'000;
+constexpr int timeout_ms = 30'000;
 
 // The files that the plan names, but never those that the manifest writes.
 FileSelection damageable_files(const RunPlan& plan, const TargetManifest& manifest) {
@@ -94,7 +94,7 @@ NodeDisk::~NodeDisk() {
   if (program_ < 0) return;
   line_.reset();  // it unmounts and ends
   int status = 0;
-  for (int waited = 0; waited < patience_ms; waited += 10) {
+  for (int waited = 0; waited < timeout_ms; waited += 10) {
     if (::waitpid(program_, &status, WNOHANG) != 0) return;
     ::poll(nullptr, 0, 10);
   }
@@ -114,7 +114,7 @@ std::string NodeDisk::ask(const std::string& request) {
   std::string answer;
   while (!answer.ends_with('\n')) {
     pollfd input{line_.get(), POLLIN, 0};
-    if (::poll(&input, 1, patience_ms) == 0) throw lost(ETIMEDOUT);
+    if (::poll(&input, 1, timeout_ms) == 0) throw lost(ETIMEDOUT);
     std::array<char, 4096> bytes{};
     const ssize_t size = ::read(line_.get(), bytes.data(), bytes.size());
     if (size == 0) throw lost(EPIPE);

@@ -78,7 +78,7 @@ fuse_entry_param entry_of(Inodes& inodes, fuse_ino_t folder, const char* name) {
   return entry;
 }
 
-void tell_entry(fuse_req_t request, fuse_ino_t folder, const char* name) {
+void reply_entry(fuse_req_t request, fuse_ino_t folder, const char* name) {
   Inodes& inodes = disk(request).inodes;
   const fuse_entry_param entry = entry_of(inodes, folder, name);
   if (entry.ino == 0) return tell(request, -1);
@@ -110,33 +110,33 @@ int create_entry(fuse_req_t request, fuse_ino_t folder, const char* name, mode_t
   });
 }
 
-void tell_made(fuse_req_t request, fuse_ino_t folder, const char* name, mode_t mode,
-               const std::function<int(int place)>& make) {
+void reply_created(fuse_req_t request, fuse_ino_t folder, const char* name, mode_t mode,
+                   const std::function<int(int place)>& make) {
   if (create_entry(request, folder, name, mode, make) != 0) return tell(request, -1);
-  tell_entry(request, folder, name);
+  reply_entry(request, folder, name);
 }
 
 void make_node(fuse_req_t request, fuse_ino_t folder, const char* name, mode_t mode, dev_t device) {
   if (refuses(request, true)) return;
-  tell_made(request, folder, name, mode,
-            [&](int place) { return ::mknodat(place, name, mode, device); });
+  reply_created(request, folder, name, mode,
+                [&](int place) { return ::mknodat(place, name, mode, device); });
 }
 
 void make_folder(fuse_req_t request, fuse_ino_t folder, const char* name, mode_t mode) {
   if (refuses(request, true)) return;
-  tell_made(request, folder, name, S_IFDIR | mode,
-            [&](int place) { return ::mkdirat(place, name, mode); });
+  reply_created(request, folder, name, S_IFDIR | mode,
+                [&](int place) { return ::mkdirat(place, name, mode); });
 }
 
 void make_link(fuse_req_t request, const char* target, fuse_ino_t folder, const char* name) {
   if (refuses(request, true)) return;
-  tell_made(request, folder, name, S_IFLNK,
-            [&](int place) { return ::symlinkat(target, place, name); });
+  reply_created(request, folder, name, S_IFLNK,
+                [&](int place) { return ::symlinkat(target, place, name); });
 }
 
 void name_again(fuse_req_t request, fuse_ino_t id, fuse_ino_t folder, const char* name) {
   const std::string path = path_of(at(request, id));
-  tell_made(request, folder, name, 0, [&](int place) {
+  reply_created(request, folder, name, 0, [&](int place) {
     return ::linkat(AT_FDCWD, path.c_str(), place, name, AT_SYMLINK_FOLLOW);
   });
 }
@@ -167,7 +167,7 @@ void read_link(fuse_req_t request, fuse_ino_t id) {
 
 // --- attributes ---
 
-void tell_attributes(fuse_req_t request, fuse_ino_t id) {
+void reply_attributes(fuse_req_t request, fuse_ino_t id) {
   struct stat about {};
   if (::fstat(at(request, id), &about) != 0) return tell(request, -1);
   ::fuse_reply_attr(request, &about, remembered_s);
@@ -221,7 +221,7 @@ void set_attributes(fuse_req_t request, fuse_ino_t id, struct stat* wanted, int 
   }
   if (result != 0) return tell(request, -1);
   state.log.note_attributes(file);
-  tell_attributes(request, id);
+  reply_attributes(request, id);
 }
 
 void set_extended(fuse_req_t request, fuse_ino_t id, const char* name, const char* value,
@@ -232,7 +232,7 @@ void set_extended(fuse_req_t request, fuse_ino_t id, const char* name, const cha
 }
 
 // Without a name: the list of names. With size 0 the question is how long the answer would be.
-void tell_extended(fuse_req_t request, fuse_ino_t id, const char* name, std::size_t size) {
+void reply_extended(fuse_req_t request, fuse_ino_t id, const char* name, std::size_t size) {
   const std::string path = path_of(at(request, id));
   std::string told(size, '\0');
   const ssize_t length = name == nullptr ? ::listxattr(path.c_str(), told.data(), size)
@@ -448,13 +448,13 @@ fuse_lowlevel_ops operations() {
     // The kernel clears the setuid and setgid bits.
     connection->want &= ~static_cast<unsigned>(FUSE_CAP_HANDLE_KILLPRIV);
   };
-  all.lookup = tell_entry;
+  all.lookup = reply_entry;
   all.forget = [](fuse_req_t request, fuse_ino_t id, std::uint64_t times) {
     disk(request).inodes.forget(id, times);
     ::fuse_reply_none(request);
   };
   all.getattr = [](fuse_req_t request, fuse_ino_t id, fuse_file_info*) {
-    tell_attributes(request, id);
+    reply_attributes(request, id);
   };
   all.setattr = set_attributes;
   all.readlink = read_link;
@@ -492,9 +492,9 @@ fuse_lowlevel_ops operations() {
     ::fuse_reply_statfs(request, &about);
   };
   all.setxattr = set_extended;
-  all.getxattr = tell_extended;
+  all.getxattr = reply_extended;
   all.listxattr = [](fuse_req_t request, fuse_ino_t id, std::size_t size) {
-    tell_extended(request, id, nullptr, size);
+    reply_extended(request, id, nullptr, size);
   };
   all.removexattr = [](fuse_req_t request, fuse_ino_t id, const char* name) {
     disk(request).log.note_attributes(at(request, id));

@@ -104,7 +104,7 @@ class BackingFolder {
 // Makes the changes to a disk's files, and undoes those that a power failure loses.
 //
 // Idea: files are changed in place, so that reading costs nothing extra, and what a change destroys
-// is kept until it is synced or 30 seconds old. this file decides what to undo.
+// is kept until it is synced or 30 seconds old. The power model above decides what to undo.
 // Cost: a read of what is overwritten, and a descriptor for each unsynced or removed file.
 
 enum class SyncScope : std::uint8_t {

@@ -189,12 +189,12 @@ class ServicePlanner {
       const std::int64_t given = own->integer_or(name, 0) / 1'000'000;
       return std::chrono::milliseconds(given > 0 ? given : fallback);
     };
-    constexpr std::int64_t usual = 30'000;
-    check.timeout = milliseconds("Timeout", usual);
+    constexpr std::int64_t default_value = 30'000;
+    check.timeout = milliseconds("Timeout", default_value);
     const auto retries = std::clamp<std::int64_t>(own->integer_or("Retries", 0), 3, 1'000);
     check.patience =
-        std::max(milliseconds("StartPeriod", 1) + milliseconds("Interval", usual) * retries,
-                 shortest_patience);
+        std::max(milliseconds("StartPeriod", 1) + milliseconds("Interval", default_value) * retries,
+                 min_timeout);
     return check;
   }
 

@@ -15,10 +15,10 @@ constexpr std::chrono::milliseconds between_tries{10};
 }  // namespace
 
 std::optional<Descriptor> lock_folder(const std::filesystem::path& folder,
-                                      std::chrono::milliseconds patience) {
+                                      std::chrono::milliseconds timeout) {
   Descriptor lock(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (lock.get() < 0) return std::nullopt;
-  const auto deadline = std::chrono::steady_clock::now() + patience;
+  const auto deadline = std::chrono::steady_clock::now() + timeout;
   while (::flock(lock.get(), LOCK_EX | LOCK_NB) != 0) {
     if (errno == EINTR) continue;
     if (errno != EWOULDBLOCK) break;

@@ -10,8 +10,8 @@
 namespace faultrig::live {
 
 // The folder is ours as long as the result is open. Nothing when it cannot be opened, or somebody
-// else has it for longer than `patience`. A file system without locks keeps nobody out.
+// else has it for longer than `timeout`. A file system without locks keeps nobody out.
 std::optional<Descriptor> lock_folder(const std::filesystem::path& folder,
-                                      std::chrono::milliseconds patience = {});
+                                      std::chrono::milliseconds timeout = {});
 
 }  // namespace faultrig::live

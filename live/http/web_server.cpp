@@ -23,11 +23,11 @@ namespace {
 using boost::asio::ip::tcp;
 using ErrorCode = boost::system::error_code;
 
-constexpr auto browser_patience = std::chrono::seconds(20);
+constexpr auto browser_timeout = std::chrono::seconds(20);
 constexpr auto between_calls = std::chrono::milliseconds(100);
-constexpr std::size_t most_connections = 64;
+constexpr std::size_t max_connections = 64;
 
-constexpr std::uint32_t longest_question = 8 << 10;
+constexpr std::uint32_t max_request_size = 8 << 10;
 
 int hex_digit(char c) {
   if (c >= '0' && c <= '9') return c - '0';
@@ -116,7 +116,7 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
  private:
   // From now on, for what comes next.
   void be_patient() {
-    limit_.expires_after(browser_patience);
+    limit_.expires_after(browser_timeout);
     limit_.async_wait([self = weak_from_this()](ErrorCode error) {
       const auto exchange = self.lock();
       ErrorCode ignored;
@@ -135,7 +135,7 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
     asked_.append(piece_.data(), size);
     std::optional<HttpRequestHead> question;
     try {
-      question = read_request_head(asked_, longest_question);
+      question = read_request_head(asked_, max_request_size);
       if (!question) return read();
     } catch (const HttpError&) {
       // Refused below.
@@ -203,7 +203,7 @@ struct WebServer::Parts {
   void accept() {
     acceptor.async_accept([this](ErrorCode error, tcp::socket socket) {
       if (error == boost::asio::error::operation_aborted) return;
-      if (!error && open < most_connections) {
+      if (!error && open < max_connections) {
         std::make_shared<Exchange>(std::move(socket), answer, port, open)->begin();
       }
       accept();

@@ -76,7 +76,7 @@ Value capability(const char* name) {
 
 using Clock = std::chrono::steady_clock;
 
-constexpr std::chrono::milliseconds patience = std::chrono::minutes(1);
+constexpr std::chrono::milliseconds timeout = std::chrono::minutes(1);
 
 }  // namespace
 
@@ -207,7 +207,7 @@ bool Emulator::has_ended(std::chrono::milliseconds longest) {
 }
 
 Qmp::Qmp(Descriptor socket) : socket_(std::move(socket)) {
-  if (read(patience).is_nil()) {
+  if (read(timeout).is_nil()) {
     throw EnvironmentError("cannot start", "QEMU", 0, "see its output above");
   }
   ask("qmp_capabilities");
@@ -265,7 +265,7 @@ void Qmp::give(const std::string& name, const Descriptor& file) {
 
 Value Qmp::answer_to(const std::string& command) {
   while (true) {
-    Value answer = read(patience);
+    Value answer = read(timeout);
     if (answer.is_nil()) throw EnvironmentError("no response from", "QEMU to " + command, 0);
     if (answer.find("event") != nullptr) {
       events_.push_back(std::move(answer));

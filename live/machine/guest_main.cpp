@@ -1,4 +1,4 @@
-// The first process of a machine that repeats (guest_wire.hpp): it sets the kernel up, stops the
+// The first process of a deterministic VM (guest_wire.hpp): it sets the kernel up, stops the
 // machine once for a snapshot, reads what is to run, runs it, hands the results out and switches
 // the machine off. Nothing here looks at a clock of the outside: there is none.
 #include <fcntl.h>
@@ -148,8 +148,8 @@ int await(pid_t child, std::chrono::seconds limit) {
       if (who == child) return shell_exit_code(status);
     }
     const auto left = std::chrono::ceil<std::chrono::seconds>(deadline - Clock::now());
-    const timespec patience{std::max<std::int64_t>(left.count(), 0), 0};
-    if (::sigtimedwait(&children, nullptr, &patience) >= 0 || errno == EINTR) continue;
+    const timespec timeout{std::max<std::int64_t>(left.count(), 0), 0};
+    if (::sigtimedwait(&children, nullptr, &timeout) >= 0 || errno == EINTR) continue;
     ::kill(child, signal);
     signal = SIGKILL;
     deadline = Clock::now() + std::chrono::minutes(1);

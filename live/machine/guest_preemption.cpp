@@ -67,8 +67,8 @@ class ThreadSamples {
   // 0 when there was none within `longest`. The thread has not run since: this one goes before all.
   pid_t next(nanoseconds longest) {
     pollfd wanted{event_.get(), POLLIN, 0};
-    const timespec patience{longest.count() / 1'000'000'000, longest.count() % 1'000'000'000};
-    ::ppoll(&wanted, 1, &patience, nullptr);
+    const timespec timeout{longest.count() / 1'000'000'000, longest.count() % 1'000'000'000};
+    ::ppoll(&wanted, 1, &timeout, nullptr);
     pid_t thread = 0;
     while (head_->data_tail < head_->data_head) {
       // Records are of whole words of eight bytes. A sample has one: the process, then the thread.
@@ -138,8 +138,8 @@ class Preemption {
     if (!is_of_tested_program(thread) || ::ptrace(PTRACE_SEIZE, thread, 0, 0) != 0) return;
     ::ptrace(PTRACE_INTERRUPT, thread, 0, 0);
     held_ = thread;
-    const nanoseconds least = shortest_hold * (1 << drawn_below(hold_doublings));
-    length_ = least + nanoseconds(drawn_below(least.count()));
+    const nanoseconds minimum = shortest_hold * (1 << drawn_below(hold_doublings));
+    length_ = minimum + nanoseconds(drawn_below(minimum.count()));
     until_ = now + length_;
   }
 

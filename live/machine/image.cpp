@@ -25,7 +25,7 @@ namespace fs = std::filesystem;
 
 const std::vector<std::string> needed_modules = {"virtio_pci", "virtio_console", "tun", "veth",
                                                  "fuse"};
-constexpr std::size_t most_images = 10;
+constexpr std::size_t max_images = 10;
 // What the commands of manifests take for granted.
 const std::vector<std::string> everyday_packages = {"bash", "coreutils", "dash",     "findutils",
                                                     "gawk", "grep",      "hostname", "mawk",
@@ -158,7 +158,7 @@ MachineImage ImageFiles::remembered(const fs::path& cache) const {
     fs::remove(note, none);
     fs::create_symlink(image.digest, note, none);
   }
-  keep_last_used(image.file, image.file.extension(), most_images);
+  keep_last_used(image.file, image.file.extension(), max_images);
   for (const auto& entry : fs::directory_iterator(cache)) {
     if (entry.path().extension() != note.extension()) continue;
     if (!fs::exists(image_file(cache, fs::read_symlink(entry, none)))) fs::remove(entry, none);

@@ -29,11 +29,11 @@ namespace {
 namespace fs = std::filesystem;
 namespace files = emulator_files;
 
-constexpr std::chrono::minutes boot_patience{10};  // a busy machine takes half a minute
+constexpr std::chrono::minutes boot_timeout{10};  // a busy machine takes half a minute
 constexpr std::chrono::milliseconds between_looks{50};
 const std::string booted_ending = ".booted", kept_ending = ".kept";
-constexpr std::size_t most_booted = 5;  // each takes 300 MB
-constexpr std::size_t most_kept = 24;   // within each of them
+constexpr std::size_t max_booted = 5;  // each takes 300 MB
+constexpr std::size_t max_kept = 24;   // within each of them
 
 Value map_of(const std::map<std::string, std::string>& texts) {
   Value::Map fields;
@@ -131,9 +131,9 @@ std::string console_of(const fs::path& folder) {
 }
 
 // Until it stops itself. What keeps it from that is told.
-void await_stop(Emulator& emulator, const fs::path& folder, const MachineCourse& course,
+void await_stop(Emulator& emulator, const fs::path& folder, const RequestLog& course,
                 const std::function<std::string()>& should_stop) {
-  const auto deadline = std::chrono::steady_clock::now() + boot_patience;
+  const auto deadline = std::chrono::steady_clock::now() + boot_timeout;
   while (!emulator.has_stopped(between_looks)) {
     const std::string why = should_stop ? should_stop() : "";
     if (!why.empty()) throw EnvironmentError("cannot snapshot the VM:", why, 0);
@@ -150,7 +150,7 @@ void await_stop(Emulator& emulator, const fs::path& folder, const MachineCourse&
 }
 
 // From the kept machine `before`, by the last of `course`; it boots where that is empty.
-void make_machine(const MachineParts& parts, const MachineCourse& course, const fs::path& before,
+void make_machine(const MachineParts& parts, const RequestLog& course, const fs::path& before,
                   const fs::path& place, const std::function<std::string()>& should_stop) {
   WorkFolder work(place.parent_path());
   lay_out(parts, work.path());
@@ -210,14 +210,14 @@ std::string text_of(const MachineRequest& request) {
                        {"seed", seed_value(request.seed)}}));
 }
 
-std::string text_of(const MachineFuture& future) {
+std::string text_of(const MachineBranch& future) {
   return to_json(Value(Value::Map{{"moment", moment_value(future.moment)},
                                   {"plan", Value(future.plan)},
                                   {"repeat_with", Value(future.repeat_with)},
                                   {"seed", seed_value(future.seed)}}));
 }
 
-MachineCourse course_until(MachineCourse course, MachineMoment moment) {
+RequestLog request_log_until(RequestLog course, MachineMoment moment) {
   // Its digits are changed in place, so that nothing else of a text is, whoever wrote it.
   constexpr std::string_view before = "\"moment\":\"";
   const std::string digits = moment_value(moment).as_string();
@@ -232,7 +232,7 @@ MachineCourse course_until(MachineCourse course, MachineMoment moment) {
   return course;
 }
 
-fs::path kept_machine(const MachineParts& parts, const MachineCourse& course,
+fs::path kept_machine(const MachineParts& parts, const RequestLog& course,
                       const std::function<std::string()>& should_stop) {
   const bool boots = course.empty();
   std::string key;
@@ -250,12 +250,12 @@ fs::path kept_machine(const MachineParts& parts, const MachineCourse& course,
     const Descriptor turn = turn_to_make(boots ? parts.image.file : before, should_stop);
     if (!is_sealed_snapshot(place)) make_machine(parts, course, before, place, should_stop);
   }
-  keep_last_used(place, ending, boots ? most_booted : most_kept);
+  keep_last_used(place, ending, boots ? max_booted : max_kept);
   return place;
 }
 
-MachineEnd run_machine(const MachineParts& parts, const MachineCourse& course,
-                       const fs::path& folder, const MachineWatch& watch) {
+MachineEnd run_machine(const MachineParts& parts, const RequestLog& course, const fs::path& folder,
+                       const MachineWatch& watch) {
   MachineEnd end;
   fs::path before;
   try {

@@ -44,7 +44,7 @@ struct MachineRequest {
 };
 
 // What a run goes on with that was kept.
-struct MachineFuture {
+struct MachineBranch {
   std::uint64_t seed = 0;
   std::string plan;
   std::string repeat_with;
@@ -53,11 +53,11 @@ struct MachineFuture {
 
 // A request and the futures after it, each from the moment that the one before names: what decides
 // a run. Texts, so that a run can be stored and repeated whoever wrote them.
-using MachineCourse = std::vector<std::string>;
+using RequestLog = std::vector<std::string>;
 std::string text_of(const MachineRequest& request);
-std::string text_of(const MachineFuture& future);
+std::string text_of(const MachineBranch& future);
 // What the run of that course does up to `moment`: the past of whatever begins there.
-MachineCourse course_until(MachineCourse course, MachineMoment moment);
+RequestLog request_log_until(RequestLog course, MachineMoment moment);
 
 struct MachineWatch {
   std::function<void(std::string_view)> output, errors;  // what the command prints, as it comes
@@ -76,11 +76,11 @@ std::map<std::string, std::string> ingredients(const MachineParts& parts);
 // The folder of the machine at the moment to which the course leads; of an empty one: once it has
 // booted. Made unless it is there, by one thread of one process for all. Throws EnvironmentError
 // when it does not come so far, or `should_stop` says why not to wait.
-std::filesystem::path kept_machine(const MachineParts& parts, const MachineCourse& course,
+std::filesystem::path kept_machine(const MachineParts& parts, const RequestLog& course,
                                    const std::function<std::string()>& should_stop = {});
 
 // The results come to `folder`, which exists; what had come when the machine was stopped, too.
-MachineEnd run_machine(const MachineParts& parts, const MachineCourse& course,
+MachineEnd run_machine(const MachineParts& parts, const RequestLog& course,
                        const std::filesystem::path& folder, const MachineWatch& watch);
 
 // Detects damage to a saved VM in the cache, on which QEMU would fail or hang. A seal lists the

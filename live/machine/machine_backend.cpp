@@ -20,7 +20,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr int least_memory = 512, most_memory = 65'536;
+constexpr int min_memory = 512, max_memory = 65'536;
 // The emulator itself, with the code that it has translated.
 constexpr std::int64_t emulator_mb = 400;
 #ifdef __x86_64__
@@ -59,9 +59,9 @@ std::string way_to_memory(int memory_mb, int machines, std::int64_t available) {
   const std::int64_t fit = available / (memory_mb + emulator_mb);
   if (machines > 1 && fit > 0) return fmt::format("run fewer VMs at a time with --threads {}", fit);
   const std::int64_t smaller = (available - emulator_mb) / 256 * 256;
-  if (smaller < least_memory) return "stop other programs, or give the container more memory";
+  if (smaller < min_memory) return "stop other programs, or give the container more memory";
   return fmt::format("stop other programs, or give the VM less memory with --set vm.memory_mb={}",
-                     std::min<std::int64_t>(smaller, usual_machine_mb));
+                     std::min<std::int64_t>(smaller, default_machine_mb));
 }
 
 // What it says of itself from its number on: "7.2.22 (Debian ...)".
@@ -100,7 +100,7 @@ MachineOptions machine_options(const RunPlan& plan) {
   MachineOptions options;
   if (given.has("memory_mb")) {
     options.memory_mb =
-        static_cast<int>(given.integer("memory_mb", least_memory, least_memory, most_memory));
+        static_cast<int>(given.integer("memory_mb", min_memory, min_memory, max_memory));
   }
   options.budget = std::chrono::seconds(given.integer("budget_s", 0, 0, 1'000'000));
   options.preempts = given.boolean("preempt", false);

@@ -15,7 +15,7 @@
 namespace faultrig::live {
 
 // The memory of a machine with a small image.
-inline constexpr int usual_machine_mb = 1024;
+inline constexpr int default_machine_mb = 1024;
 
 // What a plan says in its table [machine].
 struct MachineOptions {

@@ -13,7 +13,7 @@ namespace {
 namespace fs = std::filesystem;
 
 // A program mostly changes a few words of a page, so pieces are smaller than one.
-constexpr std::size_t memory_page = 4096, least_piece = 128;
+constexpr std::size_t memory_page = 4096, min_piece = 128;
 
 // What is written to it stays in this process.
 class MappedMemory {
@@ -55,14 +55,14 @@ class PieceWriter {
       : file_(file), output_(file, std::ios::binary), memory_(memory) {}
 
   void add(std::size_t at) {
-    static constexpr std::array<char, least_piece> zeros{};
+    static constexpr std::array<char, min_piece> zeros{};
     constexpr std::uint32_t longest = 1 << 30;
-    const std::uint32_t is_zero = std::memcmp(memory_ + at, zeros.data(), least_piece) == 0 ? 1 : 0;
+    const std::uint32_t is_zero = std::memcmp(memory_ + at, zeros.data(), min_piece) == 0 ? 1 : 0;
     if (piece_.at + piece_.size != at || piece_.is_zero != is_zero || piece_.size == longest) {
       write();
       piece_ = {at, 0, is_zero};
     }
-    piece_.size += least_piece;
+    piece_.size += min_piece;
   }
   void finish() {
     write();
@@ -104,8 +104,8 @@ void write_changes(const fs::path& first, const std::vector<fs::path>& earlier, 
   for (std::size_t page = 0; page < used.size(); ++page) {
     const std::size_t begin = page * memory_page;
     if (!used[page] || std::memcmp(&was[begin], &is[begin], memory_page) == 0) continue;
-    for (std::size_t at = begin; at < begin + memory_page; at += least_piece) {
-      if (std::memcmp(&was[at], &is[at], least_piece) != 0) pieces.add(at);
+    for (std::size_t at = begin; at < begin + memory_page; at += min_piece) {
+      if (std::memcmp(&was[at], &is[at], min_piece) != 0) pieces.add(at);
     }
   }
   pieces.finish();

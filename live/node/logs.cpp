@@ -18,7 +18,7 @@ Descriptor open_log(const std::filesystem::path& log) {
 
 void LogLimit::look() {
   struct stat about {};
-  if (::stat(file_.c_str(), &about) != 0 || static_cast<std::uintmax_t>(about.st_size) <= most_)
+  if (::stat(file_.c_str(), &about) != 0 || static_cast<std::uintmax_t>(about.st_size) <= limit_)
     return;
   const Descriptor file(::open(file_.c_str(), O_WRONLY | O_APPEND | O_CLOEXEC));
   if (!file.is_open() || ::ftruncate(file.get(), static_cast<off_t>(kept_)) != 0) return;

@@ -16,9 +16,9 @@ Descriptor open_log(const std::filesystem::path& log);
 class LogLimit {
  public:
   // Sizes in bytes; whoever writes `file` appends to it.
-  explicit LogLimit(std::filesystem::path file, std::uintmax_t most = std::uintmax_t{512} << 20,
+  explicit LogLimit(std::filesystem::path file, std::uintmax_t limit = std::uintmax_t{512} << 20,
                     std::uintmax_t kept = std::uintmax_t{1} << 20)
-      : file_(std::move(file)), most_(most), kept_(kept) {}
+      : file_(std::move(file)), limit_(limit), kept_(kept) {}
 
   // Call from time to time.
   void look();
@@ -27,7 +27,7 @@ class LogLimit {
 
  private:
   std::filesystem::path file_;
-  std::uintmax_t most_, kept_;
+  std::uintmax_t limit_, kept_;
   std::uintmax_t cut_ = 0;
 };
 

@@ -31,8 +31,8 @@ using std::chrono::milliseconds;
 using std::chrono::steady_clock;
 
 constexpr milliseconds between_orders{250};
-constexpr milliseconds reply_patience{2'000};  // for an answer
-constexpr std::size_t longest_reply = 1 << 20;
+constexpr milliseconds reply_timeout{2'000};  // for an answer
+constexpr std::size_t max_reply_size = 1 << 20;
 
 void say_aloud(const std::string& line) {
   const std::string text = line + "\n";
@@ -105,7 +105,7 @@ std::optional<std::string> ask_member(const MemberOrderThere::Peer& peer, const 
   const auto sent = ::send(socket.get(), line.data(), line.size(), MSG_NOSIGNAL);
   if (sent != static_cast<ssize_t>(line.size())) return std::nullopt;
   std::string answer;
-  while (answer.size() < longest_reply && is_ready_for(socket.get(), POLLIN, deadline)) {
+  while (answer.size() < max_reply_size && is_ready_for(socket.get(), POLLIN, deadline)) {
     char chunk[4096];
     const ssize_t size = ::read(socket.get(), chunk, sizeof chunk);
     if (size <= 0) return std::nullopt;
@@ -121,7 +121,7 @@ bool ask_peer(const MemberOrderThere& order, const MemberOrderThere::Peer& peer,
   const Message request{"a1", peer.name, Value(std::move(body)), nullptr};
   const std::optional<std::string> line =
       ask_member(peer, to_line(request) + "\n",
-                 order.is_single_attempt ? single_attempt_timeout : reply_patience);
+                 order.is_single_attempt ? single_attempt_timeout : reply_timeout);
   if (!line && order.is_single_attempt) say_aloud(peer.name + " did not answer");
   if (!line) return false;
   try {

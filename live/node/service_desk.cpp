@@ -32,11 +32,11 @@ using asio::ip::tcp;
 using boost::system::error_code;
 using std::chrono::milliseconds;
 
-constexpr milliseconds connect_patience{400};
+constexpr milliseconds connect_timeout{400};
 constexpr milliseconds before_next_try{50};
 constexpr milliseconds between_greetings{250};
 constexpr int unacknowledged_ms = 1'000;  // then the connection is given up
-constexpr milliseconds last_patience{500};
+constexpr milliseconds final_timeout{500};
 constexpr std::size_t longest_request = std::size_t{64} << 20;
 
 // What was heard of the nodes, by whoever asks.
@@ -57,7 +57,7 @@ class Reports {
   void await_next(const std::vector<std::string>& nodes,
                   const std::map<std::string, std::uint64_t>& before) {
     std::unique_lock lock(mutex_);
-    has_heard_.wait_for(lock, last_patience, [&] {
+    has_heard_.wait_for(lock, final_timeout, [&] {
       return std::ranges::all_of(nodes, [&](const std::string& node) {
         const auto at = before.find(node);
         return heard_[node] > (at == before.end() ? 0 : at->second);
@@ -123,7 +123,7 @@ class DeskLine : public std::enable_shared_from_this<DeskLine> {
         if (error) return self->connect_later(before_next_try);
         self->on_connected();
       });
-      connect_later(connect_patience);
+      connect_later(connect_timeout);
     } catch (const std::exception&) {  // the machine may do better in a moment; else clients tell
       connect_later(before_next_try);
     }

@@ -19,7 +19,7 @@ namespace faultrig::live {
 namespace {
 
 // They may go on forking while we look, but never more than they are allowed.
-constexpr int most_rounds = 10'000;
+constexpr int max_rounds = 10'000;
 
 std::vector<pid_t> own_children() {
   std::vector<pid_t> children;
@@ -90,7 +90,7 @@ Descriptor hold_process(pid_t process, const std::string& whose) {
 void adopt_orphans() { ::prctl(PR_SET_CHILD_SUBREAPER, 1); }
 
 void end_all_children() {
-  for (int round = 0; round < most_rounds; ++round) {
+  for (int round = 0; round < max_rounds; ++round) {
     const std::vector<pid_t> children = own_children();
     if (children.empty()) return;
     for (const pid_t child : children) ::kill(child, SIGKILL);

@@ -11,7 +11,7 @@
 namespace faultrig::live {
 namespace {
 
-std::vector<std::string> usual_keys(const SshHost& host) {
+std::vector<std::string> default_keys(const SshHost& host) {
   if (!host.identities.empty()) return host.identities;
   return {"~/.ssh/id_ed25519", "~/.ssh/id_ecdsa", "~/.ssh/id_rsa"};
 }
@@ -39,7 +39,7 @@ std::vector<KeyOffer> keys_to_offer(const SshHost& host) {
   }
   std::vector<KeyOffer> offers;
   std::vector<std::string> keys;
-  for (const std::string& key : usual_keys(host))
+  for (const std::string& key : default_keys(host))
     if (is_file(in_home(key))) keys.push_back(in_home(key));
   for (const std::string& key : keys)
     if (is_file(key + "-cert.pub")) offers.push_back({key, key + "-cert.pub"});

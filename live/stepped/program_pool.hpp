@@ -42,7 +42,7 @@ class ProgramPool {
   void give_back(const ProgramCommand& command, const ProgramEnvironment& environment,
                  std::unique_ptr<ProgramProcess> process);
 
-  Patience& patience() { return patience_; }
+  Timeouts& timeouts() { return timeouts_; }
 
  private:
   struct Order {
@@ -53,7 +53,7 @@ class ProgramPool {
   void start_what_is_ordered();
 
   ProgramProcess::Home home_;
-  Patience patience_;
+  Timeouts timeouts_;
   std::mutex mutex_;
   std::condition_variable has_changed_;
   std::vector<Order> orders_;

@@ -84,7 +84,7 @@ std::string_view innermost_program_frame(std::string_view stack) {
 constexpr int few_processes = 5;  // of one node
 
 // RLIMIT_NPROC, or as many as there can be when it has none or is gone.
-std::size_t most_allowed(pid_t process) {
+std::size_t max_allowed(pid_t process) {
   std::ifstream limits(fmt::format("/proc/{}/limits", process));
   constexpr std::string_view name = "Max processes";
   for (std::string line; std::getline(limits, line);) {
@@ -119,9 +119,9 @@ long long sum_of(const std::map<pid_t, long long>& ticks) {
   return sum;
 }
 
-constexpr std::size_t most_printed = std::size_t{64} << 20;  // for one question
+constexpr std::size_t max_printed = std::size_t{64} << 20;  // for one question
 constexpr std::size_t kept_words = 16'384;
-constexpr std::int16_t most_processes = 2'000;
+constexpr std::int16_t max_processes = 2'000;
 constexpr std::chrono::seconds between_counts{1};
 constexpr std::chrono::milliseconds between_looks{250};
 constexpr std::chrono::minutes longest_wait{3};
@@ -192,7 +192,7 @@ std::int16_t count_beside(pid_t one) {
   const std::filesystem::path space = space_of(std::to_string(one));
   std::int16_t count = 0;
   for (const pid_t process : process_ids_in("/proc")) {
-    if (space_of(std::to_string(process)) == space && ++count > most_processes) break;
+    if (space_of(std::to_string(process)) == space && ++count > max_processes) break;
   }
   return count;
 }
@@ -227,16 +227,16 @@ std::string summarize_go_crash(std::string_view output) {
 std::string used_up_processes() {
   const std::map<pid_t, ProcessStat> below = processes_from({::getpid()});
   std::map<std::size_t, std::vector<pid_t>> by_limit;  // those who confine it have another one
-  for (const auto& [process, line] : below) by_limit[most_allowed(process)].push_back(process);
+  for (const auto& [process, line] : below) by_limit[max_allowed(process)].push_back(process);
   if (by_limit.empty()) return "";  // there is no /proc
   const auto& [most, all] = *by_limit.begin();
   if (all.size() < most - most / 10) return "";
   std::map<pid_t, int> of_nodes;
-  int most_of_one = 0;
+  int max_per_node = 0;
   for (const pid_t process : all) {
-    most_of_one = std::max(most_of_one, ++of_nodes[node_of(process, below)]);
+    max_per_node = std::max(max_per_node, ++of_nodes[node_of(process, below)]);
   }
-  if (most_of_one < few_processes) return "";
+  if (max_per_node < few_processes) return "";
   return fmt::format("it starts processes without end: all nodes together have {}, and may have {}",
                      all.size(), most);
 }
@@ -318,8 +318,8 @@ void ProgramProcess::move_to(int core) {
   move_to_core(pid_, core);
 }
 
-void ProgramProcess::ask(std::string_view text, PatienceLimits patience) {
-  patience_ = patience;
+void ProgramProcess::ask(std::string_view text, TimeoutLimits timeouts) {
+  timeouts_ = timeouts;
   printed_ = printed_words_ = 0;
   next_look_ = {};
   was_interrupted_ = false;
@@ -358,9 +358,9 @@ std::string_view ProgramProcess::read_line() {
       return line;
     }
     looked_ = received_.size();
-    if (printed_ > most_printed) {
-      fail({fmt::format("it printed more than {} MB {}", most_printed >> 20,
-                        looked_ - read_ > most_printed ? "without an end of line" : "at once")});
+    if (printed_ > max_printed) {
+      fail({fmt::format("it printed more than {} MB {}", max_printed >> 20,
+                        looked_ - read_ > max_printed ? "without an end of line" : "at once")});
     }
     if (read_ > 0) {
       received_.erase(0, read_);
@@ -387,8 +387,8 @@ void ProgramProcess::refuse_forks() {
     const Clock::time_point then = Clock::now();
     next_count_ = then + std::max<Clock::duration>(between_counts, (then - now) * 50);
   }
-  if (more < most_processes || count_beside(pid_) <= most_processes) return;
-  fail({fmt::format("it started more than {} processes", most_processes)});
+  if (more < max_processes || count_beside(pid_) <= max_processes) return;
+  fail({fmt::format("it started more than {} processes", max_processes)});
 }
 
 void ProgramProcess::refuse_to_use_up_processes() {
@@ -417,8 +417,8 @@ bool ProgramProcess::await(bool wants_to_write) {
     keep_last_words();
     may_block_ = false;  // it has so much to say that it waits for us
   }
-  if (printed_words_ > most_printed) {
-    fail({fmt::format("it printed more than {} MB on standard error at once", most_printed >> 20)});
+  if (printed_words_ > max_printed) {
+    fail({fmt::format("it printed more than {} MB on standard error at once", max_printed >> 20)});
   }
   return ends[0].revents != 0;
 }
@@ -428,17 +428,17 @@ void ProgramProcess::refuse_to_wait_longer() {
   waited_ += between_looks;
   refuse_forks();
   activity_.look(pid_, between_looks);
-  using Hang = Patience::Hang;
+  using Hang = Timeouts::Hang;
   const auto give_up = [this](Hang kind, const char* what, std::chrono::milliseconds length) {
     refuse_to_use_up_processes();
     throw ProgramHangs(
         kind, with_last_words(fmt::format("it took too long: {:.3g} s {}, and no answer",
                                           std::chrono::duration<double>(length).count(), what)));
   };
-  if (activity_.slept() >= patience_.of_sleep) {
+  if (activity_.slept() >= timeouts_.of_sleep) {
     give_up(Hang::sleep, "of sleep", activity_.slept());
   }
-  if (activity_.computed() >= patience_.of_computing) {
+  if (activity_.computed() >= timeouts_.of_computing) {
     give_up(Hang::computing, "of computing", activity_.computed());
   }
   if (waited_ >= longest_wait) give_up(Hang::computing, "by the clock", waited_);
@@ -479,11 +479,11 @@ void ProgramProcess::keep_last_words() {
 // Ends and reaps it, whatever it still does.
 ProgramEnd ProgramProcess::how_it_ended(const char* else_what) {
   refuse_to_use_up_processes();  // it may have ended for want of them
-  constexpr int patience_ms = 200;
+  constexpr int timeout_ms = 200;
   const Descriptor process(static_cast<int>(::syscall(SYS_pidfd_open, pid_, 0)));
   pollfd end{process.get(), POLLIN, 0};
-  int polled = ::poll(&end, 1, patience_ms);
-  if (polled < 0) polled = ::poll(&end, 1, patience_ms);  // WakeUps come less often
+  int polled = ::poll(&end, 1, timeout_ms);
+  if (polled < 0) polled = ::poll(&end, 1, timeout_ms);  // WakeUps come less often
   const bool has_ended = polled == 1;
   ::kill(-pid_, SIGKILL);
   const int status = wait_for_child(std::exchange(pid_, -1));

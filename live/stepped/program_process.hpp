@@ -52,9 +52,9 @@ struct ProgramFailure : NodeFailure {
 };
 // It runs, but gives no answer.
 struct ProgramHangs : ProgramFailure {
-  ProgramHangs(Patience::Hang how, const std::string& what)
+  ProgramHangs(Timeouts::Hang how, const std::string& what)
       : ProgramFailure(what, EndCause::too_slow), kind(how) {}
-  Patience::Hang kind;
+  Timeouts::Hang kind;
 };
 
 struct ProgramEnd {
@@ -84,7 +84,7 @@ class ProgramProcess {
   // All that follows until the next question is its answer, before which the program may compute
   // for so long, or sleep. Where neither can be seen, it has some minutes by
   // the clock. Throws ProgramFailure.
-  void ask(std::string_view text, PatienceLimits patience);
+  void ask(std::string_view text, TimeoutLimits timeouts);
   // The next line of the answer, without the newline. It is valid until the next call. Throws
   // ProgramFailure.
   std::string_view read_line();
@@ -138,7 +138,7 @@ class ProgramProcess {
 
   // Since the last question:
   bool was_interrupted_ = false;
-  PatienceLimits patience_{};
+  TimeoutLimits timeouts_{};
   std::size_t printed_ = 0, printed_words_ = 0;  // bytes; the latter on standard error
   Clock::time_point next_look_{};                // at what it does; none before it is waited for
   std::chrono::milliseconds waited_{};

@@ -14,7 +14,7 @@ namespace faultrig::live {
 namespace {
 
 // Timers are kept in a row, by their number.
-constexpr std::int64_t most_timers = 100'000;
+constexpr std::int64_t max_timers = 100'000;
 constexpr std::int64_t longest_timer = std::int64_t{86'400'000'000'000} * 3'650;
 // JSON's numbers are doubles to some languages.
 constexpr int bits_beyond_a_double = 64 - 53;
@@ -112,9 +112,9 @@ std::optional<StepDone> plain_done(std::string_view line) {
 
 std::string to_program(std::uint64_t step, const Clocks& clocks, const Input& input,
                        const NodeSettings& settings) {
-  constexpr std::size_t usual_length = 256;
+  constexpr std::size_t default_length = 256;
   std::string line;
-  line.reserve(usual_length);
+  line.reserve(default_length);
   const auto add = [&](std::string_view field, std::int64_t number) {
     line += field;
     line += fmt::format_int(number).c_str();
@@ -163,13 +163,13 @@ ProgramLine from_program(std::string_view line, const NodeName& self) {
   }
   if (object.find("body") != nullptr) return message_of(line, object, self);
   if (object.find("timer") != nullptr) {
-    const auto timer = static_cast<TimerId>(number(line, object, "timer", most_timers));
+    const auto timer = static_cast<TimerId>(number(line, object, "timer", max_timers));
     return Effect(SetTimerEffect{
         timer, std::chrono::nanoseconds(number(line, object, "after", longest_timer))});
   }
   if (object.find("cancel") != nullptr) {
     return Effect(
-        CancelTimerEffect{static_cast<TimerId>(number(line, object, "cancel", most_timers))});
+        CancelTimerEffect{static_cast<TimerId>(number(line, object, "cancel", max_timers))});
   }
   if (object.find("append") != nullptr) return write_of(line, object, "append");
   if (object.find("replace") != nullptr) return write_of(line, object, "replace");

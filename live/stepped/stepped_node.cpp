@@ -23,12 +23,12 @@
 namespace faultrig::live {
 namespace {
 
-constexpr std::size_t most_effects = 100'000;
+constexpr std::size_t max_effects = 100'000;
 // The twin is asked at once in the first steps, where most that goes wrong shows, and then for
 // several steps together.
 constexpr std::uint64_t prompt_steps = 16;
-constexpr std::size_t most_owed_steps = 16;
-constexpr std::size_t most_owed_bytes = std::size_t{1} << 20;
+constexpr std::size_t max_owed_steps = 16;
+constexpr std::size_t max_owed_bytes = std::size_t{1} << 20;
 
 struct Adder {
   Effects& effects;
@@ -68,12 +68,12 @@ std::string in_words(const Input& input) {
 
 using std::chrono::milliseconds;
 
-constexpr std::int64_t most_in_a_moment = 20'000;
-constexpr std::int64_t most_in_a_while = 100'000;
+constexpr std::int64_t max_per_instant = 20'000;
+constexpr std::int64_t max_per_window = 100'000;
 
 // What a node may send and write upon messages: for each node of the cluster at once and more every
 // second, and for every request of a client to any node.
-constexpr std::int64_t at_once = 3'000;
+constexpr std::int64_t max_burst = 3'000;
 constexpr std::int64_t a_second = 2'000;
 constexpr std::int64_t a_request = 100;
 
@@ -125,10 +125,10 @@ SteppedNode::SteppedNode(ProgramPool& pool, ProgramCommand command, NodeSettings
 SteppedNode::~SteppedNode() {
   if (process_ != nullptr) {
     if (step_ == 0) {  // a simulation begins by making nodes to try their settings
-      pool_.patience().begin_run();
+      pool_.timeouts().begin_run();
       StormWatch::begin_run();
     }
-    if (step_ > 1) pool_.patience().note_good_end();
+    if (step_ > 1) pool_.timeouts().note_good_end();
     pool_.give_back(command_, environment_, std::move(process_));
   }
   if (twin_ != nullptr) pool_.give_back(command_, environment_, std::move(twin_));
@@ -137,9 +137,9 @@ SteppedNode::~SteppedNode() {
 void SteppedNode::begin(const Start& start, NodeTime now) {
   self_ = start.self;
   const bool is_first = !start.nodes.empty() && start.nodes.front() == self_;
-  if (pool_.patience().has_ended()) {
+  if (pool_.timeouts().has_ended()) {
     throw ProgramFailure(fmt::format("it was not asked, since {} times in a row {}",
-                                     Patience::most_in_a_row, pool_.patience().last_hang()),
+                                     Timeouts::max_in_a_row, pool_.timeouts().last_hang()),
                          EndCause::too_slow);
   }
   if (pool_.home() != ProgramProcess::Home::simulation) return;
@@ -151,9 +151,9 @@ void SteppedNode::begin(const Start& start, NodeTime now) {
 
 void SteppedNode::ask(ProgramProcess& process, std::string_view line, const Input& input) {
   if (core_) process.move_to(core_->now());
-  const Patience& patience = pool_.patience();
+  const Timeouts& timeouts = pool_.timeouts();
   process.ask(line,
-              std::holds_alternative<Start>(input) ? patience.at_start() : patience.for_a_step());
+              std::holds_alternative<Start>(input) ? timeouts.at_start() : timeouts.for_a_step());
 }
 
 void SteppedNode::give_up() {
@@ -172,7 +172,7 @@ void SteppedNode::step(const Clocks& clocks, const Input& input, Effects& effect
     if (twin_ != nullptr && step_ > prompt_steps) owed_.push_back({line, in_words(input), {}});
     take_effects(effects);
     if (step_ == 1) Lingering::after_init(process_->pid());
-    if (owed_.size() >= most_owed_steps || owed_bytes_ >= most_owed_bytes) let_twin_catch_up();
+    if (owed_.size() >= max_owed_steps || owed_bytes_ >= max_owed_bytes) let_twin_catch_up();
     const std::string storm = storms_ ? storms_->after(clocks.monotonic, input, effects) : "";
     if (!storm.empty()) throw ProgramFailure(storm);
   } catch (const UsageError&) {
@@ -183,7 +183,7 @@ void SteppedNode::step(const Clocks& clocks, const Input& input, Effects& effect
     const std::string moment = differs_when_.empty() ? in_words(input) : differs_when_;
     const std::string what = fmt::format("when {}, {}", moment, error.what());
     if (const auto* hang = dynamic_cast<const ProgramHangs*>(&error)) {
-      pool_.patience().note_hang(hang->kind, what);
+      pool_.timeouts().note_hang(hang->kind, what);
     }
     const auto* const failure = dynamic_cast<const NodeFailure*>(&error);
     throw NodeFailure(what, failure == nullptr ? EndCause::unknown : failure->cause,
@@ -192,7 +192,7 @@ void SteppedNode::step(const Clocks& clocks, const Input& input, Effects& effect
 }
 
 void SteppedNode::take_effects(Effects& effects) {
-  for (std::size_t count = 0; count < most_effects; ++count) {
+  for (std::size_t count = 0; count < max_effects; ++count) {
     const std::string_view line = process_->read_line();
     if (!owed_.empty()) {
       owed_.back().said.emplace_back(line);
@@ -222,13 +222,13 @@ void SteppedNode::take_effects(Effects& effects) {
     }
     std::visit(Adder{effects}, std::get<Effect>(said));
   }
-  throw ProtocolBreach(fmt::format("it had more than {} effects and was not done", most_effects));
+  throw ProtocolBreach(fmt::format("it had more than {} effects and was not done", max_effects));
 }
 
 void SteppedNode::let_twin_catch_up() {
   for (const OwedStep& step : owed_) {
     if (core_) twin_->move_to(core_->now());
-    twin_->ask(step.line, pool_.patience().for_a_step());
+    twin_->ask(step.line, pool_.timeouts().for_a_step());
     differs_when_ = step.when;
     for (const std::string& line : step.said) compare_with_twin(line);
   }
@@ -258,8 +258,8 @@ std::unique_ptr<Node> SteppedNode::clone() const {
 StormWatch::StormWatch(std::vector<NodeName> nodes, NodeTime now)
     : nodes_(std::move(nodes)),
       began_(now),
-      windows_{Window{milliseconds(1), most_in_a_moment, now, 0},
-               Window{milliseconds(100), most_in_a_while, now, 0}} {}
+      windows_{Window{milliseconds(1), max_per_instant, now, 0},
+               Window{milliseconds(100), max_per_window, now, 0}} {}
 
 void StormWatch::begin_run() { requests = 0; }
 
@@ -270,7 +270,7 @@ std::string StormWatch::after_timer(NodeTime now) {
       window.began = now;
       window.timers = 0;
     }
-    if (++window.timers < window.most_timers) continue;
+    if (++window.timers < window.max_timers) continue;
     return fmt::format(
         "it is busy without end ({} timers within {} ms of simulated time): does it set timers of "
         "no length, again and again?",
@@ -284,7 +284,7 @@ std::string StormWatch::after(NodeTime now, const Input& input, const Effects& e
   count_answers(input, effects);
   const std::chrono::duration<double> age = now - began_;
   const auto by_time =
-      at_once + static_cast<std::int64_t>(static_cast<double>(a_second) * age.count());
+      max_burst + static_cast<std::int64_t>(static_cast<double>(a_second) * age.count());
   if (answers_ <= static_cast<std::int64_t>(nodes_.size()) * by_time + a_request * requests) {
     return "";
   }

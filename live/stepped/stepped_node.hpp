@@ -46,7 +46,7 @@ class StormWatch {
  private:
   struct Window {
     std::chrono::milliseconds length;
-    std::int64_t most_timers;
+    std::int64_t max_timers;
     NodeTime began{};
     std::int64_t timers = 0;  // that fired
   };

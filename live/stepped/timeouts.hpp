@@ -14,28 +14,28 @@
 
 namespace faultrig::live {
 
-struct PatienceLimits {
+struct TimeoutLimits {
   std::chrono::milliseconds of_sleep, of_computing;
 };
 
-class Patience {
+class Timeouts {
  public:
   enum class Hang { sleep, computing };
 
   // A compiler or a virtual machine has to start, perhaps.
-  PatienceLimits at_start() const {
+  TimeoutLimits at_start() const {
     return {std::chrono::seconds(has_slept_ ? 3 : 20), std::chrono::seconds(20)};
   }
-  PatienceLimits for_a_step() const {
+  TimeoutLimits for_a_step() const {
     return {has_slept_ ? std::chrono::milliseconds(500) : std::chrono::seconds(10),
             std::chrono::seconds(has_computed_ ? 2 : 10)};
   }
-  bool has_ended() const { return hangs_in_a_row_ >= most_in_a_row; }
+  bool has_ended() const { return hangs_in_a_row_ >= max_in_a_row; }
 
   // Every seed gets a chance.
   void begin_run() {
     has_computed_ = false;
-    hangs_in_a_row_ = std::min(hangs_in_a_row_.load(), most_in_a_row - chances_of_a_run);
+    hangs_in_a_row_ = std::min(hangs_in_a_row_.load(), max_in_a_row - chances_of_a_run);
   }
   void note_hang(Hang kind, const std::string& what) {
     (kind == Hang::sleep ? has_slept_ : has_computed_) = true;
@@ -49,7 +49,7 @@ class Patience {
   }
   void note_good_end() { hangs_in_a_row_ = 0; }
 
-  static constexpr int most_in_a_row = 6;  // lives of nodes
+  static constexpr int max_in_a_row = 6;  // lives of nodes
 
  private:
   static constexpr int chances_of_a_run = 2;

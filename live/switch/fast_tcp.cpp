@@ -15,7 +15,7 @@
 namespace faultrig::live {
 
 void speed_up_tcp(const NetworkNamespace& space, const std::string& host, Ipv4 address, int speed) {
-  constexpr std::uint32_t normal_min_rto_ms = 200, shortest_rto_ms = 10;
+  constexpr std::uint32_t normal_min_rto_ms = 200, min_rto_ms = 10;
   space.inside([&] {
     NetlinkMessage message(RTM_NEWROUTE, NLM_F_REQUEST | NLM_F_ACK | NLM_F_CREATE | NLM_F_REPLACE);
     rtmsg route{};
@@ -34,8 +34,7 @@ void speed_up_tcp(const NetworkNamespace& space, const std::string& host, Ipv4 a
     add(RTA_OIF, static_cast<std::uint32_t>(Device(device_name, host).index()));
     const std::size_t metrics = message.open_attribute(RTA_METRICS);
     add(RTAX_LOCK, 1U << RTAX_RTO_MIN);
-    add(RTAX_RTO_MIN,
-        std::max(shortest_rto_ms, normal_min_rto_ms / static_cast<std::uint32_t>(speed)));
+    add(RTAX_RTO_MIN, std::max(min_rto_ms, normal_min_rto_ms / static_cast<std::uint32_t>(speed)));
     add(RTAX_QUICKACK, 1);
     message.close_attribute(metrics);
     if (const int error = ask_kernel(message.finish()); error != 0) {

@@ -3,7 +3,7 @@
 //
 // Idea: each machine (a node or a client machine) has a network namespace whose only way out is a
 // device that this process owns. A thread reads packets, looks up the rule of (source port,
-// destination address) and writes, holds, changes or drops them. A rule is in force when set_rule
+// destination address) and writes, holds, changes or drops them. A rule is active when set_rule
 // returns. No iptables, no tc, so healing can miss nothing.
 #pragma once
 

@@ -25,10 +25,10 @@ void spread(std::span<StepMark> row, double from, double to) {
   std::ranges::stable_sort(row, {}, &StepMark::x);
   const double gaps = std::max(1.0, static_cast<double>(row.size()) - 1);
   const double room = std::min(step_room, (to - from) / gaps);
-  double least = from;
+  double minimum = from;
   for (StepMark& step : row) {
-    step.x = std::max(step.x, least);
-    least = step.x + room;
+    step.x = std::max(step.x, minimum);
+    minimum = step.x + room;
   }
   double most = to;
   for (StepMark& step : std::views::reverse(row)) {
@@ -74,10 +74,10 @@ void put_axis(std::string& out, const Scale& scale, double top, double bottom) {
 
 void put_fault_strip(std::string& out, const Plot& plot, const RunRecord* record) {
   if (record == nullptr) return;
-  constexpr std::size_t most_shades = 12;  // of more, shades are mud
+  constexpr std::size_t max_shades = 12;  // of more, shades are mud
   const auto count = std::ranges::count_if(record->faults, &FaultRecord::took_effect);
   const double shade_to =
-      static_cast<std::size_t>(count) <= most_shades ? plot.bottom : strip_height;
+      static_cast<std::size_t>(count) <= max_shades ? plot.bottom : strip_height;
   double free_from = 0;  // for the next name
   for (const FaultRecord& fault : record->faults) {
     if (!fault.took_effect) continue;

@@ -44,7 +44,7 @@ void put(std::string& out, fmt::format_string<Arguments...> form, Arguments&&...
 // The beginning of a text, of at most about so many letters.
 std::string brief(const std::string& text, std::size_t most);
 void put_text(std::string& out, double x, double y, std::string_view css, std::string_view text);
-// The time in which a fault was in force; what it did is shown when the mouse is over it.
+// The time in which a fault was active; what it did is shown when the mouse is over it.
 void put_band(std::string& out, const Scale& scale, const FaultRecord& fault, std::string_view css,
               double top, double height);
 void put_axis(std::string& out, const Scale& scale, double top, double bottom);

@@ -20,7 +20,7 @@ constexpr double row_to = sheet_width - 84;
 constexpr double row_step = 30;
 constexpr double bar_top = 6, bar_height = 20;
 constexpr int slots = 180;  // columns in which operations are one mark
-constexpr std::size_t most_shown = 12;
+constexpr std::size_t max_shown = 12;
 
 std::string answerer(const Operation& operation) {
   return operation.node.empty() ? "p" + process_name(operation) : operation.node;
@@ -144,12 +144,12 @@ std::string lost_chart(std::span<const Operation> operations, const RunRecord* r
   if (lost_by.empty()) return "";
   for (const auto& [who, marks] : told) rows[who];
   // A node that lost nothing gives way where there are too many.
-  if (rows.size() > most_shown) {
+  if (rows.size() > max_shown) {
     std::erase_if(rows, [&](const auto& row) {
       return !lost_by.contains(row.first) && !told.contains(row.first);
     });
   }
-  const std::size_t hidden = rows.size() > most_shown ? rows.size() - most_shown : 0;
+  const std::size_t hidden = rows.size() > max_shown ? rows.size() - max_shown : 0;
   const double top = record == nullptr || record->faults.empty() ? 0 : strip_height;
   const double bottom = top + row_step * static_cast<double>(rows.size() - hidden);
   const Plot plot{row_from, row_to, bottom, last};

@@ -24,9 +24,9 @@ constexpr Sheet narrow_sheet = {350, 62, 4, "narrow"};
 constexpr double right_margin = 10;
 constexpr double row_height = 27;
 constexpr double close_lane_height = 17;
-constexpr std::size_t most_rows = 24;
-constexpr std::size_t most_lanes = 4;
-constexpr std::size_t longest_label = 34;
+constexpr std::size_t max_rows = 24;
+constexpr std::size_t max_lanes = 4;
+constexpr std::size_t max_label_size = 34;
 constexpr double letter = 7.3;  // width of one in a label
 
 // Where events stand: one after the other, at equal distances.
@@ -120,11 +120,11 @@ struct FaultLanes {
   std::size_t hidden = 0;
 };
 
-FaultLanes choose_lanes(const EventScale& scale, const FaultsInForce& faults) {
+FaultLanes choose_lanes(const EventScale& scale, const ActiveFaults& faults) {
   FaultLanes lanes;
-  for (const FaultInForce& fault : faults) {
+  for (const ActiveFault& fault : faults) {
     if (!in_force(*fault.record, scale.first(), scale.last())) continue;
-    if (lanes.drawn.size() < most_lanes) {
+    if (lanes.drawn.size() < max_lanes) {
       lanes.drawn.push_back(fault.record);
     } else {
       ++lanes.hidden;
@@ -191,7 +191,7 @@ void put_bar(std::string& out, const EventScale& scale, const Operation& operati
                        brief(operation.node, sheet.longest_name)));
   put(out, "<rect x='{:.1f}' y='{:.1f}' width='{:.1f}' height='17' rx='2' class='bar {}{}'/>\n",
       from, y + 5, std::max(3.0, to - from), to_string(operation.outcome), extra);
-  put_label(out, sheet, from, to, y + 18, "value" + extra, brief(words, longest_label));
+  put_label(out, sheet, from, to, y + 18, "value" + extra, brief(words, max_label_size));
   out += "</a>\n";
 }
 
@@ -224,15 +224,15 @@ void put_tie(std::string& out, const EventScale& scale, std::span<const Operatio
 double room_for(std::span<const Operation> drawn, const std::vector<std::string>& words) {
   std::size_t longest = 0;
   for (std::size_t i = 0; i < drawn.size(); ++i) longest = std::max(longest, words[i].size());
-  return 15 + letter * static_cast<double>(std::min(longest, longest_label));
+  return 15 + letter * static_cast<double>(std::min(longest, max_label_size));
 }
 
 std::string drawn_close_up(const Sheet& sheet, std::span<const Operation> operations,
-                           std::int64_t impossible, const FaultsInForce* faults,
+                           std::int64_t impossible, const ActiveFaults* faults,
                            const std::map<std::int64_t, std::string>& labels,
                            std::span<const Tie> ties) {
   if (operations.empty()) return "";
-  const std::span<const Operation> drawn = operations.first(std::min(most_rows, operations.size()));
+  const std::span<const Operation> drawn = operations.first(std::min(max_rows, operations.size()));
   std::vector<std::string> words;
   for (const Operation& operation : drawn) {
     const auto label = labels.find(operation.invoked_at);
@@ -270,14 +270,14 @@ std::string drawn_close_up(const Sheet& sheet, std::span<const Operation> operat
 }  // namespace
 
 std::string close_up_chart(std::span<const Operation> operations, std::int64_t impossible,
-                           const FaultsInForce* faults,
+                           const ActiveFaults* faults,
                            const std::map<std::int64_t, std::string>& labels,
                            std::span<const Tie> ties) {
   return drawn_close_up(wide_sheet, operations, impossible, faults, labels, ties);
 }
 
 std::string narrow_close_up_chart(std::span<const Operation> operations, std::int64_t impossible,
-                                  const FaultsInForce* faults,
+                                  const ActiveFaults* faults,
                                   const std::map<std::int64_t, std::string>& labels,
                                   std::span<const Tie> ties) {
   return drawn_close_up(narrow_sheet, operations, impossible, faults, labels, ties);

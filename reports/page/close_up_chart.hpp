@@ -12,7 +12,7 @@
 namespace faultrig {
 
 std::string narrow_close_up_chart(std::span<const Operation> operations, std::int64_t impossible,
-                                  const FaultsInForce* faults,
+                                  const ActiveFaults* faults,
                                   const std::map<std::int64_t, std::string>& labels = {},
                                   std::span<const Tie> ties = {});
 

@@ -23,7 +23,7 @@ constexpr double after_sending = 5;  // a message is told where it arrives
 constexpr double fold_height = 20;
 constexpr double top = 30;
 constexpr double letter_width = 6.1;
-constexpr std::size_t longest_tip = 600;
+constexpr std::size_t max_tip_size = 600;
 
 // "n2" before "n10", clients before nodes.
 bool is_before(const std::string& a, const std::string& b) {
@@ -224,7 +224,7 @@ class Diagram {
         escape_markup(shown(fmt::format("{} to {}, sent at {}{}: {}", message.from, message.to,
                                         seconds(message.sent), fate(message),
                                         message.message.wire_body().to_string()),
-                            longest_tip)));
+                            max_tip_size)));
     put(out, "<line x1='{:.1f}' y1='{:.1f}' x2='{:.1f}' y2='{:.1f}'/>\n", from, begin, end,
         moment.y);
     if (arrived) {

@@ -17,9 +17,9 @@ namespace faultrig {
 namespace {
 
 constexpr std::size_t most_drawn = 16;
-constexpr std::size_t most_marks = 10;
+constexpr std::size_t max_marks = 10;
 constexpr std::size_t enough = 2;  // then what others said among themselves is left out
-constexpr std::size_t longest_field = 24;
+constexpr std::size_t max_field_size = 24;
 constexpr int irrelevant = 3;
 
 // "term 3" is in "in term 3." and not in "in term 33" or "midterm 3".
@@ -76,9 +76,9 @@ std::string message_words_of(std::string_view type, const Value& body,
       "key",  "value",   "from",     "to",     "amount", "candidate", "answer",
       "code", "granted", "accepted", "commit", "held",   "element",   "text"};
   std::vector<std::string> parts = {type_words(type)};
-  constexpr std::size_t most_topics = 2;
-  for (std::size_t i = 0; i < std::min(topics.size(), most_topics); ++i) parts.push_back(topics[i]);
-  if (topics.size() > most_topics) parts.push_back(fmt::format("... to {}", topics.back()));
+  constexpr std::size_t max_topics = 2;
+  for (std::size_t i = 0; i < std::min(topics.size(), max_topics); ++i) parts.push_back(topics[i]);
+  if (topics.size() > max_topics) parts.push_back(fmt::format("... to {}", topics.back()));
   for (const std::string_view name : telling) {
     const Value* field = body.find(name);
     if (field == nullptr || field->is_nil() || field->is_map()) continue;
@@ -88,7 +88,7 @@ std::string message_words_of(std::string_view type, const Value& body,
     if (field->kind() == Value::Kind::boolean) {
       parts.push_back(fmt::format("{}{}", field->as_boolean() ? "" : "not ", name));
     } else if (!(name == "commit")) {  // a number there is an index that says nothing here
-      parts.push_back(fmt::format("{} {}", name, shown(value, longest_field)));
+      parts.push_back(fmt::format("{} {}", name, shown(value, max_field_size)));
     }
   }
   return fmt::format("{}", fmt::join(parts, ", "));
@@ -174,15 +174,15 @@ class FieldChooser {
     std::string text = type_words(type);
     for (const auto& [name, field] : std::span(fields).first(std::min(fields.size(), max_fields))) {
       text += fmt::format(
-          ", {} {}", shown(name, longest_field),
-          shown(field.is_string() ? field.as_string() : field.to_string(), longest_field));
+          ", {} {}", shown(name, max_field_size),
+          shown(field.is_string() ? field.as_string() : field.to_string(), max_field_size));
     }
     return text;
   }
 
   void add_marks(MessageChoice& choice) const {
     for (const SeenMark& mark : log_.marks()) {
-      if (mark.at > subject_.until || choice.marks.size() == most_marks) break;
+      if (mark.at > subject_.until || choice.marks.size() == max_marks) break;
       if (mark.at < choice.messages.front().message->sent) continue;
       const bool is_life = mark.event == "host.start" || mark.event == life_ends;
       if (!is_life && !is_on_subject(mark.fields)) continue;
@@ -325,12 +325,12 @@ class Chooser {
       if (!is_life && !is_on_subject(topics)) continue;
       choice.marks.push_back({&mark, message_words_of(mark.event, mark.fields, topics)});
     }
-    if (choice.marks.size() <= most_marks) return;
+    if (choice.marks.size() <= max_marks) return;
     std::erase_if(choice.marks,
                   [&](const ChosenMark& each) { return each.mark->node != subject_.node; });
-    if (choice.marks.size() > most_marks) {
+    if (choice.marks.size() > max_marks) {
       choice.marks.erase(choice.marks.begin(),
-                         choice.marks.end() - static_cast<std::ptrdiff_t>(most_marks));
+                         choice.marks.end() - static_cast<std::ptrdiff_t>(max_marks));
     }
   }
 

@@ -19,7 +19,7 @@
 namespace faultrig {
 namespace {
 
-constexpr std::size_t longest_payload_text = 400;
+constexpr std::size_t max_payload_text_size = 400;
 
 Value seconds_value(Time time) { return {std::chrono::duration<double>(time).count()}; }
 Value seconds_value(const std::optional<Time>& time) {
@@ -29,7 +29,7 @@ Value seconds_value(const std::optional<Time>& time) {
 Value text_list(const std::vector<std::string>& all) {
   Value::List list;
   list.reserve(all.size());
-  for (const std::string& text : all) list.emplace_back(shown(text, longest_payload_text));
+  for (const std::string& text : all) list.emplace_back(shown(text, max_payload_text_size));
   return {std::move(list)};
 }
 
@@ -38,8 +38,8 @@ Value faults_of(const RunRecord& record) {
   for (const FaultRecord& fault : record.faults) {
     faults.push_back(Value::map({{"id", fault.id},
                                  {"family", fault.family},
-                                 {"kind", shown(fault.kind, longest_payload_text)},
-                                 {"detail", shown(fault.detail, longest_payload_text)},
+                                 {"kind", shown(fault.kind, max_payload_text_size)},
+                                 {"detail", shown(fault.detail, max_payload_text_size)},
                                  {"targets", text_list(fault.targets)},
                                  {"from", seconds_value(fault.started)},
                                  {"to", seconds_value(fault.ended)},
@@ -56,13 +56,13 @@ Value broken_in(const RunRecord& record) {
       all.push_back(Value::map(
           {{"at", seconds_value(first.at)},
            {"node", first.node},
-           {"property", shown(broken.property, longest_payload_text)},
-           {"what", shown(first.node + " logged " + first.words, longest_payload_text)}}));
+           {"property", shown(broken.property, max_payload_text_size)},
+           {"what", shown(first.node + " logged " + first.words, max_payload_text_size)}}));
     }
     all.push_back(Value::map({{"at", seconds_value(broken.at)},
                               {"node", broken.node},
-                              {"property", shown(broken.property, longest_payload_text)},
-                              {"what", shown(broken.what, longest_payload_text)}}));
+                              {"property", shown(broken.property, max_payload_text_size)},
+                              {"what", shown(broken.what, max_payload_text_size)}}));
   }
   return {std::move(all)};
 }
@@ -94,7 +94,7 @@ Value logs_of(const NodeLogs& logs) {
   for (const LogLine& line : logs.lines) {
     times.push_back(seconds_value(line.at));
     nodes.emplace_back(line.node);
-    texts.emplace_back(shown(line.text, longest_payload_text));
+    texts.emplace_back(shown(line.text, max_payload_text_size));
   }
   return Value::map({{"at", Value(std::move(times))},
                      {"node", Value(std::move(nodes))},
@@ -160,7 +160,7 @@ std::string length_word(std::size_t length) {
 
 constexpr std::size_t longest_text = 160;
 constexpr std::size_t longest_short_text = 24;
-constexpr std::size_t most_text = 8 << 20;         // bytes of all texts; later ones are cut more
+constexpr std::size_t max_text = 8 << 20;          // bytes of all texts; later ones are cut more
 constexpr std::int64_t largest_step = 1LL << 47;   // whole numbers beyond it are texts
 constexpr std::int64_t coarse_from = 100'000'000;  // ns: shorter histories are told by the ns
 constexpr std::uint64_t largest_number = 1ULL << 53U;  // that a browser holds exactly
@@ -320,7 +320,7 @@ class Writer {
   }
 
   std::uint64_t place_of_text(const std::string& text) {
-    const bool is_full = texts_.bytes() > most_text;
+    const bool is_full = texts_.bytes() > max_text;
     result_.has_short_texts |= is_full;
     return texts_.place_of(is_full ? shown(text, longest_short_text) : text);
   }

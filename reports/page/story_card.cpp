@@ -25,10 +25,10 @@
 namespace faultrig {
 namespace {
 
-constexpr std::size_t longest_hint = 2000;
-constexpr std::size_t longest_headline = 200;
+constexpr std::size_t max_hint_size = 2000;
+constexpr std::size_t max_headline_size = 200;
 constexpr std::size_t longest_told_line = 600;
-constexpr std::size_t most_rows_above = 10;  // of a drawing that stands above the command
+constexpr std::size_t max_rows_above = 10;  // of a drawing that stands above the command
 
 // Lists with more than `most` lines open with these, so that the first screen has all parts.
 struct Folding {
@@ -89,7 +89,7 @@ std::string doubts_part(const std::vector<FalseAlarm>& doubts) {
 std::string paragraphs(const std::vector<std::string>& sentences) {
   std::string text;
   for (const std::string& sentence : sentences) {
-    text += "<p>" + markup_with_code(shown(sentence, longest_hint)) + "</p>\n";
+    text += "<p>" + markup_with_code(shown(sentence, max_hint_size)) + "</p>\n";
   }
   return text;
 }
@@ -112,7 +112,7 @@ std::string title_of(const Chapter& chapter, bool is_first) {
   std::string headline = chapter.headline;
   const bool is_broken = chapter.validity == Validity::invalid;
   if (headline.empty() && is_broken && !chapter.steps.empty()) {
-    headline = shown(without_asides(chapter.steps.front().text), longest_headline);
+    headline = shown(without_asides(chapter.steps.front().text), max_headline_size);
   }
   return fmt::format("<h2><span class='word {}'>{}</span> {}{}</h2>\n", to_string(chapter.validity),
                      verdict_word(chapter.validity), escape_markup(check_title(chapter.checker)),
@@ -123,7 +123,7 @@ std::vector<Sentence> faults_of(const Chapter& chapter) {
   if (!chapter.in_force) return {};
   if (chapter.in_force->empty()) return {"No fault was active at that time."};
   std::vector<Sentence> lines;
-  for (const FaultInForce& fault : *chapter.in_force) {
+  for (const ActiveFault& fault : *chapter.in_force) {
     lines.emplace_back(fault.words + "." + (fault.remark.empty() ? "" : " " + fault.remark));
   }
   return lines;
@@ -175,7 +175,7 @@ std::string close_up(const Report& report, const Chapter& chapter) {
     if (!is_drawn) drawn.push_back(operation);
   }
   std::ranges::stable_sort(drawn, {}, &Operation::invoked_at);
-  const FaultsInForce* faults = chapter.in_force ? &*chapter.in_force : nullptr;
+  const ActiveFaults* faults = chapter.in_force ? &*chapter.in_force : nullptr;
   const std::string picture =
       close_up_chart(drawn, chapter.impossible, faults, chapter.labels, chapter.ties);
   std::string caption = "The operations that prove it, in order";
@@ -189,8 +189,8 @@ std::string close_up(const Report& report, const Chapter& chapter) {
                                                          chapter.labels, chapter.ties));
 }
 
-constexpr std::size_t longest_caption = 300;
-constexpr std::size_t most_followed = 2;  // what was missed, and the answer that missed it
+constexpr std::size_t max_caption_size = 300;
+constexpr std::size_t max_followed = 2;  // what was missed, and the answer that missed it
 constexpr Duration to_arrive = std::chrono::milliseconds(200);  // what was under way by then
 
 MessageSubject subject_of(const BrokenInvariant& broken) {
@@ -202,8 +202,8 @@ MessageSubject subject_of(const Chapter& chapter) {
   std::vector<Operation> operations = chapter.operations;
   const auto impossible = std::ranges::find(operations, chapter.impossible, &Operation::invoked_at);
   if (impossible != operations.end()) operations.erase(impossible + 1, operations.end());
-  if (operations.size() > most_followed) {
-    operations.erase(operations.begin(), operations.end() - most_followed);
+  if (operations.size() > max_followed) {
+    operations.erase(operations.begin(), operations.end() - max_followed);
   }
   MessageSubject subject;
   for (const Operation& each : operations) subject.until = std::max(subject.until, ended_at(each));
@@ -224,7 +224,7 @@ std::string figure_of(const MessageLog& log, const MessageSubject& subject,
   const bool has_legend = !subject.node.empty() && !log.messages().empty();
   const std::string legend = has_legend ? ". Blue: messages to and from " + subject.node : "";
   return fmt::format("<figure><figcaption>{}</figcaption>\n{}</figure>\n",
-                     escape_markup(shown(caption, longest_caption) + legend), chart);
+                     escape_markup(shown(caption, max_caption_size) + legend), chart);
 }
 
 std::string figure_of(const MessageLog& log, const BrokenInvariant& broken,
@@ -259,7 +259,7 @@ std::string open_questions_part(const Report& report) {
   if (report.record == nullptr || report.validity != Validity::valid) return "";
   std::string items;
   for (const std::string& remark : remarks_on_valid(report)) {
-    items += "<li>" + markup_with_code(shown(capital(remark), longest_hint)) + "</li>\n";
+    items += "<li>" + markup_with_code(shown(capital(remark), max_hint_size)) + "</li>\n";
   }
   const std::optional<WayOn> more = way_to_be_surer(report);
   if (more) items += "<li>" + escape_markup(more->remark) + "</li>\n";
@@ -275,7 +275,7 @@ std::string story_card(const Report& report, const Chapter& chapter, bool is_fir
   std::vector<std::string> drawings = drawings_of(report, chapter);
   drawings.push_back(messages_figure(report, chapter, is_first));
   // A low drawing stands at the top. A high one would push the command off the first screen.
-  const bool is_low = chapter.operations.size() <= most_rows_above;
+  const bool is_low = chapter.operations.size() <= max_rows_above;
   if (is_low) beside = drawings.front() + beside;
   for (std::size_t i = is_low ? 1 : 0; i < drawings.size(); ++i) beside += drawings[i];
   return fmt::format(

@@ -15,7 +15,7 @@
 namespace faultrig {
 namespace {
 
-bool strikes(const FaultRecord& fault, const std::string& node) {
+bool affects(const FaultRecord& fault, const std::string& node) {
   return std::find(fault.targets.begin(), fault.targets.end(), node) != fault.targets.end();
 }
 
@@ -53,7 +53,7 @@ std::string remark_on(const FaultRecord& fault, const Operation& culprit,
                       const std::vector<NodeRecord>& nodes) {
   const Time asked = culprit.invoke_time;
   const FaultDescription* known = find_fault(fault.kind);
-  if (known == nullptr || !strikes(fault, culprit.node)) return "";
+  if (known == nullptr || !affects(fault, culprit.node)) return "";
   const bool is_partition = known->family == FaultFamily::partition;
   if (is_partition && !isolates(fault, known->isolation, culprit.node, nodes)) return "";
   const std::string who = culprit.node + ", which returned the impossible response,";
@@ -73,18 +73,18 @@ std::string remark_on(const FaultRecord& fault, const Operation& culprit,
 }
 
 // Only the last fault that was over when the request was sent is worth a sentence.
-void add_remarks(const Operation& culprit, const RunRecord& record, FaultsInForce& faults) {
+void add_remarks(const Operation& culprit, const RunRecord& record, ActiveFaults& faults) {
   const auto is_over = [&](const FaultRecord& fault) {
     return fault.ended && *fault.ended <= culprit.invoke_time;
   };
   std::optional<Time> last_end;
-  for (FaultInForce& fault : faults) {
+  for (ActiveFault& fault : faults) {
     fault.remark = remark_on(*fault.record, culprit, record.nodes);
     if (!fault.remark.empty() && is_over(*fault.record)) {
       last_end = std::max(last_end, fault.record->ended);
     }
   }
-  for (FaultInForce& fault : faults) {
+  for (ActiveFault& fault : faults) {
     if (is_over(*fault.record) && fault.record->ended != last_end) fault.remark.clear();
   }
 }
@@ -159,9 +159,9 @@ struct Suspect {
   Suspicion suspicion;
 };
 
-FaultsInForce ranked(std::vector<Suspect> suspects, bool has_times) {
+ActiveFaults ranked(std::vector<Suspect> suspects, bool has_times) {
   std::ranges::stable_sort(suspects, std::greater<>(), &Suspect::suspicion);
-  FaultsInForce faults;
+  ActiveFaults faults;
   for (const Suspect& suspect : suspects) {
     faults.push_back({suspect.fault, words_of(*suspect.fault, has_times), ""});
   }
@@ -170,8 +170,8 @@ FaultsInForce ranked(std::vector<Suspect> suspects, bool has_times) {
 
 }  // namespace
 
-FaultsInForce faults_in_force(const RunRecord& record, std::span<const Operation> cited,
-                              std::optional<SuspectPeriod> period, const Operation* culprit) {
+ActiveFaults active_faults(const RunRecord& record, std::span<const Operation> cited,
+                           std::optional<SuspectPeriod> period, const Operation* culprit) {
   if (cited.empty()) return {};
   const CitedOperations operations(cited);
   const Time from = period ? std::min(operations.start(), period->from) : operations.start();
@@ -192,18 +192,18 @@ FaultsInForce faults_in_force(const RunRecord& record, std::span<const Operation
     suspicion.tie_breaker = suspicion.overlaps > 0 ? -fault.started : fault.started;
     suspects.push_back({&fault, suspicion});
   }
-  FaultsInForce faults = ranked(std::move(suspects), has_times(cited.front()));
+  ActiveFaults faults = ranked(std::move(suspects), has_times(cited.front()));
   if (culprit != nullptr) add_remarks(*culprit, record, faults);
   return faults;
 }
 
-FaultsInForce faults_before(const RunRecord& record, Time time, const NodeName& node,
-                            std::optional<Time> last_good) {
+ActiveFaults faults_before(const RunRecord& record, Time time, const NodeName& node,
+                           std::optional<Time> last_good) {
   std::vector<Suspect> suspects;
   for (const FaultRecord& fault : record.faults) {
     if (!fault.took_effect || fault.started > time) continue;
     Suspicion suspicion;
-    suspicion.is_on_cited_node = strikes(fault, node);
+    suspicion.is_on_cited_node = affects(fault, node);
     suspicion.may_lose_data = suspicion.is_on_cited_node && may_lose_data(fault);
     suspicion.is_first_loss = suspicion.may_lose_data && last_good && fault.started >= *last_good;
     if (suspicion.is_first_loss) last_good.reset();

@@ -17,14 +17,14 @@
 
 namespace faultrig {
 
-struct FaultInForce {
+struct ActiveFault {
   const FaultRecord* record = nullptr;  // borrowed from the run's record
   // "#2 n5 was down (killed) from 2.800 s to 4.900 s (n5: 1 process ended)"
   std::string words;
   // What it had to do with the node that gave the impossible answer, in a sentence; may be empty.
   std::string remark;
 };
-using FaultsInForce = std::vector<FaultInForce>;
+using ActiveFaults = std::vector<ActiveFault>;
 
 // From the last moment at which the data was known to be right to the first at which it was wrong.
 struct SuspectPeriod {
@@ -33,14 +33,14 @@ struct SuspectPeriod {
 
 // The faults from the start of the cited operations and the period to their end. `culprit` is the
 // operation whose response is impossible, if one is known.
-FaultsInForce faults_in_force(const RunRecord& record, std::span<const Operation> cited,
-                              std::optional<SuspectPeriod> period = std::nullopt,
-                              const Operation* culprit = nullptr);
+ActiveFaults active_faults(const RunRecord& record, std::span<const Operation> cited,
+                           std::optional<SuspectPeriod> period = std::nullopt,
+                           const Operation* culprit = nullptr);
 
 // The faults that began by `time`: those that could change the data of `node`, its other faults,
 // and the rest, each the latest first. If the node was last seen working at `last_good`, the next
 // fault that could change its data leads. `node` may be empty.
-FaultsInForce faults_before(const RunRecord& record, Time time, const NodeName& node,
-                            std::optional<Time> last_good = std::nullopt);
+ActiveFaults faults_before(const RunRecord& record, Time time, const NodeName& node,
+                           std::optional<Time> last_good = std::nullopt);
 
 }  // namespace faultrig

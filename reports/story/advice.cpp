@@ -11,8 +11,8 @@
 namespace faultrig {
 namespace {
 
-constexpr int fewest_attempts = 20;
-constexpr int most_attempts = 10'000;
+constexpr int min_attempts = 20;
+constexpr int max_attempts = 10'000;
 
 bool repeats_exactly(const RunRecord& record) {
   return record.simulation.has_value() || traits_of(record.plan.backend).is_deterministic;
@@ -38,8 +38,7 @@ WayOn way_to_repeat(const Report& report) {
     return {record.repeat_with};
   }
   // With three times as many as one failure took, another one comes with 95 % certainty.
-  const int attempts =
-      std::clamp(3 * record.plan.expected_attempts, fewest_attempts, most_attempts);
+  const int attempts = std::clamp(3 * record.plan.expected_attempts, min_attempts, max_attempts);
   std::string remark =
       record.faults.empty()
           ? "The nodes' timing varies, so it may take several attempts."

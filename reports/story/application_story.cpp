@@ -85,7 +85,7 @@ void explain_attempts(const RunRecord& record, const BrokenProperties::Finding& 
   const Time end = ended_at(attempts.back()) + std::chrono::seconds(count == 0 ? 2 : 0);
   Operation period = attempts.front();
   period.complete_time = end;
-  chapter.in_force = faults_in_force(record, std::span(&period, 1));
+  chapter.in_force = active_faults(record, std::span(&period, 1));
   if (finding.property != "duplicated") return;
   chapter.pitfall =
       attempts.size() < count
@@ -145,7 +145,7 @@ void explain_for_application(const Report& report, const Verdict& verdict, Chapt
     chapter.steps.clear();
     for (const Operation& one : finding->operations) chapter.steps.push_back(fate_of(one));
     const auto from_newer = std::span(finding->operations).last(2);
-    chapter.in_force = faults_in_force(record, from_newer);
+    chapter.in_force = active_faults(record, from_newer);
     return;
   }
   constexpr std::size_t max_steps = 10;

@@ -33,7 +33,7 @@ Exhibit drawn(std::string drawing, std::string sentence = {});
 // "nothing wrong was seen in 12 answered operations; updates succeeded in 9 of 10 s."
 std::string clean_words(const Report& report);
 // What a promise means, in one sentence; empty for one that has none here.
-std::string promise_words(std::string_view promise);
+std::string describe_guarantee(std::string_view promise);
 // What else could look like an anomaly of this object, and what speaks against it. Linear.
 std::vector<FalseAlarm> doubts_about(const Report& report, const std::optional<Value>& key);
 

@@ -95,7 +95,7 @@ class CollectionRecogniser {
   }
 
   // Counts one look.
-  bool has_looked_enough() { return ++looks_ > most_looks; }
+  bool has_looked_enough() { return ++looks_ > max_looks; }
 
   const Operations& inserters_of(const Value& element) const {
     static const Operations nobody;
@@ -365,7 +365,7 @@ class CollectionRecogniser {
     return false;
   }
 
-  static constexpr std::size_t most_looks = 10'000'000;  // about a tenth of a second
+  static constexpr std::size_t max_looks = 10'000'000;  // about a tenth of a second
 
   const NotLinearizable& evidence_;
   std::string object_;

@@ -19,7 +19,7 @@ namespace {
 
 // Operations that no order explains: what they show, and where every order gets stuck.
 
-constexpr std::size_t most_refusals = 5;
+constexpr std::size_t max_refusals = 5;
 
 std::string why_impossible(const NotLinearizable& evidence) {
   if (evidence.core.size() == 1) {
@@ -86,7 +86,7 @@ Exhibit where_it_stuck(const NotLinearizable& evidence) {
                      invocation_place(operation), shown(refused.reason)),
          {operation.invoked_at}});
   }
-  keep_first(most_refusals, stuck.items);
+  keep_first(max_refusals, stuck.items);
   return stuck;
 }
 
@@ -95,8 +95,8 @@ Exhibit where_it_stuck(const NotLinearizable& evidence) {
 
 using CausalReason = NotCausal::Reason;
 
-constexpr std::size_t most_in_a_file = 60;  // in a file
-constexpr std::size_t most_told = 24;       // as many as are drawn
+constexpr std::size_t max_per_file = 60;  // in a file
+constexpr std::size_t max_reported = 24;  // as many as are drawn
 constexpr std::size_t longest_briefly = 80;
 constexpr std::size_t longest_reasoning = 2000;
 
@@ -366,8 +366,8 @@ void tell_of(const NotLinearizable& evidence, const Verdict& /*verdict*/, const 
   chapter.operations_too = told_beside(core, chapter.steps, report.operations);
   if (culprit != nullptr) chapter.impossible = culprit->invoked_at;
   if (report.record != nullptr) {
-    chapter.in_force = faults_in_force(*report.record, core,
-                                       period_before(culprit, core, report.operations), culprit);
+    chapter.in_force = active_faults(*report.record, core,
+                                     period_before(culprit, core, report.operations), culprit);
   }
   chapter.doubts = doubts_about(report, evidence.key);
   chapter.exhibits.push_back(drawn(
@@ -401,7 +401,7 @@ void tell_of(const NotCausal& evidence, const Verdict& verdict, const Report& re
     chapter.labels[operation.invoked_at] =
         fmt::format("{} (key {})", operation_words(operation), in_brief(*operation.key));
   }
-  keep_first(most_told, chapter.steps);
+  keep_first(max_reported, chapter.steps);
   chapter.ties = ties_of(evidence);
   chapter.certain = Reasoning(evidence).lines();
   if (const std::optional<WentBack> back = went_back(evidence)) {
@@ -414,12 +414,12 @@ void tell_of(const NotCausal& evidence, const Verdict& verdict, const Report& re
                                indices_of(evidence.operations)});
   }
   if (report.record != nullptr) {
-    chapter.in_force = faults_in_force(*report.record, since_missed(evidence, chapter.ties));
+    chapter.in_force = active_faults(*report.record, since_missed(evidence, chapter.ties));
   }
   Exhibit broken{"Guarantees violated"};
   for (const std::string& reason : verdict.reasons) broken.items.emplace_back(reason);
   chapter.exhibits.push_back(std::move(broken));
-  if (evidence.operations.size() <= most_in_a_file) {
+  if (evidence.operations.size() <= max_per_file) {
     chapter.exhibits.push_back(drawn(drawn_contradiction(evidence)));
   }
 }
@@ -457,7 +457,7 @@ std::string reason_words(const NotCausal& evidence, const NotCausal::Link& link)
 }
 
 std::string drawn_contradiction(const NotCausal& evidence) {
-  if (evidence.operations.size() > most_in_a_file) return "";
+  if (evidence.operations.size() > max_per_file) return "";
   std::string head = "check " + evidence.promise;
   if (!evidence.initial.is_nil()) head += " initial=" + evidence.initial.to_string();
   return drawn_case(head, evidence.operations);

@@ -110,7 +110,7 @@ void explain_crashes(const CrashList& failures, const RunRecord& record, Chapter
   moment.invoke_time = first.at - fault_aftermath;
   moment.complete_time = first.at;
   moment.node = first.node;
-  chapter.in_force = faults_in_force(record, std::span(&moment, 1));
+  chapter.in_force = active_faults(record, std::span(&moment, 1));
   chapter.doubts = {
       has_exited
           ? FalseAlarm{"A deliberate exit",

@@ -77,7 +77,7 @@ constexpr std::array<Meaning, 42> meanings = {{
 
 }  // namespace
 
-std::string promise_words(std::string_view promise) {
+std::string describe_guarantee(std::string_view promise) {
   const auto* found = std::find_if(meanings.begin(), meanings.end(),
                                    [&](const Meaning& each) { return each.first == promise; });
   if (found != meanings.end()) return std::string(found->second);
@@ -86,7 +86,7 @@ std::string promise_words(std::string_view promise) {
        {Meaning{"strong-session-", "in an order that preserves the order of each process."},
         Meaning{"strong-", "in real time."}}) {
     if (!promise.starts_with(prefix)) continue;
-    std::string words = promise_words(promise.substr(prefix.size()));
+    std::string words = describe_guarantee(promise.substr(prefix.size()));
     if (words.ends_with('.')) words.back() = ',';
     return words.empty() ? "" : words + " " + std::string(order);
   }

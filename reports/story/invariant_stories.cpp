@@ -48,8 +48,8 @@ SuspectPeriod since_last_good_read(const Operation& wrong, std::span<const Opera
 
 using Finding = BrokenProperties::Finding;
 
-constexpr std::size_t most_findings = 12;
-constexpr std::size_t most_of_each = 4;
+constexpr std::size_t max_findings = 12;
+constexpr std::size_t max_of_each = 4;
 constexpr std::size_t longest_finding = 800;
 
 // "token went back", "late holder".
@@ -84,7 +84,7 @@ Sentence fate_of_element(const Operation& operation) {
       {operation.invoked_at}};
 }
 
-void tell_loss(const Finding& finding, Chapter& chapter) {
+void explain_loss(const Finding& finding, Chapter& chapter) {
   std::ranges::transform(finding.operations, std::back_inserter(chapter.steps), fate_of_element);
   if (finding.in_common.empty()) return;
   chapter.steps.push_back({shown("Of those lost, " + finding.in_common, longest_finding) + ".",
@@ -118,7 +118,7 @@ std::optional<SuspectPeriod> period_of_loss(const BrokenProperties& evidence,
 }
 
 // What took an element away from some nodes: a deletion names none, so it is no part of the proof.
-void tell_deletions(const Finding& finding, const Report& report, Chapter& chapter) {
+void explain_deletions(const Finding& finding, const Report& report, Chapter& chapter) {
   const auto added = std::ranges::find(finding.operations, std::string("add"), &Operation::f);
   if (added == finding.operations.end()) return;
   const Operation* first = nullptr;
@@ -228,7 +228,7 @@ void exhibit(const BrokenProperties& evidence, std::vector<Exhibit>& exhibits) {
   std::map<std::string, std::size_t> told = {{evidence.findings.front().property, 1}};
   std::size_t shown_findings = 1;
   for (const Finding& finding : std::span(evidence.findings).subspan(1)) {
-    if (shown_findings == most_findings || told[finding.property] == most_of_each) continue;
+    if (shown_findings == max_findings || told[finding.property] == max_of_each) continue;
     ++told[finding.property];
     ++shown_findings;
     exhibits.push_back({"Also " + finding_words(finding, finding.words), operations_of(finding)});
@@ -286,8 +286,8 @@ void tell_of(const BrokenBank& evidence, const Verdict& /*verdict*/, const Repor
        wrong_marks});
   chapter.impossible = first.invoked_at;
   if (report.record != nullptr) {
-    chapter.in_force = faults_in_force(*report.record, std::span(&first, 1),
-                                       since_last_good_read(first, report.operations));
+    chapter.in_force = active_faults(*report.record, std::span(&first, 1),
+                                     since_last_good_read(first, report.operations));
   }
   chapter.chart_caption =
       "The total balance in each read. Numbers refer to the steps of the explanation";
@@ -322,17 +322,17 @@ void tell_of(const BrokenProperties& evidence, const Verdict& verdict, const Rep
     }
     told.push_back(finding.property);
     if (finding.property == "lost" && evidence.reads_are_projected) {
-      tell_loss(finding, chapter);
+      explain_loss(finding, chapter);
     } else {
       chapter.steps.push_back(
           {finding_words(finding, finding.words), indices_of(finding.operations)});
-      if (finding.property == "disagreement") tell_deletions(finding, report, chapter);
+      if (finding.property == "disagreement") explain_deletions(finding, report, chapter);
     }
   }
   chapter.certain = {why_certain(evidence)};
   if (report.record != nullptr) {
-    chapter.in_force = faults_in_force(*report.record, first.operations,
-                                       period_of_loss(evidence, report.operations));
+    chapter.in_force = active_faults(*report.record, first.operations,
+                                     period_of_loss(evidence, report.operations));
   }
   chapter.doubts = doubts_about(report, first.key);
   draw(evidence, report, chapter);

@@ -97,7 +97,7 @@ std::string laid_out(const Row& headings, const std::vector<Row>& rows) {
   return text;
 }
 
-constexpr std::size_t most_bytes = 50'000;
+constexpr std::size_t max_bytes = 50'000;
 
 bool is_too_long(const std::vector<Operation>& operations) {
   std::map<ProcessId, bool> processes;
@@ -106,7 +106,7 @@ bool is_too_long(const std::vector<Operation>& operations) {
     processes[operation.process] = true;
     width += timeline_label(operation).size();
   }
-  return width * processes.size() > most_bytes;
+  return width * processes.size() > max_bytes;
 }
 
 // Comments that say who the rows are; empty when the numbers are those of the file.

@@ -24,14 +24,14 @@
 namespace faultrig {
 namespace {
 
-constexpr std::size_t most_reasons = 12;
-constexpr std::size_t longest_reason = 800;
+constexpr std::size_t max_reasons = 12;
+constexpr std::size_t max_reason_size = 800;
 
 void give_reasons(const std::vector<std::string>& reasons, Chapter& chapter) {
   for (const std::string& reason : reasons) {
-    chapter.steps.emplace_back(shown(reason, longest_reason));
+    chapter.steps.emplace_back(shown(reason, max_reason_size));
   }
-  keep_first(most_reasons, chapter.steps);
+  keep_first(max_reasons, chapter.steps);
 }
 
 // A moment without a client, so that the same rule says which faults count.
@@ -47,14 +47,14 @@ void explain_violation(const BrokenInvariant& broken, const RunRecord& record, C
   std::vector<Sentence> steps;
   for (const BrokenInvariant::LoggedEvent& event : broken.events) {
     steps.emplace_back(fmt::format("At {}, {} logged {}.", seconds(event.at), event.node,
-                                   shown(event.words, longest_reason)));
+                                   shown(event.words, max_reason_size)));
   }
   chapter.headline = shown(broken.headline, max_headline);
   if (broken.events.empty()) {
     const std::string summary = without_asides(broken.what);
     chapter.headline = capital(shown(summary, max_headline));
     if (summary != broken.what || summary.size() > max_headline) {
-      steps.emplace_back(capital(shown(broken.what, longest_reason)) + ".");
+      steps.emplace_back(capital(shown(broken.what, max_reason_size)) + ".");
     }
   }
   const bool is_rule = broken.property.starts_with("rule `");
@@ -66,7 +66,7 @@ void explain_violation(const BrokenInvariant& broken, const RunRecord& record, C
                   broken.circumstances.empty()
                       ? ""
                       : fmt::format(" ({})", fmt::join(broken.circumstances, "; "))),
-      longest_reason));
+      max_reason_size));
   for (std::size_t i = 1; i < chapter.steps.size(); ++i) {
     steps.emplace_back("Also, " + chapter.steps[i].text);
   }
@@ -75,20 +75,20 @@ void explain_violation(const BrokenInvariant& broken, const RunRecord& record, C
   chapter.pitfall = pitfall_of(broken);
 }
 
-void tell_broken_rule(const Report& report, Chapter& chapter) {
+void explain_broken_rule(const Report& report, Chapter& chapter) {
   const RunRecord& record = *report.record;
   explain_violation(record.broken_invariants.front(), record, chapter);
   Operation moment = moment_at(record.broken_invariants.front().at);
   moment.node = record.broken_invariants.front().node;
-  chapter.in_force = faults_in_force(record, std::span(&moment, 1));
+  chapter.in_force = active_faults(record, std::span(&moment, 1));
   // A rule that is checked when the run ends is about what came before, so that moment says little.
   if (chapter.in_force->empty() && record.main_ended && moment.invoke_time >= *record.main_ended) {
     chapter.in_force.reset();
     Exhibit faults{"Faults injected before that"};
-    for (const FaultInForce& fault : faults_before(record, moment.invoke_time, moment.node)) {
+    for (const ActiveFault& fault : faults_before(record, moment.invoke_time, moment.node)) {
       faults.items.emplace_back(fault.words);
     }
-    keep_first(most_reasons, faults.items);
+    keep_first(max_reasons, faults.items);
     if (!faults.items.empty()) chapter.exhibits.push_back(std::move(faults));
   }
   chapter.certain.emplace_back(
@@ -98,7 +98,7 @@ void tell_broken_rule(const Report& report, Chapter& chapter) {
 }
 
 // The nodes were looked at until time was up; clients may have asked none of those that differ.
-void tell_disagreement(const Report& report, Chapter& chapter) {
+void explain_disagreement(const Report& report, Chapter& chapter) {
   const ConvergenceRecord& convergence = *report.record->convergence;
   const Time end = convergence.begun + convergence.within;
   chapter.headline = fmt::format("The nodes still disagreed {} after everything was healed",
@@ -106,14 +106,14 @@ void tell_disagreement(const Report& report, Chapter& chapter) {
   chapter.when = "at " + seconds(end);
   chapter.steps = {
       fmt::format("{}: the last fault was healed.", seconds(convergence.begun)),
-      fmt::format("{}: {}.", seconds(end), shown(convergence.disagreement, longest_reason))};
+      fmt::format("{}: {}.", seconds(end), shown(convergence.disagreement, max_reason_size))};
   chapter.certain.emplace_back(
       "The nodes' state was inspected directly, after all faults were healed and the time limit "
       "had passed.");
   chapter.doubts = {{"Time", fmt::format("only if this system may take longer than {} to agree.",
                                          seconds(convergence.within))}};
   const Operation healing = moment_at(convergence.begun);
-  chapter.in_force = faults_in_force(*report.record, std::span(&healing, 1));
+  chapter.in_force = active_faults(*report.record, std::span(&healing, 1));
 }
 
 // When the last request was sent that the node answered, even if only with a refusal.
@@ -135,10 +135,9 @@ void explain_failed_recovery(const Report& report, Chapter& chapter) {
     return !chapter.steps.empty() && chapter.steps.front().text.starts_with(node.name + " ");
   });
   const bool has_subject = subject != record.nodes.end();
-  FaultsInForce faults = has_subject
-                             ? faults_before(record, Time::max(), subject->name,
-                                             last_answered(report.operations, subject->name))
-                             : faults_before(record, Time::max(), "");
+  ActiveFaults faults = has_subject ? faults_before(record, Time::max(), subject->name,
+                                                    last_answered(report.operations, subject->name))
+                                    : faults_before(record, Time::max(), "");
   chapter.are_faults_earlier = true;
   if (!faults.empty()) chapter.in_force = std::move(faults);
   chapter.doubts = {
@@ -153,7 +152,8 @@ void explain_failed_recovery(const Report& report, Chapter& chapter) {
   chapter.excerpt.push_back(subject->log_file + " ends with:");
   const std::span tail(subject->log_tail);
   for (const std::string& line : tail.last(std::min(log_lines, tail.size()))) {
-    if (!line.starts_with("faultrig: ")) chapter.excerpt.push_back(shown(line, longest_reason / 4));
+    if (!line.starts_with("faultrig: "))
+      chapter.excerpt.push_back(shown(line, max_reason_size / 4));
   }
 }
 
@@ -162,7 +162,7 @@ void explain_stall(const RunRecord& record, Chapter& chapter) {
   if (!record.progress) return;
   Operation stall = moment_at(record.progress->begun);
   stall.complete_time = record.progress->begun + record.progress->within;
-  chapter.in_force = faults_in_force(record, std::span(&stall, 1));
+  chapter.in_force = active_faults(record, std::span(&stall, 1));
   chapter.doubts = {
       {"Time", "if this system may take longer, raise `progress.within` in its manifest."}};
   explain_threads(record, "", chapter);
@@ -189,7 +189,7 @@ void tell_of(const std::monostate&, const Verdict& verdict, const Report& report
   const RunRecord* record = report.record;
   const bool is_broken = record != nullptr && verdict.validity == Validity::invalid;
   if (is_broken && verdict.checker == checks::convergence && record->convergence) {
-    return tell_disagreement(report, chapter);
+    return explain_disagreement(report, chapter);
   }
   if (const CrashList* failures = is_broken ? failures_of(verdict.checker, *record) : nullptr) {
     return explain_crashes(*failures, *record, chapter);
@@ -202,7 +202,7 @@ void tell_of(const std::monostate&, const Verdict& verdict, const Report& report
     explain_stall(*record, chapter);
   }
   if (is_broken && verdict.checker == checks::invariants && !record->broken_invariants.empty()) {
-    tell_broken_rule(report, chapter);
+    explain_broken_rule(report, chapter);
   }
 }
 
@@ -232,7 +232,7 @@ Chapter chapter_of(const Report& report, const Verdict& verdict) {
   Chapter chapter;
   chapter.checker = verdict.checker;
   chapter.validity = verdict.validity;
-  chapter.promise = promise_words(verdict.checker);
+  chapter.promise = describe_guarantee(verdict.checker);
   std::visit([&](const auto& evidence) { tell_of(evidence, verdict, report, chapter); },
              verdict.evidence);
   std::ranges::stable_sort(chapter.operations, {}, &Operation::invoked_at);
@@ -240,7 +240,7 @@ Chapter chapter_of(const Report& report, const Verdict& verdict) {
   if (report.record == nullptr || report.record->faults.empty()) {
     chapter.in_force.reset();
   } else if (!chapter.in_force && !chapter.operations.empty()) {
-    chapter.in_force = faults_in_force(*report.record, chapter.operations);
+    chapter.in_force = active_faults(*report.record, chapter.operations);
   }
   if (chapter.doubts.empty() && !chapter.operations.empty()) {
     chapter.doubts = doubts_about(report, std::nullopt);
@@ -353,7 +353,7 @@ Value sentences_value(const std::vector<Sentence>& sentences) {
 Value faults_value(const Chapter& chapter) {
   if (!chapter.in_force) return {};
   Value::List list;
-  for (const FaultInForce& fault : *chapter.in_force) {
+  for (const ActiveFault& fault : *chapter.in_force) {
     list.push_back(
         Value::map({{"text", visible_line(fault.words)}, {"remark", visible_line(fault.remark)}}));
   }
@@ -362,7 +362,7 @@ Value faults_value(const Chapter& chapter) {
 
 // A story as plain text, for the terminal, story.txt and JUnit.
 
-constexpr std::size_t most_faults = 8;
+constexpr std::size_t max_faults = 8;
 
 // `mark` before the first line, and the others aligned with what follows it.
 std::string item(const std::string& mark, std::string_view text) {
@@ -387,14 +387,14 @@ std::string steps_of(const Chapter& chapter) {
   return text;
 }
 
-std::string in_force_of(const Chapter& chapter) {
+std::string active_faults_of(const Chapter& chapter) {
   if (!chapter.in_force) return "";
-  const FaultsInForce& faults = *chapter.in_force;
+  const ActiveFaults& faults = *chapter.in_force;
   if (faults.empty()) return "\nNo fault was active at that time.\n";
   std::string text =
       chapter.are_faults_earlier ? "\nFaults before that\n" : "\nActive faults at that time\n";
-  const std::size_t count = std::min(faults.size(), most_faults);
-  for (const FaultInForce& fault : std::span(faults).first(count)) {
+  const std::size_t count = std::min(faults.size(), max_faults);
+  for (const ActiveFault& fault : std::span(faults).first(count)) {
     text += "  " + wrapped(fault.words, "     ").substr(5);
     if (!fault.remark.empty()) text += wrapped(fault.remark, "     ");
   }
@@ -422,7 +422,7 @@ std::string exhibit_words(const Exhibit& exhibit, std::string_view numbered) {
 std::string chapter_words(const Report& report, const Chapter& chapter) {
   std::string text =
       fmt::format("{}: {}\n", verdict_word(chapter.validity), check_title(chapter.checker)) +
-      steps_of(chapter) + in_force_of(chapter) + proof_of(chapter) +
+      steps_of(chapter) + active_faults_of(chapter) + proof_of(chapter) +
       sent_requests_text(report, chapter);
   for (const Exhibit& exhibit : chapter.exhibits) text += exhibit_words(exhibit, chapter.numbered);
   if (chapter.helps.empty()) return text;

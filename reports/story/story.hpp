@@ -1,6 +1,6 @@
 // The explanation that all reports share, made once from the record of a run, its history and the
 // verdicts. Every verdict that is not valid has a chapter: what was promised, what happened step by
-// step, why it cannot be right, which faults were in force, how it could be a false alarm, and what
+// step, why it cannot be right, which faults were active, how it could be a false alarm, and what
 // proves it. story.cpp gives it the form of the terminal and of story.txt,
 // reports/page/story_card.hpp that of the page; verdict.json has its headline.
 //
@@ -51,7 +51,7 @@ struct Chapter {
   std::vector<Sentence> steps = {};       // what happened, in order; reasons where nothing did
   std::vector<std::string> excerpt = {};  // lines to show as they are, such as a stack
   std::vector<Sentence> certain = {};     // why it cannot be right
-  std::optional<FaultsInForce> in_force;  // nothing where the run had no faults
+  std::optional<ActiveFaults> in_force;   // nothing where the run had no faults
   bool are_faults_earlier = false;        // `in_force` has the faults before it, active or not
   std::vector<Sentence> helps = {};       // of an unknown verdict: what would decide it
   std::vector<FalseAlarm> doubts = {};

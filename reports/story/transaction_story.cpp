@@ -162,7 +162,7 @@ std::string why_broken(const NotIsolated& evidence, IsolationLevel level) {
   return names.empty() ? "" : ", as it contains " + listed(names);
 }
 
-constexpr std::size_t longest_action_name = 40;
+constexpr std::size_t max_action_name = 40;
 
 bool is_action(const Value& action) {
   return action.is_list() && action.as_list().size() == 3 && action.as_list()[0].is_string();
@@ -201,7 +201,7 @@ std::string action_words(const Value& action, bool is_answered) {
   if (is_read_action(action)) {
     return "read key " + key + (is_answered ? " -> " + last_elements(value) : "");
   }
-  return fmt::format("{} {} to key {}", f == "w" ? "write" : shown(f, longest_action_name),
+  return fmt::format("{} {} to key {}", f == "w" ? "write" : shown(f, max_action_name),
                      value_words(value), key);
 }
 
@@ -407,7 +407,7 @@ std::string isolation_ladder(const History& history, const Value& initial,
   const TransactionHistory transactions =
       transaction_history(history.operations(), initial, assumptions.has_initial_state,
                           assumptions.has_real_time, assumptions.is_excerpt);
-  const IsolationAnswer answer = judge_isolation(transactions, budget, assumptions);
+  const IsolationAnswer answer = check_isolation(transactions, budget, assumptions);
   const NotIsolated evidence =
       isolation_evidence(transactions, answer, IsolationLevel::strict_serializable);
   std::string text = fmt::format(

@@ -67,7 +67,7 @@ constexpr Advice advice_by_code[] = {
      "\"Requests and answers\" in docs/workloads.md."},
 };
 
-constexpr std::string_view usual_advice =
+constexpr std::string_view default_advice =
     "A longer run (--duration) or more operations (--rate, --clients) make it more likely that "
     "requests complete during a fault. Milder faults (--faults) let more of them succeed.";
 
@@ -95,7 +95,7 @@ std::string advice_on_failures(std::span<const Operation> operations) {
     const auto count = codes.find(advice.code);
     if (count != codes.end() && count->second * 2 > all) return std::string(advice.words);
   }
-  return std::string(usual_advice);
+  return std::string(default_advice);
 }
 
 std::string unanswered_in_peace(const Report& report) {

@@ -12,7 +12,7 @@
 namespace faultrig {
 namespace {
 
-constexpr std::size_t longest_body = 64'000;
+constexpr std::size_t max_body_size = 64'000;
 
 enum class CaseResult { passed, skipped, failure, error };
 
@@ -45,8 +45,8 @@ std::string case_body(const CellResult& cell) {
   if (!cell.repeat_with.empty() && cell.story.find(cell.repeat_with) == std::string::npos) {
     text += "\nReproduce with: " + cell.repeat_with + "\n";
   }
-  if (text.size() <= longest_body) return text;
-  return text.substr(0, longest_body) + "\n... truncated; the full text is in the run's folder\n";
+  if (text.size() <= max_body_size) return text;
+  return text.substr(0, max_body_size) + "\n... truncated; the full text is in the run's folder\n";
 }
 
 // "[[ATTACHMENT|path]]" is how Jenkins and GitLab find a file that belongs to a case.
@@ -108,7 +108,7 @@ std::string metric_label(std::string_view text) {
   return out;
 }
 
-constexpr std::size_t most_annotations = 5;
+constexpr std::size_t max_annotations = 5;
 constexpr std::size_t named_cells = 10;
 
 // Text in a table or a sentence: nothing in it is markup.
@@ -270,7 +270,7 @@ std::string github_annotations(const SuiteResults& results) {
   std::string text;
   std::size_t told = 0;
   for (const SuiteProblem& problem : problems_of(results)) {
-    if (told++ == most_annotations) break;
+    if (told++ == max_annotations) break;
     const CellResult& cell = *problem.cells.front();
     const char* kind = is_forgiven(problem.standing, results.gate) ? "notice" : "error";
     text += fmt::format("::{} title={}::{} ({})\n", kind, escaped(visible(problem.name), ":,"),

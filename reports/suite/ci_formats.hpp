@@ -30,8 +30,8 @@ std::string suite_metrics(const SuiteResults& results);
 // the annotations of GitHub, which are lines on standard output.
 
 // Comments may have 64 kB, the summary of a step 1 MiB; over it GitHub drops the whole.
-inline constexpr std::size_t longest_comment = 60'000;
-inline constexpr std::size_t longest_step_summary = 900'000;
+inline constexpr std::size_t max_comment_size = 60'000;
+inline constexpr std::size_t max_step_summary_size = 900'000;
 
 // At most `longest` bytes: stories are left out first. `changes`, where there is something to
 // compare with, tells what is new.

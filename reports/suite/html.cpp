@@ -13,7 +13,7 @@
 namespace faultrig {
 namespace {
 
-constexpr std::size_t most_squares = 40;  // of cells that passed, in one place of the matrix
+constexpr std::size_t max_squares = 40;  // of cells that passed, in one place of the matrix
 constexpr std::size_t told_problems = 200;
 constexpr std::size_t linked_cells = 20;
 constexpr std::size_t told_cells = 2'000;  // of larger suites only the runs that were kept
@@ -75,7 +75,7 @@ class Squares {
     std::string text;
     for (const CellResult* cell : cells) {
       const bool is_plain = cell->standing == Standing::passed && cell->page.empty();
-      if (is_plain && cells.size() > most_squares) {
+      if (is_plain && cells.size() > max_squares) {
         ++passed;
       } else {
         text += square(*cell);

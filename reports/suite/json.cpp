@@ -32,7 +32,7 @@ constexpr std::pair<const char*, std::string CellResult::*> cell_texts[] = {
     {"image", &CellResult::image}};
 constexpr std::pair<const char*, std::uint64_t CellResult::*> cell_counts[] = {
     {"operations", &CellResult::operations},
-    {"faults_struck", &CellResult::faults_struck},
+    {"faults_struck", &CellResult::faults_injected},
     {"faults_effective", &CellResult::faults_effective},
     {"updates_under_faults", &CellResult::updates_under_faults}};
 
@@ -203,8 +203,8 @@ std::string suite_json(const SuiteResults& results) {
   text.pop_back();
   text += ",\n";
   text += before_cells;
-  constexpr std::size_t usual_line = 512;
-  text.reserve(text.size() + results.cells.size() * usual_line);
+  constexpr std::size_t default_line_length = 512;
+  text.reserve(text.size() + results.cells.size() * default_line_length);
   for (std::size_t i = 0; i < results.cells.size(); ++i) {
     text += to_json(to_value(results.cells[i]));
     text += i + 1 == results.cells.size() ? "\n" : ",\n";

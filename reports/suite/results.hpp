@@ -47,7 +47,7 @@ struct CellResult {
   int tries = 0;      // more than one after an environment failure, or to show an anomaly
   double seconds = 0;
   std::uint64_t operations = 0;  // that succeeded
-  std::uint64_t faults_struck = 0;
+  std::uint64_t faults_injected = 0;
   std::uint64_t faults_effective = 0;
   std::uint64_t updates_under_faults = 0;
   std::vector<std::string> findings;  // "linearizable: stale read"

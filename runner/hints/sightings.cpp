@@ -218,8 +218,8 @@ std::uint32_t NoteTaker::place_of(Kind kind, std::string_view word) {
   const auto is_same = [&](const Known& known) { return known.kind == kind && known.word == word; };
   auto known = std::ranges::find_if(known_, is_same);
   // Programs may say what they like; what comes after so many names goes under the last of them.
-  constexpr std::size_t most_names = 200;
-  if (known == known_.end() && known_.size() == most_names) return most_names - 1;
+  constexpr std::size_t max_names = 200;
+  if (known == known_.end() && known_.size() == max_names) return max_names - 1;
   if (known == known_.end()) {
     constexpr std::string_view before[] = {"", RunNotes::of_messages, "error "};
     notes_.names.push_back(std::string(before[static_cast<std::size_t>(kind)]) + std::string(word));
@@ -251,7 +251,7 @@ void NoteTaker::compare(const Numbers& numbers, const std::vector<Numbers>& befo
 void NoteTaker::add(Time now, std::size_t node, std::uint32_t name, const Numbers& numbers) {
   if (node >= last_.size()) last_.resize(node + 1);
   std::vector<Numbers>& last = last_[node];
-  if (++notes_.times[name] <= RunNotes::most_of_a_name) {
+  if (++notes_.times[name] <= RunNotes::max_per_name) {
     RunNote& note = notes_.notes.emplace_back();
     note.at = now;
     note.name = name;
@@ -269,7 +269,7 @@ NoteTaker::Numbers NoteTaker::numbers_in(const Value& fields) {
   Numbers numbers;
   if (!fields.is_map()) return numbers;
   for (const auto& [name, value] : fields.as_map()) {
-    if (numbers.count == RunNote::most_numbers) break;
+    if (numbers.count == RunNote::max_numbers) break;
     if (value.kind() != Value::Kind::integer || name == "msg_id" || name == "in_reply_to") continue;
     numbers.all[numbers.count++] = {mark_of_field(name), value.as_integer()};
   }
@@ -294,7 +294,7 @@ void NoteTaker::on_trace(Time now, std::size_t node, const TraceEffect& said) {
 
 void NoteTaker::on_trace(Time now, std::size_t node, const NumbersEffect& said) {
   Numbers numbers;
-  numbers.count = std::min(said.count, RunNote::most_numbers);
+  numbers.count = std::min(said.count, RunNote::max_numbers);
   for (std::size_t i = 0; i < numbers.count; ++i) {
     numbers.all[i] = {mark_of_field(said.numbers[i].name), said.numbers[i].number};
   }

@@ -24,13 +24,13 @@ namespace faultrig {
 // few kilobytes however long a run is.
 
 struct RunNote {
-  static constexpr std::size_t most_numbers = 2;
+  static constexpr std::size_t max_numbers = 2;
   static constexpr std::size_t compared_names = 16;
   Time at{};               // on the run's clock
   std::uint32_t name = 0;  // its place in RunNotes::names
   std::uint16_t node = 0;  // from 0
   std::uint16_t count = 0;
-  std::array<std::int64_t, most_numbers>
+  std::array<std::int64_t, max_numbers>
       numbers{};  // the first of its fields that are whole: a term
   // How each number stands to what the node said last in a field of that name, by the name of what
   // it said then: two bits each, see comparison().
@@ -41,20 +41,20 @@ struct RunNote {
     return static_cast<Comparison>(comparisons >> place_of(number, name_before) & 3);
   }
   static constexpr std::size_t place_of(std::size_t number, std::size_t name_before) {
-    return 2 * (name_before * most_numbers + number);
+    return 2 * (name_before * max_numbers + number);
   }
 };
 
 struct RunNotes {
   std::vector<std::string> names;    // "raft.become_leader", "message request_vote", "error 11"
   std::vector<std::uint64_t> times;  // how often each was said
-  std::vector<RunNote> notes;        // ascending in time; the first `most_of_a_name` of each
+  std::vector<RunNote> notes;        // ascending in time; the first `max_per_name` of each
 
   static constexpr std::string_view of_messages = "message ";  // begins their names
   static constexpr std::string_view node_starts = "a node starts", node_ends = "a node ends";
-  static constexpr std::uint64_t most_of_a_name = 400;
+  static constexpr std::uint64_t max_per_name = 400;
   // Whether every time is noted.
-  bool is_whole(std::size_t name) const { return times[name] <= most_of_a_name; }
+  bool is_whole(std::size_t name) const { return times[name] <= max_per_name; }
 };
 
 // The same on every machine.
@@ -82,7 +82,7 @@ class NoteTaker final : public sim::RunListener {
     std::int64_t number = 0;
   };
   struct Numbers {
-    std::array<NamedNumber, RunNote::most_numbers> all{};
+    std::array<NamedNumber, RunNote::max_numbers> all{};
     std::size_t count = 0;
   };
   std::uint32_t place_of(Kind kind, std::string_view word);

@@ -23,7 +23,7 @@
 namespace faultrig {
 namespace {
 
-constexpr std::size_t most_doubts = 5;
+constexpr std::size_t max_doubts = 5;
 
 constexpr std::int64_t seconds_of_an_hour = 3'600;
 
@@ -132,7 +132,7 @@ void LongRun::take_over(Sifted sifted) {
   const std::vector<std::string> lines = std::exchange(meanwhile_, {});
   anomaly_ = sifted.anomaly;
   if (!anomaly_.empty()) return;
-  judged_ = *begun_;
+  checked_until_ = *begun_;
   if (sifted.dropped == 0) return;
   std::string more;
   for (const std::string& line : lines)
@@ -147,16 +147,18 @@ void LongRun::take_over(Sifted sifted) {
   dropped_.until = sifted.whole_from;
   dropped_.operations += sifted.dropped;
   for (const std::string& doubt : sifted.doubts) {
-    if (dropped_.doubts.size() == most_doubts) break;
-    dropped_.doubts.push_back(fmt::format(
-        "the operations dropped at {} could not be fully checked: {}", seconds(judged_), doubt));
+    if (dropped_.doubts.size() == max_doubts) break;
+    dropped_.doubts.push_back(
+        fmt::format("the operations dropped at {} could not be fully checked: {}",
+                    seconds(checked_until_), doubt));
   }
 }
 
 std::string LongRun::state() const {
   if (!anomaly_.empty()) return "an anomaly ended the run: " + anomaly_;
-  if (judged_ == Time{}) return "nothing has been checked yet";
-  return fmt::format("no definite anomaly up to {}; {} checked and dropped", seconds(judged_),
+  if (checked_until_ == Time{}) return "nothing has been checked yet";
+  return fmt::format("no definite anomaly up to {}; {} checked and dropped",
+                     seconds(checked_until_),
                      counted(static_cast<std::uint64_t>(dropped_.operations), "operation"));
 }
 
@@ -212,7 +214,7 @@ void HourBook::pass_time(Time now) {
     hour.served = std::min(hour.served, hour.seconds);
     hour.faults = injector_->records().size() - earlier_faults_;
     if (own <= seconds_of_an_hour + 1) return;
-    tell_hour();
+    report_hour();
     earlier_faults_ += hour.faults;
     hours_.push_back({.number = hour.number + 1});
   }
@@ -223,7 +225,7 @@ void HourBook::measure() {
   hours_.back().disk_bytes = bytes_on_disk(folder_);
 }
 
-void HourBook::tell_hour() {
+void HourBook::report_hour() {
   measure();
   lines_ += to_json(to_value(hours_.back())) + "\n";
   if (is_quiet_) return;
@@ -240,7 +242,7 @@ void HourBook::write_page(const std::string& state) {
 
 void HourBook::close(const std::string& state, RunRecord& record) {
   if (!begun_) return;
-  tell_hour();
+  report_hour();
   try {
     write_page(state);
   } catch (const EnvironmentError& error) {

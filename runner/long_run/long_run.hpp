@@ -1,4 +1,4 @@
-// A run of hours in bounded memory and disk. Every `keep_last` a thread judges the history so far
+// A run of hours in bounded memory and disk. Every `keep_last` a thread checks the history so far
 // and writes what has to stay of it (experiment/sifting.hpp), while the clients go on. That then
 // takes the place of history.jsonl, which is a whole history at every moment. A certain anomaly
 // ends the main phase, with at least `keep_last` before it.
@@ -29,7 +29,7 @@ class HourBook {
   HourBook(const RunFolder& folder, std::string title, bool is_quiet);
 
   void follow(RunParts& parts, RunCallbacks& callbacks);
-  // `state`: how far the judging has come. Throws EnvironmentError.
+  // `state`: how far the checking has come. Throws EnvironmentError.
   void write_page(const std::string& state);
   // Tells the hour that has begun. What the disk refuses becomes a warning of the record.
   void close(const std::string& state, RunRecord& record);
@@ -40,7 +40,7 @@ class HourBook {
   void count(const Event& event);
   void pass_time(Time now);
   void measure();
-  void tell_hour();
+  void report_hour();
 
   std::filesystem::path folder_;
   std::string title_;
@@ -111,7 +111,7 @@ class LongRun final : public RunObserver {
   std::optional<Time> begun_;           // the last sifting, or the main phase
   std::vector<std::string> meanwhile_;  // lines that came since the thread began
   DroppedRecord dropped_;
-  Time judged_{};  // up to here
+  Time checked_until_{};  // up to here
   std::string anomaly_;
   std::optional<EnvironmentError> failure_;  // ends the run with the next line
   std::future<Sifted> sifting_;

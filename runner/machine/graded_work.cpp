@@ -22,7 +22,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::size_t most_kept_works = 300;  // more than graders judge at once
+constexpr std::size_t max_kept_works = 300;  // more than graders judge at once
 
 void give_same_time(const fs::path& path) {
   constexpr timespec long_ago{1'000'000'000, 0};
@@ -60,7 +60,7 @@ fs::path keep_for_machines(const fs::path& folder, const std::string& name) {
     if (!fs::exists(place))
       throw EnvironmentError("could not create", place.string(), error.value());
   }
-  live::keep_last_used(place, ".work", most_kept_works);
+  live::keep_last_used(place, ".work", max_kept_works);
   return place / "node";
 }
 

@@ -41,10 +41,10 @@ Value ingredients_of(const fs::path& run) {
   }
 }
 
-live::MachineCourse stages_in(const fs::path& run, std::string_view name) {
+live::RequestLog stages_in(const fs::path& run, std::string_view name) {
   const Value was = ingredients_of(run);
   const Value* const stages = was.find(name);
-  live::MachineCourse course;
+  live::RequestLog course;
   if (stages == nullptr || !stages->is_list()) return course;
   for (const Value& stage : stages->as_list()) {
     if (stage.is_string()) course.push_back(stage.as_string());
@@ -159,10 +159,10 @@ live::MachineParts machine_of(const StoredRun& stored) {
   return parts;
 }
 
-live::MachineCourse past_in_machine(const fs::path& run) { return stages_in(run, "past"); }
+live::RequestLog past_in_machine(const fs::path& run) { return stages_in(run, "past"); }
 
-live::MachineCourse course_in_machine(const StoredRun& stored, const live::MachineParts& parts) {
-  live::MachineCourse course = stages_in(stored.folder, "course");
+live::RequestLog request_log_in_vm(const StoredRun& stored, const live::MachineParts& parts) {
+  live::RequestLog course = stages_in(stored.folder, "course");
   if (!course.empty()) return course;
   if (!past_in_machine(stored.folder).empty()) {
     throw UsageError(fmt::format("`{}` does not record all the inputs of its VM",

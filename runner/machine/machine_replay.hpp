@@ -18,9 +18,9 @@ bool was_in_machine(const StoredRun& run);
 // or can be fetched.
 live::MachineParts machine_of(const StoredRun& stored);
 // The past of a run that goes on from a moment of another one. Empty for other runs.
-live::MachineCourse past_in_machine(const std::filesystem::path& run);
+live::RequestLog past_in_machine(const std::filesystem::path& run);
 // All that its machine was asked. Throws UsageError where that is not known.
-live::MachineCourse course_in_machine(const StoredRun& stored, const live::MachineParts& parts);
+live::RequestLog request_log_in_vm(const StoredRun& stored, const live::MachineParts& parts);
 
 // What the run depended on and `parts` have otherwise, a line for each; empty when it will repeat.
 std::string other_ingredients(const StoredRun& stored, const live::MachineParts& parts);

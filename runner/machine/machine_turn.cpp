@@ -28,13 +28,13 @@ MachineTurn::MachineTurn()
     : repeat_with_(live::repeated_from_outside().value_or("")),
       moment_(moment_in(parse_json(live::read_request()))) {}
 
-const RunPlan& MachineTurn::lend_to(Ground& ground, const Experiment& begun) {
+const RunPlan& MachineTurn::attach_to(RunContext& context, const Experiment& begun) {
   followed_ = begun.plan;
-  ground.chance = &chance_;
+  context.chance = &reseeding_;
   // A script of operations comes to its end, and the run with it; no other schedule may wait.
   if (!begun.plan.workload_script.empty()) return followed_;
   unused_.emplace(begun.manifest.leader_event);
-  ground.faults_ahead = [this, cluster = &ground.cluster](GeneratorPtr schedule) {
+  context.faults_ahead = [this, cluster = &context.cluster](GeneratorPtr schedule) {
     return taken_over(std::move(schedule),
                       [this, cluster](Time now) { return look(now, *cluster); });
   };
@@ -53,14 +53,14 @@ std::optional<GeneratorPtr> MachineTurn::look(Time now, Cluster& cluster) {
   const Value request = parse_json(live::read_request());
   const std::string seed = request.string_or("seed", "");  // in hexadecimal digits
   live::seed_kernel(seed);
-  chance_.turn(std::stoull(seed.substr(0, 16), nullptr, 16));
+  reseeding_.turn(std::stoull(seed.substr(0, 16), nullptr, 16));
   moment_ = moment_in(request);
   write_file(followed_.file, request.string_or("plan", ""));
   became_ = resolve_plan(read_plan_file(followed_.file), PlanSource::file, 0);
   repeat_with_ = request.string_or("repeat_with", "");
   const RunPlan& plan = became_->plan;
   followed_.faults = plan.fault_script.empty() ? plan.faults : std::vector<std::string>();
-  return make_nemesis(became_->faults, *plan.seed, cluster, *unused_, {}, &chance_).schedule;
+  return make_nemesis(became_->faults, *plan.seed, cluster, *unused_, {}, &reseeding_).schedule;
 }
 
 void MachineTurn::note_in(RunRecord& record) {

@@ -25,7 +25,7 @@ class MachineTurn final : public RunObserver {
   // What the run is to use instead of chance and a schedule of its own. Returns the plan that it is
   // to go by, which lives as long as this: the run waits for no drawn fault after a script took
   // over.
-  const RunPlan& lend_to(Ground& ground, const Experiment& begun);
+  const RunPlan& attach_to(RunContext& context, const Experiment& begun);
   void follow(RunParts& parts, RunCallbacks& callbacks) override;
   void note_in(RunRecord& record) override;
 
@@ -36,8 +36,8 @@ class MachineTurn final : public RunObserver {
   RunPlan followed_;
   std::int64_t moment_;  // nanoseconds
   std::int64_t first_answer_ = INT64_MAX;
-  ChanceTurn chance_;
-  std::optional<Roles> unused_;  // no order is carried out by the injector of a borrowed schedule
+  RngReseeding reseeding_;
+  std::optional<Roles> unused_;  // no order is executed by the injector of a borrowed schedule
   std::optional<Experiment> became_;
 };
 

@@ -174,7 +174,7 @@ bool asks_for_other_processor(const std::vector<std::string>& words, std::size_t
 }
 
 // As far as its commands tell.
-void refuse_what_machine_lacks(const std::vector<std::string>& command) {
+void reject_unsupported_in_vm(const std::vector<std::string>& command) {
   const std::string remedy = "remove that from the manifest, or use --backend local";
   std::vector<std::string> words;
   for (const std::string& word : command) {
@@ -264,10 +264,10 @@ RunPlan common_plan(RunPlan plan) {
   return plan;
 }
 
-live::MachineCourse course_of(const MachineTask& task,
-                              live::MachineMoment end = live::MachineMoment::max()) {
+live::RequestLog request_log_of(const MachineTask& task,
+                                live::MachineMoment end = live::MachineMoment::max()) {
   if (!task.course.empty()) return task.course;
-  live::MachineCourse course = task.past;
+  live::RequestLog course = task.past;
   const live::MachineOptions options = live::machine_options(task.plan);
   if (course.empty()) {
     if (!options.starts_healthy) return {live::text_of(request_for(task, end))};
@@ -277,11 +277,11 @@ live::MachineCourse course_of(const MachineTask& task,
   }
   const std::uint64_t seed = options.branch_seed > 0 ? options.branch_seed : *task.plan.seed;
   course.push_back(
-      live::text_of(live::MachineFuture{seed, to_toml(task.plan), task.repeat_with, end}));
+      live::text_of(live::MachineBranch{seed, to_toml(task.plan), task.repeat_with, end}));
   return course;
 }
 
-void note_machine(const MachineTask& task, const live::MachineCourse& course) {
+void note_machine(const MachineTask& task, const live::RequestLog& course) {
   const live::MachineParts& parts = task.parts;
   const fs::path& folder = task.folder;
   Value::Map fields;
@@ -312,7 +312,7 @@ void warn_if_image_changed(const RunPlan& plan, const live::MachineImage& image)
 
 live::ImageParts machine_files(const Experiment& experiment) {
   const std::vector<std::vector<std::string>> commands = all_commands(experiment);
-  for (const std::vector<std::string>& command : commands) refuse_what_machine_lacks(command);
+  for (const std::vector<std::string>& command : commands) reject_unsupported_in_vm(command);
   live::ImageParts parts;
   parts.kernel = machine_kernel();
   parts.programs = programs_folder();
@@ -340,8 +340,8 @@ live::MachineParts machine_for(const Experiment& experiment, int machines) {
   live::MachineParts parts;
   parts.cache = cache_folder() / "machine";
   parts.gate = live::gate_library(programs_folder());
-  live::expect_room_for_machine(options.memory_mb > 0 ? options.memory_mb : live::usual_machine_mb,
-                                machines, parts.cache);
+  live::expect_room_for_machine(
+      options.memory_mb > 0 ? options.memory_mb : live::default_machine_mb, machines, parts.cache);
   const std::string doubt = live::doubt_about_emulator();
   if (!doubt.empty()) fmt::print(stderr, "{}\n", doubt);
   const live::ImageParts files = machine_files(experiment);
@@ -349,8 +349,8 @@ live::MachineParts machine_for(const Experiment& experiment, int machines) {
   parts.image = live::make_image(files, parts.cache);
   warn_if_image_changed(experiment.plan, parts.image);
   parts.memory_mb = options.memory_mb > 0 ? options.memory_mb : memory_for(parts.image);
-  const auto least_mb = static_cast<int>(2 * (parts.image.bytes >> 20) + 128);
-  if (parts.memory_mb < least_mb) {
+  const auto min_mb = static_cast<int>(2 * (parts.image.bytes >> 20) + 128);
+  if (parts.memory_mb < min_mb) {
     throw UsageError(
         fmt::format("a VM with {} MB of memory cannot boot with {} MB of programs", parts.memory_mb,
                     parts.image.bytes >> 20),
@@ -376,7 +376,7 @@ MachineOutcome carry_out(const MachineTask& task,
         "the VM did not finish within {} s; use --set vm.budget_s=N to give it more time",
         budget.count());
   };
-  outcome.course = course_of(task);
+  outcome.course = request_log_of(task);
   outcome.end = live::run_machine(task.parts, outcome.course, task.folder, watch);
   // Else a node that the kernel has killed looks as if it had crashed.
   if (outcome.end.console.find("Out of memory") != std::string::npos) {
@@ -392,14 +392,14 @@ MachineOutcome carry_out(const MachineTask& task,
   return outcome;
 }
 
-live::MachineCourse past_until(live::MachineMoment moment, const live::MachineParts& parts,
-                               const RunPlan& plan, const std::string& repeat_with) {
-  return course_of({parts, plan, repeat_with, {}}, moment);
+live::RequestLog past_until(live::MachineMoment moment, const live::MachineParts& parts,
+                            const RunPlan& plan, const std::string& repeat_with) {
+  return request_log_of({parts, plan, repeat_with, {}}, moment);
 }
 
 void keep_healthy_cluster(const live::MachineParts& parts, const RunPlan& plan,
                           const std::function<std::string()>& should_stop) {
-  live::MachineCourse course = course_of({parts, plan, "", {}});
+  live::RequestLog course = request_log_of({parts, plan, "", {}});
   course.pop_back();
   live::kept_machine(parts, course, should_stop);
 }

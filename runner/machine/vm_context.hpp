@@ -25,20 +25,20 @@ struct MachineTask {
   bool tells_ladder = false;
   // The course of another run up to the moment at which this one leaves it. Empty: this run has
   // only its own past.
-  live::MachineCourse past = {};
+  live::RequestLog past = {};
   // For a run that is repeated: all that its machine was asked, word for word. Empty: by the above.
-  live::MachineCourse course = {};
+  live::RequestLog course = {};
 };
 
 // What the run does up to `moment`: the past of whatever begins there.
-live::MachineCourse past_until(live::MachineMoment moment, const live::MachineParts& parts,
-                               const RunPlan& plan, const std::string& repeat_with);
+live::RequestLog past_until(live::MachineMoment moment, const live::MachineParts& parts,
+                            const RunPlan& plan, const std::string& repeat_with);
 
 struct MachineOutcome {
   live::MachineEnd end;
   std::string words;  // what the run printed: its summary, and the story of an anomaly
   std::string junit;
-  live::MachineCourse course;  // all that its machine was asked
+  live::RequestLog course;  // all that its machine was asked
 };
 
 // `errors` is told what the run says on its standard error, `should_stop` asked all the time. The

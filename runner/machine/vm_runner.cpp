@@ -130,7 +130,7 @@ class VmRunner final : public Runner {
     trial.folder = stored.folder;
     read_folder(trial);
     std::string others = other_ingredients(stored, parts_);
-    if (others.empty()) trial.request_log = course_in_machine(stored, parts_);
+    if (others.empty()) trial.request_log = request_log_in_vm(stored, parts_);
     if (others.empty() || !must_repeat) return trial;
     others.pop_back();
     throw EnvironmentError(fmt::format("`{}` cannot be reproduced here, so it cannot be branched:",
@@ -182,7 +182,7 @@ class VmRunner final : public Runner {
       trial.was_cancelled = trial.was_cancelled || !stop.empty();
       return stop.why;
     };
-    const live::MachineCourse past = restored_past(request.past, plan, should_stop);
+    const live::RequestLog past = restored_past(request.past, plan, should_stop);
     // No plan says that a run shares a past, so only `replay` repeats such a run.
     const std::string command = past.empty() ? repeat_command(request, own_folder_word)
                                              : std::string("faultrig replay ") + own_folder_word;
@@ -198,9 +198,9 @@ class VmRunner final : public Runner {
 
   // Empty if no VM can be saved at that moment: no client had been answered, the run was over, or
   // the clients follow a script.
-  live::MachineCourse restored_past(const SharedPast& shared, const RunPlan& plan,
-                                    const std::function<std::string()>& should_stop) const {
-    live::MachineCourse past = live::course_until(shared.request_log, shared.until);
+  live::RequestLog restored_past(const SharedPast& shared, const RunPlan& plan,
+                                 const std::function<std::string()>& should_stop) const {
+    live::RequestLog past = live::request_log_until(shared.request_log, shared.until);
     if (past.empty() || shared.is_required) return past;
     if (!plan.workload_script.empty()) return {};
     try {

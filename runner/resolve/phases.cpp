@@ -217,8 +217,8 @@ void fill_in(Experiment& experiment, PlanSource source, std::uint64_t fresh_seed
   refuse_unknown_backend(plan.backend, place_of(plan, "run.backend"));  // it has defaults, too
   check_backend_options(plan);
   if (traits_of(plan.backend).runs_in_vm && source == PlanSource::flags) fit_to_emulator(plan);
-  const bool has_usual_faults = source == PlanSource::flags && !plan.has_given_faults;
-  if (has_usual_faults) plan.faults = default_faults(plan, manifest);
+  const bool has_default_faults = source == PlanSource::flags && !plan.has_given_faults;
+  if (has_default_faults) plan.faults = default_faults(plan, manifest);
   const live::Backend* const live = live::find_backend(plan.backend);
   if (live != nullptr && !experiment.machines.make) experiment.machines = live->read(plan);
   const bool counts_nodes = plan.is_given(&RunPlan::nodes);
@@ -229,7 +229,7 @@ void fill_in(Experiment& experiment, PlanSource source, std::uint64_t fresh_seed
     plan.ready = manifest.ready_within;
   }
   fit_to_machines(plan, experiment.machines.machines, counts_nodes);
-  if (has_usual_faults) leave_out_idle(plan);
+  if (has_default_faults) leave_out_idle(plan);
   promise_consistency(plan, manifest);
   const bool is_given = plan.convergence.count() > 0;
   // What a search has found says `progress_ms = 0`, and repeats only so. A live plan says it too.

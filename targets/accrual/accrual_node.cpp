@@ -97,8 +97,8 @@ void AccrualNode::handle(Place from, const Heartbeat& heartbeat) {
 
 double AccrualNode::phi_of(const Peer& peer) const {
   if (peer.heard == 0 && bugs_.has(Bug::phi_never_expires)) return 0;
-  const std::int64_t least = bugs_.has(Bug::phi_no_min_stddev) ? 1 : config_.least_deviation_ms;
-  return peer.arrivals.phi(milliseconds() - peer.last, static_cast<double>(least));
+  const std::int64_t minimum = bugs_.has(Bug::phi_no_min_stddev) ? 1 : config_.least_deviation_ms;
+  return peer.arrivals.phi(milliseconds() - peer.last, static_cast<double>(minimum));
 }
 
 void AccrualNode::on_request(const Message& request) {

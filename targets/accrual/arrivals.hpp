@@ -26,7 +26,7 @@ class Arrivals {
     if (gaps_.size() > window) gaps_.pop_front();
   }
 
-  double phi(std::int64_t silence, double least_deviation) const {
+  double phi(std::int64_t silence, double min_deviation) const {
     const auto count = static_cast<double>(gaps_.size());
     double mean = 0, variance = 0;
     for (const std::int64_t gap : gaps_) mean += static_cast<double>(gap) / count;
@@ -34,7 +34,7 @@ class Arrivals {
       variance += (static_cast<double>(gap) - mean) * (static_cast<double>(gap) - mean) / count;
     }
     const double late =
-        (static_cast<double>(silence) - mean) / std::max(std::sqrt(variance), least_deviation);
+        (static_cast<double>(silence) - mean) / std::max(std::sqrt(variance), min_deviation);
     constexpr double log_of_ten = 2.302585092994046, highest = 1'000;
     return std::clamp(late * (1.5976 + 0.070566 * late * late) / log_of_ten, 0.0, highest);
   }

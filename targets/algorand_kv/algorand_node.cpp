@@ -41,11 +41,11 @@ struct Lots {
   std::int64_t seed = 0;   // the hash of the block before
   std::int64_t coins = 0;  // of each node
 
-  Random chance_of(NodeNumber node, std::int64_t period, std::int64_t step) const {
+  Random rng_of(NodeNumber node, std::int64_t period, std::int64_t step) const {
     return Random(field_digest(std::pair(std::pair(seed, node), std::pair(period, step))));
   }
   std::int64_t seats_of(NodeNumber node, std::int64_t period, std::int64_t step) const {
-    Random chance = chance_of(node, period, step);
+    Random chance = rng_of(node, period, step);
     std::int64_t seats = 0;
     for (std::int64_t left = coins; left > 0; left -= 64) {
       const std::uint64_t half = chance.next();
@@ -153,7 +153,7 @@ SimulatedTarget simulated_target() {
                                    "the coins at most (Gilad et al., 2017): --nodes {}",
                                    5 * liars.size()));
     }
-    check_liars(liars, around.nodes, "`silent`, `equivocates` and `boasts`");
+    check_byzantine_nodes(liars, around.nodes, "`silent`, `equivocates` and `boasts`");
   };
   return target;
 }
@@ -218,7 +218,7 @@ void AlgorandNode::handle(Place from, const Votes& votes) {
   Votes& all = votes_for(ballot, open_.tally);
   const bool adds_up = bugs_.has(Bug::algorand_counts_repeats);
   for (const auto& [voter, seats] : votes.voters) {
-    all.voters[voter] = std::min(most_of_a_count, seats + (adds_up ? all.voters[voter] : 0));
+    all.voters[voter] = std::min(max_per_count, seats + (adds_up ? all.voters[voter] : 0));
   }
   if (!open_.quorums.contains({ballot.round, ballot.step, hash_of(ballot.block)}) &&
       is_quorum(all)) {
@@ -290,7 +290,7 @@ void AlgorandNode::soft_vote() {
   const auto end = open_.tally.lower_bound({period, soft, 0});
   for (auto at = open_.tally.lower_bound({period, proposal, 1}); at != end; ++at) {
     for (const auto& voter : at->second.voters) {
-      const std::uint64_t lot = lots().chance_of(voter.first, period, proposal).next();
+      const std::uint64_t lot = lots().rng_of(voter.first, period, proposal).next();
       if (best != nullptr && lot >= lowest) continue;
       best = &at->second.ballot;
       lowest = lot;

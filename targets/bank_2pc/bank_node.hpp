@@ -136,7 +136,7 @@ struct Deed {
     committed,        // a participant carried it out; a crash may forget that: then it is in doubt
     aborted,          // a participant that had voted yes; likewise
     refused,          // a participant that had not voted never will, and others hear of it
-    committed_again,  // carried out a second time
+    committed_again,  // executed a second time
   };
   Kind kind = Kind::voted_yes;
   TxId tx;
@@ -151,7 +151,7 @@ struct DeedLine {
   std::string_view event;
   std::string_view outcome = {};  // that somebody relies on, from then on
   std::string_view answer = {};   // to the coordinator
-  std::int64_t times = 0;         // that it was carried out here
+  std::int64_t times = 0;         // that it was executed here
 };
 inline constexpr std::array<DeedLine, 9> deed_lines = {{{"txn.vote", "", "yes"},
                                                         {"txn.decide_commit", "commit"},

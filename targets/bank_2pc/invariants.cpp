@@ -13,7 +13,7 @@ namespace faultrig::bank_2pc {
 // (decides-alone).
 //
 // What a node has promised is still there when it starts again: its yes votes that are not decided,
-// and the commits it has announced that not everybody has carried out (durable-promise). And what
+// and the commits it has announced that not everybody has executed (durable-promise). And what
 // it has promised stays locked (locks-until-decision).
 //
 // A disk that loses or spoils bytes which it had acknowledged breaks the first one too: then it is
@@ -45,7 +45,7 @@ void Invariants::on_deed(const BankNode& node, const Deed& deed) {
   course.deeds.set(static_cast<std::size_t>(deed.kind));
 }
 
-// How it stood with a decision that a node should not have carried out.
+// How it stood with a decision that a node should not have executed.
 Invariants::Facts Invariants::facts_of(const BankNode& node, const Course& course) {
   Facts facts;
   if (course.has(Kind::decided_commit)) facts.emplace_back("the coordinator had decided to commit");
@@ -92,38 +92,38 @@ void Invariants::on_vote(const BankNode& node, const Deed& deed, Course& course)
 void Invariants::on_commit(const BankNode& node, const TxId& tx, Course& course) {
   const Place self = node.place();
   check_votes(node, tx, course, "a participant decided");
-  const auto accuse = [&](const char* property, std::string_view what) {
+  const auto report_violation = [&](const char* property, std::string_view what) {
     findings_.report(property, fmt::format("{} commits {}{}", node.name(), to_text(tx), what),
                      facts_of(node, course));
   };
   if (course.aborted.any() || course.has(Kind::decided_abort)) {
-    accuse("decide-alike", ", which others have aborted");
+    report_violation("decide-alike", ", which others have aborted");
   }
   if (course.committed[self] || course.aborted[self]) {
-    accuse("one-outcome",
-           course.committed[self] ? " after it has committed it" : " after it has aborted it");
+    report_violation("one-outcome", course.committed[self] ? " after it has committed it"
+                                                           : " after it has aborted it");
   }
   const bool has_anybody = course.committed.count() > (course.committed[self] ? 1 : 0);
   if (!course.has(Kind::decided_commit) && !has_anybody) {
-    accuse("decides-alone", " and nobody has decided that");
+    report_violation("decides-alone", " and nobody has decided that");
   }
   course.committed.set(self);
   check_balances(node, tx);
 }
 
 void Invariants::on_abort(const BankNode& node, const TxId& tx, Course& course) {
-  const auto accuse = [&](const char* property, std::string_view what) {
+  const auto report_violation = [&](const char* property, std::string_view what) {
     findings_.report(property, fmt::format("{} aborts {}{}", node.name(), to_text(tx), what),
                      facts_of(node, course));
   };
   if (course.committed.any() || course.has(Kind::decided_commit)) {
-    accuse("decide-alike", ", which others have committed");
+    report_violation("decide-alike", ", which others have committed");
   }
   // A participant that has not voted yes may refuse, and one that asks it may then abort.
   const bool somebody_may = course.has(Kind::decided_abort) || course.has(Kind::presumed_abort) ||
                             (course.aborted & ~course.yes).any();
   if (course.yes[node.place()] && !somebody_may) {
-    accuse("decides-alone", " after its yes, and nobody else has");
+    report_violation("decides-alone", " after its yes, and nobody else has");
   }
   course.aborted.set(node.place());
 }
@@ -145,21 +145,22 @@ void Invariants::check_restart(const BankNode& node) {
     const bool is_open =
         course.has(Kind::decided_commit) && (course.participants & ~course.committed).any();
     if (tx.node == self && is_open && !ledger.decisions().contains(tx)) lost_decisions.insert(tx);
-    // A commit whose record was not on the disk yet is in doubt again, and carried out again.
+    // A commit whose record was not on the disk yet is in doubt again, and executed again.
     if (is_prepared) {
       course.committed.reset(self);
       course.aborted.reset(self);
     }
   }
-  const auto accuse = [&](const std::set<TxId>& lost, const char* what, const char* fact) {
+  const auto report_violation = [&](const std::set<TxId>& lost, const char* what,
+                                    const char* fact) {
     if (lost.empty()) return;
     findings_.report(
         "durable-promise",
         fmt::format("{} restarts without {}, {}", node.name(), to_text(*lost.begin()), what),
         {fact});
   };
-  accuse(lost_votes, "for which it had voted yes", "the vote was missing");
-  accuse(lost_decisions, "which it had decided to commit", "the decision was missing");
+  report_violation(lost_votes, "for which it had voted yes", "the vote was missing");
+  report_violation(lost_decisions, "which it had decided to commit", "the decision was missing");
   for (const auto& [tx, prepare] : ledger.prepared()) check_locks(node, prepare, "after a restart");
 }
 

@@ -223,7 +223,7 @@ struct faultrig::FieldForm<faultrig::bank_2pc::Answer> {
 namespace faultrig::bank_2pc {
 
 // What a node must not forget, as a state machine of records: the balances it keeps, what it has
-// prepared, what it has carried out, and as a coordinator what it has decided.
+// prepared, what it has executed, and as a coordinator what it has decided.
 //
 // Every change is a record, applied here and written to the node's one file; replaying the file
 // gives the same ledger, so a restart is nothing special. What is over is forgotten by marks: each
@@ -236,7 +236,7 @@ struct Life {
   static constexpr auto fields = std::tuple(field("life", &Life::life, 0, largest_number),
                                             field("clock", &Life::clock, 0, largest_number));
 };
-// In a snapshot only, as are balances: what is over, which request was carried out.
+// In a snapshot only, as are balances: what is over, which request was executed.
 struct Mark {
   Place node = 0;
   std::int64_t mark = 0;
@@ -247,7 +247,7 @@ struct Request {
   std::string request;
   static constexpr auto fields = std::tuple(field("request", &Request::request));
 };
-// As a participant: carried out, or never to be. It repeats what the prepare said.
+// As a participant: executed, or never to be. It repeats what the prepare said.
 struct Outcome {
   TxId tx;
   bool commit = false;
@@ -281,7 +281,7 @@ using Record =
 
 class Ledger {
  public:
-  explicit Ledger(std::size_t most_requests = 4096) : most_requests_(most_requests) {}
+  explicit Ledger(std::size_t max_requests = 4096) : max_requests_(max_requests) {}
 
   std::int64_t life() const { return life_; }
   std::int64_t clock() const { return clock_; }
@@ -342,9 +342,9 @@ class Ledger {
                     finished_.lower_bound(TxId{record.node, record.mark}));
   }
   void on(const Request& record) {
-    if (most_requests_ == 0 || !requests_.insert(record.request).second) return;
+    if (max_requests_ == 0 || !requests_.insert(record.request).second) return;
     request_order_.push_back(record.request);
-    if (request_order_.size() <= most_requests_) return;
+    if (request_order_.size() <= max_requests_) return;
     requests_.erase(request_order_.front());
     request_order_.pop_front();
   }
@@ -367,7 +367,7 @@ class Ledger {
   void on(const Promises& record) { promises_ = record.count; }
   void on(const End& record) { decisions_.erase(record.tx); }
 
-  std::size_t most_requests_;
+  std::size_t max_requests_;
   std::int64_t life_ = 0;
   std::int64_t clock_ = 0;
   std::int64_t promises_ = 0;

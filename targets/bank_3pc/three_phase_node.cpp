@@ -141,7 +141,7 @@ class ThreePhaseNode final : public WriteAheadNode<ThreePhaseNode, PeerMessage, 
 
   Config config_;
   BugSet bugs_;
-  Random chance_{0};
+  Random rng_{0};
   AccountBalances balances_;
   std::int64_t commits_ = 0;  // as Looked says it
   std::map<TxId, Doubt> doubts_;
@@ -154,7 +154,7 @@ class ThreePhaseNode final : public WriteAheadNode<ThreePhaseNode, PeerMessage, 
 
 namespace {
 
-constexpr std::chrono::milliseconds patience(600);  // with a read
+constexpr std::chrono::milliseconds timeout(600);  // with a read
 
 }  // namespace
 
@@ -219,7 +219,7 @@ void ThreePhaseNode::handle(Place from, const Elected& elected) {
 void ThreePhaseNode::on_timer(TimerId) {
   set_timer(tick, tick_ms);
   std::erase_if(reads_, [this](const auto& entry) {
-    if (now() - entry.second.began < patience) return false;
+    if (now() - entry.second.began < timeout) return false;
     decline(entry.second.client, ErrorCode::temporarily_unavailable, "a node is away or in doubt");
     return true;
   });
@@ -242,7 +242,7 @@ void ThreePhaseNode::on_timer(TimerId) {
     }
     // The first coordinator gives its own round longer.
     const bool is_first = clients_.contains(tx) && doubt.tries == 0;
-    doubt.due = now() + (is_first ? 4 * wait : chance_.between(wait, 2 * wait));
+    doubt.due = now() + (is_first ? 4 * wait : rng_.between(wait, 2 * wait));
   }
   for (const auto& [tx, commits] : ended) decide(tx, commits);
 }
@@ -267,8 +267,8 @@ SimulatedTarget simulated_target() {
 
 void ThreePhaseNode::on_start(const Start& start) {
   balances_ = Accounts::of(config_).first_balances(place(), cluster_size());
-  chance_ = replay(start);
-  last_number_ = chance_.between(1, std::int64_t{1} << 52);
+  rng_ = replay(start);
+  last_number_ = rng_.between(1, std::int64_t{1} << 52);
   set_timer(tick, tick_ms);
 }
 

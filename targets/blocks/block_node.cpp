@@ -43,7 +43,7 @@ class BlockNode final : public ClusterNode<BlockNode, PeerMessage, Record, bool>
 
   Config config_;
   BugSet bugs_;
-  Random chance_{0};
+  Random rng_{0};
   ChainView chain_{1};
   std::set<std::int64_t> payments_;         // all that were heard of
   std::map<std::int64_t, Message> payers_;  // clients of this node, by their payments
@@ -76,7 +76,7 @@ void BlockNode::on_start(const Start& start) {
   const auto nodes = static_cast<std::size_t>(cluster_size());
   chain_ = ChainView(bugs_.has(Bug::blocks_third_is_enough) ? (nodes + 2) / 3 : nodes / 2 + 1,
                      !bugs_.has(Bug::blocks_longest_wins));
-  chance_ = recover(start, [this](const Record& record) {
+  rng_ = recover(start, [this](const Record& record) {
     if (const auto* block = std::get_if<Block>(&record)) {
       chain_.add(*block);
       payments_.insert(block->payments.begin(), block->payments.end());
@@ -159,7 +159,7 @@ void BlockNode::answer_payers() {
 // A throw of the dice by one of so many nodes, which together have that share of the work.
 bool BlockNode::finds(std::int64_t percent, std::int64_t nodes) {
   const std::int64_t chances = config_.block_ms * nodes * 100 / (config_.tick_ms * percent);
-  return chance_.below(static_cast<std::uint64_t>(std::max<std::int64_t>(1, chances))) == 0;
+  return rng_.below(static_cast<std::uint64_t>(std::max<std::int64_t>(1, chances))) == 0;
 }
 
 // Builds empty blocks beside the chain, and shows them when they undo a block that is deep
@@ -170,7 +170,7 @@ void BlockNode::attack() {
   if (finds(config_.attacker_percent, 1)) {
     const BlockId parent = secret_.empty() ? chain_.head() : secret_.back().id();
     const std::int64_t below = secret_.empty() ? top : secret_.back().height;
-    secret_.push_back({parent, below + 1, place(), chance_.between(1, 1 << 30), {}});
+    secret_.push_back({parent, below + 1, place(), rng_.between(1, 1 << 30), {}});
   }
   if (secret_.empty() || secret_.back().height <= top) return;
   if (top <= secret_.front().height + config_.depth) return;
@@ -180,7 +180,7 @@ void BlockNode::attack() {
 void BlockNode::find_block() {
   if (chain_.missing_behind(chain_.head())) return;
   Block block{
-      chain_.head(), chain_.height(chain_.head()) + 1, place(), chance_.between(1, 1 << 30), {}};
+      chain_.head(), chain_.height(chain_.head()) + 1, place(), rng_.between(1, 1 << 30), {}};
   std::set<std::int64_t> open = payments_;
   if (!bugs_.has(Bug::blocks_pays_twice)) {
     for (const std::int64_t payment : chain_.payments_up_to(chain_.head())) open.erase(payment);

@@ -108,11 +108,11 @@ class CalvinNode final : public WriteAheadNode<CalvinNode, PeerMessage, Record> 
 namespace {
 
 constexpr TimerId epoch_timer = 1, resend_timer = 2;
-constexpr Epoch most_ahead = 4;  // epochs that a node closes beyond the ordered ones
+constexpr Epoch max_ahead = 4;  // epochs that a node closes beyond the ordered ones
 // No epoch is ordered without this node's batch, so one that is further ahead makes no sense.
-constexpr Epoch most_behind = 1'000;
+constexpr Epoch max_behind = 1'000;
 constexpr std::size_t longest_queue = 100;
-constexpr std::chrono::milliseconds patience(800), short_patience(100);
+constexpr std::chrono::milliseconds max_wait(800), short_timeout(100);
 
 // The logic of a transfer, which every node that has a part in it runs on the same input.
 bool is_covered(const MoneyOrder& order, const AccountBalances& seen) {
@@ -149,7 +149,7 @@ void CalvinNode::on_request(const Message& request) {
 }
 
 void CalvinNode::close_up_to(Epoch epoch) {
-  if (epoch > std::ssize(own_) + most_behind) return;
+  if (epoch > std::ssize(own_) + max_behind) return;
   while (std::ssize(own_) < epoch) {
     const Batch batch{std::ssize(own_) + 1, place(), std::exchange(collected_, {})};
     waits_since_ = now();
@@ -200,12 +200,12 @@ void CalvinNode::on_timer(TimerId timer) {
   if (timer == resend_timer) return ask_again();
   set_timer(epoch_timer, config_.epoch_ms);
   const Epoch next = std::ssize(own_) + 1;
-  if (!collected_.empty() && next <= ordered_ + most_ahead) close_up_to(next);
+  if (!collected_.empty() && next <= ordered_ + max_ahead) close_up_to(next);
 }
 
 void CalvinNode::ask_again() {
   set_timer(resend_timer, config_.resend_ms);
-  const bool is_tired = now() - waits_since_ > short_patience;
+  const bool is_tired = now() - waits_since_ > short_timeout;
   for (Epoch epoch = ordered_ + 1; epoch <= std::ssize(own_); ++epoch) {
     for (Place node = 0; node < cluster_size(); ++node) {
       if (has_batch(epoch, node)) continue;
@@ -223,9 +223,9 @@ void CalvinNode::ask_again() {
   }
   std::erase_if(clients_, [this](const auto& entry) {
     const NodeTime waited = now() - entry.second.since;
-    if (waited >= patience) decline(entry.second.request, ErrorCode::timeout, "a node is away");
+    if (waited >= max_wait) decline(entry.second.request, ErrorCode::timeout, "a node is away");
     if (waited >= std::chrono::milliseconds(config_.resend_ms)) post_to_all(WantSeen{entry.first});
-    return waited >= patience;
+    return waited >= max_wait;
   });
 }
 

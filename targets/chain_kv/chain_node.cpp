@@ -242,7 +242,7 @@ class ChainNode final : public ClusterNode<ChainNode, PeerMessage, Record, Writt
 
 namespace {
 
-constexpr std::int64_t most_at_once = 200;  // entries in a message
+constexpr std::int64_t max_at_once = 200;  // entries in a message
 
 constexpr TimerId tick = 1;
 
@@ -359,7 +359,7 @@ void ChainNode::feed() {
   }
   if (there_ < 0) return send(next, Updates{view_.number, safe_ + 1, {}});
   given_ = std::max(given_, there_);
-  const std::int64_t end = std::min(safe_, given_ + most_at_once);
+  const std::int64_t end = std::min(safe_, given_ + max_at_once);
   if (given_ < end) {
     send(next,
          Updates{view_.number, given_ + 1, {entries_.begin() + given_, entries_.begin() + end}});

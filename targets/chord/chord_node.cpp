@@ -153,7 +153,7 @@ class ChordNode final : public ClusterNode<ChordNode, PeerMessage, Store, Place>
   Config config_;
   BugSet bugs_;
   std::vector<Position> positions_;  // of all nodes
-  Random chance_{0};
+  Random rng_{0};
   std::int64_t last_number_ = 0, beats_ = 0;
   std::vector<Place> successors_;
   NodeTime successor_heard_{};
@@ -170,8 +170,8 @@ namespace {
 constexpr TimerId tick = 1;
 constexpr std::int64_t beats_between_contacts = 5;
 constexpr std::int64_t beats_between_copies = 5;
-constexpr std::int64_t most_rounds = 3;  // of a search around a ring that is broken
-constexpr int own_place = ring_bits;     // in place of a finger
+constexpr std::int64_t max_rounds = 3;  // of a search around a ring that is broken
+constexpr int own_place = ring_bits;    // in place of a finger
 
 }  // namespace
 
@@ -314,8 +314,8 @@ bool ChordNode::lies_between(Position from, Position it, Position to) const {
 }
 
 void ChordNode::on_start(const Start& start) {
-  chance_ = recover(start, [this](const Store& store) { values_[store.key] = store.value; });
-  last_number_ = chance_.between(1, std::int64_t{1} << 52);  // no number of an earlier life
+  rng_ = recover(start, [this](const Store& store) { values_[store.key] = store.value; });
+  last_number_ = rng_.between(1, std::int64_t{1} << 52);  // no number of an earlier life
   for (Place node = 0; node < cluster_size(); ++node) positions_.push_back(place_on_ring(node));
   successors_ = {place()};
   trace("chord.recover", {{"values", std::ssize(values_)}});
@@ -379,7 +379,7 @@ void ChordNode::handle(Place from, const Known& known) {
 void ChordNode::look_around() {
   const Position own = place_on_ring(place());
   if (beats_ % beats_between_contacts == 0 && cluster_size() > 1) {
-    const Place contact = chance_.between(0, cluster_size() - 1);
+    const Place contact = rng_.between(0, cluster_size() - 1);
     if (contact != place()) search((own + 1) % ring_size, {}, own_place, contact);
   }
   const int finger = static_cast<int>(beats_ % ring_bits);
@@ -431,7 +431,7 @@ void ChordNode::handle(Place from, const Next& next) {
   if (at == searches_.end() || at->second.is_found || at->second.asked != from) return;
   if (next.node < 0 || next.node >= cluster_size()) return;
   Search& search = at->second;
-  const bool goes_round = next.node == from || search.hops > most_rounds * cluster_size();
+  const bool goes_round = next.node == from || search.hops > max_rounds * cluster_size();
   if (!next.is_owner) return goes_round ? void() : ask(next.number, next.node);
   search.is_found = true;
   search.asked = next.node;

@@ -92,7 +92,7 @@ class ClockNode final : public ClusterNode<ClockNode, PeerMessage, Stamp, Next> 
 
   Config config_;
   BugSet bugs_;
-  Random chance_{0};
+  Random rng_{0};
   Stamp last_;
   WaitingClients clients_;
   std::map<std::int64_t, std::vector<Stamp>> chains_;  // of their requests so far
@@ -156,12 +156,12 @@ std::int64_t ClockNode::milliseconds() const {
 }
 
 void ClockNode::on_start(const Start& start) {
-  chance_ = recover(start, [this](const Stamp& stamp) { last_ = stamp; });
+  rng_ = recover(start, [this](const Stamp& stamp) { last_ = stamp; });
   last_.node = place();
   last_.vector.resize(static_cast<std::size_t>(cluster_size()));
   if (bugs_.has(Bug::hlc_restart_regress)) last_.time = -largest_field;
   if (bugs_.has(Bug::vclock_restart_at_zero)) last_.vector.assign(last_.vector.size(), 0);
-  clients_.begin(chance_);
+  clients_.begin(rng_);
   trace("clocks.recover", {{"lamport", last_.lamport}});
   set_timer(tick, config_.request_ms);
 }
@@ -229,7 +229,7 @@ void ClockNode::on_request(const Message& request) {
   Next next{Next::Step::ask_peer, clients_.add(request, now()), place()};
   if (cluster_size() == 1) next.step = Next::Step::answer_client;
   while (cluster_size() > 1 && next.peer == place())
-    next.peer = chance_.between(0, cluster_size() - 1);
+    next.peer = rng_.between(0, cluster_size() - 1);
   stamp_event(cause ? &*cause : nullptr, next);
 }
 

@@ -11,9 +11,9 @@ namespace {
 
 constexpr TimerId sync_timer = 1;
 
-constexpr std::size_t most_sent = 500;  // in one answer
+constexpr std::size_t max_sent = 500;  // in one answer
 
-constexpr std::int64_t most_at_once = 1'000'000'000'000;
+constexpr std::int64_t max_at_once = 1'000'000'000'000;
 
 Update make_update(Action action, Value key, Value value) {
   return {static_cast<std::int64_t>(action), std::move(key), std::move(value), {}};
@@ -105,7 +105,7 @@ void CrdtNode::handle(Place from, const Digest& message) {
   Missing missing;
   for (const auto& [place, operations] : operations_) {
     const auto had = static_cast<std::size_t>(slot(message.clock, place));
-    for (std::size_t i = had; i < operations.size() && missing.operations.size() < most_sent; ++i) {
+    for (std::size_t i = had; i < operations.size() && missing.operations.size() < max_sent; ++i) {
       missing.operations.push_back(operations[i]);
     }
   }
@@ -216,11 +216,11 @@ void CrdtNode::take_delta(const Objects& delta) {
   }
   changes_.emplace(++last_, delta);
   // What all others have need not be told again.
-  std::int64_t least = last_;
+  std::int64_t minimum = last_;
   for (Place peer = 0; peer < static_cast<Place>(acked_.size()); ++peer) {
-    if (peer != place()) least = std::min(least, acked_[static_cast<std::size_t>(peer)]);
+    if (peer != place()) minimum = std::min(minimum, acked_[static_cast<std::size_t>(peer)]);
   }
-  changes_.erase(changes_.begin(), changes_.upper_bound(least));
+  changes_.erase(changes_.begin(), changes_.upper_bound(minimum));
 }
 
 void CrdtNode::send_state(Place peer) {
@@ -312,7 +312,7 @@ std::optional<Update> CrdtNode::update_in(const Value& body) const {
                           : make_update(Action::put, *key, *element);
   }
   if (type == "add" && delta != nullptr && delta->is_integer() &&
-      std::abs(delta->as_integer()) <= most_at_once) {
+      std::abs(delta->as_integer()) <= max_at_once) {
     return make_update(Action::count, Value(), *delta);
   }
   if (type != "delete" || key == nullptr) return std::nullopt;

@@ -6,12 +6,12 @@ namespace faultrig::crdt_store {
 namespace {
 
 // What a sum that went wrong may come to, far from overflow.
-constexpr std::int64_t most_counted = std::int64_t{1} << 50;
+constexpr std::int64_t max_counted = std::int64_t{1} << 50;
 
 void merge_slots(Slots& mine, const Slots& theirs, bool sums) {
   for (const auto& [place, count] : theirs) {
     std::int64_t& own = mine[place];
-    own = sums ? std::min(own + count, most_counted) : std::max(own, count);
+    own = sums ? std::min(own + count, max_counted) : std::max(own, count);
   }
 }
 

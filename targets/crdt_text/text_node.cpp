@@ -58,7 +58,7 @@ class TextNode final : public WriteAheadNode<TextNode, PeerMessage, Record> {
 namespace {
 
 constexpr TimerId tick = 1;
-constexpr std::size_t most_sent = 200;
+constexpr std::size_t max_sent = 200;
 
 }  // namespace
 
@@ -148,7 +148,7 @@ void TextNode::handle(Place from, const Have& have) {
                   places.end());
   }
   std::ranges::sort(missed);
-  missed.resize(std::min(missed.size(), most_sent));
+  missed.resize(std::min(missed.size(), max_sent));
   Edits news;
   for (const std::size_t index : missed) news.edits.push_back(history_[index]);
   if (!missed.empty()) post(from, std::move(news));

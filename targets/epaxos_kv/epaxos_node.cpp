@@ -85,7 +85,7 @@ class EpaxosNode final : public WriteAheadNode<EpaxosNode, PeerMessage, Record> 
 
   Config config_;
   BugSet bugs_;
-  Random chance_{0};
+  Random rng_{0};
   std::map<Value, Key> keys_;
   std::set<Value> busy_;  // keys with instances that are known and not executed
   RegisterMap values_;
@@ -95,11 +95,11 @@ class EpaxosNode final : public WriteAheadNode<EpaxosNode, PeerMessage, Record> 
 
 namespace {
 
-constexpr std::int64_t most_watched = 16;  // instances of one leader and key at a time
+constexpr std::int64_t max_watched = 16;  // instances of one leader and key at a time
 constexpr std::int64_t longest_wait_ms = 600;
 
-constexpr std::size_t most_clients = 1'000;
-constexpr std::int64_t most_commits = 50;  // of one leader, for a node that misses them
+constexpr std::size_t max_clients = 1'000;
+constexpr std::int64_t max_commits = 50;  // of one leader, for a node that misses them
 
 std::size_t row_of(const InstanceId& id) { return static_cast<std::size_t>(id.leader); }
 
@@ -182,7 +182,7 @@ void EpaxosNode::watch_over(const Value& name, Key& key) {
   bool is_stuck = false;
   for (Place leader = 0; leader < cluster_size(); ++leader) {
     const auto row = static_cast<std::size_t>(leader);
-    const std::int64_t last = std::min(key.known[row], key.executed[row] + most_watched);
+    const std::int64_t last = std::min(key.known[row], key.executed[row] + max_watched);
     for (std::int64_t number = key.executed[row] + 1; number <= last; ++number) {
       Instance& instance = key.instances[{number, leader}];
       if (instance.committed) continue;
@@ -193,7 +193,7 @@ void EpaxosNode::watch_over(const Value& name, Key& key) {
       const std::int64_t longest = std::max(4 * config_.recover_ms, longest_wait_ms);
       const NodeTime wait = std::chrono::milliseconds(
           std::min(config_.recover_ms << std::min<std::int64_t>(instance.attempts++, 10), longest));
-      instance.due = now() + chance_.between(wait, 3 * wait);
+      instance.due = now() + rng_.between(wait, 3 * wait);
       if (!is_due) continue;
       // Ballots that it has not heard of are passed by in time, since each attempt skips more.
       const InstanceId id{name, leader, number};
@@ -204,7 +204,7 @@ void EpaxosNode::watch_over(const Value& name, Key& key) {
       post_to_all(Prepare{id, ballot});
     }
   }
-  if (is_stuck) post(chance_.between(0, cluster_size() - 1), Missing{name, key.executed});
+  if (is_stuck) post(rng_.between(0, cluster_size() - 1), Missing{name, key.executed});
 }
 
 void EpaxosNode::handle(Place from, const Prepared& answer) {
@@ -262,7 +262,7 @@ std::string EpaxosNode::describe() const {
 }
 
 void EpaxosNode::on_start(const Start& start) {
-  chance_ = replay(start);
+  rng_ = replay(start);
   set_timer(tick, config_.tick_ms);
 }
 
@@ -292,7 +292,7 @@ void EpaxosNode::on_request(const Message& request) {
       !problem.text.empty()) {
     return refuse(request, problem.code, problem.text);
   }
-  if (clients_.size() >= most_clients) {
+  if (clients_.size() >= max_clients) {
     return refuse(request, ErrorCode::temporarily_unavailable, "too many commands wait");
   }
   const Value& name = *request.body.find("key");
@@ -371,7 +371,7 @@ void EpaxosNode::handle(Place from, const Missing& missing) {
   if (key == keys_.end() || missing.executed.size() != nodes()) return;
   for (Place leader = 0; leader < cluster_size(); ++leader) {
     const std::int64_t executed = missing.executed[static_cast<std::size_t>(leader)];
-    for (std::int64_t number = executed + 1; number <= executed + most_commits; ++number) {
+    for (std::int64_t number = executed + 1; number <= executed + max_commits; ++number) {
       const auto at = key->second.instances.find({number, leader});
       if (at == key->second.instances.end() || !at->second.committed) break;
       post(from, Commit{{missing.key, leader, number}, 0, *at->second.committed});

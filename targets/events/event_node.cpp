@@ -125,7 +125,7 @@ class EventNode final : public ClusterNode<EventNode, PeerMessage, Record, Place
 namespace {
 
 constexpr TimerId tick = 1;
-constexpr std::size_t most_fed = 100;  // events in one message
+constexpr std::size_t max_fed = 100;  // events in one message
 
 }  // namespace
 
@@ -269,7 +269,7 @@ void EventNode::handle(Place from, const Fetch& fetch) {
   if (place() != store) return;
   auto next = std::ranges::upper_bound(events_, fetch.behind, {}, &Event::position);
   Feed feed{fetch.behind, {}};
-  for (; next != events_.end() && feed.events.size() < most_fed; ++next)
+  for (; next != events_.end() && feed.events.size() < max_fed; ++next)
     feed.events.push_back(*next);
   if (!feed.events.empty()) tell(from, feed);
 }

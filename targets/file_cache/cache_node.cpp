@@ -62,7 +62,7 @@ struct Forgotten {
 };
 using PeerMessage = std::variant<HandedOn, HandedBack, Grant, Recall, Forgotten>;
 
-// A write that was carried out.
+// A write that was executed.
 using Written = HandedOn;
 
 class CacheNode final : public ClusterNode<CacheNode, PeerMessage, Written, Place> {

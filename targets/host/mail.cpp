@@ -13,7 +13,7 @@
 namespace faultrig::host {
 namespace {
 
-constexpr std::size_t most_waiting_messages = 100'000;
+constexpr std::size_t max_waiting_messages = 100'000;
 
 std::map<NodeName, std::string> peers_of(const HostOptions& options) {
   std::map<NodeName, std::string> others = options.peers;
@@ -97,7 +97,7 @@ void Mail::send(const Message& message) {
 
 void Mail::to_service(const Message& message) {
   const bool is_there = listener_.send_to_client(message);
-  if (!is_there && waiting_.size() < most_waiting_messages) waiting_.push_back(message);
+  if (!is_there && waiting_.size() < max_waiting_messages) waiting_.push_back(message);
 }
 
 void Mail::after_latency(std::function<void()> act) {

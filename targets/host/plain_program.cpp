@@ -59,9 +59,9 @@ constexpr int silent_seconds = 5;
 namespace asio = boost::asio;
 using boost::system::error_code;
 
-constexpr std::size_t most_waiting_bytes = std::size_t{64} << 20;
-constexpr std::size_t most_early_messages = 100'000;
-constexpr std::size_t longest_printed_line = std::size_t{64} << 20;
+constexpr std::size_t max_waiting_bytes = std::size_t{64} << 20;
+constexpr std::size_t max_early_messages = 100'000;
+constexpr std::size_t max_printed_line_size = std::size_t{64} << 20;
 constexpr std::chrono::milliseconds between_looks{250};
 constexpr int looks_a_second = 4;
 
@@ -111,10 +111,10 @@ class PlainHost {
   void hand_over(const Message& message) {
     if (!program_.has_answered_init && !is_maelstrom_service(message.src)) {
       early_.push_back(message);
-      if (early_.size() > most_early_messages) early_.pop_front();
+      if (early_.size() > max_early_messages) early_.pop_front();
       return;
     }
-    if (waiting_.size() > most_waiting_bytes) {
+    if (waiting_.size() > max_waiting_bytes) {
       throw EnvironmentError("cannot go on:", "the program does not read its standard input", 0);
     }
     if (is_client(message.src)) requests_.on_request(message);
@@ -154,11 +154,11 @@ class PlainHost {
     }
     received_.erase(0, begin);
     looked_ = received_.size();
-    if (looked_ > longest_printed_line) {
+    if (looked_ > max_printed_line_size) {
       throw EnvironmentError("cannot go on:",
                              fmt::format("the program printed more than {} MB without an end of "
                                          "line",
-                                         longest_printed_line >> 20),
+                                         max_printed_line_size >> 20),
                              0);
     }
   }

@@ -151,14 +151,14 @@ class HotstuffNode final : public WriteAheadNode<HotstuffNode, PeerMessage, Reco
   void propose_two(Block block);
   Certificate old_certificate();
   Place leader_of(View view) const { return view / views_of_a_leader % cluster_size(); }
-  std::size_t most_liars() const { return static_cast<std::size_t>(cluster_size() - 1) / 3; }
+  std::size_t max_byzantine() const { return static_cast<std::size_t>(cluster_size() - 1) / 3; }
   std::size_t quorum() const;
   bool is(std::int64_t liar) const { return liar == place() + 1; }
   bool lies() const { return is(config_.silent) || is(config_.equivocates) || is(config_.forks); }
 
   Config config_;
   BugSet bugs_;
-  Random chance_{0};
+  Random rng_{0};
   std::map<Hash, Stored> blocks_ = {{0, {}}};  // each with all its ancestors
   Certificate highest_;
   View voted_ = 0, locked_ = 0, proposed_ = 0;
@@ -179,10 +179,10 @@ class HotstuffNode final : public WriteAheadNode<HotstuffNode, PeerMessage, Reco
 
 namespace {
 
-constexpr std::chrono::seconds patience(2);  // with a request
-constexpr std::size_t most_requests = 200;   // in a block
+constexpr std::chrono::seconds max_wait(2);  // with a request
+constexpr std::size_t max_requests = 200;    // in a block
 
-constexpr std::size_t most_fetched = 200;
+constexpr std::size_t max_fetched = 200;
 
 }  // namespace
 
@@ -191,13 +191,13 @@ constexpr std::size_t most_fetched = 200;
 
 void HotstuffNode::on_timer(TimerId) {
   set_timer(tick, config_.tick_ms);
-  const NodeTime late = now() - patience;
+  const NodeTime late = now() - max_wait;
   for (const Message& client : clients_.take_late(late)) {
     decline(client, ErrorCode::timeout, "no block with the request was committed in time");
   }
   std::erase_if(pending_, [&](const auto& entry) { return entry.second.second < late; });
   if (!blocks_.contains(highest_.block)) {
-    post(chance_.between(0, cluster_size() - 1), Fetch{highest_.block, block_at(committed_).view});
+    post(rng_.between(0, cluster_size() - 1), Fetch{highest_.block, block_at(committed_).view});
   }
   propose(true);
   if (now() < due_ || is(config_.silent)) return;
@@ -232,7 +232,7 @@ void HotstuffNode::handle(Place from, const Wish& wish) {
   if (!wish.highest.has(quorum())) return;
   learn(wish.highest);
   wishes_[from] = std::max(wishes_[from], wish.view);
-  const View joined = wished_by(most_liars() + 1);
+  const View joined = wished_by(max_byzantine() + 1);
   if (joined > wishes_[place()] && !is(config_.silent)) {
     wishes_[place()] = joined;
     post_to_all(Wish{joined, highest_});
@@ -269,7 +269,7 @@ void HotstuffNode::propose(bool may_be_empty) {
     for (const HandedOn& request : block_at(hash).requests) on_the_way.insert(request.number);
   }
   for (const auto& [number, waiting] : pending_) {
-    if (block.requests.size() == most_requests) break;
+    if (block.requests.size() == max_requests) break;
     if (!on_the_way.contains(number)) block.requests.push_back(waiting.first);
   }
   keep(Proposed{view_}, !bugs_.has(Bug::hotstuff_vote_state_volatile));
@@ -292,7 +292,7 @@ void HotstuffNode::propose_two(Block block) {
 // Two blocks back, which locks allow; below what is committed; or no certificate at all.
 Certificate HotstuffNode::old_certificate() {
   constexpr int depths[] = {2, 2, 5, 0};
-  const int depth = depths[chance_.below(std::size(depths))];
+  const int depth = depths[rng_.below(std::size(depths))];
   if (depth == 0) return {};
   Certificate old = highest_;
   for (int step = 0; step < depth; ++step) old = block_at(old.block).parent;
@@ -311,8 +311,8 @@ SimulatedTarget simulated_target() {
                                               const Surroundings& around) {
     check_order(settings, around);
     const Config config = config_from(settings, config_options(), "hotstuff_kv");
-    check_liars({config.silent, config.equivocates, config.forks}, around.nodes,
-                "`silent`, `equivocates` and `forks`");
+    check_byzantine_nodes({config.silent, config.equivocates, config.forks}, around.nodes,
+                          "`silent`, `equivocates` and `forks`");
   };
   return target;
 }
@@ -322,16 +322,16 @@ std::string HotstuffNode::describe() const {
 }
 
 void HotstuffNode::on_start(const Start& start) {
-  chance_ = replay(start);
-  clients_.begin(chance_);
+  rng_ = replay(start);
+  clients_.begin(rng_);
   due_ = now() + std::chrono::milliseconds(config_.view_ms);
   set_timer(tick, config_.tick_ms);
 }
 
 // Two quorums share more nodes than may lie: 2f + 1 of 3f + 1.
 std::size_t HotstuffNode::quorum() const {
-  if (bugs_.has(Bug::hotstuff_quorum_too_small)) return most_liars() + 1;
-  return (static_cast<std::size_t>(cluster_size()) + most_liars()) / 2 + 1;
+  if (bugs_.has(Bug::hotstuff_quorum_too_small)) return max_byzantine() + 1;
+  return (static_cast<std::size_t>(cluster_size()) + max_byzantine()) / 2 + 1;
 }
 
 void HotstuffNode::on_request(const Message& request) {
@@ -375,7 +375,7 @@ void HotstuffNode::handle(Place from, const Fetch& fetch) {
     chain.push_back(hash);
   }
   Blocks oldest;
-  for (const Hash hash : chain | std::views::reverse | std::views::take(most_fetched)) {
+  for (const Hash hash : chain | std::views::reverse | std::views::take(max_fetched)) {
     oldest.blocks.push_back(block_at(hash));
   }
   post(from, std::move(oldest));

@@ -167,7 +167,7 @@ class KademliaNode final : public WriteAheadNode<KademliaNode, PeerMessage, Reco
 
   Config config_;
   BugSet bugs_;
-  Random chance_{0};
+  Random rng_{0};
   RoutingTable table_{0, 1, false};
   std::optional<Place> evicted_alive_;
   std::map<Place, NodeTime> pinged_;  // and not heard since
@@ -275,9 +275,9 @@ void KademliaNode::finish(std::int64_t number, const std::vector<Place>& closest
   });
   const bool looks = lookup.value.is_nil();
   // The silent ones may be all that have the value; and a client's value takes k holders.
-  const bool is_in_vain =
+  const bool is_futile =
       looks ? silent >= config_.k : std::ssize(closest) < std::min(config_.k, cluster_size());
-  if (lookup.client && is_in_vain) {
+  if (lookup.client && is_futile) {
     decline(*lookup.client, ErrorCode::temporarily_unavailable, "too few nodes answer");
   } else if (looks) {
     reply(*lookup.client, {{"type", "get_ok"}, {"silent", silent}});
@@ -290,10 +290,10 @@ void KademliaNode::finish(std::int64_t number, const std::vector<Place>& closest
 }
 
 void KademliaNode::give_up_late() {
-  const NodeTime patience = std::chrono::milliseconds(config_.answer_ms);
+  const NodeTime max_wait = std::chrono::milliseconds(config_.answer_ms);
   std::erase_if(lookups_, [&](const auto& entry) {
     const Lookup& lookup = entry.second;
-    if (now() - lookup.began < answers_in_a_lookup * patience) return false;
+    if (now() - lookup.began < answers_in_a_lookup * max_wait) return false;
     if (lookup.client) decline(*lookup.client, ErrorCode::timeout, "nodes do not answer");
     return true;
   });
@@ -301,7 +301,7 @@ void KademliaNode::give_up_late() {
   for (auto& [number, lookup] : lookups_) {
     for (auto& [node, candidate] : lookup.candidates) {
       const bool is_late = candidate.state == Candidate::State::asked && node != place() &&
-                           now() - candidate.since > patience;
+                           now() - candidate.since > max_wait;
       if (!is_late || !lookup.storing.empty()) continue;
       candidate.state = Candidate::State::silent;
       table_.missed(node);
@@ -330,9 +330,9 @@ SimulatedTarget simulated_target() {
 void KademliaNode::on_start(const Start& start) {
   table_ = RoutingTable(id_of_node(place()), static_cast<std::size_t>(config_.k),
                         bugs_.has(Bug::kad_evict_live));
-  chance_ = replay(start);
+  rng_ = replay(start);
   for (auto& [key, held] : values_) postpone(held);
-  last_lookup_ = chance_.between(1, std::int64_t{1} << 52);
+  last_lookup_ = rng_.between(1, std::int64_t{1} << 52);
   last_pinged_ = place();
   set_timer(tick, tick_ms);
 }
@@ -381,7 +381,7 @@ void KademliaNode::on_request(const Message& request) {
 
 void KademliaNode::postpone(Held& held) {
   const NodeTime period = std::chrono::milliseconds(config_.republish_ms);
-  held.due = now() + chance_.between(period, period * 3 / 2);
+  held.due = now() + rng_.between(period, period * 3 / 2);
 }
 
 // The sender has stored it on the other holders as well, so this node need not do so soon.

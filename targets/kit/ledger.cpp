@@ -5,9 +5,9 @@
 namespace faultrig::ledger {
 namespace {
 
-constexpr std::chrono::seconds patience(2);
-constexpr std::size_t most_requests = 200;    // in a block
-constexpr std::int64_t most_decisions = 200;  // in a message
+constexpr std::chrono::seconds timeout(2);
+constexpr std::size_t max_requests = 200;    // in a block
+constexpr std::int64_t max_decisions = 200;  // in a message
 
 }  // namespace
 
@@ -38,14 +38,14 @@ void Ledger::offer(const HandedOn& request, NodeTime now) {
 Block Ledger::next_block(std::int64_t maker) const {
   Block block{{}, maker};
   for (const auto& [number, waiting] : pending_) {
-    if (block.requests.size() == most_requests) break;
+    if (block.requests.size() == max_requests) break;
     block.requests.push_back(waiting.first);
   }
   return block;
 }
 
 std::vector<Message> Ledger::give_up(NodeTime now) {
-  const NodeTime late = now - patience;
+  const NodeTime late = now - timeout;
   std::erase_if(pending_, [&](const auto& entry) { return entry.second.second < late; });
   return clients_.take_late(late);
 }
@@ -67,7 +67,7 @@ std::vector<std::pair<Message, Value::Map>> Ledger::append(const Votes& quorum) 
 
 Decisions Ledger::decisions_from(std::int64_t from) const {
   const std::int64_t first = std::min(from, height()) - 1;
-  const std::int64_t end = std::min(first + most_decisions, height() - 1);
+  const std::int64_t end = std::min(first + max_decisions, height() - 1);
   return {{chain_.begin() + first, chain_.begin() + end}};
 }
 

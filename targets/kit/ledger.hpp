@@ -20,7 +20,7 @@
 
 namespace faultrig::ledger {
 
-inline constexpr std::int64_t most_of_a_count = 1'000'000'000;  // rounds, seats
+inline constexpr std::int64_t max_per_count = 1'000'000'000;  // rounds, seats
 
 struct Block {
   std::vector<HandedOn> requests;
@@ -37,14 +37,14 @@ struct Ballot {
   std::optional<Block> block;  // none: a vote against all
   static constexpr auto fields = std::tuple(
       field("block", &Ballot::block), field("height", &Ballot::height),
-      field("round", &Ballot::round, 1, most_of_a_count), field("step", &Ballot::step, 0, 9));
+      field("round", &Ballot::round, 1, max_per_count), field("step", &Ballot::step, 0, 9));
 };
 struct Votes {
   static constexpr std::string_view type = "votes";
   Ballot ballot;
   std::map<NodeNumber, std::int64_t> voters;  // with their weights
   static constexpr auto fields = std::tuple(field("ballot", &Votes::ballot),
-                                            field("voters", &Votes::voters, 0, most_of_a_count));
+                                            field("voters", &Votes::voters, 0, max_per_count));
 
   std::int64_t weight() const;
 };

@@ -63,7 +63,8 @@ void choose(Choice& choice, std::string_view what, const Value& said,
 
 // `liars` are numbers of nodes, 0 for none, and `options` says in words where they come from.
 // Throws UsageError for a node that is not there, and for too many.
-inline void check_liars(std::set<std::int64_t> liars, std::size_t nodes, std::string_view options) {
+inline void check_byzantine_nodes(std::set<std::int64_t> liars, std::size_t nodes,
+                                  std::string_view options) {
   liars.erase(0);
   if (liars.empty()) return;
   if (*liars.rbegin() > static_cast<std::int64_t>(nodes)) {

@@ -7,10 +7,10 @@
 // (`src`), a request its msg_id, which a client must not use twice. Every node that executes the
 // same requests in the same order remembers and forgets the same, and a snapshot carries it.
 //
-// Bounds. Replies: the last `most_replies` of all clients; when one is forgotten, its client's
+// Bounds. Replies: the last `max_replies` of all clients; when one is forgotten, its client's
 // floor rises to that msg_id, and an unknown request at or below the floor may have taken effect,
 // so it is refused with an indefinite error instead of being done again. Clients: the
-// `most_clients` used last; forgetting a client loses its floor, so a repeat that arrives after
+// `max_clients` used last; forgetting a client loses its floor, so a repeat that arrives after
 // that many other clients have written would be done again. Somebody who reuses a msg_id for
 // another request (people typing by hand do) is told apart by a fingerprint of the request. Cost:
 // O(log n) a request, O(1) where a client counts upwards; a new client beyond the limit costs one
@@ -41,8 +41,8 @@
 namespace faultrig {
 
 struct SessionLimits {
-  std::size_t most_replies = 4096;
-  std::size_t most_clients = 10000;
+  std::size_t max_replies = 4096;
+  std::size_t max_clients = 10000;
   bool answers_repeats = true;  // off is a planted bug: every request is a new one
 };
 
@@ -113,8 +113,8 @@ class Sessions {
     std::ranges::sort(reply_orders, std::greater());
     if (std::ranges::adjacent_find(reply_orders) != reply_orders.end()) return std::nullopt;
     std::ranges::sort(client_orders, std::greater());
-    const std::uint64_t first_reply = first_kept(reply_orders, limits.most_replies);
-    const std::uint64_t first_client = first_kept(client_orders, limits.most_clients);
+    const std::uint64_t first_reply = first_kept(reply_orders, limits.max_replies);
+    const std::uint64_t first_client = first_kept(client_orders, limits.max_clients);
 
     Sessions result(limits);
     result.next_order_ = static_cast<std::uint64_t>(next->as_integer());
@@ -206,8 +206,8 @@ class Sessions {
     if (order_.size() > 2 * replies_ + 16) {
       std::erase_if(order_, [&](const Place& place) { return is_outdated(place); });
     }
-    while (replies_ > limits_.most_replies) forget_oldest_reply();
-    while (clients_.size() > limits_.most_clients) forget_oldest_client();
+    while (replies_ > limits_.max_replies) forget_oldest_reply();
+    while (clients_.size() > limits_.max_clients) forget_oldest_client();
   }
   void put(Named& session, Reply reply) {
     auto& [name, client] = session;

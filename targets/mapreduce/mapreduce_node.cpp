@@ -146,7 +146,7 @@ class MapReduceNode final : public ClusterNode<MapReduceNode, PeerMessage, Nothi
 
 namespace {
 
-constexpr std::size_t most_jobs = 200;  // the oldest are given up: their clients have gone
+constexpr std::size_t max_jobs = 200;  // the oldest are given up: their clients have gone
 
 // mapreduce for a simulation (harness/node/simulated_target.hpp), and what it promises inside: the
 // result of a task counts once.
@@ -168,12 +168,12 @@ class TaskWatch final : public ClusterObserver {
 
 constexpr TimerId overdue = 1, worked = 2;
 constexpr Place coordinator = 0;
-constexpr std::size_t most_words = 100'000, most_waiting = 1'000;
+constexpr std::size_t max_words = 100'000, max_waiting = 1'000;
 
 std::vector<std::string> words_in(const std::string& text) {
   std::istringstream in(text);
   std::vector<std::string> words;
-  for (std::string word; words.size() <= most_words && in >> word;) words.push_back(word);
+  for (std::string word; words.size() <= max_words && in >> word;) words.push_back(word);
   return words;
 }
 
@@ -199,7 +199,7 @@ void MapReduceNode::handle(Place from, const Submit& message) {
     job.splits[i / size].push_back(message.words[i]);
   }
   for (std::int64_t task = 0; task < config_.map_tasks; ++task) hand_out(last_job_, job, task);
-  if (jobs_.size() > most_jobs) jobs_.erase(jobs_.begin());
+  if (jobs_.size() > max_jobs) jobs_.erase(jobs_.begin());
 }
 
 void MapReduceNode::hand_out(std::int64_t number, Job& job, std::int64_t task) {
@@ -304,11 +304,11 @@ void MapReduceNode::on_request(const Message& request) {
     return refuse(request, ErrorCode::not_supported, "only count, with a `text`");
   }
   std::vector<std::string> words = words_in(text->as_string());
-  if (words.size() > most_words) {
+  if (words.size() > max_words) {
     return refuse(request, ErrorCode::malformed_request, "a text has at most 100000 words");
   }
   requests_.emplace(++last_request_, request);
-  if (requests_.size() > most_waiting) requests_.erase(requests_.begin());
+  if (requests_.size() > max_waiting) requests_.erase(requests_.begin());
   tell(coordinator, Submit{last_request_, std::move(words)});
 }
 

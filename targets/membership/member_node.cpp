@@ -96,7 +96,7 @@ class MemberNode final : public ClusterNode<MemberNode, PeerMessage, NoRecord, b
 
   Config config_;
   BugSet bugs_;
-  Random chance_{0};
+  Random rng_{0};
   Table table_;
   std::vector<NodeTime> since_;                    // of what the table says of each
   std::vector<Place> round_;                       // who is still to be pinged in this round
@@ -123,9 +123,9 @@ class ProbeWatch final : public StepWatch {
   }
 };
 
-constexpr TimerId period = 1, patience = 2;
+constexpr TimerId period = 1, timeout = 2;
 constexpr std::size_t helpers = 2;
-constexpr std::size_t most_errands = 100;
+constexpr std::size_t max_errands = 100;
 constexpr std::int64_t alive = 0, suspect = 1, dead = 2;
 
 std::size_t index(Place place) { return static_cast<std::size_t>(place); }
@@ -148,13 +148,13 @@ std::string MemberNode::describe() const {
 }
 
 void MemberNode::on_start(const Start& start) {
-  chance_ = recover(start, [](const NoRecord&) {});
+  rng_ = recover(start, [](const NoRecord&) {});
   table_.resize(index(cluster_size()));
   since_.resize(table_.size(), now());
-  last_probe_ = chance_.between(1, std::int64_t{1} << 52);
+  last_probe_ = rng_.between(1, std::int64_t{1} << 52);
   last_errand_ = largest_field - last_probe_;
   trace("membership.start", {});
-  set_timer(period, chance_.between(1, config_.period_ms));
+  set_timer(period, rng_.between(1, config_.period_ms));
 }
 
 void MemberNode::on_request(const Message& request) {
@@ -176,7 +176,7 @@ void MemberNode::on_request(const Message& request) {
 // --- probes ---
 
 void MemberNode::on_timer(TimerId timer) {
-  if (timer == patience) return ask_others();
+  if (timer == timeout) return ask_others();
   set_timer(period, config_.period_ms);
   // This node may have stood still itself, and not have looked for the answer in time.
   const bool is_early = target_ && !has_asked_others_ && !bugs_.has(Bug::swim_no_indirect_probe);
@@ -197,14 +197,14 @@ void MemberNode::ping_next() {
     for (Place member = 0; member < cluster_size(); ++member) {
       if (member != place()) round_.push_back(member);
     }
-    chance_.shuffle(round_);
+    rng_.shuffle(round_);
   }
   if (round_.empty()) return;
   target_ = round_.back();
   round_.pop_back();
   has_asked_others_ = false;
   send(*target_, Ping{++last_probe_, table_});
-  set_timer(patience, config_.answer_ms);
+  set_timer(timeout, config_.answer_ms);
 }
 
 void MemberNode::ask_others() {
@@ -213,7 +213,7 @@ void MemberNode::ask_others() {
   for (Place member = 0; member < cluster_size(); ++member) {
     if (member != place() && member != *target_) others.push_back(member);
   }
-  chance_.shuffle(others);
+  rng_.shuffle(others);
   others.resize(std::min(others.size(), helpers));
   has_asked_others_ = true;
   for (const Place helper : others) send(helper, TryFor{last_probe_, *target_});
@@ -236,7 +236,7 @@ void MemberNode::handle(Place from, const Ping& ping) {
 // An own ping, whose answer goes on to whoever has asked for it.
 void MemberNode::handle(Place from, const TryFor& request) {
   errands_.push_back({from, request.probe, last_errand_ -= 1});
-  if (errands_.size() > most_errands) errands_.erase(errands_.begin());
+  if (errands_.size() > max_errands) errands_.erase(errands_.begin());
   send(request.target, Ping{errands_.back().own_probe, table_});
 }
 

@@ -174,7 +174,7 @@ class MutexNode final : public ClusterNode<MutexNode, PeerMessage, Record, Waiti
 namespace {
 
 constexpr TimerId tick = 1;
-constexpr std::int64_t most_nodes = 128;  // stamps of two nodes may be equal, tokens may not
+constexpr std::int64_t max_nodes = 128;  // stamps of two nodes may be equal, tokens may not
 
 }  // namespace
 
@@ -437,7 +437,7 @@ void MutexNode::let_go(const Value& key, Lock& lock) {
 void MutexNode::on_safe(const Record& record, const Waiting& waiting) {
   if (waiting.client) {
     const std::int64_t stamp = std::get<Taken>(record).stamp;
-    answer(*waiting.client, {{"type", "acquire_ok"}, {"token", stamp * most_nodes + place()}});
+    answer(*waiting.client, {{"type", "acquire_ok"}, {"token", stamp * max_nodes + place()}});
   }
   if (!waiting.message) return;
   if (!waiting.to) return send_to_all(*waiting.message);
@@ -447,10 +447,10 @@ void MutexNode::on_safe(const Record& record, const Waiting& waiting) {
 
 void MutexNode::on_timer(TimerId) {
   set_timer(tick, config_.resend_ms);
-  const NodeTime patience = std::chrono::milliseconds(config_.patience_ms);
+  const NodeTime timeout = std::chrono::milliseconds(config_.patience_ms);
   for (auto at = locks_.begin(); at != locks_.end();) {
     auto& [key, lock] = *at;
-    while (!lock.clients.empty() && now() - lock.clients.front().since > patience) {
+    while (!lock.clients.empty() && now() - lock.clients.front().since > timeout) {
       refuse(lock.clients.front().message, ErrorCode::precondition_failed,
              "somebody holds the lock, or a node is away");
       lock.clients.pop_front();
@@ -470,7 +470,7 @@ void MutexNode::on_timer(TimerId) {
   }
   // Their clients have given up, and may find the lock freed or not.
   std::erase_if(releases_, [&](const auto& entry) {
-    return now() - entry.second.client.since > 10 * patience;
+    return now() - entry.second.client.since > 10 * timeout;
   });
 }
 

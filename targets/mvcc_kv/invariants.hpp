@@ -65,7 +65,7 @@ class Invariants final : public ClusterObserver {
     }
     check_reads(one);
     if (!one.writes.empty()) check_commit(one);
-    if (!one.early.empty()) check_circles(one);
+    if (!one.early.empty()) check_cycles(one);
   }
 
   const std::vector<Violation>& violations() const override { return findings_.violations(); }
@@ -158,7 +158,7 @@ class Invariants final : public ClusterObserver {
     acknowledged_ = std::max(acknowledged_, at);
   }
 
-  void check_circles(const Transaction& answered) {
+  void check_cycles(const Transaction& answered) {
     const auto has_read_from = [](const Transaction& reader, const Transaction& writer) {
       return std::ranges::any_of(reader.early,
                                  [&](const auto& item) { return writer.writes.contains(item); });

@@ -41,7 +41,7 @@ struct MvccConfig : Config {
 // What mvcc_kv nodes say to each other and write to their disks, and what clients ask them for.
 //
 //   begin -> begun | refused        locks the keys to be written, gives a snapshot
-//   commit -> committed | refused   carries out the writes, if what was read still holds
+//   commit -> committed | refused   executes the writes, if what was read still holds
 //   ask -> feed                     the commits behind a place of the log; feeds also come unasked
 
 namespace faultrig::mvcc_kv {

@@ -59,7 +59,7 @@ class Store {
   }
   const std::vector<Operation>& operations() const { return operations_; }
   std::int64_t size() const { return std::ssize(operations_); }
-  // nullptr for a request that was never carried out.
+  // nullptr for a request that was never executed.
   const Value* answer_to(const std::string& id) const {
     const auto answer = answers_.find(id);
     return answer == answers_.end() ? nullptr : &answer->second;

@@ -92,7 +92,7 @@ class PbftNode final
 
   // Lies
   void say(const PeerMessage& message);  // to all others
-  void say_two_things(const PeerMessage& message);
+  void equivocate(const PeerMessage& message);
   void answer_falsely(const Request& request);
 
   void tell(Place to, const PeerMessage& message);  // also itself
@@ -143,7 +143,7 @@ class PbftNode final
 
 namespace {
 
-constexpr Slot most_entries = 200;  // in one message
+constexpr Slot max_entries = 200;  // in one message
 
 // pbft_kv for a simulation (harness/node/simulated_target.hpp), and what it promises inside: honest
 // nodes execute the same request in each slot.
@@ -171,7 +171,7 @@ class HonestWatch final : public StepWatch {
 };
 
 constexpr TimerId tick = 1;
-constexpr NodeTime client_patience = std::chrono::seconds(5);
+constexpr NodeTime client_timeout = std::chrono::seconds(5);
 
 }  // namespace
 
@@ -180,14 +180,14 @@ constexpr NodeTime client_patience = std::chrono::seconds(5);
 
 void PbftNode::say(const PeerMessage& message) {
   if (is(config_.silent)) return;
-  if (is(config_.equivocates)) return say_two_things(message);
+  if (is(config_.equivocates)) return equivocate(message);
   send_to_all(message);
 }
 
 // In the first view one node hears everything, so it commits what others have only prepared, and
 // another one hears of another request for the slot. A new view is told of nothing, and helped to
 // put something else there. Votes come twice.
-void PbftNode::say_two_things(const PeerMessage& message) {
+void PbftNode::equivocate(const PeerMessage& message) {
   const Place favoured = place() == 0 ? 1 : 0;
   const Place deceived = cluster_size() - (place() == cluster_size() - 1 ? 2 : 1);
   if (const auto* vote_said = std::get_if<Vote>(&message)) {
@@ -225,7 +225,7 @@ void PbftNode::handle(Place from, const Status& status) {
   // What was executed just now is on its way to the other node as well.
   if (status.executed < executed_long_ago_) {
     const auto first = entries_.begin() + status.executed;
-    const Slot count = std::min(most_entries, executed() - status.executed);
+    const Slot count = std::min(max_entries, executed() - status.executed);
     tell(from, Entries{std::vector<Certified>(first, first + count)});
   }
   if (status.view < view_ && !is_changing_ && new_view_) tell(from, *new_view_);
@@ -238,11 +238,11 @@ std::size_t PbftNode::wanting(std::int64_t view) const {
 
 void PbftNode::look_at_primary() {
   // Each view gets twice the time of the one before.
-  const NodeTime patience =
+  const NodeTime timeout =
       std::chrono::milliseconds(config_.view_ms << std::min<std::int64_t>(changes_in_a_row_, 5));
   if (!is_changing_) {
     const bool is_late = std::ranges::any_of(pending_, [&](const auto& entry) {
-      return now() - std::max(entry.second.since, since_) > patience;
+      return now() - std::max(entry.second.since, since_) > timeout;
     });
     if (is_late) start_change(view_ + 1);
     return;
@@ -252,7 +252,7 @@ void PbftNode::look_at_primary() {
   // Alone it gets nowhere, and would run away from the others.
   if (wanting(view_) < quorum()) {
     since_ = now();
-  } else if (now() - since_ > patience) {
+  } else if (now() - since_ > timeout) {
     start_change(view_ + 1);
   }
 }
@@ -337,8 +337,8 @@ SimulatedTarget simulated_target() {
       simulated_target_of<PbftNode, HonestWatch>("pbft_kv", config_options(), bugs_named);
   target.check = [](const NodeSettings& settings, const Surroundings& around) {
     const Config config = config_from(settings, config_options(), "pbft_kv");
-    check_liars({config.silent, config.equivocates, config.forges}, around.nodes,
-                "`silent`, `equivocates` and `forges`");
+    check_byzantine_nodes({config.silent, config.equivocates, config.forges}, around.nodes,
+                          "`silent`, `equivocates` and `forges`");
   };
   return target;
 }
@@ -556,7 +556,7 @@ void PbftNode::repeat_what_is_late() {
   std::erase_if(clients_, [&](const auto& entry) {
     const Client& client = entry.second;
     if (client.since < late) send_to_all(client.request);
-    return now() - client.since > client_patience;
+    return now() - client.since > client_timeout;
   });
 }
 

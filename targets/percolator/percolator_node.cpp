@@ -3,7 +3,7 @@
 // from then on it has happened. A node that finds a lock that was left behind asks the primary what
 // became of it.
 //
-// Any node carries out transactions for clients; the first one gives out the stamps as well.
+// Any node executes transactions for clients; the first one gives out the stamps as well.
 //
 // Source: Peng and Dabek, "Large-scale Incremental Processing Using Distributed Transactions and
 // Notifications" (2010), section 2.2.
@@ -459,10 +459,10 @@ void PercolatorNode::give_up(Transactions::iterator transaction, ErrorCode code,
 }
 
 void PercolatorNode::give_up_late_ones() {
-  const NodeTime patience = std::chrono::milliseconds(config_.request_ms);
+  const NodeTime max_wait = std::chrono::milliseconds(config_.request_ms);
   for (auto at = transactions_.begin(); at != transactions_.end();) {
     const auto one = at++;
-    if (now() - one->second.since < patience) continue;
+    if (now() - one->second.since < max_wait) continue;
     if (one->second.stage == Stage::committing) {
       refuse(one->second.client, ErrorCode::timeout, "nobody said whether it was committed");
       transactions_.erase(one);
@@ -603,12 +603,12 @@ void PercolatorNode::handle(Place, const Undo& undo) {
 // --- locks that were left behind ---
 
 void PercolatorNode::ask_for_fates() {
-  const NodeTime patience = std::chrono::milliseconds(config_.lock_ms);
+  const NodeTime max_wait = std::chrono::milliseconds(config_.lock_ms);
   std::set<Account> accounts;
   for (const Reader& reader : readers_) accounts.insert(reader.get.account);
   for (const Account account : accounts) {
     const std::optional<Lock> lock = store_.lock_of(account);
-    if (!lock || now() - locked_at_[account] < patience) continue;
+    if (!lock || now() - locked_at_[account] < max_wait) continue;
     if (bugs_.has(Bug::perc_guesses_fate)) {
       handle(place(), Undo{account, lock->start});
     } else {

@@ -40,7 +40,7 @@ class Invariants final : public ClusterObserver {
   const std::vector<Violation>& violations() const override { return findings_.violations(); }
 
   // False once an entry was committed and put into a snapshot without ever being shown here; from
-  // then on neither states nor answers to clients are judged.
+  // then on neither states nor answers to clients are checked.
   bool sees_all() const { return sees_all_; }
   // Entries known to be committed.
   Index committed() const { return std::ssize(committed_); }

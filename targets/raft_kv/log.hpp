@@ -213,14 +213,14 @@ class Log {
   }
 
   // Entries from `first` on within both limits, always at least one when there is one.
-  std::vector<Entry> slice(Index first, std::int64_t most_entries, std::int64_t most_bytes) const {
+  std::vector<Entry> slice(Index first, std::int64_t max_entries, std::int64_t max_bytes) const {
     std::vector<Entry> result;
     std::int64_t bytes = 0;
     for (Index index = first; index <= last_index(); ++index) {
       bytes += std::ssize(at(index).command->bytes) + 8;
-      if (!result.empty() && bytes > most_bytes) break;
+      if (!result.empty() && bytes > max_bytes) break;
       result.push_back(at(index));
-      if (std::ssize(result) >= most_entries) break;
+      if (std::ssize(result) >= max_entries) break;
     }
     return result;
   }

@@ -49,7 +49,7 @@ class LimiterNode final
   void handle(Place from, const HandedOn& request);
   void handle(Place from, const HandedBack& back);
 
-  Value::Map carry_out(const Value& request);
+  Value::Map execute(const Value& request);
   Bucket& filled_bucket(const Value& key);
   bool take(Bucket& bucket) const;
   void ask_store(std::int64_t number, const Value& body);
@@ -111,7 +111,7 @@ void LimiterNode::on_request(const Message& request) {
   if (request.body.string_or("type", "") != "take" || request.body.find("key") == nullptr) {
     return refuse(request, ErrorCode::not_supported, "only take, with a key");
   }
-  if (bugs_.has(Bug::rl_per_node_limit)) return answer(request, carry_out(request.body));
+  if (bugs_.has(Bug::rl_per_node_limit)) return answer(request, execute(request.body));
   Value::Map body = {{"type", "take"}, {"key", *request.body.find("key")}};
   if (bugs_.has(Bug::rl_check_then_take)) body.front().second = "look";
   ask_store(clients_.add(request, now()), Value(std::move(body)));
@@ -141,12 +141,12 @@ void LimiterNode::handle(Place, const HandedBack& back) {
 void LimiterNode::handle(Place from, const HandedOn& request) {
   if (place() != store || !answered_.insert(request.number).second) return;
   if (request.body.find("key") == nullptr) return;
-  const HandedBack back{request.number, Value(carry_out(request.body))};
+  const HandedBack back{request.number, Value(execute(request.body))};
   if (from == place()) return handle(place(), back);
   send(from, back);
 }
 
-Value::Map LimiterNode::carry_out(const Value& request) {
+Value::Map LimiterNode::execute(const Value& request) {
   Bucket& bucket = filled_bucket(*request.find("key"));
   const std::string type = request.string_or("type", "");
   if (type == "look") return {{"type", "look_ok"}, {"tokens", bucket.tokens}};

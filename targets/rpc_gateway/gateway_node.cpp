@@ -10,7 +10,7 @@ namespace {
 constexpr TimerId tick = 1;
 constexpr std::int64_t tick_ms = 5;
 constexpr Place ledger = 0;
-constexpr std::int64_t most_at_once = 1'000'000'000'000;
+constexpr std::int64_t max_at_once = 1'000'000'000'000;
 
 NodeTime milliseconds(std::int64_t count) { return std::chrono::milliseconds(count); }
 
@@ -28,9 +28,9 @@ std::string GatewayNode::describe() const {
 }
 
 void GatewayNode::on_start(const Start& start) {
-  chance_ = recover(start, [&](const Call& call) { apply(call); });
+  rng_ = recover(start, [&](const Call& call) { apply(call); });
   if (bugs_.has(Bug::rpc_dedup_volatile)) results_.clear();
-  life_ = chance_.between(1, std::int64_t{1} << 52);
+  life_ = rng_.between(1, std::int64_t{1} << 52);
   trace("gateway.recover", {{"balance", balance_}});
   note("gateway.begin", {{"attempt_ms", config_.attempt_ms},
                          {"breaker_failures", config_.breaker_failures},
@@ -52,7 +52,7 @@ void GatewayNode::note(const char* event,
 void GatewayNode::on_request(const Message& request) {
   const std::string type = request.body.string_or("type", "");
   const std::int64_t amount = request.body.integer_or("delta", 0);
-  if (type != "read" && (type != "add" || amount == 0 || std::abs(amount) > most_at_once)) {
+  if (type != "read" && (type != "add" || amount == 0 || std::abs(amount) > max_at_once)) {
     return refuse(request, ErrorCode::not_supported, "only read, and add with a `delta` but 0");
   }
   const std::int64_t number = ++last_number_;
@@ -69,7 +69,7 @@ void GatewayNode::attempt(Pending& pending) {
   const int doublings = bugs_.has(Bug::rpc_no_backoff) ? 0 : std::min(pending.attempts, 6);
   const std::int64_t longest = config_.attempt_ms << doublings;
   const std::int64_t wait =
-      bugs_.has(Bug::rpc_no_jitter) ? longest : chance_.between((longest + 1) / 2, longest);
+      bugs_.has(Bug::rpc_no_jitter) ? longest : rng_.between((longest + 1) / 2, longest);
   pending.next_attempt = now() + milliseconds(wait);
   if (!breaker_.lets_through(now())) return;
   const bool is_nameless = pending.attempts > 0 && bugs_.has(Bug::obs_correlation_id_lost);

@@ -137,7 +137,7 @@ class GatewayNode final : public ClusterNode<GatewayNode, PeerMessage, Call, Pla
 
   Config config_;
   BugSet bugs_;
-  Random chance_{0};
+  Random rng_{0};
   std::int64_t life_ = 0;
   std::int64_t last_number_ = 0;
   std::map<std::int64_t, Pending> pending_;  // by the number of the first attempt

@@ -24,7 +24,7 @@
 namespace faultrig::saga {
 
 inline constexpr std::int64_t steps = 3;
-inline constexpr std::int64_t most_seats = 9;  // a service refuses more
+inline constexpr std::int64_t max_seats = 9;  // a service refuses more
 
 using Trip = std::int64_t;
 
@@ -123,8 +123,8 @@ class SagaNode final : public WriteAheadNode<SagaNode, PeerMessage, Record> {
 
 namespace {
 
-constexpr std::chrono::seconds patience(1);  // with an audit
-constexpr std::size_t most_open = 1'000;
+constexpr std::chrono::seconds timeout(1);  // with an audit
+constexpr std::size_t max_open = 1'000;
 
 }  // namespace
 
@@ -133,7 +133,7 @@ constexpr std::size_t most_open = 1'000;
 void SagaNode::handle(Place from, const Reserve& call) {
   const Booking& booking = bookings_[call.orchestrator][{call.trip, call.step}];
   const bool is_too_late = booking.is_cancelled && !bugs_.has(Bug::saga_cancel_before_action);
-  const bool is_refused = is_too_late || call.seats > most_seats;
+  const bool is_refused = is_too_late || call.seats > max_seats;
   const bool is_new =
       !booking.is_reserved || (!booking.is_cancelled && bugs_.has(Bug::saga_retry_new_key));
   if (!is_refused && is_new) keep(call);
@@ -204,7 +204,7 @@ void SagaNode::on_request(const Message& request) {
   if (begun_.contains(trip)) {
     return refuse(request, ErrorCode::key_already_exists, "that trip was asked for before");
   }
-  if (open_.size() >= most_open) {
+  if (open_.size() >= max_open) {
     return refuse(request, ErrorCode::temporarily_unavailable, "too many sagas are open");
   }
   clients_.emplace(trip, request);
@@ -268,7 +268,7 @@ void SagaNode::handle(Place, const Cancelled& answer) {
 void SagaNode::on_timer(TimerId) {
   set_timer(tick, config_.resend_ms);
   std::erase_if(auditors_, [this](const auto& entry) {
-    if (now() - entry.second.since < patience) return false;
+    if (now() - entry.second.since < timeout) return false;
     decline(entry.second.client, ErrorCode::temporarily_unavailable, "a service is away");
     return true;
   });

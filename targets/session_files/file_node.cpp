@@ -108,7 +108,7 @@ namespace {
 constexpr TimerId tick = 1;
 constexpr Place server = 0;
 constexpr std::int64_t tick_ms = 20;
-constexpr std::size_t most_sessions = 1'000;  // beyond it the oldest is given up
+constexpr std::size_t max_sessions = 1'000;  // beyond it the oldest is given up
 
 }  // namespace
 
@@ -177,7 +177,7 @@ void FileNode::handle(Place, const Checked& checked) {
                   {"content", session.copy.content},
                   {"handle", checked.number},
                   {"version", session.copy.version}});
-  if (sessions_.size() > most_sessions) sessions_.erase(sessions_.begin());
+  if (sessions_.size() > max_sessions) sessions_.erase(sessions_.begin());
 }
 
 void FileNode::remember(const Session& session) {

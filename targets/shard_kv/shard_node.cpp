@@ -76,7 +76,7 @@ void ShardNode::on_start(const Start& start) {
   const auto place = std::find(nodes_.begin(), nodes_.end(), self_) - nodes_.begin();
   group_ = place % config_.groups;
   data_ = group_member(config_, bugs_, group_);
-  chance_ = start.random.fork("moves").fork(static_cast<std::uint64_t>(clocks_.monotonic.count()));
+  rng_ = start.random.fork("moves").fork(static_cast<std::uint64_t>(clocks_.monotonic.count()));
   last_move_ = clocks_.monotonic;
   Start inner = start;
   inner.disk = files_of(start.disk, master_part);
@@ -161,8 +161,8 @@ void ShardNode::on_tick() {
   if (master_.leads() && config_.move_ms > 0 && config_.groups > 1 && is_time) {
     last_move_ = clocks_.monotonic;
     ask(true, {{"type", "move"},
-               {"shard", chance_.between(0, config_.shards - 1)},
-               {"to", chance_.between(0, config_.groups - 1)}});
+               {"shard", rng_.between(0, config_.shards - 1)},
+               {"to", rng_.between(0, config_.groups - 1)}});
   }
   if (data_.leads()) move_shards();
 }

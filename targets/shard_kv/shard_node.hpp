@@ -253,7 +253,7 @@ class ShardNode final : public Node {
   NodeName self_;
   std::vector<NodeName> nodes_;
   std::vector<NodeName> group_nodes_;  // of them, those in the group of this one
-  Random chance_{0};
+  Random rng_{0};
   NodeTime last_move_{};
   std::int64_t ticks_ = 0;
   Writes writes_;

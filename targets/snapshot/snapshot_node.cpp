@@ -220,7 +220,7 @@ class SnapshotNode final : public ClusterNode<SnapshotNode, PeerMessage, Record,
 namespace {
 
 constexpr TimerId tick = 1;
-constexpr std::size_t most_resent = 50;  // letters a tick and node
+constexpr std::size_t max_resent = 50;  // letters a tick and node
 
 std::int64_t sum_of(const Balances& balances) {
   return std::accumulate(balances.begin(), balances.end(), std::int64_t{0},
@@ -313,15 +313,15 @@ void SnapshotNode::handle(Place from, const Cut& cut) {
 
 // A node that has restarted has forgotten what it recorded, so its snapshots never end.
 void SnapshotNode::give_up_late_ones() {
-  const NodeTime patience = std::chrono::milliseconds(config_.patience_ms);
+  const NodeTime timeout = std::chrono::milliseconds(config_.patience_ms);
   std::erase_if(readings_, [&](const auto& entry) {
-    if (now() - entry.second.since < patience) return false;
+    if (now() - entry.second.since < timeout) return false;
     for (const Message& reader : entry.second.readers) {
       refuse(reader, ErrorCode::temporarily_unavailable, "the snapshot did not come to its end");
     }
     return true;
   });
-  const auto is_old = [&](const auto& entry) { return now() - entry.second.since > 3 * patience; };
+  const auto is_old = [&](const auto& entry) { return now() - entry.second.since > 3 * timeout; };
   std::erase_if(recordings_, is_old);
   std::erase_if(transfers_, is_old);  // their clients have given up
   if (readings_.empty() && !readers_.empty()) begin_snapshot();
@@ -467,7 +467,7 @@ void SnapshotNode::on_timer(TimerId) {
     send_markers(snapshot, begun_by);
   }
   for (const auto& [to, letters] : links_.unanswered()) {
-    for (std::size_t i = 0; i < letters.size() && i < most_resent; ++i) send(to, letters[i]);
+    for (std::size_t i = 0; i < letters.size() && i < max_resent; ++i) send(to, letters[i]);
   }
   give_up_late_ones();
 }

@@ -102,7 +102,7 @@ class SynodNode final : public WriteAheadNode<SynodNode, PeerMessage, Record> {
 
   Config config_;
   BugSet bugs_;
-  Random chance_{0};
+  Random rng_{0};
   std::map<Decree, Acceptor> acceptors_;
   std::map<Decree, Proposer> proposers_;
 };
@@ -114,7 +114,7 @@ using std::chrono::milliseconds;
 constexpr TimerId tick = 1;
 constexpr std::int64_t tick_ms = 5;
 // With these a proposer begins 13 ballots at most before it gives up; decrees.lua relies on it.
-constexpr milliseconds patience(1'000), shortest_rest(4), longest_rest(256);
+constexpr milliseconds max_wait(1'000), shortest_rest(4), longest_rest(256);
 
 }  // namespace
 
@@ -125,7 +125,7 @@ SimulatedTarget simulated_target() {
 }
 
 void SynodNode::on_start(const Start& start) {
-  chance_ = replay(start);
+  rng_ = replay(start);
   set_timer(tick, tick_ms);
 }
 
@@ -248,13 +248,13 @@ void SynodNode::rest(Proposer& proposer) {
   const NodeTime most = std::min<NodeTime>(
       longest_rest, shortest_rest * (1 << std::min<std::int64_t>(proposer.ballots, 8)));
   proposer.phase = Proposer::Phase::resting;
-  proposer.due = now() + chance_.between(most / 2, most);
+  proposer.due = now() + rng_.between(most / 2, most);
 }
 
 void SynodNode::on_timer(TimerId) {
   set_timer(tick, tick_ms);
   std::erase_if(proposers_, [this](const auto& entry) {
-    if (now() - entry.second.began < patience) return false;
+    if (now() - entry.second.began < max_wait) return false;
     for (const Message& client : entry.second.clients) {
       decline(client, ErrorCode::timeout, "no ballot has found a majority");
     }

@@ -148,7 +148,7 @@ class TabletNode final : public ClusterNode<TabletNode, PeerMessage, Record, Pla
 
   Config config_;
   BugSet bugs_;
-  Random chance_{0};
+  Random rng_{0};
   Table table_;
   WaitingClients clients_;
   std::map<std::int64_t, Served> served_;  // by epoch, which no two tablets share
@@ -169,7 +169,7 @@ class TabletNode final : public ClusterNode<TabletNode, PeerMessage, Record, Pla
 namespace {
 
 constexpr TimerId tick = 1;
-constexpr NodeTime client_patience = std::chrono::milliseconds(900);
+constexpr NodeTime client_timeout = std::chrono::milliseconds(900);
 
 }  // namespace
 
@@ -218,7 +218,7 @@ void TabletNode::give(Tablet& tablet) {
     if (silent < std::chrono::milliseconds(config_.lease_ms) / 2) alive.push_back(server);
   }
   if (alive.empty()) return;
-  tablet.owner = chance_.pick(alive);
+  tablet.owner = rng_.pick(alive);
   tablet.life = beats_[tablet.owner].life;
 }
 
@@ -254,7 +254,7 @@ void TabletNode::look_after_tablets() {
 // Some tablet is taken from its owner, and split where there are few.
 void TabletNode::change_something(std::vector<Tablet>& tablets, std::int64_t last_epoch) {
   changed_ = now();
-  const std::size_t chosen = chance_.below(tablets.size());
+  const std::size_t chosen = rng_.below(tablets.size());
   Tablet& tablet = tablets[chosen];
   const bool is_last = chosen + 1 == tablets.size();
   const std::int64_t middle =
@@ -323,7 +323,7 @@ std::string TabletNode::describe() const {
 }
 
 void TabletNode::on_start(const Start& start) {
-  chance_ = recover(start, [this](const Record& record) {
+  rng_ = recover(start, [this](const Record& record) {
     if (const auto* table = std::get_if<Table>(&record)) {
       table_ = *table;
       return;
@@ -332,8 +332,8 @@ void TabletNode::on_start(const Start& start) {
     carry_out(log_, append.body);
     writes_[append.number] = true;
   });
-  clients_.begin(chance_);
-  life_ = chance_.between(1, std::int64_t{1} << 52);
+  clients_.begin(rng_);
+  life_ = rng_.between(1, std::int64_t{1} << 52);
   trace("tablets.recover", {{"version", table_.version}, {"writes", std::ssize(writes_)}});
   set_timer(tick, config_.beat_ms);
   if (place() == master) begin_as_master();
@@ -341,7 +341,7 @@ void TabletNode::on_start(const Start& start) {
 
 void TabletNode::on_timer(TimerId) {
   set_timer(tick, config_.beat_ms);
-  for (const Message& late : clients_.take_late(now() - client_patience)) {
+  for (const Message& late : clients_.take_late(now() - client_timeout)) {
     refuse(late, ErrorCode::timeout, "the owner of the tablet does not answer");
   }
   if (place() == master) return look_after_tablets();
@@ -409,7 +409,7 @@ void TabletNode::handle(Place from, const Ask& ask) {
     tablet->second.requests.push_back({from, ask});
     return go_on(ask.epoch);
   }
-  // An earlier copy of the request may have been carried out while the tablet was here.
+  // An earlier copy of the request may have been executed while the tablet was here.
   tell(from,
        HandedBack{ask.number, Value(error_body(ErrorCode::timeout, "the tablet is not here"))});
 }

@@ -111,11 +111,11 @@ class TendermintNode final : public WriteAheadNode<TendermintNode, PeerMessage, 
   Place proposer_of(std::int64_t round) const {
     return (ledger_.height() + round) % cluster_size();
   }
-  std::int64_t most_liars() const { return (cluster_size() - 1) / 3; }
+  std::int64_t max_byzantine() const { return (cluster_size() - 1) / 3; }
   std::int64_t quorum() const;
   bool is_quorum(const Votes& votes) const { return std::ssize(votes.voters) >= quorum(); }
   bool decides(const Votes& votes) const;
-  std::int64_t patience() const;
+  std::int64_t max_wait() const;
   bool is(std::int64_t liar) const { return liar == place() + 1; }
   bool lies() const { return is(config_.silent) || is(config_.equivocates) || is(config_.forks); }
 
@@ -166,8 +166,8 @@ SimulatedTarget simulated_target() {
       simulated_target_of<TendermintNode, LockWatch>("tendermint_kv", config_options(), bugs_named);
   target.check = [](const NodeSettings& settings, const Surroundings& around) {
     const Config config = config_from(settings, config_options(), "tendermint_kv");
-    check_liars({config.silent, config.equivocates, config.forks}, around.nodes,
-                "`silent`, `equivocates` and `forks`");
+    check_byzantine_nodes({config.silent, config.equivocates, config.forks}, around.nodes,
+                          "`silent`, `equivocates` and `forks`");
   };
   return target;
 }
@@ -186,12 +186,12 @@ void TendermintNode::on_start(const Start& start) {
 
 // Two quorums share more nodes than may lie: 2f + 1 of 3f + 1.
 std::int64_t TendermintNode::quorum() const {
-  if (bugs_.has(Bug::tendermint_quorum_too_small)) return most_liars() + 1;
-  return (cluster_size() + most_liars()) / 2 + 1;
+  if (bugs_.has(Bug::tendermint_quorum_too_small)) return max_byzantine() + 1;
+  return (cluster_size() + max_byzantine()) / 2 + 1;
 }
 
 // Each round has longer, so that a slow network is not taken for a bad proposer.
-std::int64_t TendermintNode::patience() const {
+std::int64_t TendermintNode::max_wait() const {
   return config_.step_ms * std::min<std::int64_t>(open_.round.number + 1, 20) / 2;
 }
 
@@ -244,19 +244,19 @@ std::int64_t TendermintNode::stage_reached_by(std::int64_t nodes) const {
 void TendermintNode::go_on() {
   if (open_.pauses || (!open_.is_wanted && !ledger_.has_work())) return;
   open_.is_wanted = true;
-  enter(stage_reached_by(most_liars() + 1) / 2);  // one of them is honest
+  enter(stage_reached_by(max_byzantine() + 1) / 2);  // one of them is honest
   Round& round = open_.round;
   if (!std::exchange(round.has_begun, true)) {
     cancel_timer(no_proof);
     cancel_timer(no_decision);
-    set_timer(no_proposal, patience());
+    set_timer(no_proposal, max_wait());
     propose();
   }
   const auto proposal = open_.proposals.find(round.number);
   if (!has_cast(prevote) && proposal != open_.proposals.end()) answer_proposal(proposal->second);
   if (has_cast(prevote) && !has_cast(precommit)) answer_prevotes();
   const bool is_over = stage_reached_by(quorum()) >= stage(round.number, precommit);
-  if (is_over && !std::exchange(round.awaits_decision, true)) set_timer(no_decision, patience());
+  if (is_over && !std::exchange(round.awaits_decision, true)) set_timer(no_decision, max_wait());
 }
 
 void TendermintNode::enter(std::int64_t round) {
@@ -316,7 +316,7 @@ void TendermintNode::answer_prevotes() {
     if (is_quorum(at->second)) return cast(precommit, at->second.ballot.block);
   }
   const bool have_voted = stage_reached_by(quorum()) >= stage(round.number, prevote);
-  if (have_voted && !std::exchange(round.awaits_proof, true)) set_timer(no_proof, patience());
+  if (have_voted && !std::exchange(round.awaits_proof, true)) set_timer(no_proof, max_wait());
 }
 
 void TendermintNode::cast(std::int64_t step, std::optional<Block> block, std::int64_t proof_round) {

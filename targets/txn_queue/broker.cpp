@@ -77,7 +77,7 @@ struct Broker {
 
 namespace {
 
-constexpr std::int64_t most_read = 5'000;  // offsets in one answer
+constexpr std::int64_t max_read = 5'000;  // offsets in one answer
 
 }  // namespace
 
@@ -219,7 +219,7 @@ void Broker::end_transaction(Member& member, bool commits) {
 Value::Map Broker::read(std::int64_t from) const {
   Value::List records;
   std::int64_t next = from;
-  for (; next < std::min(std::ssize(outputs), from + most_read); ++next) {
+  for (; next < std::min(std::ssize(outputs), from + max_read); ++next) {
     const Output& record = outputs[static_cast<std::size_t>(next)];
     if (record.is_open && !bugs_.has(Bug::mq_read_past_open)) break;
     if (!record.is_committed && !bugs_.has(Bug::mq_read_uncommitted)) continue;

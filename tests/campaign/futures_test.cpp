@@ -35,8 +35,8 @@ struct InventedRun {
     }
     if (needed.empty()) needed.insert(*times.begin());
   }
-  TryFuture try_future() const {
-    return [this](const Future& future) -> std::optional<bool> {
+  TryBranch try_branch() const {
+    return [this](const RunBranch& future) -> std::optional<bool> {
       std::set<std::int64_t> there;
       for (const Options& step : future.faults) there.insert(step.integer("at_ms", 0, 0, 99'999));
       return std::ranges::includes(there, needed);
@@ -47,7 +47,7 @@ struct InventedRun {
 TEST(Futures, the_last_fault_that_was_needed_makes_it_too_late_and_all_needed_ones_are_named) {
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     const InventedRun run(seed);
-    const TurningPoint point = turning_point(run.past, run.try_future(), {});
+    const TurningPoint point = turning_point(run.past, run.try_branch(), {});
     const Time last = milliseconds(*run.needed.rbegin());
     EXPECT_GT(point.too_late, last) << "seed " << seed;
     EXPECT_LE(point.too_late, last + milliseconds(10)) << "seed " << seed;
@@ -63,12 +63,12 @@ TEST(Futures, the_last_fault_that_was_needed_makes_it_too_late_and_all_needed_on
 
 TEST(Futures, what_needs_no_fault_and_what_does_not_come_back_are_told) {
   const InventedRun run(1);
-  const auto always = [](const Future&) -> std::optional<bool> { return true; };
+  const auto always = [](const RunBranch&) -> std::optional<bool> { return true; };
   const TurningPoint sure = turning_point(run.past, always, {});
   EXPECT_EQ(sure.too_late, run.past.begun);
   EXPECT_TRUE(
       sentences(sure, run.past, "linearizable").front().starts_with("The failure needs no fault"));
-  const auto by_chance = [](const Future& future) -> std::optional<bool> {
+  const auto by_chance = [](const RunBranch& future) -> std::optional<bool> {
     return future.seed % 2 == 0;
   };
   const TurningPoint unsure = turning_point(run.past, by_chance, {});
@@ -80,9 +80,9 @@ TEST(Futures, what_needs_no_fault_and_what_does_not_come_back_are_told) {
 TEST(Futures, one_fault_that_decides_at_once_takes_few_futures) {
   InventedRun run(1);
   run.needed = {run.past.steps.front().integer("at_ms", 0, 0, 99'999)};
-  FuturesOptions options;
+  BranchOptions options;
   options.threads = 1;
-  const TurningPoint point = turning_point(run.past, run.try_future(), options);
+  const TurningPoint point = turning_point(run.past, run.try_branch(), options);
   EXPECT_EQ(to_string(point.at_end), "10 of 10");
   EXPECT_EQ(to_string(point.at_before), "0 of 10");
   EXPECT_LE(point.futures, 36);
@@ -91,11 +91,11 @@ TEST(Futures, one_fault_that_decides_at_once_takes_few_futures) {
 // One more future in ten fails with every second, so the first of them misleads.
 TEST(Futures, a_border_that_is_a_matter_of_chance_is_where_all_futures_fail) {
   const InventedRun run(1);
-  const auto by_and_by = [](const Future& future) -> std::optional<bool> {
+  const auto by_and_by = [](const RunBranch& future) -> std::optional<bool> {
     return future.at > seconds(future.seed);
   };
   for (const unsigned threads : {1u, 3u}) {
-    FuturesOptions options;
+    BranchOptions options;
     options.threads = threads;
     const TurningPoint point = turning_point(run.past, by_and_by, options);
     EXPECT_GT(point.too_late, seconds(10));

@@ -176,24 +176,25 @@ class ScriptedSystem final : public Runner {
   int runs_ = 0;
 };
 
-struct HuntOfSystem : testing::Test {
-  Tally explore() { return hunt.explore({3}); }
+struct LiveSearchOfSystem : testing::Test {
+  Tally explore() { return live_search.explore({3}); }
 
   ScriptedSystem system;
   PlanVariation variation = variation_of();
   std::vector<std::string> announced;
-  Hunt hunt{system, variation, {1, 30}, false, [this](const HuntReport&, const auto& fresh) {
-              announced.insert(announced.end(), fresh.begin(), fresh.end());
-            }};
+  LiveSearch live_search{
+      system, variation, {1, 30}, false, [this](const LiveSearchReport&, const auto& fresh) {
+        announced.insert(announced.end(), fresh.begin(), fresh.end());
+      }};
 };
 
-TEST_F(HuntOfSystem, goes_on_after_a_find_and_shrinks_each_distinct_finding) {
+TEST_F(LiveSearchOfSystem, goes_on_after_a_find_and_shrinks_each_distinct_finding) {
   EXPECT_EQ(explore().runs(), 31u);  // with the smoke test
-  hunt.shrink_findings({3});
-  const HuntReport report = hunt.finish();
+  live_search.shrink_findings({3});
+  const LiveSearchReport report = live_search.finish();
   ASSERT_EQ(report.findings.size(), 2u);
   EXPECT_EQ(announced.size(), 2u);
-  for (const HuntFinding& finding : report.findings) {
+  for (const SearchFinding& finding : report.findings) {
     EXPECT_GT(finding.runs, 1u);
     ASSERT_EQ(finding.faults.size(), 1u) << finding.name;
     const std::string& kind = finding.faults.front().kind;
@@ -205,7 +206,7 @@ TEST_F(HuntOfSystem, goes_on_after_a_find_and_shrinks_each_distinct_finding) {
   EXPECT_EQ(system.kept.size(), 2u);
 }
 
-TEST_F(HuntOfSystem, counts_a_run_that_was_cut_short_only_for_an_anomaly) {
+TEST_F(LiveSearchOfSystem, counts_a_run_that_was_cut_short_only_for_an_anomaly) {
   system.has_bugs = false;
   system.amend = [](Trial& trial) {
     if (trial.request.seed < 2) return;
@@ -223,34 +224,34 @@ TEST_F(HuntOfSystem, counts_a_run_that_was_cut_short_only_for_an_anomaly) {
   EXPECT_EQ(announced, std::vector<std::string>{"linearizable"});
 }
 
-TEST_F(HuntOfSystem, keeps_its_findings_after_an_error) {
+TEST_F(LiveSearchOfSystem, keeps_its_findings_after_an_error) {
   system.amend = [](const Trial& trial) {
     if (trial.request.seed == 25) throw UsageError("the workload has a typo");
   };
   const Tally tally = explore();
   EXPECT_TRUE(tally.error);
   EXPECT_EQ(validity_of(tally), Validity::invalid);
-  EXPECT_TRUE(system.kept.contains(hunt.finish().findings.at(0).folder));
+  EXPECT_TRUE(system.kept.contains(live_search.finish().findings.at(0).folder));
 }
 
-TEST_F(HuntOfSystem, ends_with_an_error_that_comes_before_any_finding) {
+TEST_F(LiveSearchOfSystem, ends_with_an_error_that_comes_before_any_finding) {
   system.amend = [](const Trial&) { throw UsageError("the workload has a typo"); };
   EXPECT_THROW(explore(), UsageError);
 }
 
-TEST_F(HuntOfSystem, reports_what_only_a_shrinking_run_has_found) {
+TEST_F(LiveSearchOfSystem, reports_what_only_a_shrinking_run_has_found) {
   system.amend = [](Trial& trial) {
     if (trial.run.record.plan.label != "shrunk") return;
     trial.result.validity = Validity::invalid;
     trial.result.findings.push_back({"crashes", "another"});
   };
   explore();
-  hunt.shrink_findings({3});
-  EXPECT_EQ(hunt.finish().findings.size(), 3u);
+  live_search.shrink_findings({3});
+  EXPECT_EQ(live_search.finish().findings.size(), 3u);
   EXPECT_EQ(std::ranges::count(announced, "crashes: another"), 1);
 }
 
-TEST_F(HuntOfSystem, lists_programming_errors_and_then_rare_tracebacks_first) {
+TEST_F(LiveSearchOfSystem, lists_programming_errors_and_then_rare_tracebacks_first) {
   system.has_bugs = false;
   system.amend = [](Trial& trial) {
     const auto log = [&](const std::string& message) {
@@ -262,18 +263,19 @@ TEST_F(HuntOfSystem, lists_programming_errors_and_then_rare_tracebacks_first) {
     if (trial.was_cancelled) log("Snapshot not found");
   };
   EXPECT_EQ(validity_of(explore()), Validity::valid);
-  const HuntReport report = hunt.finish();
+  const LiveSearchReport report = live_search.finish();
   ASSERT_EQ(report.tracebacks.size(), 3u);
   EXPECT_EQ(report.tracebacks[0].runs, 15u);
   EXPECT_TRUE(system.kept.contains(report.tracebacks[1].folder));
-  for (const std::string& text : {hunt_text(report), hunt_page(report, ""), hunt_json(report)}) {
+  for (const std::string& text :
+       {search_text(report), search_page(report, ""), search_json(report)}) {
     EXPECT_LT(text.find("NullPointerException"), text.find("Snapshot not found")) << text;
     EXPECT_LT(text.find("Snapshot not found"), text.find("Broken pipe")) << text;
     EXPECT_NE(text.find("Broken pipe"), std::string::npos) << text;
   }
 }
 
-TEST_F(HuntOfSystem, shrinks_a_failure_that_shows_in_one_run_of_four) {
+TEST_F(LiveSearchOfSystem, shrinks_a_failure_that_shows_in_one_run_of_four) {
   system.has_bugs = false;
   system.amend = [](Trial& trial) {
     const auto has = [&](const char* family) {
@@ -283,16 +285,17 @@ TEST_F(HuntOfSystem, shrinks_a_failure_that_shows_in_one_run_of_four) {
     trial.result.validity = Validity::invalid;
     trial.result.findings.push_back({"crashes", "rare"});
   };
-  Hunt longer{system, variation, {1, 100}, false, [](const HuntReport&, const auto&) {}};
+  LiveSearch longer{
+      system, variation, {1, 100}, false, [](const LiveSearchReport&, const auto&) {}};
   longer.explore({1});
   longer.shrink_findings({1});
-  const HuntFinding finding = longer.finish().findings.at(0);
+  const SearchFinding finding = longer.finish().findings.at(0);
   EXPECT_LE(finding.faults.size(), 5u);
   EXPECT_GT(finding.reproduced, 0u);
   EXPECT_LT(finding.reproduced, finding.attempts);
 }
 
-TEST_F(HuntOfSystem, lists_a_finding_under_the_one_that_it_always_follows) {
+TEST_F(LiveSearchOfSystem, lists_a_finding_under_the_one_that_it_always_follows) {
   system.has_bugs = false;
   system.amend = [](Trial& trial) {
     const std::uint64_t seed = trial.request.seed;
@@ -304,14 +307,15 @@ TEST_F(HuntOfSystem, lists_a_finding_under_the_one_that_it_always_follows) {
   };
   explore();
   std::map<std::string, std::string> causes;
-  for (const HuntFinding& finding : hunt.finish().findings) causes[finding.name] = finding.cause;
+  for (const SearchFinding& finding : live_search.finish().findings)
+    causes[finding.name] = finding.cause;
   EXPECT_EQ(causes, (decltype(causes){{"one-vote", ""},
                                       {"catch-up", "one-vote"},
                                       {"linearizable: lost write", ""},
                                       {"linearizable: stale read", "linearizable: lost write"}}));
 }
 
-struct SpeedOfSearch : HuntOfSystem {
+struct SpeedOfSearch : LiveSearchOfSystem {
   // The speeds of the varied runs, in their order.
   std::vector<int> speeds(int percent_of_core, const std::function<void(Trial&)>& more) {
     std::vector<int> seen;
@@ -322,7 +326,7 @@ struct SpeedOfSearch : HuntOfSystem {
       more(trial);
       if (!record.plan.faults.empty()) seen.push_back(clock_speed(record.plan));
     };
-    hunt.explore({1});
+    live_search.explore({1});
     return seen;
   }
   void SetUp() override {
@@ -334,7 +338,7 @@ TEST_F(SpeedOfSearch, follows_from_the_cpu_that_a_run_uses) {
   const auto [slowest, fastest] = std::ranges::minmax(speeds(40, [](Trial&) {}));
   EXPECT_EQ(fastest, 4);
   EXPECT_LT(slowest, 4) << "runs with many requests are slower";
-  EXPECT_TRUE(hunt.finish().clocks.starts_with("4 times as fast"));
+  EXPECT_TRUE(live_search.finish().clocks.starts_with("4 times as fast"));
 }
 
 TEST_F(SpeedOfSearch, is_normal_for_nodes_that_spin) {
@@ -349,7 +353,7 @@ TEST_F(SpeedOfSearch, is_normal_if_a_fast_run_misbehaves_which_is_no_finding) {
     trial.result.findings.push_back({"crashes", "too fast"});
   };
   EXPECT_EQ(speeds(1, fail_if_fast), std::vector(30, 1));
-  const HuntReport report = hunt.finish();
+  const LiveSearchReport report = live_search.finish();
   EXPECT_TRUE(report.findings.empty());
   EXPECT_TRUE(report.clocks.ends_with("it reads the counter")) << report.clocks;
 }
@@ -371,7 +375,7 @@ TEST_F(SpeedOfSearch, keeps_stalls_that_reveal_a_bug_but_not_those_that_crash_a_
   EXPECT_FALSE(allows_stalls("crashes"));
 }
 
-TEST_F(HuntOfSystem, reports_a_smaller_plan_for_a_hang_only_after_a_full_wait) {
+TEST_F(LiveSearchOfSystem, reports_a_smaller_plan_for_a_hang_only_after_a_full_wait) {
   system.has_bugs = false;
   bool has_hung = false;
   // One run hangs. After it, the system is only slower to recover than a trial run allows.
@@ -382,8 +386,8 @@ TEST_F(HuntOfSystem, reports_a_smaller_plan_for_a_hang_only_after_a_full_wait) {
     trial.result.findings.push_back({"catch-up", ""});
   };
   explore();
-  hunt.shrink_findings({1});
-  const HuntReport report = hunt.finish();
+  live_search.shrink_findings({1});
+  const LiveSearchReport report = live_search.finish();
   ASSERT_EQ(report.findings.size(), 1U);
   EXPECT_EQ(report.findings.front().faults.size(), report.findings.front().first_size);
   EXPECT_EQ(report.findings.front().reproduced, 0U);
@@ -396,7 +400,7 @@ TEST_F(SpeedOfSearch, falls_on_a_starved_host) {
   EXPECT_LE(seen.back(), 2);
 }
 
-TEST_F(HuntOfSystem, is_unknown_if_no_membership_change_works) {
+TEST_F(LiveSearchOfSystem, is_unknown_if_no_membership_change_works) {
   system.has_bugs = false;
   system.amend = [](Trial& trial) {
     std::erase_if(trial.run.record.faults,
@@ -406,43 +410,43 @@ TEST_F(HuntOfSystem, is_unknown_if_no_membership_change_works) {
   EXPECT_EQ(validity_of(explore()), Validity::unknown);
 }
 
-TEST_F(HuntOfSystem, is_valid_without_findings) {
+TEST_F(LiveSearchOfSystem, is_valid_without_findings) {
   system.has_bugs = false;
   EXPECT_EQ(validity_of(explore()), Validity::valid);
-  EXPECT_TRUE(hunt.finish().findings.empty());
+  EXPECT_TRUE(live_search.finish().findings.empty());
 }
 
-TEST_F(HuntOfSystem, stops_if_the_system_does_not_start_without_faults) {
+TEST_F(LiveSearchOfSystem, stops_if_the_system_does_not_start_without_faults) {
   system.starts = false;
   const Tally tally = explore();
   EXPECT_EQ(tally.runs(), 1u);
   EXPECT_EQ(validity_of(tally), Validity::unknown);
-  EXPECT_TRUE(hunt.failed_smoke_test());
+  EXPECT_TRUE(live_search.failed_smoke_test());
 }
 
-TEST_F(HuntOfSystem, spares_a_system_that_never_syncs_from_power_failures_and_says_so) {
+TEST_F(LiveSearchOfSystem, spares_a_system_that_never_syncs_from_power_failures_and_says_so) {
   if (!variation.sync_test(1)) GTEST_SKIP() << "NOT TESTED, this host has no disk faults";
   system.syncs = false;
   explore();
-  const HuntReport report = hunt.finish();
+  const LiveSearchReport report = live_search.finish();
   for (const auto& [kind, count] : report.faults) EXPECT_FALSE(kind.starts_with("power")) << kind;
-  EXPECT_NE(hunt_text(report).find("power-one"), std::string::npos);
+  EXPECT_NE(search_text(report).find("power-one"), std::string::npos);
   EXPECT_TRUE(variation.left_out().at("power-one").starts_with("no node synced"));
 }
 
-TEST(HuntReport, shows_what_a_system_wrote_as_text) {
+TEST(LiveSearchReport, shows_what_a_system_wrote_as_text) {
   const std::string hostile = "<script>\x1b[2J";
-  HuntReport report{.target = hostile, .folder = "runs"};
+  LiveSearchReport report{.target = hostile, .folder = "runs"};
   report.findings.push_back({"crashes", hostile, 1, {hostile}, hostile, hostile, hostile});
   report.findings.back().faults.push_back({1, hostile, hostile, {}, hostile, {}, {}, false, {}});
   report.findings.back().explanation = report.clocks = hostile;
   report.unknowns.push_back({1, hostile, hostile});
   report.tracebacks.push_back({1, hostile, {hostile}, hostile, false, hostile});
   report.not_exercised[hostile] = {hostile};
-  const std::string page = hunt_page(report, "");
+  const std::string page = search_page(report, "");
   EXPECT_EQ(page.find("<script>\x1b"), std::string::npos);
   EXPECT_EQ(page.find("<script>\\u001b"), std::string::npos);
-  EXPECT_EQ(hunt_text(report).find('\x1b'), std::string::npos);
+  EXPECT_EQ(search_text(report).find('\x1b'), std::string::npos);
 }
 
 }  // namespace

@@ -104,7 +104,7 @@ TEST_F(CommandClient, that_never_gets_to_answer_ends_the_run_with_its_reasons) {
   ClientSettings settings;
   ClientProgram program{{"/bin/sh", "-c", "echo line 2 >&2; echo IndexError >&2; exit 1"},
                         folder_.path() / "log"};
-  program.patience_at_first = {};
+  program.startup_timeout = {};
   AskingClient dying(command_client(settings, program), here_);
   for (int i = 0; i < 5; ++i) EXPECT_EQ(dying.told(ask_anything), "broken");
   try {

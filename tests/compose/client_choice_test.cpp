@@ -49,7 +49,7 @@ class Choice : public testing::Test {
   }
 
   std::vector<NodeFindings> nodes;
-  ClientWish wish{"compose.yaml", {}, {"etcd", "mysql", "nats", "postgres", "redis"}, {}};
+  ClientPreference wish{"compose.yaml", {}, {"etcd", "mysql", "nats", "postgres", "redis"}, {}};
 
  private:
   std::deque<ServicePlan> plans_;

@@ -104,7 +104,7 @@ std::string meaning_of(const Services& services) {
     if (services.addresses.empty()) break;
     facts.add(node.name, "address", to_string(services.addresses.at(node.name)));
   }
-  const ComposeWish& wish = services.wish;
+  const ComposeOptions& wish = services.wish;
   if (!wish.ask.empty()) facts.add("clients", "ask", fmt::format("{}", fmt::join(wish.ask, " ")));
   if (!wish.workloads.empty()) {
     facts.add("clients", "workload", fmt::format("{}", fmt::join(wish.workloads, " ")));

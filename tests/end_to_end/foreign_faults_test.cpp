@@ -7,7 +7,7 @@
 namespace faultrig::end_to_end {
 namespace {
 
-// "kill 1-4" for each fault, "kill 1-" while it is in force at the end. An event a word.
+// "kill 1-4" for each fault, "kill 1-" while it is active at the end. An event a word.
 std::string faults_of(const std::vector<std::string>& words) {
   std::vector<NemesisEvent> events;
   for (const std::string& word : words) {

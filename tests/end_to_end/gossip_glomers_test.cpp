@@ -60,9 +60,9 @@ TEST_F(Maelstrom, total_availability_convicts_a_single_leader) {
   const Words cuts = {"-w",       "unique-ids", "--nodes",        "3",     "--duration", "8s",
                       "--faults", "partition",  "--availability", "total", "--verbose"};
   ProgramRun leader("leader_ids.py", cuts), each("unique_ids.py", cuts);
-  const Result convicted = leader.wait(), right = each.wait();
-  EXPECT_EQ(convicted.exit_code, 1) << convicted.output;
-  expect_said(convicted, "requests succeeded, all were required to: missed");
+  const Result violation = leader.wait(), right = each.wait();
+  EXPECT_EQ(violation.exit_code, 1) << violation.output;
+  expect_said(violation, "requests succeeded, all were required to: missed");
   EXPECT_EQ(right.exit_code, 0) << right.output;
   expect_said(right, "requests succeeded, all were required to: passed");
 }

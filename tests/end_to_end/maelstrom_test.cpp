@@ -80,9 +80,9 @@ TEST_F(Maelstrom, what_is_lost_in_a_cut_is_found) {
 TEST_F(Maelstrom, init_is_the_documented_one_and_services_answer_before_it_is_over) {
   ProgramRun run("early.py", {"-w", "g-counter", "--nodes", "3"});
   ProgramRun wrong("early.py", {"-w", "g-counter", "--nodes", "3", "--", "5"});
-  const Result right = run.wait(), convicted = wrong.wait();
+  const Result right = run.wait(), violation = wrong.wait();
   EXPECT_EQ(right.exit_code, 0) << right.output;
-  EXPECT_EQ(convicted.exit_code, 1) << "its argument was not there\n" << convicted.output;
+  EXPECT_EQ(violation.exit_code, 1) << "its argument was not there\n" << violation.output;
 }
 
 TEST_F(Maelstrom, an_interpreter_takes_the_program_as_its_argument) {

@@ -38,7 +38,7 @@ TEST_F(Searched, a_clean_system_leaves_words_on_what_was_seen) {
   EXPECT_TRUE(has_words(clean, "behaviour")) << clean.output;
 }
 
-// Their judges count on a network that is faster than the timers of the nodes.
+// Their checks count on a network that is faster than the timers of the nodes.
 TEST_F(Searched, a_workload_in_a_file_keeps_its_network) {
   for (const char* target : {"chord", "membership"}) {
     const Result clean = call({"run", target, "--backend", "sim", "--search", "--seeds", "1..8"});

@@ -1,4 +1,4 @@
-// Transactions from a run to its report, and the stored history judged again.
+// Transactions from a run to its report, and the stored history checked again.
 #include <gtest/gtest.h>
 
 #include "harness/store.hpp"
@@ -32,7 +32,7 @@ TEST_F(Transactions, a_store_on_raft_is_strictly_serializable) {
   }
 }
 
-// Snapshot isolation, held against more than it promises.
+// Snapshot isolation, checked against more than it promises.
 TEST_F(Transactions, write_skew_is_named_with_two_transactions_and_what_still_holds) {
   const std::vector<std::string> run = {
       "run", "mvcc_kv",  "--backend", "sim",   "--seed",

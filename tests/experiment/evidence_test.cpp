@@ -57,7 +57,7 @@ Observed good_run() {
 }
 
 std::vector<std::string> gaps(const Observed& run) {
-  const Verdict verdict = judge_service(run.service, run.record);
+  const Verdict verdict = check_service(run.service, run.record);
   EXPECT_EQ(verdict.validity == Validity::valid, verdict.reasons.empty());
   EXPECT_NE(verdict.validity, Validity::invalid);
   return verdict.reasons;
@@ -68,7 +68,7 @@ using Reasons = std::vector<std::string>;
 TEST(JudgeService, ARunThatTriedEverythingIsValidAndSaysHowMuch) {
   EXPECT_EQ(gaps(good_run()), Reasons{});
   const Observed run = good_run();
-  EXPECT_EQ(judge_service(run.service, run.record).statistics.front(),
+  EXPECT_EQ(check_service(run.service, run.record).statistics.front(),
             (std::pair<std::string, std::string>{"seconds with an update", "8 of 10"}));
 }
 
@@ -144,7 +144,7 @@ TEST(JudgeService, ASentinelThatLedItsClientsToThePrimaryIsNoGap) {
     operations[1].node = "n1";
     operations[1].outcome = Outcome::ok;
     operations[1].invoke_time = seconds(second);
-    return judge_service(run.service, run.record, operations).validity;
+    return check_service(run.service, run.record, operations).validity;
   };
   EXPECT_EQ(verdict_after(5, 7), Validity::valid) << "the same client, as a new process";
   EXPECT_EQ(verdict_after(1, 7), Validity::unknown) << "another client";
@@ -166,7 +166,7 @@ TEST(Judge, WhatSawNothingIsUnknown) {
   checkers.push_back(std::make_unique<Content>());
   const Observed run = good_run();
   Judgement judgement = judge(History(), checkers, {}, &run.record);
-  judge_evidence(History(), *make_workload(register_plan()).codec, run.record, judgement);
+  check_evidence(History(), *make_workload(register_plan()).codec, run.record, judgement);
   EXPECT_EQ(judgement.validity, Validity::unknown);
   EXPECT_EQ(judgement.verdicts.front().validity, Validity::unknown);
   EXPECT_EQ(judgement.verdicts.front().reasons, Reasons{"no operation was invoked"});
@@ -194,7 +194,7 @@ Reasons doubts(const History& history) {
   Observed run = good_run();
   run.record.faults.clear();
   Judgement judgement;
-  judge_evidence(history, *make_workload(register_plan()).codec, run.record, judgement);
+  check_evidence(history, *make_workload(register_plan()).codec, run.record, judgement);
   return judgement.verdicts.front().reasons;
 }
 

@@ -61,7 +61,7 @@ TEST(Promises, single_objects_are_held_to_the_strongest_that_is_promised) {
 }
 
 // Whether a run of this workload can be valid at all.
-bool is_judged(const std::string& workload, const std::string& promise, const std::string& rest) {
+bool is_graded(const std::string& workload, const std::string& promise, const std::string& rest) {
   const RunPlan plan = read_plan("[run]\ntarget = 'x'\nworkload = '" + workload + "'\n" + rest +
                                      "[check]\npromise = '" + promise + "'\n",
                                  "plan.toml");
@@ -69,11 +69,11 @@ bool is_judged(const std::string& workload, const std::string& promise, const st
 }
 
 TEST(Promises, where_nothing_is_promised_that_a_workload_looks_at_nothing_is_judged) {
-  EXPECT_FALSE(is_judged("register", "none", ""));
-  EXPECT_FALSE(is_judged("append", "none", ""));
-  EXPECT_TRUE(is_judged("bank", "none", "")) << "its total is looked at all the same";
-  EXPECT_TRUE(is_judged("register", "causal", ""));
-  EXPECT_TRUE(is_judged("register", "none", "backend = 'sim'\nconverge_ms = 500\n"))
+  EXPECT_FALSE(is_graded("register", "none", ""));
+  EXPECT_FALSE(is_graded("append", "none", ""));
+  EXPECT_TRUE(is_graded("bank", "none", "")) << "its total is looked at all the same";
+  EXPECT_TRUE(is_graded("register", "causal", ""));
+  EXPECT_TRUE(is_graded("register", "none", "backend = 'sim'\nconverge_ms = 500\n"))
       << "a simulation sees whether nodes agree";
 }
 

@@ -33,7 +33,7 @@ Verdict judged(const std::string& limits) {
   RunRecord record;
   record.ready = Time{};
   record.main_ended = milliseconds(10'000);
-  return judge_service_limits(read_service_limits(limits), some_requests(), record);
+  return check_service_limits(read_service_limits(limits), some_requests(), record);
 }
 
 TEST(ServiceLimits, latency_is_that_of_the_request_at_the_rank) {
@@ -59,7 +59,7 @@ TEST(ServiceLimits, one_that_is_missed_is_named_with_its_figure) {
 
 TEST(ServiceLimits, what_nobody_asked_for_is_unknown) {
   EXPECT_EQ(judged("cas p50 < 1s").validity, Validity::unknown);
-  EXPECT_EQ(judge_service_limits(read_service_limits("rate > 1"), some_requests(), {}).validity,
+  EXPECT_EQ(check_service_limits(read_service_limits("rate > 1"), some_requests(), {}).validity,
             Validity::unknown);
 }
 

@@ -1,4 +1,4 @@
-// A history that is sifted while it grows, against the same one judged whole: the stupid twin.
+// A history that is sifted while it grows, against the same one checked whole: the stupid twin.
 #include "experiment/sifting.hpp"
 
 #include <gtest/gtest.h>

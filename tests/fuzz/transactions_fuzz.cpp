@@ -1,7 +1,7 @@
-// libFuzzer driver of the readers and the judge of transactions: any text that is a history of them
-// gets a verdict for every level within the budget, a level that is broken breaks all that contain
-// it, and one that is asked for alone gets no other verdict. The first byte says what is taken for
-// granted.
+// libFuzzer driver of the readers and the checker of transactions: any text that is a history of
+// them gets a verdict for every level within the budget, a level that is broken breaks all that
+// contain it, and one that is asked for alone gets no other verdict. The first byte says what is
+// taken for granted.
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
@@ -34,7 +34,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   CheckBudget budget;
   budget.steps = 200'000;
   budget.bytes = 1 << 26;
-  const IsolationAnswer answer = judge_isolation(history, budget, assumptions);
+  const IsolationAnswer answer = check_isolation(history, budget, assumptions);
   for (const IsolationLevel level : isolation_levels()) {
     for (const IsolationLevel weaker : isolation_levels()) {
       const bool is_absurd = implies(level, weaker) && answer[level] == Validity::valid &&
@@ -42,7 +42,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       if (is_absurd) __builtin_trap();
     }
     isolation_evidence(history, answer, level);
-    const Validity alone = judge_isolation(history, budget, assumptions, level)[level];
+    const Validity alone = check_isolation(history, budget, assumptions, level)[level];
     const bool is_known = alone != Validity::unknown && answer[level] != Validity::unknown;
     if (is_known && alone != answer[level]) __builtin_trap();
   }

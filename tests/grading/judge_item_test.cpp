@@ -1,4 +1,4 @@
-// Items judged on a reference system, with its planted bugs in the place of students' mistakes.
+// Items graded on a reference system, with its planted bugs in the place of students' mistakes.
 #include <gtest/gtest.h>
 
 #include <memory>
@@ -46,7 +46,7 @@ ReadyItem ready(const LabItem& item, const TargetManifest& target = find_target(
 ItemGrade judged(const LabItem& item, std::size_t seeds) {
   std::vector<std::uint64_t> all(seeds);
   std::iota(all.begin(), all.end(), 1);
-  return judge_item(item, ready(item), all, {});
+  return check_item(item, ready(item), all, {});
 }
 
 TEST(JudgeItem, what_does_not_fail_says_how_much_that_means) {
@@ -69,25 +69,25 @@ TEST(JudgeItem, without_a_verdict_is_not_called_free_of_failures) {
 }
 
 TEST(JudgeItem, judged_by_one_seed_of_many_is_not_judged) {
-  ItemJudging judging;
+  ItemGrading judging;
   int asked = 0;
   judging.is_over = [&asked] { return ++asked > 1; };
   std::vector<std::uint64_t> seeds(100);
   std::iota(seeds.begin(), seeds.end(), 1);
   const LabItem item = item_with(Guarantee::works, "");
-  const ItemGrade grade = judge_item(item, ready(item), seeds, judging);
+  const ItemGrade grade = check_item(item, ready(item), seeds, judging);
   EXPECT_EQ(grade.standing, ItemStanding::unjudged) << grade.reason;
   EXPECT_EQ(grade.for_staff, std::vector<std::string>{"time ran out after 2 of 100 seeds"});
 }
 
 TEST(JudgeItem, is_lost_at_the_cpu_limit_only_if_the_sheet_states_it) {
   const std::string reason = std::string(cpu_limit_reached) + " 30 s in one run";
-  ItemJudging judging;
+  ItemGrading judging;
   judging.patience = [&reason] { return [&reason] { return Stop(reason); }; };
   const LabItem item = item_with(Guarantee::works, "");
-  EXPECT_EQ(judge_item(item, ready(item), {1}, judging).finding, "too slow");
+  EXPECT_EQ(check_item(item, ready(item), {1}, judging).finding, "too slow");
   judging.is_cpu_limit_stated = false;
-  const ItemGrade grade = judge_item(item, ready(item), {1}, judging);
+  const ItemGrade grade = check_item(item, ready(item), {1}, judging);
   EXPECT_EQ(grade.standing, ItemStanding::unjudged) << grade.reason;
   EXPECT_EQ(grade.for_staff, std::vector<std::string>{"seed 1: " + reason});
 }
@@ -147,7 +147,7 @@ ItemGrade judged_outside(const std::vector<bool>& fails, bool repeats) {
   const LabItem right = item_with(Guarantee::safe, "");
   const auto runner =
       std::make_shared<ScriptedRunner>(ready(right).of(1).run({1}, {}), fails, repeats);
-  ItemGrade grade = judge_item(right, {{runner}}, {1}, {});
+  ItemGrade grade = check_item(right, {{runner}}, {1}, {});
   EXPECT_EQ(runner->runs, fails.size());
   return grade;
 }
@@ -172,8 +172,8 @@ TEST(JudgeItem, seeds_take_turns_among_schedules) {
     even[i] = i * 2;
     odd[i] = i * 2 + 1;
   }
-  EXPECT_EQ(judge_item(right, turns, even, {}).standing, ItemStanding::earned);
-  EXPECT_EQ(judge_item(right, turns, odd, {}).standing, ItemStanding::lost);
+  EXPECT_EQ(check_item(right, turns, even, {}).standing, ItemStanding::earned);
+  EXPECT_EQ(check_item(right, turns, odd, {}).standing, ItemStanding::lost);
 }
 
 TEST(JudgeItem, a_failure_has_its_story_and_its_seed) {
@@ -229,14 +229,14 @@ TEST(JudgeItem, who_ended_once_is_not_blamed_and_who_gave_two_answers_is) {
   const ReadyItem mortal = ready(item, manifest);
 
   why_it_ends.emplace("it ended with exit code 1");
-  const ItemGrade spared = judge_item(item, mortal, {1, 2, 3}, {});
+  const ItemGrade spared = check_item(item, mortal, {1, 2, 3}, {});
   EXPECT_EQ(spared.standing, ItemStanding::earned) << spared.reason << spared.story;
   ASSERT_EQ(spared.for_staff.size(), 1u);
   EXPECT_NE(spared.for_staff[0].find("it ended with exit code 1"), std::string::npos)
       << spared.for_staff[0];
 
   why_it_ends.emplace(answers_differ, EndCause::differing_answers);
-  const ItemGrade blamed = judge_item(item, mortal, {1, 2, 3}, {});
+  const ItemGrade blamed = check_item(item, mortal, {1, 2, 3}, {});
   EXPECT_EQ(blamed.finding, "not repeatable") << blamed.reason;
   find_program_target = nullptr;
 }
@@ -249,7 +249,7 @@ TEST(JudgeItem, who_kills_itself_in_every_run_is_not_called_safe) {
   const ReadyItem mortal = ready(item, manifest);
   why_it_ends.emplace("it was ended by signal 9 (Killed)", EndCause::killed);
   ends_always = true;
-  const ItemGrade grade = judge_item(item, mortal, {1, 2, 3}, {});
+  const ItemGrade grade = check_item(item, mortal, {1, 2, 3}, {});
   EXPECT_EQ(grade.standing, ItemStanding::lost) << grade.reason;
   EXPECT_NE(grade.reason.find("signal 9"), std::string::npos) << grade.reason;
   ends_always = false;
@@ -261,12 +261,12 @@ TEST(JudgeItem, messages_count_for_efficiency) {
   LabItem item = item_with(Guarantee::efficient, "");
   item.messages = 1;
   std::uint64_t sent = 0;
-  ItemJudging judging;
+  ItemGrading judging;
   judging.messages = [&sent] { return sent += 100'000; };
   const ReadyItem target = ready(item);
-  EXPECT_EQ(judge_item(item, target, {1, 2}, judging).finding, "too many messages");
+  EXPECT_EQ(check_item(item, target, {1, 2}, judging).finding, "too many messages");
   judging.messages = nullptr;
-  EXPECT_EQ(judge_item(item, target, {1, 2}, judging).standing, ItemStanding::earned);
+  EXPECT_EQ(check_item(item, target, {1, 2}, judging).standing, ItemStanding::earned);
 }
 
 TEST(JudgeItem, time_that_is_up_costs_points_only_where_the_work_took_it) {
@@ -296,19 +296,19 @@ TEST(JudgeItem, tests_find_a_bug_only_when_they_pass_without_it) {
                    [](const JudgedRun& run) { return run.judgement.validity; }};
   std::vector<std::uint64_t> seeds(40);
   std::iota(seeds.begin(), seeds.end(), 1);
-  EXPECT_EQ(judge_tests(with_bug, tests, seeds, {}).standing, ItemStanding::earned);
+  EXPECT_EQ(grade_tests(with_bug, tests, seeds, {}).standing, ItemStanding::earned);
   // A false alarm now and then is one, too.
   tests.verdict = [](const JudgedRun& run) {
     return run.record.plan.seed == 40u ? Validity::invalid : run.judgement.validity;
   };
-  const ItemGrade alarm = judge_tests(with_bug, tests, seeds, {});
+  const ItemGrade alarm = grade_tests(with_bug, tests, seeds, {});
   EXPECT_EQ(alarm.finding, "false alarm");
   EXPECT_EQ(alarm.repeat_with, "--item one --seed 40");
   tests.verdict = [](const JudgedRun&) { return Validity::valid; };
-  EXPECT_EQ(judge_tests(with_bug, tests, {1, 2}, {}).reason,
+  EXPECT_EQ(grade_tests(with_bug, tests, {1, 2}, {}).reason,
             "your tests pass with this bug, in 2 seeds");
   tests.verdict = [](const JudgedRun&) { return Validity::unknown; };
-  EXPECT_EQ(judge_tests(with_bug, tests, {1, 2}, {}).reason,
+  EXPECT_EQ(grade_tests(with_bug, tests, {1, 2}, {}).reason,
             "your tests do not find this bug in 2 seeds; in 2 they are inconclusive");
 }
 

@@ -1,4 +1,4 @@
-// What a second `faultrig grade` judges again, and what it takes over.
+// What a second `faultrig grade` grades again, and what it takes over.
 #include <gtest/gtest.h>
 
 #include "campaign/grade/check_item.hpp"
@@ -62,11 +62,11 @@ TEST(KeptGrades, of_an_item_do_not_hold_when_its_script_is_another_one) {
 
 TEST(KeptGrades, hold_while_work_and_lab_are_the_same) {
   Grade grade = waiting_grade(read_lab(two_items, "here"), 7);
-  keep_judged(grade, judged_grade());
+  keep_graded(grade, judged_grade());
   EXPECT_TRUE(grade.is_complete);
   EXPECT_EQ(grade.points(), 7);
   Grade other_work = waiting_grade(read_lab(two_items, "here"), 8);
-  keep_judged(other_work, judged_grade());
+  keep_graded(other_work, judged_grade());
   EXPECT_EQ(other_work.not_judged(), 7);
 }
 
@@ -74,7 +74,7 @@ TEST(KeptGrades, a_changed_lab_judges_what_it_changes) {
   std::string toml = edited(two_items, "points = 3", "points = 5");
   toml = edited(toml, "\"One\"", "\"The first\"");
   Grade grade = waiting_grade(read_lab(toml + "[item.run]\nnodes = 5\n", "here"), 7);
-  keep_judged(grade, judged_grade());
+  keep_graded(grade, judged_grade());
   EXPECT_FALSE(grade.is_complete);
   EXPECT_EQ(grade.items[0].points(), 5);
   EXPECT_EQ(grade.items[0].title, "The first");
@@ -86,7 +86,7 @@ TEST(KeptGrades, do_not_hold_where_time_left_out_seeds_or_nothing_was_decided) {
   earlier.items[0].seeds = 2;
   earlier.items[1].standing = ItemStanding::unjudged;
   Grade grade = waiting_grade(read_lab(two_items, "here"), 7);
-  keep_judged(grade, earlier);
+  keep_graded(grade, earlier);
   EXPECT_EQ(grade.not_judged(), 7);
 }
 

@@ -85,7 +85,7 @@ TEST(Lab, schedules_of_an_item_lie_over_it) {
   EXPECT_EQ(item.plan_at(0).nodes, 5);
   EXPECT_EQ(item.plan_at(1).nodes, 7);
   EXPECT_EQ(item.plan_at(1).workload, "register");
-  EXPECT_NE(item.judged_by, lab.items.at(0).judged_by);
+  EXPECT_NE(item.graded_by, lab.items.at(0).graded_by);
 }
 
 TEST(Lab, items_share_schedules_by_their_names) {
@@ -102,8 +102,8 @@ TEST(Lab, items_share_schedules_by_their_names) {
   EXPECT_EQ(item.told_of(4), "Seven nodes.\n\n");
 
   const Lab changed = read_lab(with(text, "nodes = 7", "nodes = 9"), "here");
-  EXPECT_EQ(changed.items.at(0).judged_by, lab.items.at(0).judged_by);
-  EXPECT_NE(changed.items.at(1).judged_by, item.judged_by);
+  EXPECT_EQ(changed.items.at(0).graded_by, lab.items.at(0).graded_by);
+  EXPECT_NE(changed.items.at(1).graded_by, item.graded_by);
   expect_refusal(with(text, "[schedule.seven]", "[schedule.sevens]"),
                  "the lab has no table [schedule.seven]; did you mean `sevens`?");
   expect_refusal(with(text, "tells =", "descripton ="), "did you mean `description`?");

@@ -20,7 +20,7 @@ struct ToldTimes {
   ProgramTime processor;
   milliseconds clock{};
 
-  Patience patience() {
+  TimeLimits patience() {
     return {30s, 60s, [this] { return processor; }, [this] { return clock; }};
   }
   // A tenth of a second, of which so much was work and so much waiting for a processor.
@@ -33,7 +33,7 @@ struct ToldTimes {
 
 // Until a reason comes, or ten minutes have gone by.
 std::string reason_after(ToldTimes& times, milliseconds worked, milliseconds waited) {
-  const auto ask = patience_with_run(times.patience());
+  const auto ask = limit_on_run(times.patience());
   for (const milliseconds end = times.clock + 10min; times.clock < end;) {
     if (std::string why = ask(); !why.empty()) return why;
     times.pass(worked, waited);
@@ -41,7 +41,7 @@ std::string reason_after(ToldTimes& times, milliseconds worked, milliseconds wai
   return "";
 }
 
-TEST(Patience, is_lost_by_work_however_fast_the_machine_is) {
+TEST(TimeLimits, is_lost_by_work_however_fast_the_machine_is) {
   ToldTimes fast{{7h, 5h}, 3h}, slow{{}, 0s};
   EXPECT_EQ(reason_after(fast, 100ms, 0ms), "the program worked for more than 30 s in one run");
   EXPECT_LT(fast.clock, 3h + 35s);
@@ -49,19 +49,19 @@ TEST(Patience, is_lost_by_work_however_fast_the_machine_is) {
   EXPECT_GT(slow.clock, 2min);
 }
 
-TEST(Patience, is_not_lost_by_waiting_for_a_processor) {
+TEST(TimeLimits, is_not_lost_by_waiting_for_a_processor) {
   ToldTimes times;
   EXPECT_EQ(reason_after(times, 1ms, 99ms), "");
 }
 
-TEST(Patience, is_lost_by_sleep) {
+TEST(TimeLimits, is_lost_by_sleep) {
   ToldTimes times;
   EXPECT_EQ(reason_after(times, 1ms, 1ms), "the program slept for more than 60 s in one run");
 }
 
-TEST(Patience, outlives_processes_whose_time_is_lost) {
+TEST(TimeLimits, outlives_processes_whose_time_is_lost) {
   ToldTimes times{{50s, 50s}, 0s};
-  const auto ask = patience_with_run(times.patience());
+  const auto ask = limit_on_run(times.patience());
   for (int i = 0; i < 500; ++i) {
     if (i == 50) times.processor = {};
     times.pass(50ms, 50ms);
@@ -72,16 +72,16 @@ TEST(Patience, outlives_processes_whose_time_is_lost) {
 }
 
 // On a busy machine a reading takes longer than the time after which the next one is due.
-TEST(Patience, leaves_most_of_the_time_to_the_run) {
+TEST(TimeLimits, leaves_most_of_the_time_to_the_run) {
   ToldTimes times;
-  Patience patience = times.patience();
+  TimeLimits patience = times.patience();
   int readings = 0;
   patience.processor = [&] {
     ++readings;
     times.clock += 2s;
     return times.processor;
   };
-  const auto ask = patience_with_run(patience);
+  const auto ask = limit_on_run(patience);
   for (int i = 0; i < 600; ++i) {
     ASSERT_EQ(ask(), "");
     times.pass(10ms, 90ms);

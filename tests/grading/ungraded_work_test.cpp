@@ -70,14 +70,14 @@ TEST(ScratchRooms, of_killed_graders_are_removed_and_no_others) {
   ASSERT_EQ(::pipe(ends), 0);
   const pid_t killed = ::fork();
   if (killed == 0) {
-    const ScratchRoom room;
+    const GradingFolder room;
     (void)!::write(ends[1], "x", 1);
     while (true) ::pause();
   }
   char byte = 0;
   ASSERT_EQ(::read(ends[0], &byte, 1), 1);
   {
-    const ScratchRoom living;
+    const GradingFolder living;
     EXPECT_TRUE(remove_left_rooms().empty()) << "both have their graders";
     ::kill(killed, SIGKILL);
     ::waitpid(killed, nullptr, 0);

@@ -37,8 +37,8 @@ constexpr Exception exceptions[] = {
     {"waiting", "tests look inside"},
 };
 
-constexpr std::size_t most_files = 4'096;
-using Files = std::bitset<most_files>;
+constexpr std::size_t max_files = 4'096;
+using Files = std::bitset<max_files>;
 
 struct Product {
   std::vector<SourceFile> files;
@@ -96,7 +96,7 @@ bool is_public(const SourceFile& header) {
 
 TEST(DeadCode, every_name_of_a_header_is_used) {
   const Product& all = product();
-  ASSERT_LT(all.files.size(), most_files);
+  ASSERT_LT(all.files.size(), max_files);
   // Where each name is more often used than declared.
   std::unordered_map<std::string, Files> used;
   for (std::size_t file = 0; file < all.files.size(); ++file) {

@@ -148,8 +148,8 @@ function judge(run) end)");
 }
 
 TEST_F(ScriptedWorkload, that_fails_leaves_the_run_unknown_and_finished) {
-  const std::string judges = "\nfunction judge(run) end";
-  const JudgedRun asked = run("function request(client)\n  return client.x.y\nend" + judges);
+  const std::string has_checker = "\nfunction judge(run) end";
+  const JudgedRun asked = run("function request(client)\n  return client.x.y\nend" + has_checker);
   EXPECT_EQ(verdict_of(asked, "workload").validity, Validity::unknown);
   EXPECT_NE(verdict_of(asked, "workload").reasons.front().find("mine.lua:2: "), std::string::npos);
   EXPECT_TRUE(asked.record.ended);

@@ -70,15 +70,15 @@ TEST(MemoryChanges, a_small_change_is_a_small_file_and_a_damaged_one_is_refused)
 
 TEST(MachineCourses, a_past_ends_in_the_stage_that_reaches_its_moment) {
   const auto stage = [](std::uint64_t seed, MachineMoment moment) {
-    return text_of(MachineFuture{seed, R"(label = '"moment":"9"')", "", moment});
+    return text_of(MachineBranch{seed, R"(label = '"moment":"9"')", "", moment});
   };
   const std::chrono::seconds second(1);
-  const MachineCourse course = {stage(1, {}), stage(2, 5 * second), stage(3, MachineMoment::max())};
-  EXPECT_EQ(course_until(course, {}), MachineCourse{course[0]});
-  EXPECT_EQ(course_until(course, second), (MachineCourse{course[0], stage(2, second)}));
-  EXPECT_EQ(course_until(course, 5 * second), (MachineCourse{course[0], course[1]}));
-  EXPECT_EQ(course_until(course, 12 * second),
-            (MachineCourse{course[0], course[1], stage(3, 12 * second)}));
+  const RequestLog course = {stage(1, {}), stage(2, 5 * second), stage(3, MachineMoment::max())};
+  EXPECT_EQ(request_log_until(course, {}), RequestLog{course[0]});
+  EXPECT_EQ(request_log_until(course, second), (RequestLog{course[0], stage(2, second)}));
+  EXPECT_EQ(request_log_until(course, 5 * second), (RequestLog{course[0], course[1]}));
+  EXPECT_EQ(request_log_until(course, 12 * second),
+            (RequestLog{course[0], course[1], stage(3, 12 * second)}));
 }
 
 TEST(MachineImages, runs_beside_a_manifest_do_not_go_along) {

@@ -1,4 +1,4 @@
-// Runs in a virtual machine that repeats, as a user starts them. One machine boots for all of it.
+// Runs in a deterministic VM, as a user starts them. One machine boots for all of it.
 #include <gtest/gtest.h>
 
 #include <filesystem>

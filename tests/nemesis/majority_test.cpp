@@ -1,4 +1,5 @@
-// What the default schedule leaves of a cluster, held against a plain search over all majorities.
+// What the default schedule leaves of a cluster, checked against a plain search over all
+// majorities.
 #include "nemesis/subject.hpp"
 
 #include <fmt/format.h>

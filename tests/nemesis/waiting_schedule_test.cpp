@@ -39,10 +39,10 @@ struct StruckSystem {
     context.free = context.all = {nemesis_worker};
     context.random = &random;
     context.facts = &facts;
-    int in_force = 0;
+    int active = 0;
     Time back{};
     for (context.now = {}; context.now < seconds(60); context.now += milliseconds(10)) {
-      if (in_force == 0 && context.now >= back) {
+      if (active == 0 && context.now >= back) {
         facts.service->note(context.now);
         served += milliseconds(10);
       }
@@ -53,10 +53,10 @@ struct StruckSystem {
         const std::string f = offered->f;
         done.push_back({context.now, f});
         if (f.starts_with("start-")) {
-          ++in_force;
+          ++active;
           facts.service->disturb();
         }
-        if (f.starts_with("stop-") && --in_force == 0) back = context.now + recovery;
+        if (f.starts_with("stop-") && --active == 0) back = context.now + recovery;
         schedule.take();
       }
     }

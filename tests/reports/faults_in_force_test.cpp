@@ -43,7 +43,7 @@ struct FaultyRun : StaleRun {
   std::vector<int> ranking() const {
     std::vector<int> ids;
     const Story told = tell(report());
-    for (const FaultInForce& fault : told.chapters.at(0).in_force.value_or(FaultsInForce())) {
+    for (const ActiveFault& fault : told.chapters.at(0).in_force.value_or(ActiveFaults())) {
       ids.push_back(fault.record->id);
     }
     return ids;
@@ -54,7 +54,7 @@ void expect_part(const std::string& text, const std::string& part) {
   EXPECT_NE(text.find(part), std::string::npos) << part << "\n" << text;
 }
 
-TEST(FaultsInForce, the_one_that_overlaps_a_cited_operation_leads_in_every_report) {
+TEST(ActiveFaults, the_one_that_overlaps_a_cited_operation_leads_in_every_report) {
   FaultyRun run;
   run.inject("partition-one", 1, 1.5);
   run.pause_every_second(2, 11);
@@ -77,8 +77,7 @@ TEST(FaultsInForce, the_one_that_overlaps_a_cited_operation_leads_in_every_repor
   expect_part(card, ">7 more faults</text>");
 }
 
-TEST(FaultsInForce,
-     a_loss_is_blamed_on_what_lies_between_the_last_good_read_and_the_first_bad_one) {
+TEST(ActiveFaults, a_loss_is_blamed_on_what_lies_between_the_last_good_read_and_the_first_bad_one) {
   FaultyRun run;
   run.inject("kill-one", 2, 2.5);  // the element survived it
   run.pause_every_second(3, 5);
@@ -95,7 +94,7 @@ TEST(FaultsInForce,
   EXPECT_EQ(run.ranking(), (std::vector{6, 5, 8, 7, 1, 4, 3, 2}));
 }
 
-TEST(FaultsInForce, a_good_read_counts_although_the_counterexample_leaves_it_out) {
+TEST(ActiveFaults, a_good_read_counts_although_the_counterexample_leaves_it_out) {
   FaultyRun run;
   run.inject("kill-one", 2, 2.5);
   run.inject("kill-one", 4, 4.5);
@@ -108,7 +107,7 @@ TEST(FaultsInForce, a_good_read_counts_although_the_counterexample_leaves_it_out
   EXPECT_EQ(run.ranking(), (std::vector{2, 1}));
 }
 
-TEST(FaultsInForce, a_wrong_total_is_blamed_on_what_came_after_the_last_right_one) {
+TEST(ActiveFaults, a_wrong_total_is_blamed_on_what_came_after_the_last_right_one) {
   FaultyRun run;
   run.inject("kill-one", 1, 1.5);
   run.inject("kill-one", 3, 3.5);
@@ -122,7 +121,7 @@ TEST(FaultsInForce, a_wrong_total_is_blamed_on_what_came_after_the_last_right_on
   EXPECT_EQ(run.ranking(), std::vector{2});
 }
 
-TEST(FaultsInForce, a_node_that_cannot_start_is_shown_with_the_faults_that_came_before) {
+TEST(ActiveFaults, a_node_that_cannot_start_is_shown_with_the_faults_that_came_before) {
   FaultyRun run;
   run.inject("power-one", 1, 1.5, "n3");
   run.inject("pause-one", 2, 2.5, "n3");
@@ -137,7 +136,7 @@ TEST(FaultsInForce, a_node_that_cannot_start_is_shown_with_the_faults_that_came_
 }
 
 // Comparing each fault with all others would take hours here.
-TEST(FaultsInForce, only_the_last_of_very_many_ended_faults_gets_a_remark) {
+TEST(ActiveFaults, only_the_last_of_very_many_ended_faults_gets_a_remark) {
   FaultyRun run;
   constexpr int count = 100'000;
   for (int at = 1; at <= count; ++at) run.inject("clock-jump", at, at + 0.1);
@@ -145,13 +144,13 @@ TEST(FaultsInForce, only_the_last_of_very_many_ended_faults_gets_a_remark) {
   const std::vector cited = {
       make_operation(0, "write", 1, 1, Outcome::ok, 0, 0.1, "n1"),
       make_operation(0, "read", {}, 0, Outcome::ok, count + 3, count + 4, "n1")};
-  const FaultsInForce faults = faults_in_force(run.record, cited, std::nullopt, &cited[1]);
+  const ActiveFaults faults = active_faults(run.record, cited, std::nullopt, &cited[1]);
   ASSERT_EQ(std::ssize(faults), count + 2);
   expect_part(faults[0].remark, "had resumed 0.900 s before");
-  EXPECT_EQ(std::ranges::count(faults, "", &FaultInForce::remark), count + 1);
+  EXPECT_EQ(std::ranges::count(faults, "", &ActiveFault::remark), count + 1);
 }
 
-RC_GTEST_PROP(FaultsInForce, those_that_overlap_a_cited_operation_come_first, ()) {
+RC_GTEST_PROP(ActiveFaults, those_that_overlap_a_cited_operation_come_first, ()) {
   FaultyRun run;
   std::vector<Operation> cited;
   for (int i = *rc::gen::inRange(1, 6); i > 0; --i) {
@@ -168,9 +167,9 @@ RC_GTEST_PROP(FaultsInForce, those_that_overlap_a_cited_operation_come_first, ()
       return in_force(fault, operation.invoke_time, ended_at(operation));
     });
   };
-  const FaultsInForce faults = faults_in_force(run.record, cited);
+  const ActiveFaults faults = active_faults(run.record, cited);
   const auto other = std::ranges::find_if_not(
-      faults, [&](const FaultInForce& fault) { return overlaps(*fault.record); });
+      faults, [&](const ActiveFault& fault) { return overlaps(*fault.record); });
   RC_ASSERT(other - faults.begin() == std::ranges::count_if(run.record.faults, overlaps));
 }
 

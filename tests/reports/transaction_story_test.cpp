@@ -22,7 +22,7 @@ NotIsolated isolation_violation(IsolationLevel level,
   }
   const History history = read_any_history(text, "h").history;
   const TransactionHistory read = transaction_history(history.operations(), Value());
-  return isolation_evidence(read, judge_isolation(read, {}), level);
+  return isolation_evidence(read, check_isolation(read, {}), level);
 }
 
 TEST(TransactionStory, OnlyTwoReadersMakeALongFork) {

@@ -23,9 +23,9 @@ class Asked {
   explicit Asked(const std::string& script) : process_({"sh", "-c", script}) {
     std::signal(SIGPIPE, SIG_IGN);
   }
-  std::string answer(milliseconds patience) {
+  std::string answer(milliseconds timeouts) {
     try {
-      process_.ask("question\n", {patience, patience});
+      process_.ask("question\n", {timeouts, timeouts});
       return std::string(process_.read_line());
     } catch (const ProgramHangs& error) {
       return error.what();
@@ -75,22 +75,22 @@ TEST(ProgramProcess, what_it_prints_on_standard_error_never_stops_it) {
   for (int i = 0; i < 5; ++i) EXPECT_EQ(talker.answer(milliseconds(10'000)), "done");
 }
 
-TEST(Patience, is_less_for_one_that_hung_and_ends_within_a_run) {
-  Patience patience;
-  const PatienceLimits first = patience.for_a_step();
-  for (int i = 0; i < Patience::most_in_a_row; ++i) {
-    EXPECT_FALSE(patience.has_ended());
-    patience.note_hang(Patience::Hang::sleep, "it slept");
+TEST(Timeouts, is_less_for_one_that_hung_and_ends_within_a_run) {
+  Timeouts timeouts;
+  const TimeoutLimits first = timeouts.for_a_step();
+  for (int i = 0; i < Timeouts::max_in_a_row; ++i) {
+    EXPECT_FALSE(timeouts.has_ended());
+    timeouts.note_hang(Timeouts::Hang::sleep, "it slept");
   }
-  EXPECT_LT(patience.for_a_step().of_sleep, first.of_sleep);
-  EXPECT_EQ(patience.for_a_step().of_computing, first.of_computing);
-  EXPECT_TRUE(patience.has_ended());
-  patience.begin_run();
-  EXPECT_FALSE(patience.has_ended());
-  patience.note_hang(Patience::Hang::sleep, "it slept");
-  patience.note_good_end();
-  patience.note_hang(Patience::Hang::sleep, "it slept");
-  EXPECT_FALSE(patience.has_ended());
+  EXPECT_LT(timeouts.for_a_step().of_sleep, first.of_sleep);
+  EXPECT_EQ(timeouts.for_a_step().of_computing, first.of_computing);
+  EXPECT_TRUE(timeouts.has_ended());
+  timeouts.begin_run();
+  EXPECT_FALSE(timeouts.has_ended());
+  timeouts.note_hang(Timeouts::Hang::sleep, "it slept");
+  timeouts.note_good_end();
+  timeouts.note_hang(Timeouts::Hang::sleep, "it slept");
+  EXPECT_FALSE(timeouts.has_ended());
 }
 
 }  // namespace

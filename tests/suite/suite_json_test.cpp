@@ -28,7 +28,7 @@ CellResult random_cell(Random& random) {
     *text = random_text(random);
   }
   cell.id = "x" + random_text(random);
-  for (std::uint64_t* count : {&cell.operations, &cell.faults_struck, &cell.faults_effective,
+  for (std::uint64_t* count : {&cell.operations, &cell.faults_injected, &cell.faults_effective,
                                &cell.updates_under_faults}) {
     *count = random.below(std::uint64_t{1} << random.below(62));
   }

@@ -24,7 +24,7 @@ RunPlan transactions_plan(const std::string& workload = "append") {
   return plan;
 }
 
-// Carries out transactions one after the other. Every so many-th is refused, carried out all the
+// Executes transactions one after the other. Every so many-th is refused, executed all the
 // same though it is refused, or left without an answer; 0: none.
 struct Defects {
   int refuses = 0;
@@ -192,11 +192,11 @@ TEST(TransactionWorkload, WhatWasRefusedAndCanBeReadIsAnAbortedRead) {
 
 // A weaker promise, or none, lets more pass.
 TEST(TransactionWorkload, IsHeldToWhatThePlanPromises) {
-  for (const auto& [promise, is_judged] :
+  for (const auto& [promise, is_graded] :
        std::map<std::string, bool>{{"none", false}, {"read-uncommitted", true}, {"", true}}) {
     RunPlan plan = transactions_plan();
     plan.promise = promise;
-    EXPECT_EQ(make_workload(plan).checkers.size(), is_judged ? 2u : 1u) << promise;
+    EXPECT_EQ(make_workload(plan).checkers.size(), is_graded ? 2u : 1u) << promise;
   }
   RunPlan plan = transactions_plan();
   plan.promise = "snapshot-isolatio";
@@ -244,7 +244,7 @@ TEST(TransactionCodec, AnAnswerIsTheRequestWithItsReadsFilledIn) {
   const Completion whole = outcome(R"([["r",1,[1]],["append",1,2],["r",2,null]])");
   EXPECT_EQ(whole.outcome, Outcome::ok);
   EXPECT_EQ(whole.value, parse_json(R"([["r",1,[1]],["append",1,2],["r",2,null]])"));
-  // Something was carried out, and nobody knows what.
+  // Something was executed, and nobody knows what.
   for (const char* partial : {R"([["r",1,[1]],["append",1,2]])", R"([["r",1,[1]]])", "[]", "null",
                               R"([["r",1,[1]],["append",1,3],["r",2,null]])",
                               R"([["r",2,[1]],["append",1,2],["r",1,null]])", "7"}) {

@@ -1,5 +1,5 @@
 // Scripts that a plan, a manifest or a flag names beside itself, and the copies that a run folder
-// keeps of those of its plan, so that it can be judged and repeated when they have changed.
+// keeps of those of its plan, so that it can be checked and repeated when they have changed.
 #pragma once
 
 #include <filesystem>

@@ -19,7 +19,7 @@
 namespace faultrig {
 namespace {
 
-constexpr std::int64_t most_judge_steps = 500'000'000;  // some seconds
+constexpr std::int64_t max_checker_steps = 500'000'000;  // some seconds
 
 Value seconds_value(Time time) { return std::chrono::duration<double>(time).count(); }
 
@@ -131,7 +131,7 @@ double percentile_of(std::vector<double> samples, double percent) {
 
 bool has_figure(const Figure& figure) { return !figure.samples.empty() || figure.whole > 0; }
 
-// What is held against the limit.
+// What is checked against the limit.
 double measured(const Figure& figure, const FigureLimit& limit) {
   if (figure.samples.empty()) return figure.part / figure.whole;
   return limit.kind == "least" ? *std::ranges::min_element(figure.samples)
@@ -170,7 +170,7 @@ Verdict ScriptedJudge::check(const History& history, const CheckBudget& budget) 
   figures_.clear();
   PropertyFindings findings;
   try {
-    const ScriptLimits limits{most_judge_steps, static_cast<std::int64_t>(budget.bytes)};
+    const ScriptLimits limits{max_checker_steps, static_cast<std::int64_t>(budget.bytes)};
     const auto script = open_script(file_, workload_words, limits);
     Value::List all;
     all.reserve(operations.size());

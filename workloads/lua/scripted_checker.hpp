@@ -18,8 +18,8 @@ namespace faultrig {
 
 // What a workload in a file measures of a run, and limits for it: rates, shares and percentiles.
 //
-// Figures of many runs add up before they are held against a limit: the share is that of all parts
-// in all wholes, and percentiles are those of all samples. One run alone convicts nobody.
+// Figures of many runs add up before they are checked against a limit: the share is that of all
+// parts in all wholes, and percentiles are those of all samples. One run alone convicts nobody.
 // Cost: eight bytes a sample.
 
 // A share (part / whole), or samples.
@@ -72,7 +72,7 @@ class ScriptedJudge final : public Checker {
 
   // What the function is told beside the history; without it there were no faults.
   void learn(const RunRecord& record);
-  // The figures of the last history that was judged.
+  // The figures of the last history that was checked.
   const Figures& figures() const { return figures_; }
   const std::vector<FigureLimit>& limits() const { return limits_; }
 

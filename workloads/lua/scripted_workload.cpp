@@ -27,7 +27,7 @@ struct AboutScript {
   std::vector<std::string> reads;
   std::vector<FigureLimit> limits;
   Duration quiet{};
-  bool judges = false;
+  bool has_checker = false;
 };
 
 Duration read_quiet(const Value* quiet, const ScriptFile& file) {
@@ -49,7 +49,7 @@ AboutScript read_about(ScriptFile file) {
         "it has no function `request(client)`, which generates the clients' requests");
   }
   AboutScript about;
-  about.judges = said.field_or_nil("judges") == Value(true);
+  about.has_checker = said.field_or_nil("judges") == Value(true);
   if (const Value* reads = said.find("reads"); reads != nullptr && reads->is_list()) {
     for (const Value& type : reads->as_list()) {
       if (type.is_string()) about.reads.push_back(type.as_string());
@@ -94,7 +94,7 @@ Workload make_scripted_workload(const AboutScript& about, const WorkloadSettings
                                 const RunPlan& plan) {
   Workload workload;
   workload.is_hard_to_order = true;
-  workload.judges_answers = about.judges;
+  workload.judges_answers = about.has_checker;
   workload.codec = std::make_unique<AnyCodec>(about.reads);
   const auto clients = std::make_shared<ScriptedClients>(about.file, plan);
   workload.main = main_phase(settings, ScriptedClients::load(clients));
@@ -103,7 +103,7 @@ Workload make_scripted_workload(const AboutScript& about, const WorkloadSettings
     workload.final = ScriptedClients::last_requests(clients, about.quiet, settings.settle);
   }
   auto activity = std::make_unique<ActivityChecker>(required_kinds(settings, {}));
-  if (about.judges) {
+  if (about.has_checker) {
     workload.checkers.push_back(std::make_unique<ScriptedJudge>(about.file, about.limits));
     workload.checkers.push_back(std::move(activity));
   } else {
@@ -188,7 +188,7 @@ struct ScriptedClients::Run {
   std::unique_ptr<UserScript> script;  // from the first operation on
   std::string failure;
   std::map<WorkerId, Value> last;                             // of each client, how it ended
-  std::optional<std::pair<WorkerId, OperationSpec>> next;     // asked for, and not carried out yet
+  std::optional<std::pair<WorkerId, OperationSpec>> next;     // asked for, and not executed yet
   std::map<WorkerId, std::vector<OperationSpec>> in_the_end;  // asked for once
 
   // Nothing where the script has none, or has failed.

@@ -56,7 +56,7 @@ class OpenFields {
 //
 //   a field that was not used and could name the object      the same operations on several objects
 //   a completed read that does not say what came back        the read claims nothing
-//   no completed read, or no write, tells a value            nobody can judge it
+//   no completed read, or no write, tells a value            nobody can check it
 //   a write that does not say what it wrote                  nobody can call it wrong
 //   an outcome like "aborted", outside of Jepsen's types     nothing was done; nobody knows
 //   an outcome in a word that nobody here knows              it was done

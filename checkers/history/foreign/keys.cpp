@@ -42,7 +42,7 @@ bool needs_a_key(const Event& event, const Value& value) {
 bool is_invocation(const ForeignEvent& told) { return told.event.type == EventType::invoke; }
 
 // More copies of operations without a key than this for each event are a mistake.
-constexpr std::size_t most_copies = 20;
+constexpr std::size_t max_copies = 20;
 
 class CopiesForEveryKey {
  public:
@@ -188,7 +188,7 @@ void split_keys(std::vector<ForeignEvent>& events, const std::string& source,
     }
   }
   if (of_all == 0 || keys.empty()) return;
-  if (of_all * keys.size() > most_copies * events.size()) {
+  if (of_all * keys.size() > max_copies * events.size()) {
     throw HistoryError(source, line_of_all,
                        fmt::format("{} operations name no key, and each would belong to all {} "
                                    "keys; pass --keyed no to use values unchanged",

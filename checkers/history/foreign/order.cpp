@@ -204,10 +204,10 @@ FoundOrder settle_order(std::vector<ForeignEvent>& events, bool is_log, const st
   const Clocks clocks(events);
   found.time_goes_back = clocks.goes_back != none;
   if (found.time_goes_back) {
-    constexpr Time most = std::chrono::seconds(1);
+    constexpr Time limit = std::chrono::seconds(1);
     const std::int64_t line = events[clocks.goes_back].line;
     const std::string words = words_for(clocks, events);
-    const bool is_far = clocks.furthest_back > most;
+    const bool is_far = clocks.furthest_back > limit;
     if (found.is_indexed) {
       warnings.push_back(
           fmt::format("{}:{}: {}; events are ordered by index", source, line, words));

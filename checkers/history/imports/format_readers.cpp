@@ -220,7 +220,7 @@ RecordOptions record_options(const ReadOptions& options) {
   return {options.model, options.splits_etcd_requests || !options.model.empty()};
 }
 
-// A model that was asked for judges what is there, and nothing that was put in.
+// A model that was asked for checks what is there, and nothing that was put in.
 void finish_maps(MapEvents& maps, const ReadOptions& options, AnyHistory& result) {
   result.history = maps.finish(options.keyed, options.model.empty());
   result.nemesis = maps.events().nemesis();

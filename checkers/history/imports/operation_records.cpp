@@ -284,13 +284,13 @@ void OperationRecords::add(const Value& map, const ToldFields& told, std::int64_
   if (record.completion.value == Value("") && !is_read) record.completion.value = {};
   record.has_answer = told.has_answer || !is_read;
   record.has_argument = told.has_argument;
-  const bool was_told_no = !is_read && told.answer == Value(false) && is_blind_write(event.f) &&
+  const bool was_refused = !is_read && told.answer == Value(false) && is_blind_write(event.f) &&
                            event.value.kind() != Value::Kind::boolean && event.f != "add";
   if (told.ending == Ending::odd) {
     record.is_odd = true;
     record.completion.type = EventType::info;
     record.completion.error = told.odd_word;
-  } else if (told.ending > (is_read ? Ending::absent : Ending::done) || was_told_no) {
+  } else if (told.ending > (is_read ? Ending::absent : Ending::done) || was_refused) {
     if (changes_nothing(event.f)) record.completion.type = EventType::fail;
     if (!changes_nothing(event.f)) record.has_end = false;
     if (!changes_nothing(event.f)) record.refusal = told.refusal;

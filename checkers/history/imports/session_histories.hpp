@@ -9,7 +9,7 @@
 
 namespace faultrig {
 
-// Histories of transactions that tell what each session carried out, one transaction after the
+// Histories of transactions that tell what each session executed, one transaction after the
 // other, and nothing of time, as tools write them that check isolation levels:
 //
 //   r(1,5,0,3)                Plume, PolySI: key, value, session and transaction; a transaction -1
@@ -31,7 +31,7 @@ bool looks_like_sessions(std::string_view text);
 // Throws HistoryError with the line.
 History read_sessions(std::string_view text, const std::string& source);
 
-// DBCop's history.bincode: the sessions of this file, as Rust's bincode writes them.
+// DBCop's history.bincode: the same sessions, as Rust's bincode writes them.
 //
 //   5 numbers, 3 texts (information, start, end), then lists of lists of transactions:
 //   a list of events (is it a write, variable, value, success) and a success

@@ -15,8 +15,8 @@ namespace {
 
 constexpr std::size_t maximum_exponent_digits = 15;
 constexpr std::size_t digits_every_double_keeps = 15;
-constexpr std::size_t most_digits_of_a_double = 767;
-constexpr std::int64_t most_zeros_written_out = 100;
+constexpr std::size_t max_double_digits = 767;
+constexpr std::int64_t max_zeros_written_out = 100;
 constexpr double first_that_skips_integers = 9007199254740992.0;  // 2^53
 
 // Takes the parts of a number off the front of a text.
@@ -106,7 +106,7 @@ ExactNumber from_scientific(std::string_view text, double nearest) {
 }
 
 ExactNumber rounded(double number, std::size_t digits) {
-  std::array<char, most_digits_of_a_double + 16> text;
+  std::array<char, max_double_digits + 16> text;
   const auto end = std::to_chars(text.data(), text.data() + text.size(), number,
                                  std::chars_format::scientific, static_cast<int>(digits) - 1)
                        .ptr;
@@ -123,7 +123,7 @@ bool is_double(const ExactNumber& number, Decimals decimals) {
   const std::size_t digits = number.digits.size();
   if (digits <= digits_every_double_keeps && std::abs(number.exponent) < 300) return true;
   if (has_same_digits(number, exact_of(number.nearest))) return true;
-  return decimals == Decimals::may_be_doubles && digits <= most_digits_of_a_double &&
+  return decimals == Decimals::may_be_doubles && digits <= max_double_digits &&
          has_same_digits(number, rounded(number.nearest, digits));
 }
 
@@ -141,7 +141,7 @@ std::string readable(const ExactNumber& number) {
   const std::string& digits = number.digits;
   const auto size = static_cast<std::int64_t>(digits.size());
   const std::int64_t point = number.exponent;
-  if (point >= size && point - size <= most_zeros_written_out) {
+  if (point >= size && point - size <= max_zeros_written_out) {
     return digits + std::string(static_cast<std::size_t>(point - size), '0');
   }
   if (point > 0 && point < size) {

@@ -60,16 +60,16 @@ class Expansion {
 };
 
 // A ratio lies between two powers of ten, or between this one and the next.
-std::int64_t least_exponent(const ExactNumber& ratio) {
+std::int64_t min_exponent(const ExactNumber& ratio) {
   return static_cast<std::int64_t>(ratio.digits.size()) -
          static_cast<std::int64_t>(ratio.denominator.size());
 }
 
 // Never equal: a decimal ends, the ratio does not.
 std::strong_ordering compare_with_decimal(const ExactNumber& ratio, const ExactNumber& decimal) {
-  const std::int64_t least = least_exponent(ratio);
-  if (decimal.exponent < least) return std::strong_ordering::greater;
-  if (decimal.exponent > least + 1) return std::strong_ordering::less;
+  const std::int64_t minimum = min_exponent(ratio);
+  if (decimal.exponent < minimum) return std::strong_ordering::greater;
+  if (decimal.exponent > minimum + 1) return std::strong_ordering::less;
   Expansion expansion(ratio, decimal.exponent);
   if (!expansion.fits()) return std::strong_ordering::greater;
   for (std::size_t at = 0; at < decimal.digits.size(); at += block_digits) {
@@ -94,7 +94,7 @@ std::strong_ordering compare_ratios(const ExactNumber& a, const ExactNumber& b) 
 ExactNumber cut_off(const ExactNumber& ratio) {
   // Two ratios with denominators of n digits differ after 2 n places at the latest.
   const std::size_t count = 20 + ratio.digits.size() + 2 * ratio.denominator.size();
-  const std::int64_t exponent = least_exponent(ratio) + 1;
+  const std::int64_t exponent = min_exponent(ratio) + 1;
   Expansion expansion(ratio, exponent);
   std::string digits;
   while (digits.size() < count) digits += fmt::format("{:018}", expansion.next());

@@ -430,8 +430,8 @@ class Paragraph {
   explicit Paragraph(std::vector<std::string_view> lines) : lines_(std::move(lines)) {}
 
   std::vector<std::string_view> without_prefixes() {
-    constexpr int most_kinds = 16;  // one after the other
-    for (int i = 0; i < most_kinds; ++i) {
+    constexpr int max_kinds = 16;  // one after the other
+    for (int i = 0; i < max_kinds; ++i) {
       if (std::none_of(all_prefixes.begin(), all_prefixes.end(),
                        [&](Prefix prefix) { return take(prefix); })) {
         break;

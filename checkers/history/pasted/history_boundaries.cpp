@@ -17,7 +17,7 @@
 namespace faultrig {
 namespace {
 
-constexpr std::size_t longest_title = 120;
+constexpr std::size_t max_title_size = 120;
 
 // Speaks of one run among several, and is no sentence that mentions one.
 bool is_title_of_run(std::string_view line) {
@@ -26,7 +26,7 @@ bool is_title_of_run(std::string_view line) {
       "example", "experiment", "iteration", "scenario", "execution", "case"};
   constexpr std::array<std::string_view, 8> which = {"first", "second", "third",  "another",
                                                      "next",  "last",   "fourth", "other"};
-  if (line.size() > longest_title) return false;
+  if (line.size() > max_title_size) return false;
   const std::string lower = strings::lower_case(line);
   bool names_run = false, is_numbered = false, tells_which = false;
   int words = 0;

@@ -11,7 +11,7 @@ namespace {
 
 using namespace std::string_view_literals;
 
-constexpr std::size_t most_looked_at = 1 << 16;  // bytes
+constexpr std::size_t max_examined = 1 << 16;  // bytes
 
 constexpr std::string_view beside = "use history.edn or history.txt from the same folder";
 
@@ -128,7 +128,7 @@ std::string_view name_of_binary(std::string_view content) {
 }
 
 std::string why_no_history(std::string_view text) {
-  const std::string_view begin = text.substr(0, most_looked_at);
+  const std::string_view begin = text.substr(0, max_examined);
   if (begin.find('\0') != begin.npos) {
     return "this is not a text file; see docs/formats.md for the supported history formats";
   }

@@ -228,7 +228,7 @@ bool keeps_what_is_between(LineKind kind) {
 
 using Histories = std::vector<AnyHistory>;
 
-constexpr std::size_t most_histories = 1000;  // in one text
+constexpr std::size_t max_histories = 1000;  // in one text
 constexpr const char* too_many = "this text appears to contain more than 1,000 histories";
 
 AnyHistory read_maps(std::vector<FoundMap> events, const std::string& source,
@@ -339,7 +339,7 @@ class WrappedText {
 
   Histories one_by_one(std::vector<FoundMap> events, std::vector<std::string> warnings) {
     const auto beginnings = beginnings_in(events, marks_in(plain_), source_);
-    if (beginnings.size() > most_histories) {
+    if (beginnings.size() > max_histories) {
       throw HistoryError(source_, events[beginnings[1].event].line, too_many);
     }
     Histories histories;
@@ -413,7 +413,7 @@ class WrappedText {
       cuts.push_back(mark);
     }
     if (cuts.size() == 1) return {read_alone(all->format, all->text)};
-    if (cuts.size() > most_histories) throw HistoryError(source_, cuts[1]->line, too_many);
+    if (cuts.size() > max_histories) throw HistoryError(source_, cuts[1]->line, too_many);
     Histories histories;
     for (std::size_t i = 0; i < cuts.size(); ++i) {
       const std::int64_t begin = i == 0 ? 1 : cuts[i]->line;
@@ -471,9 +471,9 @@ std::optional<FoundLines> find_lines(std::string_view text) {
     counts[static_cast<std::size_t>(seen.back().kind)] += seen.back().is_sure;
   }
   counts[0] = 0;
-  const auto most = std::max_element(counts.begin(), counts.end());
-  if (*most == 0) return std::nullopt;
-  const auto kind = static_cast<LineKind>(most - counts.begin());
+  const auto limit = std::max_element(counts.begin(), counts.end());
+  if (*limit == 0) return std::nullopt;
+  const auto kind = static_cast<LineKind>(limit - counts.begin());
   const auto is_of_kind = [&](const SeenLine& line) { return line.kind == kind; };
   const auto first =
       static_cast<std::size_t>(std::find_if(seen.begin(), seen.end(), is_of_kind) - seen.begin());

@@ -15,7 +15,7 @@
 namespace faultrig {
 namespace {
 
-constexpr int most_nested = 64;
+constexpr int max_nested = 64;
 
 bool is_of_word(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' ||
@@ -27,7 +27,7 @@ class LooseJson {
   explicit LooseJson(std::string_view text) : text_(text) {}
 
   Value value(int depth) {
-    if (depth > most_nested) refuse(fmt::format("nested more than {} deep", most_nested));
+    if (depth > max_nested) refuse(fmt::format("nested more than {} deep", max_nested));
     skip_blank();
     switch (peek()) {
       case '{':

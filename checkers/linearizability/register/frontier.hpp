@@ -483,9 +483,9 @@ void Frontier<Words>::place_certain(const Place& from, std::uint32_t slot, bool 
   place.needed.remove(slot);
   if (fidelity_ != Fidelity::relaxed) place.usable.remove(slot);
   // It was absorbed, and may stay so.
-  const bool is_in_vain = operation.is_append() && !from.needed.has(slot) &&
-                          !foresight_->has_mismatches && !is_of_use(place.state);
-  if (is_in_vain) return;
+  const bool is_futile = operation.is_append() && !from.needed.has(slot) &&
+                         !foresight_->has_mismatches && !is_of_use(place.state);
+  if (is_futile) return;
   settle(place, operation.kind == RegisterOperation::Kind::write);
   const bool reaches =
       goal_ == Goal::is_placed ? slot == goal_slot_ : !place.needed.has(goal_slot_);

@@ -48,7 +48,7 @@ void Relay::expect(std::string text, Trouble trouble, int turns) {
   trouble_ = trouble;
   awaited_turns_ = turns;
   copies_ = turns_ = 0;
-  has_struck_ = false;
+  has_injected_ = false;
   ++round_;
 }
 
@@ -109,18 +109,18 @@ asio::awaitable<bool> Relay::may_go(std::shared_ptr<Link> link, bool from_client
     const bool is_new = copies_ == 0;
     const bool is_first = look_for_text(*link, bytes) && is_new;
     if (!is_first || trouble_ != Trouble::lose_request) co_return true;
-    has_struck_ = true;
+    has_injected_ = true;
     co_return false;
   }
   link->server_spoke = true;
-  const bool is_answer = link->carries == round_ && turns_ == awaited_turns_ && !has_struck_;
+  const bool is_answer = link->carries == round_ && turns_ == awaited_turns_ && !has_injected_;
   if (!is_answer) co_return true;
   if (trouble_ == Trouble::lose_answer) {
-    has_struck_ = true;
+    has_injected_ = true;
     co_return false;
   }
   if (trouble_ == Trouble::hold_answer) {
-    has_struck_ = true;
+    has_injected_ = true;
     boost::system::error_code released;
     co_await held_.async_wait(asio::redirect_error(asio::use_awaitable, released));
   }

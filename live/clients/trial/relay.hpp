@@ -36,7 +36,7 @@ class Relay {
   void expect(std::string text, Trouble trouble = Trouble::none, int turns = 0);
   int copies() const { return copies_; }  // of the text, in all connections since expect()
   int turns() const { return turns_; }    // since the text went by
-  bool has_struck() const { return has_struck_; }
+  bool has_injected() const { return has_injected_; }
   void release();
 
   int connections() const { return connections_; }  // that the client has made, ever
@@ -58,7 +58,7 @@ class Relay {
   int awaited_turns_ = 0;
   int copies_ = 0, turns_ = 0, connections_ = 0;
   int round_ = 0;  // grows with expect()
-  bool has_struck_ = false;
+  bool has_injected_ = false;
 };
 
 }  // namespace faultrig::live

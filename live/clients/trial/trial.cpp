@@ -229,8 +229,8 @@ class Trier {
     known_value_ = value;
     relay_.expect(value.to_string());
     const RpcResult written = ask(words_->write(known_key_, value));
-    usual_copies_ = relay_.copies();
-    usual_turns_ = relay_.turns();
+    normal_copies_ = relay_.copies();
+    normal_turns_ = relay_.turns();
     if (relay_.connections() == 0) {
       fail(name, fmt::format("it never connected to {}:{}", here_.node.ip, here_.node.port),
            "pass it the address: put {address}:{port} into its command");
@@ -285,23 +285,23 @@ class Trier {
   }
 
   void suffer(const std::string& name, Trouble trouble) {
-    if (usual_copies_ == 0) {
+    if (normal_copies_ == 0) {
       return tell({name, Result::left_out, "the value is not recognizable in what it sends", ""});
     }
     const Value value = fresh_value();
     const std::int64_t key = ++key_;
-    relay_.expect(value.to_string(), trouble, usual_turns_);
+    relay_.expect(value.to_string(), trouble, normal_turns_);
     const std::optional<RpcResult> result = ask_patiently(words_->write(key, value), trouble);
-    const bool has_struck = relay_.has_struck();
+    const bool has_injected = relay_.has_injected();
     relay_.release();
     // An answer that is taken for that of the next request shows here.
     const bool goes_on = is_there(known_key_, known_value_);
     const bool has_happened = is_there(key, value);
-    if (relay_.copies() > usual_copies_) {
+    if (relay_.copies() > normal_copies_) {
       fail(name, "it sent the request again",
            "disable retries in the driver: a late copy of an old write makes a correct system "
            "look wrong");
-    } else if (!has_struck) {
+    } else if (!has_injected) {
       tell({name, Result::left_out, "the request took a different path than the first one", ""});
     } else if (result && says_done(*result) && !has_happened) {
       fail(name, "it acknowledged the write, but a read did not return it",
@@ -326,12 +326,12 @@ class Trier {
     const auto is_over = std::make_shared<bool>(false);
     bool is_waiting = false;
     return ask_until(*client_, body, [&] {
-      if (trouble == Trouble::hold_answer && relay_.has_struck() && !is_waiting) {
+      if (trouble == Trouble::hold_answer && relay_.has_injected() && !is_waiting) {
         is_waiting = true;
         timer.expires_after(trial_.patience);
         timer.async_wait([is_over](boost::system::error_code) { *is_over = true; });
       }
-      return *is_over || relay_.copies() > usual_copies_;
+      return *is_over || relay_.copies() > normal_copies_;
     });
   }
 
@@ -347,7 +347,7 @@ class Trier {
   std::int64_t key_ = last_value_;
   std::int64_t known_key_ = 0;
   Value known_value_;
-  int usual_copies_ = 0, usual_turns_ = 0;
+  int normal_copies_ = 0, normal_turns_ = 0;
   bool has_failed_ = false;
 };
 

@@ -195,7 +195,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
  private:
   friend Base;
   static constexpr TimerId election = 1, heartbeat = 2;
-  static constexpr std::size_t most_waiting = 1'000, most_sent = 200;
+  static constexpr std::size_t max_waiting = 1'000, max_sent = 200;
   static constexpr Ballot certain{largest_field, 0};
 
   // Phase 1 collects promises, and phase 2 votes. The default for both is a majority.
@@ -207,11 +207,11 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     return static_cast<std::size_t>(chosen > 0 ? chosen : this->cluster_size() / 2 + 1);
   }
   void await_leader() {
-    this->set_timer(election, chance_.between(config_.election_ms, 2 * config_.election_ms));
+    this->set_timer(election, rng_.between(config_.election_ms, 2 * config_.election_ms));
   }
 
   void on_start(const Start& start) {
-    chance_ = this->recover(start, [&](Record record) {
+    rng_ = this->recover(start, [&](Record record) {
       if (const auto* promise = std::get_if<Promised>(&record)) {
         promised_ = std::max(promised_, promise->ballot);
       } else if (const auto* accept = std::get_if<Accept>(&record)) {
@@ -222,7 +222,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
       }
     });
     safe_ = executed_;
-    life_ = chance_.between(1, std::int64_t{1} << 52);
+    life_ = rng_.between(1, std::int64_t{1} << 52);
     this->trace("paxos.recover", {{"executed", executed_}});
     await_leader();
   }
@@ -256,7 +256,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     }
     Command command{request.body, this->place(), life_, ++last_number_, 0};
     requests_.emplace(command.number, request);
-    if (requests_.size() > most_waiting) requests_.erase(requests_.begin());
+    if (requests_.size() > max_waiting) requests_.erase(requests_.begin());
     if (leads_) return propose(next_++, std::move(command));
     this->send(*leader_, Forward{std::move(command)});
   }
@@ -408,9 +408,9 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
   // knows any more was done or given up.
   bool is_first(const Command& command) {
     std::set<std::int64_t>& done = done_[{command.origin, command.life}];
-    const bool is_old = done.size() == most_waiting && command.number < *done.begin();
+    const bool is_old = done.size() == max_waiting && command.number < *done.begin();
     if (is_old || !done.insert(command.number).second) return faults_.repeats_commands;
-    if (done.size() > most_waiting) done.erase(done.begin());
+    if (done.size() > max_waiting) done.erase(done.begin());
     return true;
   }
   void execute(const Command& command) {
@@ -441,7 +441,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
     progress_[from] = std::max(progress_[from], message.safe);
     Entries missing{message.executed + 1, {}};
     for (auto at = log_.lower_bound(missing.from); at != log_.end(); ++at) {
-      if (missing.commands.size() == most_sent) break;
+      if (missing.commands.size() == max_sent) break;
       missing.commands.push_back(at->second);
     }
     const bool is_behind = !missing.commands.empty() && log_.begin()->first <= missing.from;
@@ -459,7 +459,7 @@ class PaxosNode final : public ClusterNode<PaxosNode<Machine>, Message, Record, 
   typename Machine::Config config_;
   Faults faults_;
   Machine machine_;
-  Random chance_{0};
+  Random rng_{0};
   std::int64_t life_ = 0;  // 0 while it reads its disk
 
   // As an acceptor.

@@ -159,10 +159,10 @@ struct Walked {
 };
 
 template <typename Tree>
-Walked walk(const SmallWorld& world, OrderBounds bounds, std::size_t most_runs) {
+Walked walk(const SmallWorld& world, OrderBounds bounds, std::size_t max_runs) {
   Walked walked;
   Tree tree(bounds);
-  while (!walked.is_finished && walked.runs < most_runs) {
+  while (!walked.is_finished && walked.runs < max_runs) {
     ++walked.runs;
     if (const std::optional<Sights> sights = world.run(tree)) walked.sights.insert(*sights);
     walked.is_finished = !tree.next();
@@ -171,13 +171,13 @@ Walked walk(const SmallWorld& world, OrderBounds bounds, std::size_t most_runs) 
 }
 
 void hold_against_twin(OrderBounds bounds, const std::vector<int>& operations, int systems) {
-  constexpr std::size_t most_runs = 1'500;
+  constexpr std::size_t max_runs = 1'500;
   std::size_t plain_runs = 0, reduced_runs = 0;
   for (std::uint64_t system = 1; systems > 0; ++system) {
     const SmallWorld world{system, operations, system % 2 == 0};
-    const Walked reduced = walk<OrderTree>(world, bounds, most_runs / 4);
+    const Walked reduced = walk<OrderTree>(world, bounds, max_runs / 4);
     if (!reduced.is_finished) continue;
-    const Walked plain = walk<EveryOrder>(world, bounds, most_runs);
+    const Walked plain = walk<EveryOrder>(world, bounds, max_runs);
     if (!plain.is_finished) continue;
     ASSERT_EQ(reduced.sights.size(), plain.sights.size()) << "system " << system;
     ASSERT_TRUE(reduced.sights == plain.sights) << "system " << system;

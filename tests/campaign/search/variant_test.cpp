@@ -69,10 +69,10 @@ TEST(RunVariant, a_crowd_has_more_clients_and_requests_within_bounds) {
   plan.clients = 5;
   plan.rate = 100;
   const ReadySimulation ready = read_simulation(plan, raft_kv_manifest());
-  SearchWay way;
+  SearchTactic way;
   way.load = 4;
   const auto runner = make_simulation_runner(experiment_of(ready));
-  const VariantMeans means = search_ground(*runner).means;
+  const VariantOptions means = search_context(*runner).means;
   const RunVariant variant = fresh_variant(plan, way, 1, means, Random(1));
   EXPECT_FALSE(variant.is_seed_alone());
   EXPECT_EQ(plan_of(plan, variant, means).clients, 20);
@@ -82,12 +82,12 @@ TEST(RunVariant, a_crowd_has_more_clients_and_requests_within_bounds) {
   EXPECT_TRUE(fresh_variant(plan, way, 1, {}, Random(1)).is_seed_alone());  // as in a machine
 }
 
-std::multiset<std::string> families_in_storm(const std::string& nemesis, int strikes) {
+std::multiset<std::string> families_in_storm(const std::string& nemesis, int injections) {
   const RunPlan plan = simulated_plan("", nemesis);
   const ReadySimulation ready = read_simulation(plan, raft_kv_manifest());
   const auto runner = make_simulation_runner(experiment_of(ready));
-  const VariantMeans means = search_ground(*runner).means;
-  const SearchWay way{0.5, {}, {}, 0, 0.25, strikes};
+  const VariantOptions means = search_context(*runner).means;
+  const SearchTactic way{0.5, {}, {}, 0, 0.25, injections};
   const RunPlan storm = plan_of(plan, fresh_variant(plan, way, 1, means, Random(1)), means);
   EXPECT_EQ(storm.rate, plan.rate / 4);
   EXPECT_EQ(storm.clients, plan.clients);
@@ -117,7 +117,7 @@ TEST(WorkShares, the_opening_costs_less_than_a_whole_run) {
     WorkShares shares(shortest);
     double length = 0;
     for (std::size_t way = 0; (way = shares.next()) != 0;) {
-      length += std::max(shortest, search_ways[way].thinned_length());
+      length += std::max(shortest, search_tactics[way].thinned_length());
     }
     EXPECT_LT(length, 1) << shortest;
     EXPECT_EQ(length > 0, shortest < 1) << shortest;
@@ -128,7 +128,7 @@ TEST(RunVariant, a_slower_network_is_asked_for_nothing_in_time) {
   const RunPlan plan = simulated_plan("progress_ms = 3000", "[nemesis]\nfaults = [\"swarm\"]\n");
   const ReadySimulation ready = read_simulation(plan, raft_kv_manifest());
   const auto runner = make_simulation_runner(experiment_of(ready));
-  const VariantMeans means = search_ground(*runner).means;
+  const VariantOptions means = search_context(*runner).means;
   RunVariant variant;
   EXPECT_TRUE(variant.is_seed_alone());
   EXPECT_EQ(plan_of(plan, variant, means).progress, milliseconds(3'000));
@@ -143,7 +143,7 @@ TEST(RunVariant, a_network_that_the_plan_describes_stays_as_it_is) {
   const RunPlan plan = simulated_plan("", "[sim]\nlatency_max_us = 900\n");
   const ReadySimulation ready = read_simulation(plan, raft_kv_manifest());
   const auto runner = make_simulation_runner(experiment_of(ready));
-  EXPECT_FALSE(search_ground(*runner).means.slow_down);
+  EXPECT_FALSE(search_context(*runner).means.slow_down);
 }
 
 TEST(RunVariant, what_is_promised_in_time_keeps_its_network_and_its_load) {
@@ -152,7 +152,7 @@ TEST(RunVariant, what_is_promised_in_time_keeps_its_network_and_its_load) {
   for (const RunPlan& plan : {with_deadline, simulated_plan("converge_ms = 2000")}) {
     const ReadySimulation ready = read_simulation(plan, raft_kv_manifest());
     const auto runner = make_simulation_runner(experiment_of(ready));
-    const VariantMeans means = search_ground(*runner).means;
+    const VariantOptions means = search_context(*runner).means;
     EXPECT_FALSE(means.slow_down);
     EXPECT_FALSE(means.takes_loads);
   }
@@ -172,14 +172,14 @@ TEST(RunVariant, a_wrong_branch_is_refused_with_its_place) {
 
 TEST(WorkShares, every_way_gets_its_share) {
   WorkShares shares;
-  std::array<double, search_ways.size()> work{};
+  std::array<double, search_tactics.size()> work{};
   for (int i = 0; i < 2'000; ++i) {
     const std::size_t way = shares.next();
     work[way] += 10;
     shares.note(way, 10);
   }
   for (std::size_t way = 0; way < work.size(); ++way) {
-    EXPECT_NEAR(work[way] / 20'000, search_ways[way].share, 0.01) << way;
+    EXPECT_NEAR(work[way] / 20'000, search_tactics[way].share, 0.01) << way;
   }
 }
 

@@ -33,7 +33,7 @@ IsolationAnswer judged(const std::string& text, IsolationLevel level) {
   const AnyHistory read = read_any_history(text, "h");
   const TransactionHistory history =
       transaction_history(read.history.operations(), {}, true, read.has_real_time);
-  return judge_isolation(history, {}, {}, level);
+  return check_isolation(history, {}, {}, level);
 }
 
 using Sessions = std::vector<std::string>;

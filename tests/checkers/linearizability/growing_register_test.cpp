@@ -1,5 +1,6 @@
 // Registers that are appended to, by the search of their own and by the general one, which knows
-// nothing of what makes it fast and is held against every order itself (search_property_test.cpp).
+// nothing of what makes it fast and is checked against every order itself
+// (search_property_test.cpp).
 #include <gtest/gtest.h>
 
 #include <string>

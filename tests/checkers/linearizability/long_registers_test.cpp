@@ -29,7 +29,7 @@ std::optional<Verdict> judged_in_pieces(const std::string& text,
   const auto history = read_long_registers(lines, "cas-register", Value(0));
   if (!history) return std::nullopt;
   if (operations != nullptr) *operations = history->operations;
-  return judge_long_registers(*history, {.threads = 1}, {});
+  return check_long_registers(*history, {.threads = 1}, {});
 }
 
 // `keys`: 0 for none; else each operation is about one of so many.

@@ -1,4 +1,4 @@
-// What the judge shows is evidence by itself, and no further operation takes a breach away.
+// What the checker shows is evidence by itself, and no further operation takes a breach away.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -68,13 +68,13 @@ bool is_whole(const NotIsolated::Anomaly& anomaly) {
                       [](const auto& step) { return step.is_inferred && step.shown_by.empty(); });
 }
 
-std::map<std::string, int> judge_evidence(const TransactionShape& shape, int histories) {
+std::map<std::string, int> check_evidence(const TransactionShape& shape, int histories) {
   std::map<std::string, int> judged;
   for (int seed = 0; seed < histories; ++seed) {
     const std::vector<Operation> whole =
         random_transactions(shape, static_cast<std::uint64_t>(seed) + 50'000);
     const TransactionHistory history = transaction_history(whole, Value());
-    const IsolationAnswer answer = judge_isolation(history, {});
+    const IsolationAnswer answer = check_isolation(history, {});
     for (const IsolationLevel level : isolation_levels()) {
       if (answer[level] != Validity::invalid) continue;
       for (const auto& anomaly : isolation_evidence(history, answer, level).anomalies) {
@@ -92,12 +92,12 @@ std::map<std::string, int> judge_evidence(const TransactionShape& shape, int his
 }
 
 TEST(EvidenceProperty, each_anomaly_of_lists_breaks_the_level_alone) {
-  const auto judged = judge_evidence({.transactions = 4, .keys = 2}, 150);
+  const auto judged = check_evidence({.transactions = 4, .keys = 2}, 150);
   EXPECT_GE(judged.size(), 8U);
 }
 
 TEST(EvidenceProperty, each_anomaly_of_registers_breaks_the_level_alone) {
-  const auto judged = judge_evidence({.transactions = 4, .keys = 2, .are_lists = false}, 150);
+  const auto judged = check_evidence({.transactions = 4, .keys = 2, .are_lists = false}, 150);
   EXPECT_GE(judged.size(), 5U);
 }
 
@@ -153,7 +153,7 @@ TEST(EvidenceProperty, no_further_read_mends_a_history) {
     std::vector<Validity> before(isolation_levels().size(), Validity::valid);
     for (int more = 0; more < 3; ++more) {
       const TransactionHistory history = transaction_history(operations, Value());
-      const IsolationAnswer answer = judge_isolation(history, {});
+      const IsolationAnswer answer = check_isolation(history, {});
       two_orders += shows_two_orders(history, answer, operations) ? 1 : 0;
       for (const IsolationLevel level : isolation_levels()) {
         const auto number = static_cast<std::size_t>(level);
@@ -192,7 +192,7 @@ TEST(EvidenceProperty, init_comes_first_as_the_definitions_say) {
     operations.front().input = operations.front().output = Value::map({{"0", 1'000}, {"1", 1'001}});
     // Others may have read what the first one wrote before it was an init.
     const TransactionHistory history = transaction_history(operations, Value());
-    const IsolationAnswer answer = judge_isolation(history, {});
+    const IsolationAnswer answer = check_isolation(history, {});
     for (const IsolationLevel level : isolation_levels()) {
       if (answer[level] == Validity::unknown) continue;
       const bool is_kept = answer[level] == Validity::valid;

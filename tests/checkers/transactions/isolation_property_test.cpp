@@ -1,4 +1,4 @@
-// The judge against the definitions, on small histories of every kind.
+// The checker against the definitions, on small histories of every kind.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -30,7 +30,7 @@ std::string words_of(const std::vector<Operation>& operations) {
   return text;
 }
 
-constexpr int most_shown = 12;  // wrong verdicts
+constexpr int max_shown = 12;  // wrong verdicts
 
 struct Tally {
   int kept = 0;
@@ -55,7 +55,7 @@ std::string mistakes_in(const IsolationAnswer& answer, const std::vector<bool>& 
 std::string mistakes_of_shortcuts(const TransactionHistory& history, const IsolationAnswer& whole,
                                   const std::vector<bool>& holds, std::uint64_t seed) {
   for (const IsolationLevel asked : isolation_levels()) {
-    const IsolationAnswer answer = judge_isolation(history, CheckBudget{}, {}, asked);
+    const IsolationAnswer answer = check_isolation(history, CheckBudget{}, {}, asked);
     std::string mistakes = mistakes_in(answer, holds);
     if (answer[asked] == Validity::unknown && whole[asked] != Validity::unknown) {
       mistakes += "no verdict; ";
@@ -69,7 +69,7 @@ std::string mistakes_of_shortcuts(const TransactionHistory& history, const Isola
   for (const std::uint64_t steps : {std::uint64_t{0}, seed % 200}) {
     CheckBudget budget;
     budget.steps = steps;
-    const std::string mistakes = mistakes_in(judge_isolation(history, budget), holds);
+    const std::string mistakes = mistakes_in(check_isolation(history, budget), holds);
     if (!mistakes.empty()) return fmt::format("with {} steps: {}", steps, mistakes);
   }
   return "";
@@ -79,10 +79,10 @@ std::string mistakes_of_shortcuts(const TransactionHistory& history, const Isola
 std::map<IsolationLevel, Tally> compare(const TransactionShape& shape, int histories) {
   std::map<IsolationLevel, Tally> tallies;
   int wrong = 0;
-  for (std::uint64_t seed = 0; std::cmp_less(seed, histories) && wrong < most_shown; ++seed) {
+  for (std::uint64_t seed = 0; std::cmp_less(seed, histories) && wrong < max_shown; ++seed) {
     const std::vector<Operation> operations = random_transactions(shape, seed);
     const TransactionHistory history = transaction_history(operations, Value());
-    const IsolationAnswer answer = judge_isolation(history, CheckBudget{});
+    const IsolationAnswer answer = check_isolation(history, CheckBudget{});
     std::vector<bool> holds(isolation_levels().size());
     for (const IsolationLevel level : isolation_levels()) {
       holds[static_cast<std::size_t>(level)] = could_be(level, operations);
@@ -128,8 +128,8 @@ TEST(IsolationProperty, orders_of_seven_transactions_are_found_where_there_are_s
     const TransactionHistory history = transaction_history(operations, Value());
     for (const auto level :
          {IsolationLevel::serializable, IsolationLevel::strong_session_serializable}) {
-      const Validity validity = judge_isolation(history, CheckBudget{})[level];
-      const Validity alone = judge_isolation(history, CheckBudget{}, {}, level)[level];
+      const Validity validity = check_isolation(history, CheckBudget{})[level];
+      const Validity alone = check_isolation(history, CheckBudget{}, {}, level)[level];
       const bool is_possible = could_be(level, operations);
       kept += is_possible ? 1 : 0;
       EXPECT_EQ(validity, is_possible ? Validity::valid : Validity::invalid)

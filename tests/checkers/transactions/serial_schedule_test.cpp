@@ -14,7 +14,7 @@
 namespace faultrig::testing {
 namespace {
 
-// Rounds in which every client has one transaction under way, carried out in an order drawn at
+// Rounds in which every client has one transaction under way, executed in an order drawn at
 // random: a read of one of four registers and a write to one of them.
 std::vector<Operation> transactions_in_rounds(int rounds, int clients_at_once = 8) {
   std::mt19937 random(7);
@@ -72,8 +72,8 @@ TEST(SerialSchedule, leaves_open_what_the_budget_does_not_allow_to_say) {
   constexpr auto asked = IsolationLevel::strict_serializable;
   const std::vector<Operation> operations = transactions_in_rounds(500);
   const TransactionHistory history = transaction_history(operations, {});
-  EXPECT_EQ(judge_isolation(history, {}, {}, asked)[asked], Validity::valid);
-  const IsolationAnswer answer = judge_isolation(history, {.steps = 1000}, {}, asked);
+  EXPECT_EQ(check_isolation(history, {}, {}, asked)[asked], Validity::valid);
+  const IsolationAnswer answer = check_isolation(history, {.steps = 1000}, {}, asked);
   EXPECT_EQ(answer[asked], Validity::unknown);
   EXPECT_NE(answer.why_unknown.find("budget"), std::string::npos) << answer.why_unknown;
   EXPECT_NE(answer.why_unknown.find("try fewer clients on one key"), std::string::npos)
@@ -122,15 +122,15 @@ std::vector<Operation> blind_crowd(std::uint32_t seed) {
 }
 
 TEST(SerialSchedule, orders_the_blind_writes_of_a_thousand_clients) {
-  std::uint64_t most_steps = 0;
+  std::uint64_t max_steps = 0;
   for (std::uint32_t seed = 0; seed < 12; ++seed) {
     const std::vector<Operation> operations = blind_crowd(seed);
     const TransactionHistory history = transaction_history(operations, {});
     std::uint64_t steps = CheckBudget().steps;
     EXPECT_TRUE(serial_schedule(history, transaction_effects(history, nullptr), steps)) << seed;
-    most_steps = std::max(most_steps, CheckBudget().steps - steps);
+    max_steps = std::max(max_steps, CheckBudget().steps - steps);
   }
-  EXPECT_GT(most_steps, 2000U * 2000) << "more than few clients would be granted";
+  EXPECT_GT(max_steps, 2000U * 2000) << "more than few clients would be granted";
 }
 
 }  // namespace

@@ -20,13 +20,13 @@ class SessionsTwin {
     replies_.push_back({client, id, fingerprint, reply});
     std::erase(clients_, client);
     clients_.push_back(client);
-    if (replies_.size() > limits_.most_replies) {
+    if (replies_.size() > limits_.max_replies) {
       const Reply& oldest = replies_.front();
       const auto floor = floors_.try_emplace(oldest.client, -1).first;
       floor->second = std::max(floor->second, oldest.id);
       replies_.erase(replies_.begin());
     }
-    if (clients_.size() > limits_.most_clients) {
+    if (clients_.size() > limits_.max_clients) {
       const std::string gone = clients_.front();
       std::erase_if(replies_, [&](const Reply& old) { return old.client == gone; });
       floors_.erase(gone);
