@@ -179,9 +179,10 @@ std::string_view frame_in(std::string_view line) {
 // Frames of the machinery that reports a failure, which would push its cause off the screen.
 bool is_runtime_frame(std::string_view frame) {
   constexpr std::string_view prefixes[] = {
-      "runtime.",  "panic(",      "std::panicking",    "core::panicking", "rust_begin_unwind",
-      "__rustc::", "/rustc/",     "core::option::",    "core::result::",  "__interceptor_",
-      "__asan",    "__sanitizer", "__gnu_cxx::__verb", "std::terminate",  "__cxa_"};
+      "runtime.",          "panic(",         "std::panicking", "core::panicking",
+      "rust_begin_unwind", "__rustc::",      "/rustc/",        "core::option::",
+      "core::result::",    "__interceptor_", "__asan",         "__sanitizer",
+      "__gnu_cxx::__verb", "std::terminate", "__cxa_",         "net/http.(*conn).serve.func"};
   return std::ranges::any_of(prefixes, [&](auto prefix) { return frame.starts_with(prefix); });
 }
 
