@@ -23,8 +23,6 @@ struct HttpRequest {
   void set_header(const std::string& name, const std::string& value);  // replaces an earlier one
 };
 
-bool is_same_header(std::string_view one, std::string_view other);
-
 struct HttpAnswer {
   int status = 0;
   std::string body;

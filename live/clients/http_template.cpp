@@ -7,6 +7,7 @@
 
 #include "checkers/history/json.hpp"
 #include "checkers/history/whole.hpp"
+#include "checkers/strings.hpp"
 #include "harness/archives.hpp"
 #include "harness/plan/manifest.hpp"
 #include "live/clients/client_settings.hpp"
@@ -88,8 +89,8 @@ bool is_http_token(std::string_view name) {
 }
 
 bool may_set_header(std::string_view name) {
-  return is_http_token(name) && !is_same_header(name, "Content-Length") &&
-         !is_same_header(name, "Transfer-Encoding");
+  const std::string lower = strings::lower_case(name);
+  return is_http_token(name) && lower != "content-length" && lower != "transfer-encoding";
 }
 
 std::string with_braces_escaped(std::string_view text) {

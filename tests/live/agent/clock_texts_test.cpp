@@ -26,9 +26,9 @@ TEST(clock_texts, come_back_as_they_were) {
 TEST(clock_texts, refuses_what_nobody_says) {
   EXPECT_THROW(clock_setting_of({}), EnvironmentError);
   EXPECT_THROW(clock_setting_of({"0", "0", "0", "0", "0", "0"}), EnvironmentError);
-  for (std::size_t at = 0; at < to_texts({}).size(); ++at) {
+  for (std::size_t at = 0; at < to_texts(ClockSetting{}).size(); ++at) {
     for (const char* text : {"", "x", "1x", "9223372036854775807", "99999999999999999999999"}) {
-      std::vector<std::string> texts = to_texts({});
+      std::vector<std::string> texts = to_texts(ClockSetting{});
       texts[at] = text;
       EXPECT_THROW(clock_setting_of(texts), EnvironmentError) << at << " " << text;
     }

@@ -16,7 +16,8 @@ TEST(DynamoHandoff, NothingIsLostHoweverMembersComeAndGo) {
   bool was_without_members = false;
   for (std::uint64_t seed = 1; seed <= 30; ++seed) {
     Random random(seed);
-    TestCluster cluster({.nodes = 3, .config = {.n = 1, .r = 1, .w = 1}, .bugs = {}, .seed = seed});
+    TestCluster cluster(
+        {.nodes = 3, .config = {{.n = 1, .r = 1, .w = 1}}, .bugs = {}, .seed = seed});
     const auto any_node = [&] { return cluster.names()[random.below(3)]; };
     for (int key = 0; key < 6; ++key) {
       cluster.request("c1", any_node(), {{"type", "write"}, {"key", key}, {"value", key}});
