@@ -56,7 +56,9 @@ TEST_F(CommandLine, a_limit_in_seconds_ends_a_check_that_would_take_years) {
   scratch.write("hard.edn", history);
   const Result result = call({"check", "hard.edn", "--model", "counter", "--check-limit", "1s"});
   EXPECT_EQ(result.exit_code, 2) << result.output;
-  EXPECT_TRUE(says(result, "the time limit was reached")) << result.output;
+  // The search notices the limit itself, unless the watchdog of the command is earlier.
+  EXPECT_TRUE(says(result, "the time limit was reached") || says(result, "the check timed out"))
+      << result.output;
 }
 
 TEST_F(CommandLine, a_queue_may_hand_out_a_value_again_where_that_is_promised) {

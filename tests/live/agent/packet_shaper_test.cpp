@@ -23,7 +23,7 @@ TEST(packet_shaper, says_why_it_cannot_be) {
     EXPECT_EQ(obstacle_on(machines, many),
               "a host can shape packets to at most 7 others, but there are 8");
     EXPECT_EQ(obstacle_on(machines, {{"n1", 0x7f000001}}), "node n1 is on the same host");
-    EXPECT_NE(obstacle_on(machines, {{"n1", 0x08080808}}).find("cannot find the route to a peer"),
+    EXPECT_NE(obstacle_on(machines, {{"n1", 0x08080808}}).find("cannot find a route to"),
               std::string::npos);
   });
 }
