@@ -262,8 +262,9 @@ ProgramProcess::ProgramProcess(const std::vector<std::string>& command, Home hom
                                const ProgramEnvironment& added)
     : home_(home) {
   threads_before_ = threads_of_machine();
-  std::vector<std::string> words = command, environment = environment_of_nodes(added);
-  const std::vector<char*> arguments = exec_pointers(words), variables = exec_pointers(environment);
+  const std::vector<std::string> environment = environment_of_nodes(added);
+  const std::vector<char*> arguments = exec_pointers(command),
+                           variables = exec_pointers(environment);
   Pipe input = make_pipe(), output = make_pipe(), errors = make_pipe(), report = make_pipe();
   const std::array<int, 3> standard = {
       input.reads.get(), output.writes.get(),

@@ -9,6 +9,7 @@
 #include <boost/asio/io_context.hpp>
 #include <future>
 #include <optional>
+#include <tuple>
 
 #include "tests/clients/client_support.hpp"
 #include "tests/live/loopback_support.hpp"
@@ -44,7 +45,7 @@ class Caller {
   Caller(ClientNetwork& network, std::chrono::milliseconds timeout)
       : client_(json_lines_client({})({loop_, network, 0, timeout})) {}
 
-  RpcResult call(Value body = Value::map({{"type", "echo"}})) {
+  RpcResult call(const Value& body = Value::map({{"type", "echo"}})) {
     std::optional<RpcResult> result;
     client_->call(7, "n1", body, [&](const RpcResult& got) { result = got; });
     loop_.restart();
@@ -117,7 +118,8 @@ TEST(JsonLines, a_connection_that_hangs_is_not_sent) {
   std::vector<Descriptor> fillers;
   for (int i = 0; i < 4; ++i) {
     fillers.emplace_back(network.open_client_socket(0));
-    ::connect(fillers.back().get(), reinterpret_cast<sockaddr*>(&address), sizeof address);
+    std::ignore =
+        ::connect(fillers.back().get(), reinterpret_cast<sockaddr*>(&address), sizeof address);
   }
   Caller caller(network, 50ms);
   const RpcResult result = caller.call();

@@ -1,5 +1,5 @@
-#include "harness/run/run_record.hpp"
 #include "runner/read_logs.hpp"
+#include "harness/run/run_record.hpp"
 
 #include <gtest/gtest.h>
 

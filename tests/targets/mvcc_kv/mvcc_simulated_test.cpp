@@ -5,8 +5,6 @@
 
 namespace faultrig::mvcc_kv {
 
-SimulatedTarget simulated_target();
-
 namespace {
 
 std::string refusal(const NodeSettings& settings) {

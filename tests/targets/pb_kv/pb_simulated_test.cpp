@@ -8,8 +8,6 @@
 
 namespace faultrig::pb_kv {
 
-SimulatedTarget simulated_target();
-
 namespace {
 
 std::string refusal(const NodeSettings& settings) {
