@@ -138,9 +138,9 @@ class OneItem {
   }
 
   Trial trial_of(const RunRequest& request) const {
-    const bool is_limited = grading_.patience && traits_.is_simulated;
+    const bool is_limited = grading_.make_run_limit && traits_.is_simulated;
     return ready_.of(request.seed)
-        .run(request, is_limited ? Cancellation(grading_.patience()) : Cancellation());
+        .run(request, is_limited ? Cancellation(grading_.make_run_limit()) : Cancellation());
   }
   JudgedRun run(std::uint64_t seed) const { return trial_of({seed}).run; }
 

@@ -37,7 +37,7 @@ struct ItemGrading {
   bool is_cpu_limit_stated = true;  // if not, a run that exceeds it leaves the item ungraded
   std::function<bool()> is_over;    // the item has had its time; asked before every seed
   // Made at the start of every run: asked during it, and says why the run has to end, or nothing.
-  std::function<std::function<Stop()>()> patience;
+  std::function<std::function<Stop()>()> make_run_limit;
   // How many messages nodes have sent each other in all runs of the calling thread; may be empty.
   std::function<std::uint64_t()> messages;
   // The most that the files of a node took in them since this was asked last; may be empty.

@@ -121,10 +121,10 @@ class OneWork {
     judging.messages = messages_in_this_thread;
     judging.disk_bytes = take_fullest_disk;
     const unsigned runs_at_once = std::min(order_.jobs, max_runs_at_once);
-    const TimeLimits patience = limits_for_programs(runs_at_once);
-    judging.patience = [patience, max_mb = lab_.sent_mb]() -> std::function<Stop()> {
-      if (max_mb == 0) return limit_on_run(patience);
-      return [time = limit_on_run(patience), messages = limit_on_messages(max_mb)] {
+    const TimeLimits limits = limits_for_programs(runs_at_once);
+    judging.make_run_limit = [limits, max_mb = lab_.sent_mb]() -> std::function<Stop()> {
+      if (max_mb == 0) return limit_on_run(limits);
+      return [time = limit_on_run(limits), messages = limit_on_messages(max_mb)] {
         const Stop flood = messages();
         return flood.empty() ? Stop(time()) : flood;
       };

@@ -98,7 +98,8 @@ void expect_model(const std::string& script) {
 constexpr std::size_t tests_at_once = 8;
 
 JudgedRun run_test(Runner& runner, std::uint64_t seed, const ItemGrading& judging) {
-  return runner.run({seed}, judging.patience ? Cancellation(judging.patience()) : Cancellation())
+  return runner
+      .run({seed}, judging.make_run_limit ? Cancellation(judging.make_run_limit()) : Cancellation())
       .run;
 }
 

@@ -31,8 +31,8 @@ constexpr int share_of_readings = 20;
 
 class RunTimeLimit {
  public:
-  explicit RunTimeLimit(const TimeLimits& patience)
-      : time_limits_(patience), next_(patience.clock() + between_readings) {}
+  explicit RunTimeLimit(const TimeLimits& limits)
+      : time_limits_(limits), next_(limits.clock() + between_readings) {}
 
   std::string ask() {
     if (reason_.empty()) look();
@@ -167,8 +167,8 @@ std::chrono::nanoseconds charged_time(std::chrono::nanoseconds real, std::chrono
   return std::clamp<std::chrono::nanoseconds>(cpu / std::max(jobs, 1u), real / max_slowdown, real);
 }
 
-std::function<std::string()> limit_on_run(const TimeLimits& patience) {
-  return [run = RunTimeLimit(patience)]() mutable { return run.ask(); };
+std::function<std::string()> limit_on_run(const TimeLimits& limits) {
+  return [run = RunTimeLimit(limits)]() mutable { return run.ask(); };
 }
 
 const SimulatedTarget* guarded_target(const SimulatedTarget* target) {

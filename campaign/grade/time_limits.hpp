@@ -37,7 +37,7 @@ std::chrono::nanoseconds charged_time(std::chrono::nanoseconds real, std::chrono
                                       unsigned jobs);
 
 // Begins now. To be asked during the run: why it has to end, or nothing.
-std::function<std::string()> limit_on_run(const TimeLimits& patience);
+std::function<std::string()> limit_on_run(const TimeLimits& limits);
 
 // Students' programs as nodes of a simulation that ends: virtual time stands still while a program
 // asks for one step after the other, so it would wait for ever for one that does so without end.

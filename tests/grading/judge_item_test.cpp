@@ -83,7 +83,7 @@ TEST(JudgeItem, judged_by_one_seed_of_many_is_not_judged) {
 TEST(JudgeItem, is_lost_at_the_cpu_limit_only_if_the_sheet_states_it) {
   const std::string reason = std::string(cpu_limit_reached) + " 30 s in one run";
   ItemGrading judging;
-  judging.patience = [&reason] { return [&reason] { return Stop(reason); }; };
+  judging.make_run_limit = [&reason] { return [&reason] { return Stop(reason); }; };
   const LabItem item = item_with(Guarantee::works, "");
   EXPECT_EQ(check_item(item, ready(item), {1}, judging).finding, "too slow");
   judging.is_cpu_limit_stated = false;
