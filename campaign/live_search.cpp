@@ -358,10 +358,15 @@ std::optional<SearchSpeed::Probe> SearchSpeed::next_probe() const {
   return probes_.empty() ? std::nullopt : std::optional(probes_.front());
 }
 
-std::string SearchSpeed::misbehavior(const Trial& probe) const {
+std::string SearchSpeed::new_warning(const Trial& probe) const {
   for (const std::string& warning : probe.run.record.warnings) {
     if (std::ranges::count(normal_warnings_, kind_of_warning(warning)) == 0) return warning;
   }
+  return "";
+}
+
+std::string SearchSpeed::misbehavior(const Trial& probe) const {
+  if (std::string warning = new_warning(probe); !warning.empty()) return warning;
   const RunResult& result = probe.result;
   if (result.validity != Validity::valid && result.validity != normal_.validity) {
     return result.reason();
@@ -385,6 +390,10 @@ void SearchSpeed::learn_from_probe(const Trial& probe) {
   const bool is_last = tried.speed == 1 || is_given_;
   if (!why.empty() && !is_last) {
     if (tried.has_stalls) return;
+    // A warning, such as one about the cycle counter, would hold at any other fast speed too.
+    if (!new_warning(probe).empty()) {
+      std::erase_if(probes_, [](const Probe& next) { return next.speed > 1; });
+    }
     speed_ = probes_.empty() ? 1 : probes_.front().speed;
     note_ = fmt::format("{}, since a faster run without faults misbehaved: {}",
                         describe_speed(speed_), why);

@@ -76,6 +76,7 @@ class SearchSpeed {
   const std::string& note() const { return note_; }
 
  private:
+  std::string new_warning(const Trial& probe) const;
   std::string misbehavior(const Trial& probe) const;
 
   RunResult normal_;

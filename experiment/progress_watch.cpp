@@ -7,6 +7,7 @@
 #include "checkers/built_in_checks.hpp"
 #include "experiment/promises.hpp"
 #include "harness/faults/fault_catalog.hpp"
+#include "harness/plan/clock_speed.hpp"
 #include "harness/run/service.hpp"
 #include "harness/run/supervisor.hpp"
 
@@ -25,6 +26,7 @@ constexpr Duration unmeasured_wait = std::chrono::seconds(1);
 
 ProgressWatch::ProgressWatch(const TargetManifest& manifest, const RunPlan& plan)
     : request_timeout_(plan.timeout),
+      speed_(clock_speed(plan)),
       ends_run_(plan.expected_checker.empty() || plan.expected_checker == checks::progress) {
   if (plan.progress.count() > 0) return;
   RunPlan promised = plan;
@@ -69,7 +71,7 @@ void ProgressWatch::see(const Event& event) {
 }
 
 void ProgressWatch::restart_wait(Time now) {
-  began_ = now;
+  began_ = std::max(now, fast_until_);
   measured_since_.reset();
   stalled_ = {};
   unserved_.clear();
@@ -101,6 +103,7 @@ void ProgressWatch::look(Time now) {
   ClockControl* const clocks = cluster_->controls().clocks;
   if (clocks != nullptr && clocks->slow_down()) {
     slowed_down_ = now;
+    fast_until_ = now + slow_down_notice * speed_;
     return restart_wait(now);
   }
   const std::string starvation = starvation_during(

@@ -43,6 +43,7 @@ class ProgressWatch final : public RunObserver {
 
   std::chrono::milliseconds within_{};  // 0: nothing is checked
   Duration request_timeout_;
+  int speed_;
   bool ends_run_;
   Cluster* cluster_ = nullptr;
   const FaultInjector* injector_ = nullptr;
@@ -65,6 +66,7 @@ class ProgressWatch final : public RunObserver {
   Duration stalled_{};
 
   std::optional<Time> slowed_down_;
+  Time fast_until_{};  // no wait begins before the clocks have really slowed down
   std::optional<ProgressRecord> violation_;
   std::string starvation_;
 };

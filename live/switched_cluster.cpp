@@ -92,9 +92,9 @@ void SwitchedCluster::set_disk(const NodeName& node, const DiskRule& rule) {
 
 // The moment lies ahead, so that no program has read a later time before it learns of the change.
 bool SwitchedCluster::slow_down() {
-  constexpr std::chrono::nanoseconds notice = std::chrono::milliseconds(100);
   if (!run_clock_.is_fast() || run_clock_.slowed_at() != 0) return false;
-  const std::chrono::steady_clock::time_point moment = std::chrono::steady_clock::now() + notice;
+  const std::chrono::steady_clock::time_point moment =
+      std::chrono::steady_clock::now() + slow_down_notice;
   run_clock_.slow_down_at(moment.time_since_epoch().count());
   clocks_.slow_down_at(moment.time_since_epoch().count());
   return true;

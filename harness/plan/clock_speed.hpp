@@ -24,6 +24,9 @@ inline std::chrono::milliseconds ready_timeout(const RunPlan& plan) {
 // longer by as much, so the system has had all of that timeout at normal speed before it is blamed.
 inline constexpr std::chrono::seconds fast_recovery_time{15};
 
+// The real time for which clocks stay fast after they were told to slow down.
+inline constexpr std::chrono::milliseconds slow_down_notice{100};
+
 // False for a trial run (`local.confirm = false`), whose findings about time may be wrong: it keeps
 // its speed, and by default waits only `fast_recovery_time` for the system to recover.
 inline bool confirms_liveness(const RunPlan& plan) {

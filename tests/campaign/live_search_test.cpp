@@ -393,6 +393,18 @@ TEST_F(LiveSearchOfSystem, reports_a_smaller_plan_for_a_hang_only_after_a_full_w
   EXPECT_EQ(report.findings.front().reproduced, 0U);
 }
 
+TEST_F(SpeedOfSearch, is_normal_at_once_after_a_warning_about_fast_clocks) {
+  Trial normal;
+  normal.run.record.cpu = CpuUse{seconds(100), seconds(1)};
+  SearchSpeed speed(normal, std::nullopt, false);
+  ASSERT_EQ(speed.speed(), 10);
+  Trial probe;
+  probe.run.record.warnings.emplace_back("it reads the counter");
+  speed.learn_from_probe(probe);
+  EXPECT_EQ(speed.speed(), 1);
+  EXPECT_FALSE(speed.next_probe());
+}
+
 TEST_F(SpeedOfSearch, falls_on_a_starved_host) {
   const std::vector<int> seen = speeds(
       1, [](Trial& trial) { trial.run.record.cpu->mean_wait = std::chrono::milliseconds(4); });

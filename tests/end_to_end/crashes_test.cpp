@@ -168,7 +168,9 @@ TEST_F(FailingServer, a_healthy_majority_must_serve_and_is_blamed_only_at_normal
   EXPECT_EQ(validity_of_check("progress"), "invalid") << result_.output;
   const Value record = parse_json(file("runs/latest/run.json"));
   ASSERT_NE(record.find("slowed_down"), nullptr);
-  EXPECT_GE(record.find("progress")->integer_or("begun", 0), record.integer_or("slowed_down", 0));
+  const std::int64_t still_fast_ns = 200'000'000;  // 100 ms of notice at twice the speed
+  EXPECT_GE(record.find("progress")->integer_or("begun", 0),
+            record.integer_or("slowed_down", 0) + still_fast_ns);
 }
 
 TEST_F(FailingServer, a_slow_system_is_waited_for) {
