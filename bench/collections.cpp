@@ -26,7 +26,7 @@
 namespace faultrig {
 namespace {
 
-constexpr int most_seconds = 2;  // for Porcupine; processor time
+constexpr int max_seconds = 2;  // for Porcupine; processor time
 
 constexpr std::uint64_t seeds = 3;
 
@@ -73,7 +73,7 @@ void print_table(const std::vector<std::string>& names, const PorcupineColumn& p
         if (!porcupine.is_there()) continue;
         others += others.empty() ? "" : ", ";
         others += porcupine.measured(object.model, history_of_object(object, shape, 1), !is_wrong,
-                                     most_seconds);
+                                     max_seconds);
       }
     }
     const bool has_model = others.find("no model") == others.npos;

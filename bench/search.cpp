@@ -97,7 +97,7 @@ double median_of(std::vector<double> all) {
   return all[all.size() / 2];
 }
 
-Times times_to_find(const std::string& bug, double most_ms, std::uint64_t times) {
+Times times_to_find(const std::string& bug, double max_ms, std::uint64_t times) {
   const ReadySimulation ready = with_bug(bug);
   Times medians{};
   for (std::size_t way = 0; way < ways.size(); ++way) {
@@ -108,7 +108,7 @@ Times times_to_find(const std::string& bug, double most_ms, std::uint64_t times)
           2 * static_cast<std::uint64_t>(std::ranges::count(all, not_found)) >= times;
       const Stopwatch watch;
       const bool is_found =
-          !is_missed && ways[way](ready, 1 + i * 100'000, [&] { return watch.read() > most_ms; });
+          !is_missed && ways[way](ready, 1 + i * 100'000, [&] { return watch.read() > max_ms; });
       all.push_back(is_found ? watch.read() : not_found);
     }
     medians[way] = median_of(all);
@@ -129,7 +129,7 @@ std::vector<std::string> bugs_named(std::vector<std::string> names) {
   return bugs;
 }
 
-void sum_up(const std::vector<Times>& all, double most_ms) {
+void sum_up(const std::vector<Times>& all, double max_ms) {
   std::array<std::vector<double>, ways.size()> of_found;  // that any way has found
   std::vector<double> ratios;                             // where seeds have
   std::size_t twice_as_slow = 0;
@@ -138,7 +138,7 @@ void sum_up(const std::vector<Times>& all, double most_ms) {
     for (std::size_t way = 0; way < ways.size(); ++way) of_found[way].push_back(times[way]);
     if (times[0] == not_found) continue;
     ratios.push_back(times[1] / times[0]);
-    if ((times[1] == not_found ? most_ms : times[1]) > 2 * times[0]) ++twice_as_slow;
+    if ((times[1] == not_found ? max_ms : times[1]) > 2 * times[0]) ++twice_as_slow;
   }
   if (ratios.empty()) return;
   const auto found = [](const std::vector<double>& times) {
@@ -160,15 +160,15 @@ int main(int argc, char** argv) {
 #ifdef FAULTRIG_HAS_LUA
   bring_lua_scripts();  // the workloads of many targets
 #endif
-  const double most_ms = argc > 1 ? std::strtod(argv[1], nullptr) : 500;
+  const double max_ms = argc > 1 ? std::strtod(argv[1], nullptr) : 500;
   const std::uint64_t times = std::max(1ULL, argc > 2 ? std::strtoull(argv[2], nullptr, 10) : 3);
   fmt::print("{:<50} {:>8} {:>8}\n", "median ms to the first failure; inf: not found", "seeds",
              "--search");
   std::vector<Times> all;
   for (const std::string& bug : bugs_named({argv + std::min(argc, 3), argv + argc})) {
-    const Times& found = all.emplace_back(times_to_find(bug, most_ms, times));
+    const Times& found = all.emplace_back(times_to_find(bug, max_ms, times));
     fmt::print("{:<50} {:>8.1f} {:>8.1f}\n", bug, found[0], found[1]);
     std::fflush(stdout);
   }
-  sum_up(all, most_ms);
+  sum_up(all, max_ms);
 }

@@ -64,7 +64,7 @@ ExitCode client_test_command(const ClientTestFlags& flags) {
   live::Trial trial;
   trial.workload = flags.workload;
   trial.server = flags.server;
-  trial.patience = parse_duration(flags.patience, "--timeout");
+  trial.withhold_for = parse_duration(flags.patience, "--timeout");
   const bool is_manifest = flags.command.size() == 1 && names_manifest(flags.command.front());
   trial.maker = is_manifest ? clients_of_manifest(flags.command.front(), trial.workload)
                             : clients_of_command(flags.command);

@@ -19,7 +19,7 @@ struct ExhaustiveFlags {
   int operations = 3;
   std::optional<int> crashes;
   int timers = 0;
-  int most_runs = 1'000'000;
+  int max_runs = 1'000'000;
 };
 
 struct RunFlags {

@@ -19,10 +19,10 @@ struct ProbePair {
   NodeAddress address;            // of `to`
 };
 
-// Opens a TCP connection over every pair and waits for all of them together, `patience` at most (a
+// Opens a TCP connection over every pair and waits for all of them together, `timeout` at most (a
 // thousand pairs at a time). The connections are closed again. Throws EnvironmentError.
 Connectivity measure_connectivity(const std::vector<ProbePair>& pairs,
-                                  std::chrono::milliseconds patience);
+                                  std::chrono::milliseconds timeout);
 
 // A client's non-blocking TCP socket, where we are. Throws EnvironmentError.
 Descriptor open_socket_here();

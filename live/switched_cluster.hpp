@@ -96,7 +96,7 @@ class SwitchedCluster : public LiveCluster,
   std::vector<std::string> remarks() override;
   std::vector<TraceEvent> new_trace() override;
 
-  Connectivity probe(std::chrono::milliseconds patience) override;
+  Connectivity probe(std::chrono::milliseconds timeout) override;
   std::string why_unreachable(const NodeName& node) override;
   int open_client_socket(int worker) override;
   int client_space(int worker) const override;

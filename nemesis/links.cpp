@@ -30,12 +30,12 @@ std::string StruckLinks::kind_that_bites(const FaultOrder& order) const {
 
 FaultOrder StruckLinks::aim(const FaultDescription& fault, const FaultOrder& order,
                             FaultRecord& record) {
-  Injection& strike = injections_[record.id] = {};
+  Injection& injection = injections_[record.id] = {};
   if (fault.family == FaultFamily::link) {
-    return service_links_.aim(order, cluster_, aim_.random(), record, strike.rules);
+    return service_links_.aim(order, cluster_, aim_.random(), record, injection.rules);
   }
-  return fault.family == FaultFamily::partition ? aim_partition(order, record, strike.rules)
-                                                : aim_packets(order, record, strike.rules);
+  return fault.family == FaultFamily::partition ? aim_partition(order, record, injection.rules)
+                                                : aim_packets(order, record, injection.rules);
 }
 
 // Whatever its shape, a partition is repeated by its links.
@@ -70,14 +70,14 @@ FaultOrder StruckLinks::aim_partition(const FaultOrder& order, FaultRecord& reco
 
 FaultOrder StruckLinks::aim_packets(const FaultOrder& order, FaultRecord& record, Rules& rules) {
   const std::vector<std::string>& nodes = cluster_.nodes();
-  const ResolvedTargets struck = aim_.resolve(aim_.words_of(order));
+  const ResolvedTargets chosen = aim_.resolve(aim_.words_of(order));
   const LinkRule rule = packet_rule(order.kind, order.parameters);
-  for (const Link& link : between(struck.nodes, nodes)) rules[link] = rule;
-  record.targets = struck.nodes;
+  for (const Link& link : between(chosen.nodes, nodes)) rules[link] = rule;
+  record.targets = chosen.nodes;
   record.detail =
       fmt::format("{}, between {} and every other node", packet_words(order.kind, order.parameters),
-                  fmt::join(struck.nodes, " "));
-  if (!struck.note.empty()) record.detail += "; " + struck.note;
+                  fmt::join(chosen.nodes, " "));
+  if (!chosen.note.empty()) record.detail += "; " + chosen.note;
   if (rules.empty()) record.detail += "; no such link";
   return {"", order.kind, record.targets, amounts_of(order.kind, order.parameters), {}, {}};
 }
@@ -95,13 +95,13 @@ Damage StruckLinks::damage_of(const FaultRecord& record) const {
 }
 
 void StruckLinks::strike(FaultRecord& record, Time) {
-  Injection& strike = injections_.at(record.id);
-  for (const auto& entry : strike.rules) {
+  Injection& injection = injections_.at(record.id);
+  for (const auto& entry : injection.rules) {
     const Link& link = entry.first;
-    strike.before[link] = cluster_.links().counters(link.from, link.to);
+    injection.before[link] = cluster_.links().counters(link.from, link.to);
   }
   Refusals refused;
-  settle_rules(strike.rules, refused);
+  settle_rules(injection.rules, refused);
   if (!refused.empty()) throw EnvironmentError(refused.front());
 }
 
@@ -146,8 +146,8 @@ void StruckLinks::prove(FaultRecord& record, Time time) {
 }
 
 void StruckLinks::release(const FaultRecord& record, Time, Refusals& refused) {
-  const auto strike = injections_.extract(record.id);
-  if (!strike.empty()) settle_rules(strike.mapped().rules, refused);
+  const auto injection = injections_.extract(record.id);
+  if (!injection.empty()) settle_rules(injection.mapped().rules, refused);
 }
 
 // Counters from before the strike are kept, so what the fault did on links that it leaves counts.
@@ -181,9 +181,9 @@ void StruckLinks::settle_rules(const Rules& links, Refusals& refused) {
   for (const auto& entry : links) {
     const Link& link = entry.first;
     LinkRule wanted;
-    for (const auto& strike : injections_) {
-      const auto rule = strike.second.rules.find(link);
-      if (rule != strike.second.rules.end()) wanted = compose(wanted, rule->second);
+    for (const auto& injection : injections_) {
+      const auto rule = injection.second.rules.find(link);
+      if (rule != injection.second.rules.end()) wanted = compose(wanted, rule->second);
     }
     attempt(refused, [&] {
       const auto current = active_.find(link);

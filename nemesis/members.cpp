@@ -25,38 +25,39 @@ std::string answer_words(const std::string& answer) {
 
 FaultOrder StruckMembers::aim(const FaultDescription& fault, const FaultOrder& order,
                               FaultRecord& record) {
-  Injection& strike = injections_[record.id] = {};
+  Injection& injection = injections_[record.id] = {};
   if (fault.name == "join") {
     record.targets = {newcomer_};
     record.detail = newcomer_;
-    strike.in.insert(newcomer_);
+    injection.in.insert(newcomer_);
     return {"", order.kind, {}, {}, {}, {}};
   }
   if (fault.isolates_leader) {
-    aim_at_leader(order, record, strike);
+    aim_at_leader(order, record, injection);
     return {"", order.kind, record.targets, {}, {}, {}};
   }
   const std::vector<std::string> words = aim_.words_of(order);
-  ResolvedTargets struck = aim_.resolve(words);
+  ResolvedTargets chosen = aim_.resolve(words);
   // A node that is outside cannot leave, so another one replaces a node that was chosen by its
   // role.
   const auto is_out = [&](const NodeName& node) { return !is_member(node); };
-  if (words != struck.nodes && std::ranges::all_of(struck.nodes, is_out)) {
-    struck.nodes = cluster_.nodes();
-    std::erase_if(struck.nodes, is_out);
-    if (!struck.nodes.empty()) struck.nodes = {aim_.random().pick(struck.nodes)};
+  if (words != chosen.nodes && std::ranges::all_of(chosen.nodes, is_out)) {
+    chosen.nodes = cluster_.nodes();
+    std::erase_if(chosen.nodes, is_out);
+    if (!chosen.nodes.empty()) chosen.nodes = {aim_.random().pick(chosen.nodes)};
   }
-  record.targets = struck.nodes;
-  record.detail = aim_.detail_of(words, struck);
-  (fault.name == "leave" ? strike.out : strike.renewed)
-      .insert(struck.nodes.begin(), struck.nodes.end());
+  record.targets = chosen.nodes;
+  record.detail = aim_.detail_of(words, chosen);
+  (fault.name == "leave" ? injection.out : injection.renewed)
+      .insert(chosen.nodes.begin(), chosen.nodes.end());
   return {"", order.kind, record.targets, {}, {}, {}};
 }
 
 // A leader that can reach another node is asked for one removal only, and only while all nodes are
 // members: it would otherwise shrink the system to fewer nodes than it can grow back from.
-void StruckMembers::aim_at_leader(const FaultOrder& order, FaultRecord& record, Injection& strike) {
-  const NodeName leader = strike.leader = aim_.resolve({"leader"}).nodes.front();
+void StruckMembers::aim_at_leader(const FaultOrder& order, FaultRecord& record,
+                                  Injection& injection) {
+  const NodeName leader = injection.leader = aim_.resolve({"leader"}).nodes.front();
   const bool is_cut_off = std::ranges::all_of(cluster_.nodes(), [&](const NodeName& node) {
     return node == leader || cluster_.links().link(leader, node).block != LinkRule::Block::none;
   });
@@ -75,45 +76,45 @@ void StruckMembers::aim_at_leader(const FaultOrder& order, FaultRecord& record, 
                               nodes.empty() ? "no node" : fmt::format("{}", fmt::join(nodes, " ")));
 }
 
-void StruckMembers::collect_removals(Injection& strike, FaultRecord& record) {
-  for (const auto& [node, id] : std::map(strike.removals)) {
+void StruckMembers::collect_removals(Injection& injection, FaultRecord& record) {
+  for (const auto& [node, id] : std::map(injection.removals)) {
     const std::optional<ActionResult> result = cluster_.actions().action_result(id);
     if (!result) cluster_.actions().cancel_action(id);
     record.evidence.push_back(
         {node, "removal " + (result ? describe(*result) : "had no result when the fault ended")});
-    strike.removals.erase(node);
+    injection.removals.erase(node);
   }
 }
 
 Damage StruckMembers::damage_of(const FaultRecord& record) const {
-  const Injection& strike = injections_.at(record.id);
-  Damage damage{strike.out, {}};
-  damage.held.insert(strike.renewed.begin(), strike.renewed.end());
+  const Injection& injection = injections_.at(record.id);
+  Damage damage{injection.out, {}};
+  damage.held.insert(injection.renewed.begin(), injection.renewed.end());
   return damage;
 }
 
 void StruckMembers::strike(FaultRecord& record, Time) {
   for (const std::string& node : record.targets) last_[node] = record.id;
-  Injection& strike = injections_.at(record.id);
-  if (strike.leader.empty()) return;
+  Injection& injection = injections_.at(record.id);
+  if (injection.leader.empty()) return;
   for (const NodeName& node : record.targets) {
-    strike.asked.insert(node);
-    strike.removals[node] = cluster_.members().begin_removal(strike.leader, node);
-    record.took_effect = cluster_.status(strike.leader).state == NodeState::running;
+    injection.asked.insert(node);
+    injection.removals[node] = cluster_.members().begin_removal(injection.leader, node);
+    record.took_effect = cluster_.status(injection.leader).state == NodeState::running;
   }
 }
 
 void StruckMembers::prove(FaultRecord& record, Time) {
-  const auto strike = injections_.find(record.id);
-  if (strike != injections_.end()) collect_removals(strike->second, record);
+  const auto injection = injections_.find(record.id);
+  if (injection != injections_.end()) collect_removals(injection->second, record);
   if (!record.took_effect) {
     record.evidence.push_back({"", record.targets.empty() ? "affected no node" : not_agreed});
   }
 }
 
 void StruckMembers::release(const FaultRecord& record, Time now, Refusals&) {
-  auto strike = injections_.extract(record.id);
-  if (!strike.empty()) leave_unconfirmed(strike.mapped(), now);
+  auto injection = injections_.extract(record.id);
+  if (!injection.empty()) leave_unconfirmed(injection.mapped(), now);
 }
 
 void StruckMembers::spare(const std::vector<std::string>&, Time now,
@@ -128,8 +129,8 @@ void StruckMembers::spare(const std::vector<std::string>&, Time now,
   end();
 }
 
-void StruckMembers::leave_unconfirmed(Injection& strike, Time now) {
-  for (const NodeName& node : strike.asked) unconfirmed_[node] = now + time_to_step_down;
+void StruckMembers::leave_unconfirmed(Injection& injection, Time now) {
+  for (const NodeName& node : injection.asked) unconfirmed_[node] = now + time_to_step_down;
 }
 
 bool StruckMembers::may_be_removed(const NodeName& node) const {

@@ -16,36 +16,38 @@ bool refuses(const DiskRule& rule) { return rule.is_full || rule.is_broken; }
 FaultOrder StruckClocks::aim(const FaultDescription&, const FaultOrder& order,
                              FaultRecord& record) {
   const std::vector<std::string> words = aim_.words_of(order);
-  const ResolvedTargets struck = aim_.resolve(words);
-  record.targets = struck.nodes;
-  record.detail = fmt::format("{}: {}", aim_.detail_of(words, struck),
+  const ResolvedTargets chosen = aim_.resolve(words);
+  record.targets = chosen.nodes;
+  record.detail = fmt::format("{}: {}", aim_.detail_of(words, chosen),
                               clock_words(order.kind, order.parameters));
-  injections_[record.id] = {{struck.nodes.begin(), struck.nodes.end()},
+  injections_[record.id] = {{chosen.nodes.begin(), chosen.nodes.end()},
                             clock_push(order.kind, order.parameters, record.started)};
   return {"", order.kind, record.targets, amounts_of(order.kind, order.parameters), {}, {}};
 }
 
 void StruckClocks::strike(FaultRecord& record, Time now) {
-  const Injection& strike = injections_.at(record.id);
+  const Injection& injection = injections_.at(record.id);
   Refusals refused;
-  for (const std::string& node : strike.nodes) set_clock(node, now, refused);
+  for (const std::string& node : injection.nodes) set_clock(node, now, refused);
   if (!refused.empty()) throw EnvironmentError(refused.front());
-  if (!strike.push.shows_at_once()) return;
-  for (FaultEvidence& seen : read(strike, record, now)) record.evidence.push_back(std::move(seen));
+  if (!injection.push.shows_at_once()) return;
+  for (FaultEvidence& seen : read(injection, record, now))
+    record.evidence.push_back(std::move(seen));
 }
 
 // Other faults push the same clocks: what they do is taken off what is read.
-std::vector<FaultEvidence> StruckClocks::read(const Injection& strike, FaultRecord& record,
+std::vector<FaultEvidence> StruckClocks::read(const Injection& injection, FaultRecord& record,
                                               Time now) {
   // A clock that jumps to and fro is looked at again: it may have swung back before it was read.
   constexpr int max_looks = 10'000;
   std::vector<FaultEvidence> lines;
-  const std::chrono::nanoseconds own = strike.push.reach(now);
-  for (const std::string& node : strike.nodes) {
-    const std::chrono::nanoseconds others = wanted(node, now).offset - strike.push.at(now).offset;
+  const std::chrono::nanoseconds own = injection.push.reach(now);
+  for (const std::string& node : injection.nodes) {
+    const std::chrono::nanoseconds others =
+        wanted(node, now).offset - injection.push.at(now).offset;
     std::chrono::nanoseconds seen{};
     bool moved = false;
-    const int looks = strike.push.period.count() > 0 ? max_looks : 1;
+    const int looks = injection.push.period.count() > 0 ? max_looks : 1;
     for (int look = 0; look < looks && !moved; ++look) {
       seen = cluster_.clocks().clock_offset(node);
       const std::chrono::nanoseconds share = seen - others;
@@ -60,9 +62,9 @@ std::vector<FaultEvidence> StruckClocks::read(const Injection& strike, FaultReco
 }
 
 void StruckClocks::prove(FaultRecord& record, Time now) {
-  const Injection& strike = injections_.at(record.id);
-  if (!strike.push.shows_at_once()) {
-    for (const FaultEvidence& seen : read(strike, record, now)) {
+  const Injection& injection = injections_.at(record.id);
+  if (!injection.push.shows_at_once()) {
+    for (const FaultEvidence& seen : read(injection, record, now)) {
       record.evidence.push_back({seen.target, seen.what + " at the end"});
     }
   }
@@ -70,21 +72,21 @@ void StruckClocks::prove(FaultRecord& record, Time now) {
 }
 
 void StruckClocks::release(const FaultRecord& record, Time now, Refusals& refused) {
-  const auto strike = injections_.extract(record.id);
-  if (strike.empty()) return;
-  for (const std::string& node : strike.mapped().nodes) set_clock(node, now, refused);
+  const auto injection = injections_.extract(record.id);
+  if (injection.empty()) return;
+  for (const std::string& node : injection.mapped().nodes) set_clock(node, now, refused);
 }
 
 // What a drift has done shows only on the clock that it has moved, which is about to be set right;
 // so all are read before any fault lets go.
 void StruckClocks::spare(const std::vector<std::string>& core, Time now,
                          std::vector<FaultRecord>& records, Refusals& refused) {
-  for (const auto& [id, strike] : injections_) {
+  for (const auto& [id, injection] : injections_) {
     const bool leaves_some = std::ranges::any_of(
-        core, [&nodes = strike.nodes](const std::string& node) { return nodes.contains(node); });
-    if (!leaves_some || strike.push.shows_at_once()) continue;
+        core, [&nodes = injection.nodes](const std::string& node) { return nodes.contains(node); });
+    if (!leaves_some || injection.push.shows_at_once()) continue;
     FaultRecord& record = records.at(static_cast<std::size_t>(id) - 1);
-    attempt(refused, [&, &held = strike] {
+    attempt(refused, [&, &held = injection] {
       for (const FaultEvidence& seen : read(held, record, now)) {
         record.evidence.push_back({seen.target, seen.what + " when a majority was healed"});
       }
@@ -131,50 +133,50 @@ std::uint64_t StruckDisks::Injection::disturbed(const DiskCounters& now,
 
 FaultOrder StruckDisks::aim(const FaultDescription&, const FaultOrder& order, FaultRecord& record) {
   const std::vector<std::string> words = aim_.words_of(order);
-  const ResolvedTargets struck = aim_.resolve(words);
+  const ResolvedTargets chosen = aim_.resolve(words);
   Amounts amounts = amounts_of(order.kind, order.parameters);
-  record.targets = struck.nodes;
-  Injection& strike = injections_[record.id] = {};
-  for (const std::string& node : struck.nodes) strike.before[node] = {};
+  record.targets = chosen.nodes;
+  Injection& injection = injections_[record.id] = {};
+  for (const std::string& node : chosen.nodes) injection.before[node] = {};
   std::string what;
   if (order.kind == "disk-full") {
-    strike.rule.is_full = true;
+    injection.rule.is_full = true;
     what = "no file can grow";
   } else if (order.kind == "disk-error") {
-    strike.rule.is_broken = true;
+    injection.rule.is_broken = true;
     what = "reads and writes fail";
   } else {
-    strike.rule.sync_delay = std::chrono::milliseconds(amounts["sync_delay_ms"]);
+    injection.rule.sync_delay = std::chrono::milliseconds(amounts["sync_delay_ms"]);
     what = fmt::format("synced writes take {} ms longer", amounts["sync_delay_ms"]);
   }
-  record.detail = fmt::format("{}: {}", aim_.detail_of(words, struck), what);
+  record.detail = fmt::format("{}: {}", aim_.detail_of(words, chosen), what);
   return {"", order.kind, record.targets, std::move(amounts), {}, {}};
 }
 
 // Few programs go on without their disk.
 Damage StruckDisks::damage_of(const FaultRecord& record) const {
   Damage damage;
-  const Injection& strike = injections_.at(record.id);
-  if (!refuses(strike.rule)) return damage;
-  for (const auto& entry : strike.before) damage.held.insert(entry.first);
+  const Injection& injection = injections_.at(record.id);
+  if (!refuses(injection.rule)) return damage;
+  for (const auto& entry : injection.before) damage.held.insert(entry.first);
   return damage;
 }
 
 void StruckDisks::strike(FaultRecord& record, Time) {
-  Injection& strike = injections_.at(record.id);
-  for (auto& [node, before] : strike.before) before = cluster_.disks().disk_counters(node);
+  Injection& injection = injections_.at(record.id);
+  for (auto& [node, before] : injection.before) before = cluster_.disks().disk_counters(node);
   Refusals refused;
-  for (const auto& entry : strike.before) set_disk(entry.first, refused);
+  for (const auto& entry : injection.before) set_disk(entry.first, refused);
   if (!refused.empty()) throw EnvironmentError(refused.front());
 }
 
 void StruckDisks::prove(FaultRecord& record, Time) {
-  const Injection& strike = injections_.at(record.id);
-  for (const auto& [node, before] : strike.before) {
-    const std::uint64_t count = strike.disturbed(cluster_.disks().disk_counters(node), before);
+  const Injection& injection = injections_.at(record.id);
+  for (const auto& [node, before] : injection.before) {
+    const std::uint64_t count = injection.disturbed(cluster_.disks().disk_counters(node), before);
     if (count > 0) record.took_effect = true;
-    std::string seen = refuses(strike.rule) ? count_words(count, "call") + " failed"
-                                            : count_words(count, "synced write") + " delayed";
+    std::string seen = refuses(injection.rule) ? count_words(count, "call") + " failed"
+                                               : count_words(count, "synced write") + " delayed";
     const NodeStatus status = cluster_.status(node);
     if (status.state == NodeState::exited) seen += fmt::format(", it ended ({})", status.how);
     record.evidence.push_back({node, seen});
@@ -183,20 +185,20 @@ void StruckDisks::prove(FaultRecord& record, Time) {
 }
 
 void StruckDisks::release(const FaultRecord& record, Time, Refusals& refused) {
-  const auto strike = injections_.extract(record.id);
-  if (strike.empty()) return;
-  for (const auto& entry : strike.mapped().before) set_disk(entry.first, refused);
+  const auto injection = injections_.extract(record.id);
+  if (injection.empty()) return;
+  for (const auto& entry : injection.mapped().before) set_disk(entry.first, refused);
 }
 
 void StruckDisks::spare(const std::vector<std::string>& core, Time,
                         std::vector<FaultRecord>& records, Refusals& refused) {
-  for (auto& [id, strike] : injections_) {
+  for (auto& [id, injection] : injections_) {
     FaultRecord& record = records.at(static_cast<std::size_t>(id) - 1);
-    attempt(refused, [&, &struck = strike, &before = strike.before] {
+    attempt(refused, [&, &chosen = injection, &before = injection.before] {
       for (const std::string& node : core) {
         const auto slowed = before.find(node);
         if (slowed == before.end()) continue;
-        if (struck.disturbed(cluster_.disks().disk_counters(node), slowed->second) > 0)
+        if (chosen.disturbed(cluster_.disks().disk_counters(node), slowed->second) > 0)
           record.took_effect = true;
         before.erase(slowed);
       }

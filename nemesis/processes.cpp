@@ -39,61 +39,61 @@ FaultOrder StruckProcesses::aim(const FaultDescription& fault, const FaultOrder&
     std::erase_if(old, [&](const std::string& node) { return upgraded_.contains(node); });
     if (!old.empty()) words = {aim_.random().pick(old)};
   }
-  ResolvedTargets struck = aim_.resolve(words);
+  ResolvedTargets chosen = aim_.resolve(words);
   // Processes that were ended before cannot be killed or paused; a restart starts what is down.
   const bool needs_life = fault.family == FaultFamily::kill || fault.family == FaultFamily::pause ||
                           fault.family == FaultFamily::maintenance;
-  if (needs_life && !fault.in_turn) aim_.prefer_alive(words, struck);
+  if (needs_life && !fault.in_turn) aim_.prefer_alive(words, chosen);
   if (fault.family == FaultFamily::disk && words == fault.usual_targets) {
-    for (std::string& node : struck.nodes) {
+    for (std::string& node : chosen.nodes) {
       node = damaged_.admit(node, cluster_.nodes().size(), aim_.random());
     }
   }
-  record.targets = struck.nodes;
-  record.detail = aim_.detail_of(words, struck);
-  Injection& strike = injections_[record.id] = {};
+  record.targets = chosen.nodes;
+  record.detail = aim_.detail_of(words, chosen);
+  Injection& injection = injections_[record.id] = {};
   FaultOrder exact{"", order.kind, record.targets, amounts_of(order.kind, order.parameters),
                    {}, {}};
   if (fault.in_turn) {
-    strike.to_restart = restart_order(words, struck.nodes, aim_.random());
-    exact.targets.assign(strike.to_restart.rbegin(), strike.to_restart.rend());
+    injection.to_restart = restart_order(words, chosen.nodes, aim_.random());
+    exact.targets.assign(injection.to_restart.rbegin(), injection.to_restart.rend());
   } else if (!fault.holds_down) {
-    strike.held_still.insert(struck.nodes.begin(), struck.nodes.end());
+    injection.held_still.insert(chosen.nodes.begin(), chosen.nodes.end());
   } else {
-    strike.held_down.insert(struck.nodes.begin(), struck.nodes.end());
-    strike.loses_power = fault.family == FaultFamily::power;
-    strike.damage = file_damage_of(exact);
+    injection.held_down.insert(chosen.nodes.begin(), chosen.nodes.end());
+    injection.loses_power = fault.family == FaultFamily::power;
+    injection.damage = file_damage_of(exact);
   }
   return exact;
 }
 
 Damage StruckProcesses::damage_of(const FaultRecord& record) const {
-  const Injection& strike = injections_.at(record.id);
-  Damage damage{strike.held_down, {}};
-  damage.held.insert(strike.held_still.begin(), strike.held_still.end());
+  const Injection& injection = injections_.at(record.id);
+  Damage damage{injection.held_down, {}};
+  damage.held.insert(injection.held_still.begin(), injection.held_still.end());
   return damage;
 }
 
 void StruckProcesses::strike(FaultRecord& record, Time) {
-  const Injection& strike = injections_.at(record.id);
-  for (const std::string& node : strike.held_down) {
+  const Injection& injection = injections_.at(record.id);
+  for (const std::string& node : injection.held_down) {
     if (record.family == to_string(FaultFamily::maintenance)) {
       stop_gracefully(record, node);
       continue;
     }
-    take_down(strike, record, node);
-    if (strike.damage) damage_files(*strike.damage, record, node);
+    take_down(injection, record, node);
+    if (injection.damage) damage_files(*injection.damage, record, node);
   }
-  for (const std::string& node : strike.held_still) pause_node(record, node);
-  if (!strike.to_restart.empty()) step(record);
+  for (const std::string& node : injection.held_still) pause_node(record, node);
+  if (!injection.to_restart.empty()) step(record);
 }
 
-void StruckProcesses::take_down(const Injection& strike, FaultRecord& record,
+void StruckProcesses::take_down(const Injection& injection, FaultRecord& record,
                                 const std::string& node) {
   const NodeStatus before = cluster_.status(node);
   down_.insert(node);  // also when the call is refused half-way, so that it is started
   PowerLoss loss;
-  if (strike.loses_power) {
+  if (injection.loses_power) {
     loss = cluster_.power_off(node);
   } else {
     loss.processes = cluster_.kill(node);
@@ -103,18 +103,18 @@ void StruckProcesses::take_down(const Injection& strike, FaultRecord& record,
   std::string seen;
   if (after.state == NodeState::running || after.state == NodeState::paused) {
     seen = fmt::format("still {} after the {}", to_string(after.state),
-                       strike.loses_power ? "power failure" : "kill");
+                       injection.loses_power ? "power failure" : "kill");
   } else if (loss.processes == 0) {
     seen = fmt::format("was {} already{}", to_string(before.state),
                        before.how.empty() ? "" : " (" + before.how + ")");
   } else {
     // A fault that damages files takes effect only when they are damaged.
-    if (!strike.damage) record.took_effect = true;
+    if (!injection.damage) record.took_effect = true;
     seen = count_words(static_cast<std::uint64_t>(loss.processes), "process", "es") + " ended";
   }
-  if (strike.loses_power && !loss.is_counted) {
+  if (injection.loses_power && !loss.is_counted) {
     seen += ", and unsynced data was lost with the host's memory";
-  } else if (strike.loses_power) {
+  } else if (injection.loses_power) {
     seen +=
         fmt::format(", {} ({}) lost{}", count_words(loss.lost_writes, "write"),
                     count_words(loss.lost_bytes, "byte"), loss.torn ? ", at least one torn" : "");
@@ -188,15 +188,15 @@ void StruckProcesses::damage_files(const FileDamage& damage, FaultRecord& record
 }
 
 bool StruckProcesses::has_step(const FaultRecord& record) const {
-  const auto strike = injections_.find(record.id);
-  return strike != injections_.end() && !strike->second.to_restart.empty();
+  const auto injection = injections_.find(record.id);
+  return injection != injections_.end() && !injection->second.to_restart.empty();
 }
 
 void StruckProcesses::step(FaultRecord& record) {
-  Injection& strike = injections_.at(record.id);
-  const std::string node = strike.to_restart.back();
-  strike.to_restart.pop_back();
-  take_down(strike, record, node);
+  Injection& injection = injections_.at(record.id);
+  const std::string node = injection.to_restart.back();
+  injection.to_restart.pop_back();
+  take_down(injection, record, node);
   if (is_held(node)) {
     record.evidence.back().what += ", kept down by another fault";
     return;
@@ -208,7 +208,7 @@ void StruckProcesses::step(FaultRecord& record) {
 }
 
 void StruckProcesses::prove(FaultRecord& record, Time) {
-  const Injection& strike = injections_.at(record.id);
+  const Injection& injection = injections_.at(record.id);
   for (const auto& [node, id] : std::map(stopping_)) {
     if (id == record.id) record.evidence.push_back({node, finish_stop(node)});
   }
@@ -218,31 +218,31 @@ void StruckProcesses::prove(FaultRecord& record, Time) {
       if (state == NodeState::running) record.evidence.push_back({node, "was running at the end"});
     }
   };
-  note_running(strike.held_down);
-  note_running(strike.held_still);
-  if (!strike.to_restart.empty()) {
+  note_running(injection.held_down);
+  note_running(injection.held_still);
+  if (!injection.to_restart.empty()) {
     record.evidence.push_back(
-        {"", fmt::format("not reached: {}", fmt::join(strike.to_restart, " "))});
+        {"", fmt::format("not reached: {}", fmt::join(injection.to_restart, " "))});
   }
   if (!record.took_effect && record.evidence.empty())
     record.evidence.push_back({"", "affected no node"});
 }
 
 void StruckProcesses::release(const FaultRecord& record, Time now, Refusals& refused) {
-  const auto strike = injections_.extract(record.id);
-  if (strike.empty()) return;
-  for (const std::string& node : strike.mapped().held_still) settle(node, now, refused);
-  for (const std::string& node : strike.mapped().held_down) settle(node, now, refused);
+  const auto injection = injections_.extract(record.id);
+  if (injection.empty()) return;
+  for (const std::string& node : injection.mapped().held_still) settle(node, now, refused);
+  for (const std::string& node : injection.mapped().held_down) settle(node, now, refused);
 }
 
 void StruckProcesses::spare(const std::vector<std::string>& core, Time, std::vector<FaultRecord>&,
                             Refusals&) {
   for (auto& entry : injections_) {
-    Injection& strike = entry.second;
+    Injection& injection = entry.second;
     for (const std::string& node : core) {
-      strike.held_still.erase(node);
-      strike.held_down.erase(node);
-      std::erase(strike.to_restart, node);
+      injection.held_still.erase(node);
+      injection.held_down.erase(node);
+      std::erase(injection.to_restart, node);
     }
   }
 }

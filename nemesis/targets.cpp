@@ -33,10 +33,10 @@ const std::vector<std::string>& target_roles() {
 
 std::size_t fewest_nodes(const FaultDescription& fault, const std::vector<std::string>& targets) {
   if (fault.family == FaultFamily::partition) return fault.fewest_nodes;  // draws its own side
-  const std::vector<std::string>& struck = targets.empty() ? fault.usual_targets : targets;
+  const std::vector<std::string>& chosen = targets.empty() ? fault.usual_targets : targets;
   const bool only_minority =
-      !struck.empty() &&
-      std::ranges::all_of(struck, [](const std::string& word) { return word == "minority"; });
+      !chosen.empty() &&
+      std::ranges::all_of(chosen, [](const std::string& word) { return word == "minority"; });
   return only_minority ? 3 : fault.fewest_nodes;
 }
 
@@ -117,12 +117,12 @@ ResolvedTargets Aim::resolve(const std::vector<std::string>& words) {
 }
 
 std::string Aim::detail_of(const std::vector<std::string>& words,
-                           const ResolvedTargets& struck) const {
+                           const ResolvedTargets& chosen) const {
   std::string detail =
-      struck.nodes.empty()
+      chosen.nodes.empty()
           ? fmt::format("no {} among {} nodes", fmt::join(words, " "), cluster_.nodes().size())
-          : fmt::format("{}", fmt::join(struck.nodes, " "));
-  if (!struck.note.empty()) detail += "; " + struck.note;
+          : fmt::format("{}", fmt::join(chosen.nodes, " "));
+  if (!chosen.note.empty()) detail += "; " + chosen.note;
   return detail;
 }
 
@@ -147,20 +147,20 @@ Leadership Aim::leadership() {
   return found;
 }
 
-void Aim::prefer_alive(const std::vector<std::string>& words, ResolvedTargets& struck) {
+void Aim::prefer_alive(const std::vector<std::string>& words, ResolvedTargets& chosen) {
   if (!std::ranges::all_of(words, is_role)) return;
   const auto is_alive = [&](const std::string& node) {
     const NodeState state = cluster_.status(node).state;
     return state == NodeState::running || state == NodeState::paused;
   };
   try {
-    if (std::ranges::any_of(struck.nodes, is_alive)) return;
+    if (std::ranges::any_of(chosen.nodes, is_alive)) return;
     std::vector<std::string> alive;
     std::ranges::copy_if(cluster_.nodes(), std::back_inserter(alive), is_alive);
-    while (alive.size() > struck.nodes.size()) {
+    while (alive.size() > chosen.nodes.size()) {
       alive.erase(alive.begin() + static_cast<std::ptrdiff_t>(random_.below(alive.size())));
     }
-    if (!alive.empty()) struck.nodes = std::move(alive);
+    if (!alive.empty()) chosen.nodes = std::move(alive);
   } catch (const EnvironmentError&) {
     // As above.
   }

@@ -61,11 +61,11 @@ class Aim {
   std::vector<std::string> words_of(const FaultOrder& order);
   ResolvedTargets resolve(const std::vector<std::string>& words);
   // "n1 n3", or that there is nobody; with the note.
-  std::string detail_of(const std::vector<std::string>& words, const ResolvedTargets& struck) const;
+  std::string detail_of(const std::vector<std::string>& words, const ResolvedTargets& chosen) const;
   // A node that does not run is not called the leader, whatever its last trace line said.
   Leadership leadership();
   // Where all that were chosen by role are dead, as many others that live; none where all are.
-  void prefer_alive(const std::vector<std::string>& words, ResolvedTargets& struck);
+  void prefer_alive(const std::vector<std::string>& words, ResolvedTargets& chosen);
 
  private:
   Cluster& cluster_;

@@ -131,7 +131,7 @@ TargetManifest manifest_of_services(const Services& services) {
   manifest.promises = services.wish.promises;
   manifest.fewest_nodes = manifest.most_nodes = static_cast<int>(services.nodes.size());
   manifest.keeps_data = false;
-  manifest.ready_within = services.patience;
+  manifest.ready_within = services.ready_within;
   manifest.options.set("ask", "");
   for (const ServicePlan& plan : services.plans) {
     if (plan.is_job) continue;

@@ -60,13 +60,13 @@ class LockLoad final : public Generator {
 };
 
 // Everybody gets one that nobody has used yet, which is free whatever became of the others.
-GeneratorPtr fresh_locks(std::int64_t first, Duration patience) {
+GeneratorPtr fresh_locks(std::int64_t first, Duration timeout) {
   FinalPhase phase;
   phase.steps = [first](std::size_t place, std::size_t) {
     const auto number = static_cast<std::int64_t>(place);
     return std::vector<OperationSpec>{{"acquire", Value(number), Value(first + number)}};
   };
-  phase.patience = patience;
+  phase.patience = timeout;
   return final_operations(std::move(phase));
 }
 

@@ -63,9 +63,9 @@ struct UsedKeys {
 GeneratorPtr register_load(const RegisterLoadOptions& options, std::shared_ptr<UsedKeys> used);
 
 // Every client worker reads every live key, and its share of the retired ones, until that read is
-// ok, with a pause after one that is not; ends when all are done, or `patience` after it was first
+// ok, with a pause after one that is not; ends when all are done, or `timeout` after it was first
 // asked. `mark` is the input of the reads.
-GeneratorPtr register_final_reads(std::shared_ptr<const UsedKeys> used, Duration patience,
+GeneratorPtr register_final_reads(std::shared_ptr<const UsedKeys> used, Duration timeout,
                                   const Value& mark = Value());
 
 // Final reads of keys 0 ... keys - 1, or of those that the script names, where the target

@@ -48,8 +48,7 @@ GeneratorPtr transaction_load(const TransactionLoadOptions& options,
 
 // After healing: every key is read once, several in a transaction, shared out among the clients,
 // and the youngest by all of them.
-GeneratorPtr transaction_final_reads(std::shared_ptr<const TransactionKeys> used,
-                                     Duration patience);
+GeneratorPtr transaction_final_reads(std::shared_ptr<const TransactionKeys> used, Duration timeout);
 
 namespace {
 
@@ -296,7 +295,7 @@ GeneratorPtr transaction_load(const TransactionLoadOptions& options,
 }
 
 GeneratorPtr transaction_final_reads(std::shared_ptr<const TransactionKeys> used,
-                                     Duration patience) {
+                                     Duration timeout) {
   FinalPhase last;
   last.steps = [used = std::move(used)](std::size_t place, std::size_t workers) {
     const std::int64_t keys = std::max<std::int64_t>(used->begun, 1);
@@ -309,7 +308,7 @@ GeneratorPtr transaction_final_reads(std::shared_ptr<const TransactionKeys> used
     }
     return reads;
   };
-  last.patience = patience;
+  last.patience = timeout;
   return final_operations(std::move(last));
 }
 

@@ -120,7 +120,7 @@ constexpr std::array guarantee_words = {"works",    "safe",      "durable",
 
 // How many percent of the requests, when nothing else is said: a program that serves nobody breaks
 // no promise.
-int usual_answers(Guarantee guarantee) {
+int default_answers(Guarantee guarantee) {
   switch (guarantee) {
     case Guarantee::works:
     case Guarantee::efficient:
@@ -263,7 +263,7 @@ LabItem read_item(const TomlTable& table, const TomlTable& root, const std::stri
   item.hint = options.text("hint", "");
   item.visibility = read_visibility(options);
   item.answered =
-      static_cast<int>(options.integer("answered", usual_answers(item.guarantee), 0, 100));
+      static_cast<int>(options.integer("answered", default_answers(item.guarantee), 0, 100));
   item.messages = static_cast<int>(options.integer("messages", 0, 0, 1'000'000));
   item.succeeded = static_cast<int>(options.integer("succeeded", 0, 0, 100));
   item.disk_kb = static_cast<int>(options.integer("disk_kb", 0, 0, 1'000'000));

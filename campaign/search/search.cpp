@@ -261,7 +261,7 @@ double WorkShares::length_of(std::size_t way) const {
 }
 
 // Before a way has had a run, that of the others for as long a one.
-double WorkShares::usual_work(std::size_t way) const {
+double WorkShares::mean_work(std::size_t way) const {
   if (accounts_[way].runs > 0) return accounts_[way].work / accounts_[way].runs;
   double work = 0, length = 0;
   for (std::size_t i = 0; i < accounts_.size(); ++i) {
@@ -273,7 +273,7 @@ double WorkShares::usual_work(std::size_t way) const {
 
 std::size_t WorkShares::next_by_share() const {
   const auto done_at = [&](std::size_t way) {
-    return (accounts_[way].work + (accounts_[way].under_way + 1) * usual_work(way)) /
+    return (accounts_[way].work + (accounts_[way].under_way + 1) * mean_work(way)) /
            search_tactics[way].share;
   };
   std::size_t best = 0;

@@ -80,7 +80,7 @@ class WorkShares {
     double runs = 0, under_way = 0;
   };
   double length_of(std::size_t way) const;
-  double usual_work(std::size_t way) const;
+  double mean_work(std::size_t way) const;
   std::size_t next_by_share() const;
 
   double shortest_;

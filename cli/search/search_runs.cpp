@@ -112,7 +112,7 @@ void refuse_wrong_bounds(const RunFlags& flags) {
   refuse_bound("--operations", bounds.operations, 1, sim::OrderSettings::max_operations);
   refuse_bound("--crashes", bounds.crashes.value_or(0), 0, max_crashes_and_timers);
   refuse_bound("--timers", bounds.timers, 0, max_crashes_and_timers);
-  refuse_bound("--max-runs", bounds.most_runs, 1, INT32_MAX);
+  refuse_bound("--max-runs", bounds.max_runs, 1, INT32_MAX);
   if (traits_of(flags.fields.at("--backend")).is_simulated) return;
   throw UsageError("--exhaustive only works in simulations", "remove --backend");
 }
@@ -271,7 +271,7 @@ void add_search_flags(CLI::App& run, RunFlags& flags) {
             "1");
   add_bound("--timers", all.timers,
             "With --exhaustive: max timers that fire while messages are in flight", "0");
-  add_bound("--max-runs,--most-runs", all.most_runs, "With --exhaustive: stop after this many runs",
+  add_bound("--max-runs,--most-runs", all.max_runs, "With --exhaustive: stop after this many runs",
             "1000000");
 }
 
@@ -288,7 +288,7 @@ ExitCode run_exhaustive(const RunFlags& asked) {
   print_small_run(small);
   const auto runner = make_simulation_runner(experiment_of(small.ready), output_options(flags));
   ExhaustiveStrategy strategy(*runner, bounds,
-                              static_cast<std::uint64_t>(flags.exhaustive.most_runs));
+                              static_cast<std::uint64_t>(flags.exhaustive.max_runs));
 
   using Steady = std::chrono::steady_clock;
   constexpr std::chrono::seconds between_lines{10};

@@ -86,8 +86,6 @@ constexpr Marker markers[] = {
     {"assertion failed", "", Runtime::native, Severity::logged, false},
 };
 
-bool has(std::string_view text, std::string_view part) { return text.find(part) != npos; }
-
 std::string_view stripped(std::string_view text) { return strings::trim(text, " \t\r"); }
 
 bool is_indented(std::string_view line) { return line.starts_with(' ') || line.starts_with('\t'); }
@@ -141,7 +139,8 @@ bool is_elixir_exception(std::string_view line) {
 // "SIGTRAP: trace trap", with which Go reports a signal that it cannot turn into a panic.
 bool is_go_signal(std::string_view line) {
   return line.starts_with("SIG") && line.size() > 3 &&
-         line.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ") == line.find(": ") && has(line, ": ");
+         line.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ") == line.find(": ") &&
+         strings::contains(line, ": ");
 }
 
 // Rewrites "/bin/kv(apply+0x1c)" of backtrace_symbols(3) as "apply+0x1c (kv)", like our own frames.
@@ -161,7 +160,8 @@ std::string_view frame_in(std::string_view line) {
     return text.substr(text.find(part) + part.size());
   };
   if (text.starts_with("faultrig: at ")) return after("faultrig: at ");  // live/backtrace
-  if (text.starts_with('#') && has(text, " in ") && has(text, " 0x")) return after(" in ");
+  if (text.starts_with('#') && strings::contains(text, " in ") && strings::contains(text, " 0x"))
+    return after(" in ");
   if (text.starts_with("# C  ") || text.starts_with("# V  ")) return text.substr(5);  // HotSpot
   if (!is_indented(line)) return {};
   for (const std::string_view word : {"at ", "from ", "in function ", "in call from "}) {
@@ -198,12 +198,14 @@ std::string demangled(std::string_view frame) {
 }
 
 bool is_cpp_library_frame(std::string_view frame) {
-  if (has(frame, "Ul")) return false;  // one of the program's lambdas may be inlined into it
+  if (strings::contains(frame, "Ul"))
+    return false;  // one of the program's lambdas may be inlined into it
   return frame.starts_with("_ZSt") || frame.starts_with("_ZNSt") || frame.starts_with("_ZNKSt");
 }
 
 bool contains_any(std::string_view text, std::initializer_list<std::string_view> parts) {
-  return std::ranges::any_of(parts, [&](std::string_view part) { return has(text, part); });
+  return std::ranges::any_of(parts,
+                             [&](std::string_view part) { return strings::contains(text, part); });
 }
 
 // The kernel reports a failed read of a mapped file as SIGBUS, and Java as an unsafe memory access.
@@ -382,7 +384,8 @@ bool CrashScanner::continue_go(std::string_view line) {
 
 bool CrashScanner::take_frame(std::string_view line) {
   const bool is_recent = is_unfinished();
-  if (line.starts_with("faultrig: fatal signal") || has(line, " crashed by signal: ")) {  // Redis
+  if (line.starts_with("faultrig: fatal signal") ||
+      strings::contains(line, " crashed by signal: ")) {  // Redis
     // The stack belongs to the assertion or exception that raised the signal, if there was one.
     const bool has_cause = is_recent && reports_.back().severity == Severity::fatal;
     if (!has_cause) open(Runtime::native, Severity::fatal, "", Expect::frames);
@@ -397,7 +400,8 @@ bool CrashScanner::take_frame(std::string_view line) {
     expect_ = Expect::frames;
     return true;
   }
-  const bool is_from_glibc = line.ends_with(']') && has(line, "[0x") && has(line, "(");
+  const bool is_from_glibc =
+      line.ends_with(']') && strings::contains(line, "[0x") && strings::contains(line, "(");
   const std::string frame =
       is_from_glibc ? glibc_frame(stripped(line)) : std::string(frame_in(line));
   if (frame.empty()) return false;
@@ -415,8 +419,8 @@ bool CrashScanner::take_frame(std::string_view line) {
 }
 
 bool CrashScanner::start_report(std::string_view line) {
-  if (has(line, "Traceback (most recent call last):")) {
-    const bool is_thread = has(previous_, "Exception in thread");
+  if (strings::contains(line, "Traceback (most recent call last):")) {
+    const bool is_thread = strings::contains(previous_, "Exception in thread");
     if (std::exchange(is_chained_, false) && !reports_.empty()) {
       reports_.back().stack.clear();
       expect_ = Expect::python_frames;
@@ -428,8 +432,8 @@ bool CrashScanner::start_report(std::string_view line) {
   }
   if (start_go_panic(line)) return true;
   if (go_panic_.line == lines_) return false;
-  if (has(line, "thread '") && has(line, " panicked at ")) {
-    const bool is_main = has(line, "thread 'main'");
+  if (strings::contains(line, "thread '") && strings::contains(line, " panicked at ")) {
+    const bool is_main = strings::contains(line, "thread 'main'");
     // Thread names vary from run to run. Since Rust 1.73 the message has a line of its own.
     open(Runtime::rust, is_main ? Severity::fatal : Severity::thread,
          line.substr(line.find("panicked at ")),
@@ -437,9 +441,9 @@ bool CrashScanner::start_report(std::string_view line) {
     return true;
   }
   // The summary names the place, which the first line of a sanitizer's report does not.
-  if (line.starts_with("SUMMARY: ") && has(line, "Sanitizer: ") && !reports_.empty() &&
-      reports_.back().runtime == Runtime::sanitizer) {
-    if (!has(line, "UndefinedBehavior")) reports_.back().message = line.substr(9);
+  if (line.starts_with("SUMMARY: ") && strings::contains(line, "Sanitizer: ") &&
+      !reports_.empty() && reports_.back().runtime == Runtime::sanitizer) {
+    if (!strings::contains(line, "UndefinedBehavior")) reports_.back().message = line.substr(9);
     return true;
   }
   if (const std::size_t at = line.find(": runtime error: ");  // "file.c:3:5: runtime error: "
@@ -449,8 +453,8 @@ bool CrashScanner::start_report(std::string_view line) {
   }
   if (is_ruby_exception(line)) {
     // The interpreter's own line has no prefix.
-    const bool may_survive =
-        has(previous_, "terminated with exception") || line.find(' ') < line.find(":in ");
+    const bool may_survive = strings::contains(previous_, "terminated with exception") ||
+                             line.find(' ') < line.find(":in ");
     open(Runtime::script, may_survive ? Severity::thread : Severity::fatal, line, Expect::frames);
     return true;
   }
@@ -459,8 +463,9 @@ bool CrashScanner::start_report(std::string_view line) {
     return true;
   }
   if (start_exception(line)) return true;
-  const auto* const marker = std::ranges::find_if(
-      markers, [&](const Marker& one) { return has(line, one.text) && has(line, one.also); });
+  const auto* const marker = std::ranges::find_if(markers, [&](const Marker& one) {
+    return strings::contains(line, one.text) && strings::contains(line, one.also);
+  });
   if (marker == std::end(markers)) return false;
   open(marker->runtime, marker->severity,
        line.substr(marker->drops_prefix ? line.find(marker->text) : 0),
@@ -484,8 +489,8 @@ bool CrashScanner::start_go_panic(std::string_view line) {
     go_function_.clear();
     return true;
   }
-  const bool is_panic = has(line, "panic: ") || line.starts_with("fatal error: ") ||
-                        is_go_signal(line) || has(line, "http: panic serving");
+  const bool is_panic = strings::contains(line, "panic: ") || line.starts_with("fatal error: ") ||
+                        is_go_signal(line) || strings::contains(line, "http: panic serving");
   // An indented one happened during the first.
   if (is_panic && !(has_panic && is_indented(line))) go_panic_ = {std::string(line), lines_, now_};
   return false;
@@ -497,7 +502,8 @@ bool CrashScanner::start_exception(std::string_view line) {
   constexpr std::string_view in_thread = "Exception in thread \"";
   if (const std::size_t at = line.find(in_thread); at != npos) {
     const std::size_t quote = line.find("\" ", at + in_thread.size());
-    open(Runtime::jvm_or_node, has(line, "\"main\"") ? Severity::fatal : Severity::thread,
+    open(Runtime::jvm_or_node,
+         strings::contains(line, "\"main\"") ? Severity::fatal : Severity::thread,
          line.substr(quote == npos ? 0 : quote + 2), Expect::frames);
     return true;
   }
@@ -524,7 +530,7 @@ bool CrashScanner::start_exception(std::string_view line) {
   if (!is_thrown && !is_near(error_.line)) {
     // A class can have any name. The lines of a report that is open are not a new one.
     const bool is_taken = !reports_.empty() && reports_.back().last_line + 1 == lines_;
-    if (is_taken || !has(exception_name(previous_), ".")) return false;
+    if (is_taken || !strings::contains(exception_name(previous_), ".")) return false;
     error_ = {previous_, lines_ - 1, now_};
   }
   const bool is_uncaught = is_thrown || (uncaught_line_ > 0 && uncaught_line_ + 1 >= error_.line);

@@ -100,15 +100,15 @@ void refuse_ended_nodes(Cluster& cluster, const RunFolder* folder) {
   }
 }
 
-void refuse_silent_node(const AwaitedNode& awaited, std::chrono::milliseconds patience,
+void refuse_silent_node(const AwaitedNode& awaited, std::chrono::milliseconds timeout,
                         const RunFolder* folder) {
   refuse(awaited.node,
-         fmt::format("{} {} within {} ms", awaited.node, awaited.what, patience.count()),
+         fmt::format("{} {} within {} ms", awaited.node, awaited.what, timeout.count()),
          {awaited.last_failure}, folder);
 }
 
 void refuse_unready(Cluster& cluster, const Connectivity& measured,
-                    std::chrono::milliseconds patience, const RunFolder* folder) {
+                    std::chrono::milliseconds timeout, const RunFolder* folder) {
   std::set<std::string> unready;
   for (const auto& pair : measured.broken) unready.insert(pair.to);
   const std::string node = unready.empty() ? cluster.nodes().front() : *unready.begin();
@@ -120,7 +120,7 @@ void refuse_unready(Cluster& cluster, const Connectivity& measured,
          fmt::format("{} accepted no connections within {} ms ({})",
                      unready.size() > 1 ? fmt::format("nodes {}", fmt::join(unready, ", "))
                                         : fmt::format("node {}", node),
-                     patience.count(), why),
+                     timeout.count(), why),
          {cluster.diagnostics().why_unreachable(node)}, folder);
 }
 

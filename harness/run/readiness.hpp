@@ -46,12 +46,12 @@ struct UnreadyTarget : EnvironmentError {
 void refuse_ended_nodes(Cluster& cluster, const RunFolder* folder);
 
 // Throws UnreadyTarget: everybody could be reached, but one node was not ready.
-[[noreturn]] void refuse_silent_node(const AwaitedNode& awaited, std::chrono::milliseconds patience,
+[[noreturn]] void refuse_silent_node(const AwaitedNode& awaited, std::chrono::milliseconds timeout,
                                      const RunFolder* folder);
 
-// Throws UnreadyTarget: somebody could not be reached for as long as `patience`.
+// Throws UnreadyTarget: somebody could not be reached for as long as `timeout`.
 [[noreturn]] void refuse_unready(Cluster& cluster, const Connectivity& measured,
-                                 std::chrono::milliseconds patience, const RunFolder* folder);
+                                 std::chrono::milliseconds timeout, const RunFolder* folder);
 
 // Waits until everybody can be reached and is ready; false when the run is to stop, as `wait` is
 // then. Throws UnreadyTarget.

@@ -56,7 +56,7 @@ class SimCluster final : public Cluster,
   LinkCounters counters(const std::string& from, const std::string& to) const override;
   void heal_links() override;
   // What a connection would find, without waiting for one.
-  Connectivity probe(std::chrono::milliseconds patience) override;
+  Connectivity probe(std::chrono::milliseconds timeout) override;
   std::optional<std::string> disagreement() const override { return simulation_.disagreement(); }
   NodeName behind() const override { return simulation_.behind(); }
   std::vector<TraceEvent> new_trace() override;

@@ -46,9 +46,9 @@ class AgentStream {
   virtual void is_up() {}
   // In place of all others, as long as a host boots.
   virtual BootReport ask_for_boot(const std::vector<FollowedFile>&) { return {}; }
-  virtual void write(std::string_view bytes, std::chrono::milliseconds patience) = 0;
+  virtual void write(std::string_view bytes, std::chrono::milliseconds timeout) = 0;
   // What has come, waiting for it; empty when nothing came in time. Throws when it has ended.
-  virtual std::string read(std::chrono::milliseconds patience) = 0;
+  virtual std::string read(std::chrono::milliseconds timeout) = 0;
   // Any thread, often: ends a step that takes longer than it may.
   virtual void enforce_deadline() {}
 };
@@ -81,11 +81,11 @@ class AgentCaller {
   void reset() { ask({AgentVerb::power_off}); }
 
   // begin() for several and then finish() for each lets them work at once.
-  void begin(AgentMessage request, std::chrono::milliseconds patience = usual_patience);
+  void begin(AgentMessage request, std::chrono::milliseconds timeout = usual_patience);
   // The `done` answer. Throws EnvironmentError for a refusal, and when the agent is lost.
   AgentMessage finish();
-  AgentMessage ask(AgentMessage request, std::chrono::milliseconds patience = usual_patience) {
-    begin(std::move(request), patience);
+  AgentMessage ask(AgentMessage request, std::chrono::milliseconds timeout = usual_patience) {
+    begin(std::move(request), timeout);
     return finish();
   }
 
@@ -103,7 +103,7 @@ class AgentCaller {
   void greet(AgentStream& stream);
   Parting serve(AgentStream& stream);
   AgentMessage exchange(AgentStream& stream, const AgentMessage& request,
-                        std::chrono::milliseconds patience);
+                        std::chrono::milliseconds timeout);
   void ask_for_news(AgentStream& stream);
   void wait_for(std::unique_lock<std::mutex>& lock, const std::function<bool()>& condition);
   // --- agent_reset.cpp ---

@@ -58,10 +58,10 @@ struct FirstSteps {
   std::chrono::steady_clock::time_point first_end;
 
   // Whether there is no use in starting another one.
-  bool are_futile(std::chrono::milliseconds patience) {
+  bool are_futile(std::chrono::milliseconds timeout) {
     const auto now = std::chrono::steady_clock::now();
     if (ends++ == 0) first_end = now;
-    return !have_answered && ends >= max_ends_at_first && now - first_end >= patience;
+    return !have_answered && ends >= max_ends_at_first && now - first_end >= timeout;
   }
 };
 
@@ -164,7 +164,7 @@ class ProgramConversation final : public Conversation {
         silences_ = 0;
         has_answered_ = first_steps_->have_answered = true;
         if (answer.integer_or("in_reply_to", -1) != last_id_) continue;
-        const Value& server = field(answer, "served_by");
+        const Value& server = answer.field_or_nil("served_by");
         if (server.is_string()) goes_to(server.as_string());
         co_return answer;
       }

@@ -163,12 +163,6 @@ class TalkingClient final : public NodeClient {
 
 }  // namespace
 
-const Value& field(const Value& body, std::string_view name) {
-  static const Value nothing;
-  const Value* found = body.find(name);
-  return found == nullptr ? nothing : *found;
-}
-
 Value refusal(ErrorCode code, const std::string& text) {
   return Value::map({{"type", "error"}, {"code", static_cast<std::int64_t>(code)}, {"text", text}});
 }

@@ -84,8 +84,6 @@ class Conversation {
   std::string server_;
 };
 
-// The field of a body; nil where it has none.
-const Value& field(const Value& body, std::string_view name);
 // An answer that says no; only a definite code is a promise that nothing happened.
 Value refusal(ErrorCode code, const std::string& text);
 // For a request that the protocol has no words for.

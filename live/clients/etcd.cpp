@@ -69,12 +69,6 @@ Value etcd_release_request(const std::string& key, const Value& owner);
 
 namespace {
 
-const Value::List& gateway_list(const Value& map, std::string_view name) {
-  static const Value::List empty;
-  const Value& list = field(map, name);
-  return list.is_list() ? list.as_list() : empty;
-}
-
 std::int64_t gateway_integer(const Value& map, std::string_view name) {
   const auto number = whole<std::int64_t>(map.string_or(name, "0"));
   if (!number) throw StrangeAnswer("expected an integer as " + std::string(name));
@@ -124,7 +118,7 @@ Value put(const std::string& key, const Value& value) {
 // The values of the keys that a range found.
 std::vector<Value> values_in(const Value& range) {
   std::vector<Value> values;
-  const Value& found = field(range, "kvs");
+  const Value& found = range.field_or_nil("kvs");
   if (!found.is_list()) return values;
   for (const Value& entry : found.as_list()) {
     const std::optional<std::string> stored = from_base64(entry.string_or("value", ""));
@@ -178,7 +172,7 @@ class EtcdConversation final : public Conversation {
       request = range(register_key(*body.find("key")), "");
     } else if (type == "write") {
       path = "/v3/kv/put";
-      request = put(register_key(field(body, "key")), field(body, "value"));
+      request = put(register_key(body.field_or_nil("key")), body.field_or_nil("value"));
     } else if (type == "add" && body.find("element") != nullptr) {
       const Value& element = *body.find("element");
       path = "/v3/kv/put";
@@ -240,7 +234,7 @@ class EtcdConversation final : public Conversation {
 
   asio::awaitable<Value> transact(std::string node, const Value& body) {
     const std::string prefix = settings_.prefix + "/key/";
-    const Value& steps = field(body, "txn");
+    const Value& steps = body.field_or_nil("txn");
     Value request = etcd_snapshot_request(prefix, steps, is_serializable_);
     lacks("no response to the reads");
     Value told = co_await call(node, "/v3/kv/txn", request, false);
@@ -249,7 +243,7 @@ class EtcdConversation final : public Conversation {
     if (!commit.request.is_nil()) {
       told = co_await call(node, "/v3/kv/txn", commit.request, true);
       if (is_error(told)) co_return told;
-      if (field(told, "succeeded") != Value(true)) {
+      if (told.field_or_nil("succeeded") != Value(true)) {
         co_return refusal(ErrorCode::txn_conflict, "a key has changed since it was read");
       }
     }
@@ -259,26 +253,27 @@ class EtcdConversation final : public Conversation {
   // Nobody renews a lease, as if its holder were paused. The token is the revision.
   asio::awaitable<Value> lock_or_unlock(std::string node, const Value& body) {
     const std::string type = body.string_or("type", "");
-    const std::string key = settings_.prefix + "/lock/" + field(body, "key").to_string();
-    const Value& owner = field(body, "owner");
+    const std::string key = settings_.prefix + "/lock/" + body.field_or_nil("key").to_string();
+    const Value& owner = body.field_or_nil("owner");
     Value lease;
     if (const std::int64_t seconds = lease_seconds(settings_); type == "acquire" && seconds > 0) {
       const Value grant = Value::map({{"TTL", seconds}});
       lacks("no lease");
       Value granted = co_await call(node, "/v3/lease/grant", grant, false);
       if (is_error(granted)) co_return granted;
-      lease = field(granted, "ID");
+      lease = granted.field_or_nil("ID");
     }
     const Value request = type == "acquire" ? etcd_acquire_request(key, owner, lease)
                                             : etcd_release_request(key, owner);
     Value told = co_await call(node, "/v3/kv/txn", request, true);
     if (is_error(told)) co_return told;
-    if (field(told, "succeeded") != Value(true)) {
+    if (told.field_or_nil("succeeded") != Value(true)) {
       co_return refusal(ErrorCode::precondition_failed, type == "acquire"
                                                             ? "the lock is held"
                                                             : "this owner does not hold the lock");
     }
-    const auto revision = whole<std::int64_t>(field(told, "header").string_or("revision", ""));
+    const auto revision =
+        whole<std::int64_t>(told.field_or_nil("header").string_or("revision", ""));
     if (!revision) throw StrangeAnswer("expected a revision in the response");
     co_return Value::map({{"type", type + "_ok"}, {"token", *revision}});
   }
@@ -364,19 +359,20 @@ class EtcdConversation final : public Conversation {
   }
 
   Value compare_and_set(const Value& body) const {
-    const std::string key = register_key(field(body, "key"));
+    const std::string key = register_key(body.field_or_nil("key"));
     return Value::map(
         {{"compare",
           Value::list({Value::map({{"key", key},
                                    {"target", "VALUE"},
                                    {"result", "EQUAL"},
-                                   {"value", to_base64(field(body, "from").to_string())}})})},
-         {"success", Value::list({Value::map({{"requestPut", put(key, field(body, "to"))}})})}});
+                                   {"value", to_base64(body.field_or_nil("from").to_string())}})})},
+         {"success",
+          Value::list({Value::map({{"requestPut", put(key, body.field_or_nil("to"))}})})}});
   }
 
   Value transaction(const Value& body) const {
     Value::List steps;
-    for (const Value& step : field(body, "txn").as_list()) {
+    for (const Value& step : body.field_or_nil("txn").as_list()) {
       const Value::List& parts = step.as_list();
       const std::string key = register_key(parts.at(1));
       const bool reads = parts.at(0) == Value("r");
@@ -400,13 +396,13 @@ class EtcdConversation final : public Conversation {
     if (type == "read") {
       return Value::map({{"type", "read_ok"}, {"value", Value(values_in(told))}});
     }
-    if (type == "cas" && field(told, "succeeded") != Value(true)) {
+    if (type == "cas" && told.field_or_nil("succeeded") != Value(true)) {
       return refusal(ErrorCode::precondition_failed, "the current value is different");
     }
     // Every change of the store has a revision of its own.
     if (type == "generate") {
       return Value::map(
-          {{"type", "generate_ok"}, {"id", field(field(told, "header"), "revision")}});
+          {{"type", "generate_ok"}, {"id", told.field_or_nil("header").field_or_nil("revision")}});
     }
     if (type == "txn") return Value::map({{"type", "txn_ok"}, {"txn", read_by(body, told)}});
     return Value::map({{"type", type + "_ok"}});
@@ -423,9 +419,9 @@ class EtcdConversation final : public Conversation {
 
   // The steps as they were asked, with what was read.
   static Value read_by(const Value& body, const Value& told) {
-    const Value& responses = field(told, "responses");
+    const Value& responses = told.field_or_nil("responses");
     Value::List steps;
-    for (const Value& step : field(body, "txn").as_list()) {
+    for (const Value& step : body.field_or_nil("txn").as_list()) {
       const Value::List& parts = step.as_list();
       if (parts.at(0) != Value("r")) {
         steps.push_back(step);
@@ -436,7 +432,7 @@ class EtcdConversation final : public Conversation {
       }
       const Value& response = responses.as_list()[steps.size()];
       steps.push_back(
-          Value::list({parts[0], parts[1], first_in(field(response, "response_range"))}));
+          Value::list({parts[0], parts[1], first_in(response.field_or_nil("response_range"))}));
     }
     return Value(std::move(steps));
   }
@@ -458,7 +454,8 @@ Value::Map EtcdRevisions::arguments(std::string_view kind, const Value& input) c
   if (const Value* end = input.find("end")) {
     fields.emplace_back("range_end", to_base64(prefix_ + end->as_string()));
   }
-  if (kind == "put") fields.emplace_back("value", to_base64(field(input, "value").to_string()));
+  if (kind == "put")
+    fields.emplace_back("value", to_base64(input.field_or_nil("value").to_string()));
   if (kind == "range") {
     fields.insert(fields.end(), {{"limit", input.integer_or("limit", 0)},
                                  {"revision", input.integer_or("revision", 0)},
@@ -486,7 +483,7 @@ Value EtcdRevisions::branch(const Value& steps) const {
 std::pair<std::string, Value> EtcdRevisions::request(const Value& body) const {
   const std::string kind = body.string_or("type", "").substr(3);
   if (kind == "compact") {
-    return {"/v3/kv/compaction", Value::map({{"revision", field(body, "revision")}})};
+    return {"/v3/kv/compaction", Value::map({{"revision", body.field_or_nil("revision")}})};
   }
   if (kind == "watch") {
     return {"/v3/watch", Value::map({{"create_request", Value(arguments(kind, body))}})};
@@ -495,16 +492,16 @@ std::pair<std::string, Value> EtcdRevisions::request(const Value& body) const {
     return {"/v3/kv/" + (kind == "delete" ? "deleterange" : kind), Value(arguments(kind, body))};
   }
   Value::List comparisons;
-  for (const Value& condition : gateway_list(body, "if")) {
+  for (const Value& condition : body.list_or_empty("if")) {
     Value::Map fields = arguments("if", condition);
-    fields.insert(
-        fields.end(),
-        {{"target", "MOD"}, {"result", "EQUAL"}, {"mod_revision", field(condition, "revision")}});
+    fields.insert(fields.end(), {{"target", "MOD"},
+                                 {"result", "EQUAL"},
+                                 {"mod_revision", condition.field_or_nil("revision")}});
     comparisons.emplace_back(std::move(fields));
   }
   return {"/v3/kv/txn", Value::map({{"compare", Value(std::move(comparisons))},
-                                    {"success", branch(field(body, "then"))},
-                                    {"failure", branch(field(body, "else"))}})};
+                                    {"success", branch(body.field_or_nil("then"))},
+                                    {"failure", branch(body.field_or_nil("else"))}})};
 }
 
 Value::Map EtcdRevisions::key_value(const Value& stored) const {
@@ -523,19 +520,19 @@ Value::Map EtcdRevisions::result(std::string_view kind, const Value& response) c
   if (kind == "delete") return {{"deleted", gateway_integer(response, "deleted")}};
   if (kind == "range") {
     Value::List found;
-    for (const Value& stored : gateway_list(response, "kvs")) found.emplace_back(key_value(stored));
+    for (const Value& stored : response.list_or_empty("kvs")) found.emplace_back(key_value(stored));
     return {{"count", gateway_integer(response, "count")}, {"kvs", Value(std::move(found))}};
   }
   if (kind != "txn") return {};
   Value::List results;
-  for (const Value& step : gateway_list(response, "responses")) {
+  for (const Value& step : response.list_or_empty("responses")) {
     const Value* range = step.find("response_range");
     const Value* deletion = step.find("response_delete_range");
     results.emplace_back(range != nullptr      ? result("range", *range)
                          : deletion != nullptr ? result("delete", *deletion)
                                                : Value::Map());
   }
-  return {{"succeeded", field(response, "succeeded") == Value(true)},
+  return {{"succeeded", response.field_or_nil("succeeded") == Value(true)},
           {"results", Value(std::move(results))}};
 }
 
@@ -543,18 +540,18 @@ Value EtcdRevisions::reply(const Value& body, const Value& response) const {
   const std::string type = body.string_or("type", "");
   Value::Map fields = result(type.substr(3), response);
   if (type != "kv_compact") {
-    fields.emplace_back("revision", gateway_integer(field(response, "header"), "revision"));
+    fields.emplace_back("revision", gateway_integer(response.field_or_nil("header"), "revision"));
   }
   return Value::map({{"type", type + "_ok"}, {"result", Value(std::move(fields))}});
 }
 
 Value EtcdRevisions::event(const Value& change) const {
-  const Value& stored = field(change, "kv");
+  const Value& stored = change.field_or_nil("kv");
   Value::Map fields = key_value(stored);
   std::erase_if(fields, [](const Value::Field& one) { return one.first == "version"; });
   if (change.string_or("type", "PUT") == "PUT") {
-    fields.emplace_back("created",
-                        field(stored, "create_revision") == field(stored, "mod_revision"));
+    fields.emplace_back(
+        "created", stored.field_or_nil("create_revision") == stored.field_or_nil("mod_revision"));
   }
   if (const Value* previous = change.find("prev_kv")) {
     fields.emplace_back("previous", Value(key_value(*previous)));
@@ -568,7 +565,7 @@ Value EtcdRevisions::watch_reply(std::string_view stream) const {
        stream.remove_prefix(end + 1)) {
     const Value message = parse_json(stream.substr(0, end));
     Value::List events;
-    for (const Value& change : gateway_list(field(message, "result"), "events")) {
+    for (const Value& change : message.field_or_nil("result").list_or_empty("events")) {
       events.push_back(event(change));
     }
     if (!events.empty()) responses.push_back(Value::map({{"events", Value(std::move(events))}}));
@@ -588,7 +585,7 @@ Value etcd_snapshot_request(const std::string& prefix, const Value& steps, bool 
 
 EtcdCommit etcd_commit(const std::string& prefix, const Value& steps, const Value& snapshot) {
   const std::set<Value> keys = keys_of_steps(steps);
-  const Value& responses = field(snapshot, "responses");
+  const Value& responses = snapshot.field_or_nil("responses");
   if (!keys.empty() && (!responses.is_list() || responses.as_list().size() != keys.size())) {
     throw StrangeAnswer("expected a response for every key of the transaction");
   }
@@ -596,13 +593,13 @@ EtcdCommit etcd_commit(const std::string& prefix, const Value& steps, const Valu
   Value::List unchanged;
   for (const Value& key : keys) {
     const Value& found =
-        field(field(responses.as_list()[unchanged.size()], "response_range"), "kvs");
+        responses.as_list()[unchanged.size()].field_or_nil("response_range").field_or_nil("kvs");
     Value revision = 0;  // of a key that does not exist
     if (found.is_list() && !found.as_list().empty()) {
       const auto stored = from_base64(found.as_list().front().string_or("value", ""));
       if (!stored) throw StrangeAnswer("expected base64 in the response");
       values[key] = parse_json(*stored);
-      revision = field(found.as_list().front(), "mod_revision");
+      revision = found.as_list().front().field_or_nil("mod_revision");
     }
     unchanged.push_back(etcd_comparison(prefix + key.to_string(), "MOD", "mod_revision", revision));
   }

@@ -79,7 +79,7 @@ bool reports_errors(const std::string& text) {
     const Value body = parse_json(text);
     const Value* const errors = body.find("errors");
     return (errors != nullptr && errors->is_list() && !errors->as_list().empty()) ||
-           (body.find("jsonrpc") != nullptr && !field(body, "error").is_nil());
+           (body.find("jsonrpc") != nullptr && !body.field_or_nil("error").is_nil());
   } catch (const JsonError&) {
     return false;
   }
@@ -187,7 +187,7 @@ class HttpConversation final : public Conversation {
     if (meaning != Meaning::done || read.status == partial_content) {
       return rejection(meaning == Meaning::missing ? error_of(meaning) : ErrorCode::abort, read);
     }
-    if (value_in(read.body, "read") != field(body, "from")) {
+    if (value_in(read.body, "read") != body.field_or_nil("from")) {
       return refusal(ErrorCode::precondition_failed, "the current value is different");
     }
     if (!read.etag.empty() && !read.etag.starts_with("W/")) return std::nullopt;

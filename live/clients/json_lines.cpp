@@ -101,8 +101,8 @@ class JsonConversation final : public Conversation {
       refuse_json_line(error.what(), line);
     }
     const std::string dest = message.string_or("dest", "");
-    const Value& body = field(message, "body");
-    const Value& id = field(body, "in_reply_to");
+    const Value& body = message.field_or_nil("body");
+    const Value& id = body.field_or_nil("in_reply_to");
     if (dest != name_ && is_endpoint_name(dest)) {
       if (id == Value(id_)) wrong_dest_ = dest;
       return {};

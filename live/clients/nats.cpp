@@ -98,12 +98,12 @@ class NatsWire {
     const NatsMessage greeting = co_await next();
     if (greeting.kind != "INFO") throw LostPeer("the server did not begin with INFO");
     const Value info = parse_json(greeting.subject);
-    const bool is_required = field(info, "tls_required") == Value(true);
+    const bool is_required = info.field_or_nil("tls_required") == Value(true);
     if (settings_.tls == nullptr) {
       if (is_required) wire_.refuse_missing_tls();
       co_return;
     }
-    if (!is_required && field(info, "tls_available") != Value(true)) {
+    if (!is_required && info.field_or_nil("tls_available") != Value(true)) {
       wire_.refuse_tls(TlsError("it does not offer TLS", tls_hint("")));
     }
     reader_ = NatsReader();  // nothing that came in plain text is to be trusted
@@ -171,7 +171,7 @@ class NatsConversation final : public Conversation {
       throw NatsRefusal("no server responds for the stream", no_responders);
     }
     Value told = parse_json(message.data);
-    const Value& error = field(told, "error");
+    const Value& error = told.field_or_nil("error");
     if (error.is_map()) {
       throw NatsRefusal(error.string_or("description", "refused"), error.integer_or("err_code", 0));
     }
@@ -191,11 +191,11 @@ class NatsConversation final : public Conversation {
   }
 
   asio::awaitable<Value> publish(std::string type, const Value& body) {
-    const std::string data = type == "add" ? field(body, "element").to_string() : "null";
+    const std::string data = type == "add" ? body.field_or_nil("element").to_string() : "null";
     leaves();
     const NatsMessage message = co_await wire_.ask(subject(), data);
     const Value told = heard(message);
-    const Value& number = field(told, "seq");
+    const Value& number = told.field_or_nil("seq");
     if (!number.is_integer()) throw StrangeAnswer("expected the acknowledgement of a stream");
     if (type == "add") co_return Value::map({{"type", "add_ok"}});
     co_return Value::map({{"type", "generate_ok"}, {"id", number}});

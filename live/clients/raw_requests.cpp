@@ -19,7 +19,7 @@ namespace {
 
 // Lua cannot tell an empty map from an empty list.
 Value::Map map_field(const Value& body, const char* name) {
-  const Value& given = field(body, name);
+  const Value& given = body.field_or_nil(name);
   if (given.is_map()) return given.as_map();
   if (given.is_nil() || given == Value::list({})) return {};
   throw std::invalid_argument(fmt::format("`{}` must be a table of names and values", name));
@@ -62,8 +62,8 @@ class RawSqlConversation final : public Conversation {
       : place_(place), settings_(std::move(settings)), session_(std::move(session)) {}
 
   boost::asio::awaitable<Value> ask(const std::string& node, const Value& body) override {
-    const Value& parameters = field(body, "params");
-    if (!field(body, "sql").is_string() || !(parameters.is_nil() || parameters.is_list())) {
+    const Value& parameters = body.field_or_nil("params");
+    if (!body.field_or_nil("sql").is_string() || !(parameters.is_nil() || parameters.is_list())) {
       co_return refusal(ErrorCode::malformed_request,
                         "an SQL request needs the string `sql`, and may have the list `params`");
     }
@@ -118,7 +118,7 @@ HttpRequest raw_http_request(const Value& body, HttpRequest common) {
   request.body = json != nullptr ? json->to_string() : body.string_or("body", "");
   request.method = body.string_or("method", request.body.empty() ? "GET" : "POST");
   if (!is_http_token(request.method)) throw std::invalid_argument("`method` is not valid");
-  request.target = raw_path(field(body, "path"));
+  request.target = raw_path(body.field_or_nil("path"));
   for (const auto& [name, value] : map_field(body, "query")) {
     const char separator = request.target.find('?') == std::string::npos ? '?' : '&';
     request.target +=
@@ -146,7 +146,7 @@ Value raw_http_answer(const Value& body, const HttpAnswer& answer) {
 
 std::vector<std::string> raw_redis_command(const Value& body) {
   std::vector<std::string> words;
-  const Value& command = field(body, "redis");
+  const Value& command = body.field_or_nil("redis");
   if (command.is_list())
     std::ranges::transform(command.as_list(), std::back_inserter(words), word_of);
   return words;

@@ -219,7 +219,7 @@ class RedisConversation final : public Conversation {
     std::optional<RedisServer> server = std::exchange(importer_, std::nullopt);
     // The importing server would serve any key of the slot, also one that has not reached it yet.
     const bool follows_ask =
-        server && field(body, "key") == migrated_key_ && body.find("txn") == nullptr;
+        server && body.field_or_nil("key") == migrated_key_ && body.find("txn") == nullptr;
     NodeAddress address = client_address(place_, settings_, node);
     std::string refused;
     bool is_asking_sentinel = true;
@@ -247,7 +247,7 @@ class RedisConversation final : public Conversation {
     }
     if (is_cluster_ && code == "ASK") {
       importer_ = redirect_in(refused, address.ip);
-      migrated_key_ = field(body, "key");
+      migrated_key_ = body.field_or_nil("key");
     } else {  // it may no longer be the primary, so the next request looks again
       known_primary_ =
           is_cluster_ && code == "MOVED" ? redirect_in(refused, address.ip) : std::nullopt;
@@ -318,9 +318,9 @@ class RedisConversation final : public Conversation {
   Words words_for(const Value& body) const {
     if (body.find("redis") != nullptr) return raw_redis_command(body);
     const std::string type = body.string_or("type", "");
-    const Value& key = field(body, "key");
+    const Value& key = body.field_or_nil("key");
     const std::string place = prefix_ + (key.is_nil() ? settings_.workload : key.to_string());
-    const std::string value = field(body, "value").to_string();
+    const std::string value = body.field_or_nil("value").to_string();
     const bool has_members = settings_.workload == "set" || settings_.workload == "cart" ||
                              settings_.workload == "exactly_once" ||
                              settings_.workload == "delivery";
@@ -333,18 +333,19 @@ class RedisConversation final : public Conversation {
               compare_and_set,
               "1",
               place,
-              field(body, "from").to_string(),
-              field(body, "to").to_string()};
+              body.field_or_nil("from").to_string(),
+              body.field_or_nil("to").to_string()};
     }
-    if (type == "add" && has_members) return {"SADD", place, field(body, "element").to_string()};
-    if (type == "add") return {"INCRBY", place, field(body, "delta").to_string()};
+    if (type == "add" && has_members)
+      return {"SADD", place, body.field_or_nil("element").to_string()};
+    if (type == "add") return {"INCRBY", place, body.field_or_nil("delta").to_string()};
     if (type == "enqueue") return {"RPUSH", place, value};
     if (type == "dequeue") return {"LPOP", place};
     if (type == "generate") return {"INCR", place};
     if (type != "txn") return {};
     Words words = {"EVAL", settings_.workload == "append" ? list_transaction : transaction, "1",
                    place};
-    for (const Value& step : field(body, "txn").as_list()) {
+    for (const Value& step : body.field_or_nil("txn").as_list()) {
       words.push_back(step.as_list().at(0).as_string());
       words.push_back(prefix_ + step.as_list().at(1).to_string());
       words.push_back(step.as_list().at(2).to_string());
@@ -361,7 +362,7 @@ class RedisConversation final : public Conversation {
                    fmt::format("{}", settings_.total)};
     if (type == "read") return words;
     for (const char* name : {"from", "to", "amount"})
-      words.push_back(field(body, name).to_string());
+      words.push_back(body.field_or_nil(name).to_string());
     return words;
   }
 
@@ -398,7 +399,7 @@ class RedisConversation final : public Conversation {
 
   static Value steps_read(const Value& body, const Value& told) {
     Value::List steps;
-    for (const Value& step : field(body, "txn").as_list()) {
+    for (const Value& step : body.field_or_nil("txn").as_list()) {
       if (steps.size() >= told.as_list().size()) throw StrangeAnswer("the response is too short");
       const Value& value = told.as_list()[steps.size()];
       steps.push_back(Value::list({step.as_list()[0], step.as_list()[1],

@@ -89,7 +89,7 @@ void translate_to_sql(const std::string& text, const ClientSettings& settings,
   bind_parameters(sql, Value::List(names.size()), dialect, nullptr);  // refuses quoted ones
   route.encode = [sql, names, type](const Value& request) {
     Value::List values;
-    for (const std::string& name : names) values.push_back(field(request, name));
+    for (const std::string& name : names) values.push_back(request.field_or_nil(name));
     return Value::map({{"type", type}, {"sql", sql}, {"params", std::move(values)}});
   };
   route.decode = [type, is_list = reads_list(settings.workload, type),
@@ -110,14 +110,14 @@ void translate_to_redis(const std::string& text, const ClientSettings& settings,
   for (std::string word; stream >> word;) words.push_back(with_braces_escaped(word));
   route.encode = [words, names, type](const Value& request) {
     std::map<std::string, std::string> values;
-    for (const std::string& name : names) values[name] = word_of(field(request, name));
+    for (const std::string& name : names) values[name] = word_of(request.field_or_nil(name));
     Value::List command;
     for (const std::string& word : words) command.emplace_back(substitute(word, values));
     return Value::map({{"type", type}, {"redis", std::move(command)}});
   };
   route.encode(Value());  // refuses unknown placeholders
   route.decode = [picker = answer_picker(settings, type)](const Value& answer) {
-    return picker(field(answer, "value"));
+    return picker(answer.field_or_nil("value"));
   };
 }
 

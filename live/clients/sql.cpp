@@ -52,7 +52,7 @@ ReadFrom read_from_option(const Options& options) {
 }
 
 bool is_read_only_request(const Value& body) {
-  const Value& steps = field(body, "txn");
+  const Value& steps = body.field_or_nil("txn");
   if (!steps.is_list()) return body.string_or("type", "") == "read";
   return std::ranges::all_of(
       steps.as_list(), [](const Value& step) { return is_sql_step(step) && is_sql_read(step); });
@@ -245,7 +245,7 @@ class SqlConversation final : public Conversation {
   std::string text_of(const Value& value) const { return session_->quoted(value.to_string()); }
 
   asio::awaitable<Value> serve_register(std::string type, const Value& body) {
-    const std::string key = key_of(field(body, "key"));
+    const std::string key = key_of(body.field_or_nil("key"));
     if (type == "read") {
       const SqlRows told =
           co_await decide(fmt::format("SELECT v FROM {} WHERE k = {}", table("register"), key));
@@ -253,12 +253,13 @@ class SqlConversation final : public Conversation {
     }
     std::string statement;
     if (type == "write")
-      statement = session_->upsert(table("register"), key, text_of(field(body, "value")));
+      statement = session_->upsert(table("register"), key, text_of(body.field_or_nil("value")));
     if (type == "delete")
       statement = fmt::format("DELETE FROM {} WHERE k = {}", table("register"), key);
     if (type == "cas") {
-      statement = fmt::format("UPDATE {} SET v = {} WHERE k = {} AND v = {}", table("register"),
-                              text_of(field(body, "to")), key, text_of(field(body, "from")));
+      statement =
+          fmt::format("UPDATE {} SET v = {} WHERE k = {} AND v = {}", table("register"),
+                      text_of(body.field_or_nil("to")), key, text_of(body.field_or_nil("from")));
     }
     if (statement.empty()) co_return not_served(body);
     const SqlRows told = co_await decide(statement);
@@ -270,7 +271,7 @@ class SqlConversation final : public Conversation {
 
   asio::awaitable<Value> serve_set(std::string type, const Value& body) {
     if (type == "add") {
-      const std::string element = text_of(field(body, "element"));
+      const std::string element = text_of(body.field_or_nil("element"));
       co_await decide(fmt::format("INSERT INTO {} (e) VALUES ({})", table("set"), element));
       co_return ok(type);
     }
@@ -283,7 +284,7 @@ class SqlConversation final : public Conversation {
 
   asio::awaitable<Value> serve_counter(std::string type, const Value& body) {
     if (type == "add") {
-      const std::int64_t delta = field(body, "delta").as_integer();
+      const std::int64_t delta = body.field_or_nil("delta").as_integer();
       co_await decide(fmt::format("UPDATE {} SET sum = sum + ({})", table("counter"), delta));
       co_return ok(type);
     }
@@ -332,8 +333,9 @@ class SqlConversation final : public Conversation {
       co_return Value::map({{"type", "read_ok"}, {"balances", Value(std::move(balances))}});
     }
     if (type != "transfer") co_return not_served(body);
-    const std::int64_t from = field(body, "from").as_integer(), to = field(body, "to").as_integer(),
-                       amount = field(body, "amount").as_integer();
+    const std::int64_t from = body.field_or_nil("from").as_integer(),
+                       to = body.field_or_nil("to").as_integer(),
+                       amount = body.field_or_nil("amount").as_integer();
     co_await begin_transaction();
     const std::int64_t has = co_await balance_of(from);
     const std::int64_t gets = co_await balance_of(to);
@@ -348,7 +350,7 @@ class SqlConversation final : public Conversation {
   }
 
   asio::awaitable<Value> serve_transaction(const Value& body) {
-    const Value::List& steps = field(body, "txn").as_list();
+    const Value::List& steps = body.field_or_nil("txn").as_list();
     if (!std::ranges::all_of(steps, is_sql_step)) co_return not_served(body);
     const bool is_read_only = is_read_only_request(body);
     if (!is_read_only && known_->forms.has("schema-changes") && known_->rng.chance({1, 50})) {

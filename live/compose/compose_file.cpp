@@ -361,7 +361,7 @@ std::chrono::milliseconds timeout_for(const Services& services, const ServicePla
     before = std::max(before, timeout_for(services, *services.find(need.service), known));
   }
   constexpr std::chrono::milliseconds most = std::chrono::minutes(30);
-  const auto own = plan.health ? plan.health->patience : std::chrono::milliseconds(0);
+  const auto own = plan.health ? plan.health->healthy_within : std::chrono::milliseconds(0);
   return known[plan.name] = std::min(before + own, most);
 }
 
@@ -488,7 +488,7 @@ Services services_of(const YamlTree& root, const std::string& project,
   if (services.nodes.empty()) throw reading.error(root, "this file has no service to run");
   join_networks(services, reading);
   services.wish = wish.wish;
-  services.patience = timeout_of(services);
+  services.ready_within = timeout_of(services);
   for (const std::string& name : unset) {
     reading.notes.push_back(
         fmt::format("{}: the variable {} is not set, so it is empty", reading.file, name));

@@ -496,7 +496,7 @@ HealthCheck read_health_check(const YamlTree& value, const ComposeReading& readi
                     std::chrono::milliseconds(1));
   };
   check.timeout = in_milliseconds(timeout);
-  check.patience = std::max(in_milliseconds(grace + interval * retries), min_timeout);
+  check.healthy_within = std::max(in_milliseconds(grace + interval * retries), min_timeout);
   if (!test.empty()) {
     const std::optional<std::vector<std::string>> command = health_command(test);
     if (!command) {

@@ -50,8 +50,8 @@ inline constexpr std::chrono::milliseconds min_timeout{10'000};
 struct HealthCheck {
   std::vector<std::string> command;  // empty: that of the image, if it has one
   bool is_off = false;
-  std::chrono::milliseconds timeout{30'000};   // of one look
-  std::chrono::milliseconds patience{90'000};  // until it must have succeeded
+  std::chrono::milliseconds timeout{30'000};         // of one look
+  std::chrono::milliseconds healthy_within{90'000};  // until it must have succeeded
 };
 
 // The words of a test as Docker has it: {"CMD", word ...}, {"CMD-SHELL", line} or {"NONE"}, which
@@ -141,8 +141,8 @@ struct Services {
   // The addresses of all nodes and client hosts, if the file fixes any. Otherwise empty.
   std::map<std::string, std::uint32_t> addresses;
   ComposeOptions wish;
-  std::vector<std::string> notes;              // what does not hold here, with its place
-  std::chrono::milliseconds patience{60'000};  // for all to get ready, by their health checks
+  std::vector<std::string> notes;                  // what does not hold here, with its place
+  std::chrono::milliseconds ready_within{60'000};  // for all to get ready, by their health checks
 
   const ServicePlan* find(const std::string& name) const {
     for (const ServicePlan& plan : plans) {

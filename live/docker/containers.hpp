@@ -95,9 +95,9 @@ class Container {
   // Waits until it does not run.
   ContainerState await_end() const;
   // Runs a command beside its program, to its end. Throws also when it takes longer than
-  // `patience`; then the command runs on.
+  // `timeout`; then the command runs on.
   CommandResult run(const std::vector<std::string>& command,
-                    std::chrono::milliseconds patience) const;
+                    std::chrono::milliseconds timeout) const;
   // To what it writes, and with `input` to what it reads.
   OutputStream attach(bool input = false) const;
 

@@ -20,8 +20,8 @@ class HelperStream final : public AgentStream {
   HelperStream(Container helper, std::string where);
 
   void bring_up() override { helper_.start(); }
-  void write(std::string_view bytes, std::chrono::milliseconds patience) override;
-  std::string read(std::chrono::milliseconds patience) override;
+  void write(std::string_view bytes, std::chrono::milliseconds timeout) override;
+  std::string read(std::chrono::milliseconds timeout) override;
 
  private:
   [[noreturn]] void tell_end() const;
@@ -63,7 +63,7 @@ struct WayToProbe {
 };
 // Connects to all of them at once; those count from which a connection comes out at the node.
 Connectivity probe_ways(const std::string& client, const std::vector<WayToProbe>& ways,
-                        std::chrono::milliseconds patience);
+                        std::chrono::milliseconds timeout);
 
 Connectivity joined(Connectivity one, const Connectivity& other);
 

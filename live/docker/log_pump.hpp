@@ -26,8 +26,8 @@ class LogPump {
   // Output of `node` goes to `log` from now on. Requires that none flows for it.
   void add(const std::string& node, OutputStream output, Descriptor log);
   bool flows(const std::string& node) const;
-  // Until the engine has sent all, `patience` at most; false when it had not.
-  bool await_end(const std::string& node, std::chrono::milliseconds patience);
+  // Until the engine has sent all, `timeout` at most; false when it had not.
+  bool await_end(const std::string& node, std::chrono::milliseconds timeout);
 
  private:
   class Implementation;

@@ -24,10 +24,10 @@ bool await_socket(const Descriptor& socket, short events,
 // The helper's side: listens until somebody knows the word; returns the address it came from, empty
 // when nobody came in time. Nothing of it keeps the port afterwards. Throws EnvironmentError.
 std::string meet_client(std::uint16_t port, const std::string& word,
-                        std::chrono::milliseconds patience);
+                        std::chrono::milliseconds timeout);
 // The control process's: tries until it is heard; why it was not, empty when it was.
 std::string meet_helper(const NodeAddress& there, const std::string& word,
-                        std::chrono::milliseconds patience);
+                        std::chrono::milliseconds timeout);
 
 // The remote ports of connections to `port` here that have come from that address, also of those
 // that were closed in the last minute. A proxy accepts connections that lead nowhere, so only here

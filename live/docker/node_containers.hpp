@@ -118,11 +118,11 @@ class ContainerProcess {
   std::string engine_space() const;
   // Ends all of them, without asking the engine; frozen ones end when they are woken.
   void kill() const;
-  // And waits until all are gone; false when they were not within `patience`.
-  bool kill_and_wait(std::chrono::milliseconds patience) const;
+  // And waits until all are gone; false when they were not within `timeout`.
+  bool kill_and_wait(std::chrono::milliseconds timeout) const;
 
  private:
-  bool ends_within(std::chrono::milliseconds patience) const;
+  bool ends_within(std::chrono::milliseconds timeout) const;
 
   pid_t pid_ = 0;
   Descriptor handle_;

@@ -192,7 +192,7 @@ class ServicePlanner {
     constexpr std::int64_t default_value = 30'000;
     check.timeout = milliseconds("Timeout", default_value);
     const auto retries = std::clamp<std::int64_t>(own->integer_or("Retries", 0), 3, 1'000);
-    check.patience =
+    check.healthy_within =
         std::max(milliseconds("StartPeriod", 1) + milliseconds("Interval", default_value) * retries,
                  min_timeout);
     return check;

@@ -135,7 +135,7 @@ void ServiceStart::look_at_health(Member& member) {
   const CommandResult result = member.look.get();
   member.is_healthy = result.exit_code == 0;
   member.check_said = result.output;
-  if (member.is_healthy || steady_clock::now() - member.started_at < check.patience) return;
+  if (member.is_healthy || steady_clock::now() - member.started_at < check.healthy_within) return;
   throw EnvironmentError("cannot get the target ready:",
                          fmt::format("the health check of {} does not pass", member.name), 0,
                          fmt::format("it exited with status {} and printed: {}", result.exit_code,

@@ -179,7 +179,7 @@ class KubernetesCluster final : public LiveCluster, public LinkControl, public A
     if (!failure_) tend_nodes();
   }
 
-  Connectivity probe(std::chrono::milliseconds patience) override;
+  Connectivity probe(std::chrono::milliseconds timeout) override;
   std::string why_unreachable(const NodeName&) override {
     return "check `node.port`, and that no NetworkPolicy blocks pods with the label "
            "app.kubernetes.io/managed-by=faultrig";
@@ -437,7 +437,7 @@ void KubernetesCluster::await_running(PodNode& node,
   }
 }
 
-Connectivity KubernetesCluster::probe(std::chrono::milliseconds patience) {
+Connectivity KubernetesCluster::probe(std::chrono::milliseconds timeout) {
   const std::lock_guard lock(mutex_);
   if (failure_) std::rethrow_exception(failure_);
   AgentLinks::Places places;
@@ -445,7 +445,7 @@ Connectivity KubernetesCluster::probe(std::chrono::milliseconds patience) {
     if (!node->is_running()) continue;
     places.emplace_back(node->name(), address_of(node->name()));
   }
-  return links_.probe(places, places, &tunnel_->space(), patience);
+  return links_.probe(places, places, &tunnel_->space(), timeout);
 }
 
 std::vector<std::string> KubernetesCluster::remarks() {

@@ -33,10 +33,10 @@ class PodAgentStream final : public AgentStream {
                                      {"pod", pod_.uid, logs, "faultrig_" + plan.run}),
                     "the agent of pod " + pod_.name);
   }
-  void write(std::string_view bytes, milliseconds patience) override {
-    stream_->write(bytes, patience);
+  void write(std::string_view bytes, milliseconds timeout) override {
+    stream_->write(bytes, timeout);
   }
-  std::string read(milliseconds patience) override { return stream_->read(patience); }
+  std::string read(milliseconds timeout) override { return stream_->read(timeout); }
 
  private:
   AgentPods& agent_pods_;

@@ -26,24 +26,24 @@ class SshSession {
   SshSession& operator=(const SshSession&) = delete;
 
   // Connects, checks the host's key, authenticates.
-  void log_in(std::chrono::milliseconds patience);
+  void log_in(std::chrono::milliseconds timeout);
 
   // Must not be there yet.
-  void make_folder(const std::string& path, std::chrono::milliseconds patience);
+  void make_folder(const std::string& path, std::chrono::milliseconds timeout);
   void upload(const std::filesystem::path& file, const std::string& path,
-              std::chrono::milliseconds patience);
+              std::chrono::milliseconds timeout);
 
   // A second command, which lives until let_go_of_guard or the end of the connection and can undo
   // what was begun: its standard input then ends.
-  void guard_with(const std::string& command, std::chrono::milliseconds patience);
+  void guard_with(const std::string& command, std::chrono::milliseconds timeout);
   void let_go_of_guard();
 
   // One command a session; its standard input and output are the stream.
-  void run(const std::string& command, std::chrono::milliseconds patience);
-  void write(std::string_view bytes, std::chrono::milliseconds patience);
+  void run(const std::string& command, std::chrono::milliseconds timeout);
+  void write(std::string_view bytes, std::chrono::milliseconds timeout);
   // What has come, waiting for it; empty when nothing came in time. Throws when the command or the
   // connection has ended, with what it wrote to standard error.
-  std::string read(std::chrono::milliseconds patience);
+  std::string read(std::chrono::milliseconds timeout);
 
   // Any thread: ends a step that takes longer than it may.
   void enforce_deadline();

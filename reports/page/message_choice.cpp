@@ -16,7 +16,7 @@
 namespace faultrig {
 namespace {
 
-constexpr std::size_t most_drawn = 16;
+constexpr std::size_t max_chosen = 16;
 constexpr std::size_t max_marks = 10;
 constexpr std::size_t enough = 2;  // then what others said among themselves is left out
 constexpr std::size_t max_field_size = 24;
@@ -215,7 +215,7 @@ class Chooser {
     }
     MessageChoice choice;
     for (std::vector<ChosenMessage>& group : ranked) {
-      const std::size_t room = most_drawn - choice.messages.size();
+      const std::size_t room = max_chosen - choice.messages.size();
       // A part of what others said would mislead; of the subject's own the latest count.
       const bool is_own = &group == ranked.data() || choice.messages.empty();
       const bool is_aside = &group == &ranked.back() && subject_.operations.empty();

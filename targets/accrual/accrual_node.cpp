@@ -72,11 +72,11 @@ std::int64_t AccrualNode::milliseconds() const {
 }
 
 void AccrualNode::on_start(const Start& start) {
-  Random chance = recover(start, [](const NoRecord&) {});
-  life_ = chance.between(1, std::int64_t{1} << 52);
+  Random rng = recover(start, [](const NoRecord&) {});
+  life_ = rng.between(1, std::int64_t{1} << 52);
   peers_.assign(static_cast<std::size_t>(cluster_size()),
                 {Arrivals(config_.beat_ms), milliseconds()});
-  set_timer(beat, chance.between(1, config_.beat_ms));
+  set_timer(beat, rng.between(1, config_.beat_ms));
 }
 
 void AccrualNode::on_timer(TimerId) {

@@ -45,11 +45,11 @@ struct Lots {
     return Random(field_digest(std::pair(std::pair(seed, node), std::pair(period, step))));
   }
   std::int64_t seats_of(NodeNumber node, std::int64_t period, std::int64_t step) const {
-    Random chance = rng_of(node, period, step);
+    Random rng = rng_of(node, period, step);
     std::int64_t seats = 0;
     for (std::int64_t left = coins; left > 0; left -= 64) {
-      const std::uint64_t half = chance.next();
-      const std::uint64_t won = half & chance.next();
+      const std::uint64_t half = rng.next();
+      const std::uint64_t won = half & rng.next();
       seats += std::popcount(left >= 64 ? won : won >> (64 - left));
     }
     return seats;
@@ -119,7 +119,7 @@ class AlgorandNode final : public WriteAheadNode<AlgorandNode, PeerMessage, Reco
   const Ballot* own(Step step) const;
   const Votes* soft_quorum() const;
   bool may_start_afresh() const;
-  bool is(std::int64_t liar) const { return liar == place() + 1; }
+  bool is(std::int64_t byzantine) const { return byzantine == place() + 1; }
   bool lies() const { return is(config_.silent) || is(config_.equivocates) || is(config_.boasts); }
 
   Config config_;
@@ -163,8 +163,8 @@ std::string AlgorandNode::describe() const {
 }
 
 void AlgorandNode::on_start(const Start& start) {
-  Random chance = replay(start);
-  ledger_.begin(chance);
+  Random rng = replay(start);
+  ledger_.begin(rng);
   set_timer(again, config_.again_ms);
   go_on();
 }

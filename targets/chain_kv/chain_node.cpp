@@ -468,7 +468,7 @@ std::string ChainNode::describe() const {
 
 void ChainNode::on_start(const Start& start) {
   View known;
-  Random chance = recover(start, [&](const Record& record) {
+  Random rng = recover(start, [&](const Record& record) {
     if (const auto* entry = std::get_if<Entry>(&record)) {
       recover_entry(*entry);
     } else if (const auto* emptied = std::get_if<Emptied>(&record)) {
@@ -479,8 +479,8 @@ void ChainNode::on_start(const Start& start) {
     }
   });
   safe_ = size();
-  life_ = fmt::format("{}-{}", name(), chance.between(1, std::int64_t{1} << 52));
-  last_check_ = answered_check_ = chance.between(1, std::int64_t{1} << 52);
+  life_ = fmt::format("{}-{}", name(), rng.between(1, std::int64_t{1} << 52));
+  last_check_ = answered_check_ = rng.between(1, std::int64_t{1} << 52);
   set_timer(tick, config_.ping_ms);
   trace("chain.recover", {{"entries", size()}});
   if (place() != master_place) return;

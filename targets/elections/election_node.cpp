@@ -112,8 +112,8 @@ std::string ElectionNode::describe() const {
 }
 
 void ElectionNode::on_start(const Start& start) {
-  Random chance = recover(start, [](const NoRecord&) {});
-  last_number_ = chance.between(1, std::int64_t{1} << 52);
+  Random rng = recover(start, [](const NoRecord&) {});
+  last_number_ = rng.between(1, std::int64_t{1} << 52);
   since_ = now();
   trace("elections.start", {{"ring", config_.ring}});
   set_timer(tick, config_.beat_ms);

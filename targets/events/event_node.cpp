@@ -185,7 +185,7 @@ std::string EventNode::describe() const {
 }
 
 void EventNode::on_start(const Start& start) {
-  Random chance = recover(start, [this](const Record& record) {
+  Random rng = recover(start, [this](const Record& record) {
     if (const auto* saved = std::get_if<Saved>(&record)) {
       rows_ = saved->rows;
       applied_ = fetched_ = count_ = saved->position;
@@ -197,7 +197,7 @@ void EventNode::on_start(const Start& start) {
     commands_.insert(event.number);
     last_position_ = event.position;
   });
-  clients_.begin(chance);
+  clients_.begin(rng);
   trace("events.recover", {{"events", std::ssize(events_)}, {"position", applied_}});
   set_timer(tick, config_.tick_ms);
 }

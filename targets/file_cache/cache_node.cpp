@@ -190,11 +190,11 @@ std::string CacheNode::describe() const {
 }
 
 void CacheNode::on_start(const Start& start) {
-  Random chance = recover(start, [this](const Written& written) {
+  Random rng = recover(start, [this](const Written& written) {
     requests_.insert(written.number);
     carry_out(contents_, written.body);
   });
-  clients_.begin(chance);
+  clients_.begin(rng);
   begun_ = now();
   trace("file_cache.recover", {{"files", std::ssize(contents_)}});
   set_timer(tick, config_.tick_ms);

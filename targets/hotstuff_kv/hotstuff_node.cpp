@@ -153,7 +153,7 @@ class HotstuffNode final : public WriteAheadNode<HotstuffNode, PeerMessage, Reco
   Place leader_of(View view) const { return view / views_of_a_leader % cluster_size(); }
   std::size_t max_byzantine() const { return static_cast<std::size_t>(cluster_size() - 1) / 3; }
   std::size_t quorum() const;
-  bool is(std::int64_t liar) const { return liar == place() + 1; }
+  bool is(std::int64_t byzantine) const { return byzantine == place() + 1; }
   bool lies() const { return is(config_.silent) || is(config_.equivocates) || is(config_.forks); }
 
   Config config_;

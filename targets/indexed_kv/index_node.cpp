@@ -102,8 +102,8 @@ SimulatedTarget simulated_target() {
 }
 
 void IndexNode::on_start(const Start& start) {
-  Random chance = replay(start);
-  clients_.begin(chance);
+  Random rng = replay(start);
+  clients_.begin(rng);
   if (bugs_.has(Bug::index_global_not_updated)) {
     for (auto& [key, kept] : rows_) kept.owed.clear();
   }

@@ -32,7 +32,7 @@ struct HandedBack {
 
 class WaitingClients {
  public:
-  void begin(Random& chance) { last_ = chance.between(1, std::int64_t{1} << 52); }
+  void begin(Random& rng) { last_ = rng.between(1, std::int64_t{1} << 52); }
   // The number that its request goes on with.
   std::int64_t add(const Message& client, NodeTime now) {
     clients_.emplace(++last_, std::pair(client, now));

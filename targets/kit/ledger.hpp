@@ -61,7 +61,7 @@ Votes& votes_for(const Ballot& ballot, Tally& tally);
 
 class Ledger {
  public:
-  void begin(Random& chance) { clients_.begin(chance); }
+  void begin(Random& rng) { clients_.begin(rng); }
   std::int64_t height() const { return std::ssize(chain_) + 1; }  // to be decided next
   std::int64_t last_hash() const { return last_hash_; }
 

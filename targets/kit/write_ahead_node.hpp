@@ -30,9 +30,9 @@ class WriteAheadNode : public ClusterNode<Derived, PeerMessage, Record, bool> {
   // As ClusterNode::recover. What `apply` says meanwhile was said in an earlier life, and is
   // dropped.
   Random replay(const Start& start) {
-    Random chance = this->recover(start, [this](const Record& record) { take(record); });
+    Random rng = this->recover(start, [this](const Record& record) { take(record); });
     outbox_.clear();
-    return chance;
+    return rng;
   }
   // `is_written` false is a planted bug: the record is in memory only.
   void keep(const Record& record, bool is_written = true) {

@@ -291,10 +291,10 @@ std::string MapReduceNode::describe() const {
 }
 
 void MapReduceNode::on_start(const Start& start) {
-  Random chance = recover(start, [](const Nothing&) {});
+  Random rng = recover(start, [](const Nothing&) {});
   // A result for an earlier life must not be taken for one of this.
-  if (!bugs_.has(Bug::mr_job_numbers_restart)) last_job_ = chance.between(1, std::int64_t{1} << 52);
-  last_request_ = chance.between(1, std::int64_t{1} << 52);
+  if (!bugs_.has(Bug::mr_job_numbers_restart)) last_job_ = rng.between(1, std::int64_t{1} << 52);
+  last_request_ = rng.between(1, std::int64_t{1} << 52);
   if (place() == coordinator) set_timer(overdue, config_.task_ms);
 }
 

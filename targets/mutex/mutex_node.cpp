@@ -278,7 +278,7 @@ std::string MutexNode::describe() const {
 }
 
 void MutexNode::on_start(const Start& start) {
-  Random chance = recover(start, [this](const Record& record) {
+  Random rng = recover(start, [this](const Record& record) {
     if (const auto* ticked = std::get_if<Ticked>(&record)) {
       if (!bugs_.has(Bug::ra_clock_forgotten)) see(ticked->clock);
     } else if (const auto* taken = std::get_if<Taken>(&record)) {
@@ -293,7 +293,7 @@ void MutexNode::on_start(const Start& start) {
       freed_.insert(std::get<Left>(record).id);
     }
   });
-  last_release_ = chance.between(1, std::int64_t{1} << 52);
+  last_release_ = rng.between(1, std::int64_t{1} << 52);
   trace("mutex.recover", {{"clock", clock_}});
   set_timer(tick, config_.resend_ms);
 }

@@ -350,7 +350,7 @@ std::string PbftNode::describe() const {
 
 void PbftNode::on_start(const Start& start) {
   bool is_first = true;
-  Random chance = recover(start, [&](const Record& record) {
+  Random rng = recover(start, [&](const Record& record) {
     is_first = false;
     if (const auto* entered = std::get_if<Entered>(&record)) {
       view_ = std::max(view_, entered->view);
@@ -363,7 +363,7 @@ void PbftNode::on_start(const Start& start) {
       apply(certified);
     }
   });
-  last_number_ = chance.between(1, std::int64_t{1} << 52);  // no number of an earlier life
+  last_number_ = rng.between(1, std::int64_t{1} << 52);  // no number of an earlier life
   trace("pbft.recover", {{"executed", executed()}, {"view", view_}});
   set_timer(tick, config_.tick_ms);
   if (!is_first) return start_change(view_ + 1);

@@ -487,11 +487,11 @@ void PercolatorNode::on_start(const Start& start) {
   for (Account account = place(); account < config_.accounts; account += cluster_size()) {
     store_.open(account, Accounts::of(config_).first_balance(account));
   }
-  Random chance = recover(start, [this](const Record& record) { apply(record); });
+  Random rng = recover(start, [this](const Record& record) { apply(record); });
   // What was reserved may have been given out.
   last_ = usable_ = reserved_;
   if (bugs_.has(Bug::perc_locks_volatile)) store_.forget_locks();
-  life_ = fmt::format("{}-{}", name(), chance.between(1, std::int64_t{1} << 52));
+  life_ = fmt::format("{}-{}", name(), rng.between(1, std::int64_t{1} << 52));
   trace("percolator.recover", {{"stamp", last_}});
   set_timer(tick, tick_ms);
 }

@@ -83,9 +83,9 @@ SimulatedTarget simulated_target() {
 std::string LimiterNode::describe() const { return fmt::format("{} buckets", buckets_.size()); }
 
 void LimiterNode::on_start(const Start& start) {
-  Random chance = recover(start, [this](const Begun&) { is_first_life_ = false; });
+  Random rng = recover(start, [this](const Begun&) { is_first_life_ = false; });
   if (is_first_life_) add(Begun{});
-  clients_.begin(chance);
+  clients_.begin(rng);
   begun_ = now();
   trace("limiter.recover", {{"is_first", is_first_life_}});
   set_timer(tick, config_.request_ms / 4 + 1);

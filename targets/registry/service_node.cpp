@@ -97,8 +97,8 @@ std::string ServiceNode::describe() const {
 }
 
 void ServiceNode::on_start(const Start& start) {
-  Random chance = recover(start, [](const NoRecord&) {});
-  last_number_ = chance.between(1, std::int64_t{1} << 52);  // no number of an earlier life
+  Random rng = recover(start, [](const NoRecord&) {});
+  last_number_ = rng.between(1, std::int64_t{1} << 52);  // no number of an earlier life
   begun_ = listed_ = now();
   trace("registry.start", {});
   set_timer(renewal, 1);

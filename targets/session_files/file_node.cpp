@@ -119,8 +119,8 @@ SimulatedTarget simulated_target() {
 }
 
 void FileNode::on_start(const Start& start) {
-  Random chance = replay(start);
-  clients_.begin(chance);
+  Random rng = replay(start);
+  clients_.begin(rng);
   set_timer(tick, tick_ms);
 }
 

@@ -342,7 +342,7 @@ void SnapshotNode::on_start(const Start& start) {
   for (std::int64_t account = place(); account < config_.accounts; account += cluster_size()) {
     balances_[account] = Accounts::of(config_).first_balance(account);
   }
-  Random chance = recover(start, [this](const Record& record) {
+  Random rng = recover(start, [this](const Record& record) {
     apply(record);
     if (const auto* sent = std::get_if<Sent>(&record)) links_.keep(sent->to, sent->letter);
     if (const auto* got = std::get_if<Got>(&record)) {
@@ -350,7 +350,7 @@ void SnapshotNode::on_start(const Start& start) {
       links_.is_safe(got->from, got->letter.number);
     }
   });
-  life_ = fmt::format("{}-{}", name(), chance.between(1, std::int64_t{1} << 52));
+  life_ = fmt::format("{}-{}", name(), rng.between(1, std::int64_t{1} << 52));
   trace("snapshot.recover", {{"balance", sum_of(balances_)}});
   set_timer(tick, config_.resend_ms);
 }

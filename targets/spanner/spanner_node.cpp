@@ -301,7 +301,7 @@ std::string SpannerNode::describe() const {
 }
 
 void SpannerNode::on_start(const Start& start) {
-  Random chance = recover(start, [this](const Record& record) {
+  Random rng = recover(start, [this](const Record& record) {
     if (const auto* locked = std::get_if<Locked>(&record)) {
       const std::int64_t number = locked->prepared.transaction;
       locks_[number] = {*locked, now()};
@@ -315,7 +315,7 @@ void SpannerNode::on_start(const Start& start) {
       promised_ = std::max(promised_, std::get<Promised>(record).stamp);
     }
   });
-  last_number_ = chance.between(1, std::int64_t{1} << 52);  // no number of an earlier life
+  last_number_ = rng.between(1, std::int64_t{1} << 52);  // no number of an earlier life
   trace("spanner.recover", {{"keys", std::ssize(values_)}});
   set_timer(tick, config_.tick_ms);
 }

@@ -116,7 +116,7 @@ class TendermintNode final : public WriteAheadNode<TendermintNode, PeerMessage, 
   bool is_quorum(const Votes& votes) const { return std::ssize(votes.voters) >= quorum(); }
   bool decides(const Votes& votes) const;
   std::int64_t max_wait() const;
-  bool is(std::int64_t liar) const { return liar == place() + 1; }
+  bool is(std::int64_t byzantine) const { return byzantine == place() + 1; }
   bool lies() const { return is(config_.silent) || is(config_.equivocates) || is(config_.forks); }
 
   Config config_;
@@ -178,8 +178,8 @@ std::string TendermintNode::describe() const {
 }
 
 void TendermintNode::on_start(const Start& start) {
-  Random chance = replay(start);
-  ledger_.begin(chance);
+  Random rng = replay(start);
+  ledger_.begin(rng);
   set_timer(again, config_.again_ms);
   go_on();
 }

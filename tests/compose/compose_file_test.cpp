@@ -77,7 +77,7 @@ void tell_service(const ServicePlan& plan, Facts& facts) {
     const HealthCheck& check = *plan.health;
     tell("health",
          fmt::format("{} each {} ms, {} ms{}", fmt::join(check.command, "|"), check.timeout.count(),
-                     check.patience.count(), check.is_off ? ", off" : ""));
+                     check.healthy_within.count(), check.is_off ? ", off" : ""));
   }
   for (const ServiceNeed& need : plan.needs) {
     constexpr const char* states[] = {"started", "healthy", "completed"};

@@ -273,7 +273,7 @@ GeneratorPtr ScriptedClients::load(std::shared_ptr<ScriptedClients> clients) {
 }
 
 GeneratorPtr ScriptedClients::last_requests(const std::shared_ptr<ScriptedClients>& clients,
-                                            Duration quiet, Duration patience) {
+                                            Duration quiet, Duration timeout) {
   FinalPhase last;
   last.steps = [clients](std::size_t place, std::size_t) {
     Run& run = *clients->run_;
@@ -288,7 +288,7 @@ GeneratorPtr ScriptedClients::last_requests(const std::shared_ptr<ScriptedClient
     return known->second;
   };
   last.quiet = quiet;
-  last.patience = patience;
+  last.patience = timeout;
   return final_operations(std::move(last));
 }
 

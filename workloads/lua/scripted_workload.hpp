@@ -67,7 +67,7 @@ class ScriptedClients {
   static GeneratorPtr load(std::shared_ptr<ScriptedClients> clients);
   // What every client asks after healing, each until it is answered, `quiet` after it.
   static GeneratorPtr last_requests(const std::shared_ptr<ScriptedClients>& clients, Duration quiet,
-                                    Duration patience);
+                                    Duration timeout);
 
  private:
   class Load;

@@ -45,7 +45,7 @@ Value write_register(std::int64_t key, const Value& value) {
 }
 Value read_register(std::int64_t key) { return Value::map({{"type", "read"}, {"key", key}}); }
 bool register_shows(const Value& answer, const Value& value) {
-  return field(answer, "value") == value;
+  return answer.field_or_nil("value") == value;
 }
 
 Value add_element(std::int64_t, const Value& value) {
@@ -53,7 +53,7 @@ Value add_element(std::int64_t, const Value& value) {
 }
 Value read_set(std::int64_t) { return Value::map({{"type", "read"}}); }
 bool set_shows(const Value& answer, const Value& value) {
-  return contains(field(answer, "value"), value);
+  return contains(answer.field_or_nil("value"), value);
 }
 
 Value one_step(const char* what, std::int64_t key, const Value& value) {
@@ -65,7 +65,7 @@ Value append_element(std::int64_t key, const Value& value) {
 }
 Value read_list(std::int64_t key) { return one_step("r", key, Value()); }
 bool list_shows(const Value& answer, const Value& value) {
-  const Value& steps = field(answer, "txn");
+  const Value& steps = answer.field_or_nil("txn");
   if (!steps.is_list() || steps.as_list().empty()) return false;
   const Value& step = steps.as_list().front();
   return step.is_list() && step.as_list().size() == 3 && contains(step.as_list()[2], value);
@@ -328,7 +328,7 @@ class Trier {
     return ask_until(*client_, body, [&] {
       if (trouble == Trouble::hold_answer && relay_.has_injected() && !is_waiting) {
         is_waiting = true;
-        timer.expires_after(trial_.patience);
+        timer.expires_after(trial_.withhold_for);
         timer.async_wait([is_over](boost::system::error_code) { *is_over = true; });
       }
       return *is_over || relay_.copies() > normal_copies_;

@@ -25,11 +25,11 @@ struct TrialStep {
 struct Trial {
   // Clients of a node that listens there.
   std::function<ClientMaker(NodeAddress node)> maker;
-  std::string server;                          // "127.0.0.1:5432"; empty: the built-in store
-  std::string workload;                        // empty: the first whose requests are answered
-  std::chrono::milliseconds patience{3'000};   // with a client that gets no answer
-  std::chrono::milliseconds timeout{10'000};   // of any other request
-  std::function<void(const TrialStep&)> tell;  // as soon as it is known
+  std::string server;                             // "127.0.0.1:5432"; empty: the built-in store
+  std::string workload;                           // empty: the first whose requests are answered
+  std::chrono::milliseconds withhold_for{3'000};  // how long a response is withheld
+  std::chrono::milliseconds timeout{10'000};      // of any other request
+  std::function<void(const TrialStep&)> tell;     // as soon as it is known
 };
 
 // Whether nothing failed. Throws EnvironmentError when a client cannot be started, UsageError for a

@@ -34,7 +34,7 @@ std::vector<std::string> found_in(const std::string& script, const std::string& 
   std::vector<std::string> found;
   Trial trial;
   trial.workload = workload;
-  trial.patience = std::chrono::milliseconds(100);
+  trial.withhold_for = std::chrono::milliseconds(100);
   trial.timeout = patient;
   trial.maker = [&](const NodeAddress& node) {
     ClientSettings settings;
