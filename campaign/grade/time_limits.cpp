@@ -18,13 +18,12 @@ namespace faultrig {
 namespace {
 
 using std::chrono::milliseconds;
-using std::chrono::seconds;
 
 // Most runs take a tenth of a second. Two items that are lost for their time, with two runs each,
 // must be over within the eight minutes that a submission has.
-constexpr seconds max_work{30};
-constexpr seconds max_sleep{60};
-constexpr seconds between_readings{1};
+constexpr std::chrono::seconds max_work{30};
+constexpr std::chrono::seconds max_sleep{60};
+constexpr std::chrono::seconds between_readings{1};
 // A reading looks at all processes of the machine, which takes seconds where that is busy. It must
 // not become what the run waits for: at most one part in so many of its time.
 constexpr int share_of_readings = 20;
@@ -59,12 +58,14 @@ class RunTimeLimit {
     last_at_ = read;  // nobody slept meanwhile
     last_ = time;
     if (worked_ > time_limits_.with_work) {
-      reason_ = fmt::format("{} {} s in one run", cpu_limit_reached,
-                            std::chrono::duration_cast<seconds>(time_limits_.with_work).count());
+      reason_ = fmt::format(
+          "{} {} s in one run", cpu_limit_reached,
+          std::chrono::duration_cast<std::chrono::seconds>(time_limits_.with_work).count());
     }
     if (slept_ > time_limits_.with_sleep) {
-      reason_ = fmt::format("the program slept for more than {} s in one run",
-                            std::chrono::duration_cast<seconds>(time_limits_.with_sleep).count());
+      reason_ = fmt::format(
+          "the program slept for more than {} s in one run",
+          std::chrono::duration_cast<std::chrono::seconds>(time_limits_.with_sleep).count());
     }
   }
 

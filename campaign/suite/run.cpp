@@ -21,7 +21,7 @@ namespace {
 constexpr std::chrono::milliseconds longest_wait{200};
 constexpr std::chrono::seconds to_start_and_heal{5};  // of a live run, beside its main phase
 constexpr int max_refusals = 2;
-constexpr int max_examples = 5;  // run folders kept of cells that show the same
+constexpr int max_suite_examples = 5;  // run folders kept of cells that show the same
 
 unsigned cores_for(const PlannedCell& cell, unsigned all) {
   return cell.backend.is_deterministic ? 1 : std::min(2u, all);
@@ -193,7 +193,8 @@ void SuiteRun::start_copy() {
   const auto is_enough = [this](std::size_t number, CellResult result) {
     if (has_more_seeds(result, number)) return true;
     assess(result, cells_[number].cell.expectation, options_.today);
-    return !deserves_folder(result) || !folder_.take_example(problem_name(result), max_examples);
+    return !deserves_folder(result) ||
+           !folder_.take_example(problem_name(result), max_suite_examples);
   };
   const std::size_t number = cells_.size() + copies_++;
   const auto execute = [&] { return copy->execute(*simulated_, cell_of, is_enough); };
@@ -300,7 +301,7 @@ bool SuiteRun::deserves_folder(const CellResult& result) const {
   if (options_.keeps_all) return true;
   const auto examples = examples_.find(problem_name(result));
   return !is_good_news(result.standing) &&
-         (examples == examples_.end() || examples->second < max_examples);
+         (examples == examples_.end() || examples->second < max_suite_examples);
 }
 
 void SuiteRun::keep(CellResult result, std::size_t number) {

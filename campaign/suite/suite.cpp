@@ -134,7 +134,7 @@ using Texts = std::vector<std::string>;
 const Texts floor_keys = {"least_operations", "least_faults", "least_updates_under_faults"};
 const Texts expectation_keys = {"expect", "attempts", "quarantine", "until"};
 
-constexpr std::int64_t max_attempts = 1000;
+constexpr std::int64_t max_cell_attempts = 1000;
 
 Texts joined(std::initializer_list<Texts> lists) {
   Texts all;
@@ -192,7 +192,7 @@ Expectation read_expectation(const Options& options, Expectation expectation) {
     }
   }
   expectation.attempts = static_cast<std::uint64_t>(options.integer(
-      "attempts", static_cast<std::int64_t>(expectation.attempts), 1, max_attempts));
+      "attempts", static_cast<std::int64_t>(expectation.attempts), 1, max_cell_attempts));
   if (options.has("attempts") && !expectation.is_anomaly) {
     throw options.error("attempts",
                         "`attempts` applies only to a cell that is expected to be invalid",
@@ -231,11 +231,11 @@ bool can_be_option(const PlanField& field) {
   return !field.flag.empty() && !is_axis && (field.table == "run" || field.table == "check");
 }
 
-std::string shown_value(const Value& value) {
+std::string axis_label(const Value& value) {
   if (value.is_string()) return value.as_string();
   if (!value.is_list()) return value.to_string();
   Texts items;
-  for (const Value& item : value.as_list()) items.push_back(shown_value(item));
+  for (const Value& item : value.as_list()) items.push_back(axis_label(item));
   return fmt::format("{}", fmt::join(items, "+"));
 }
 
@@ -254,8 +254,8 @@ std::string text_of_options(const std::vector<OptionWord>& words, const Replacer
   Texts parts;
   for (const auto& [key, value] : words) {
     parts.push_back(key.empty()
-                        ? shown_value(with_strings_changed(value, shown_setting))
-                        : key + "=" + shown_value(replace_secrets(key, value, replacer(key))));
+                        ? axis_label(with_strings_changed(value, shown_setting))
+                        : key + "=" + axis_label(replace_secrets(key, value, replacer(key))));
   }
   return fmt::format("{}", fmt::join(parts, ","));
 }
@@ -337,7 +337,7 @@ RunOptions read_options(const TomlTable& table, const std::string& file,
   std::vector<OptionWord> words;
   for (const auto& [key, entry] : options.entries()) {
     if (std::ranges::count(tables, key) > 0) continue;
-    if (!shown_value(entry.value).empty()) words.push_back({key == "set" ? "" : key, entry.value});
+    if (!axis_label(entry.value).empty()) words.push_back({key == "set" ? "" : key, entry.value});
   }
   for (const std::string& name : tables) add_settings(table.table(name), name, result, words);
   result.text = text_of_options(words, replacer);

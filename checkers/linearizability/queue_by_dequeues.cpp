@@ -98,9 +98,9 @@ static_assert(Model<DequeueModel>);
 
 namespace {
 
-using Kind = DequeueModel::Kind;
+using DequeueKind = DequeueModel::Kind;
 constexpr std::uint32_t nobody = fast_numbers::none;
-constexpr std::size_t max_guesses = 100'000;
+constexpr std::size_t max_dequeue_guesses = 100'000;
 
 // The history as the search sees it.
 struct DequeuesOnly {
@@ -128,10 +128,10 @@ void add_guesses(DequeuesOnly& queue, std::span<const Interval> intervals) {
   std::ranges::sort(values);
   const auto again = std::ranges::unique(values);
   values.erase(again.begin(), again.end());
-  if (values.size() * queue.unknown_numbers.size() > max_guesses) return;
+  if (values.size() * queue.unknown_numbers.size() > max_dequeue_guesses) return;
   for (const std::uint32_t number : queue.unknown_numbers) {
     for (const std::uint32_t value : values) {
-      add_dequeue(queue, intervals[number], number, {Kind::take_unknown, value});
+      add_dequeue(queue, intervals[number], number, {DequeueKind::take_unknown, value});
     }
   }
 }
@@ -151,9 +151,9 @@ DequeuesOnly dequeues_of(const AnyModel& model, std::span<const Interval> interv
           {operation.value, interval.invoked_at, interval.completed_at, number});
     } else if (operation.action == CollectionAction::saw_empty) {
       queue.is_ever_empty = true;
-      add_dequeue(queue, interval, number, {Kind::saw_empty, 0});
+      add_dequeue(queue, interval, number, {DequeueKind::saw_empty, 0});
     } else if (interval.is_certain()) {
-      add_dequeue(queue, interval, number, {Kind::take, operation.value});
+      add_dequeue(queue, interval, number, {DequeueKind::take, operation.value});
     } else {
       queue.unknown_dequeues.push_back(interval.invoked_at);
       queue.unknown_numbers.push_back(number);
@@ -185,10 +185,10 @@ class WholeOrder {
       const DequeueModel::Command command = queue_.commands[dequeue];
       std::uint32_t number = queue_.numbers[dequeue];
       std::int64_t invoked_at = interval.invoked_at;
-      if (command.kind != Kind::saw_empty) {
+      if (command.kind != DequeueKind::saw_empty) {
         const auto taken = model_.take(state, command, invoked_at, deadline());
         state = taken->state;
-        if (command.kind == Kind::take_unknown) {
+        if (command.kind == DequeueKind::take_unknown) {
           number = queue_.unknown_numbers[taken->unknown_used - 1];
           invoked_at = queue_.unknown_dequeues[taken->unknown_used - 1];
         }
@@ -196,7 +196,7 @@ class WholeOrder {
         now_ = std::max(now_, in_);
       }
       now_ = std::max(now_, invoked_at);
-      if (command.kind == Kind::saw_empty) in_ = std::max(in_, now_);
+      if (command.kind == DequeueKind::saw_empty) in_ = std::max(in_, now_);
       add(now_, number);
       is_placed_[dequeue] = true;
     }
@@ -308,7 +308,7 @@ std::optional<DequeueModel::Taken> DequeueModel::take(ModelState state, const Co
          pending_window_.is_over(unknown_dequeues_[next.unknown_used], deadline)) {
     ++next.unknown_used;
   }
-  if (command.kind == Kind::take_unknown) {
+  if (command.kind == DequeueKind::take_unknown) {
     if (next.unknown_used == unknown_dequeues_.size()) return std::nullopt;
     invoked_at = unknown_dequeues_[next.unknown_used++];
     if (invoked_at > deadline) return std::nullopt;
@@ -328,7 +328,7 @@ std::optional<DequeueModel::Taken> DequeueModel::take(ModelState state, const Co
 std::optional<ModelState> DequeueModel::step_within(ModelState state, const Command& command,
                                                     std::int64_t invoked_at,
                                                     std::int64_t deadline) {
-  if (command.kind == Kind::saw_empty) {
+  if (command.kind == DequeueKind::saw_empty) {
     const Content now = content(state);
     const bool is_empty = std::max(now.now, invoked_at) < first_end(now.gone);
     return is_empty ? std::optional(state) : std::nullopt;
@@ -351,7 +351,7 @@ std::optional<Decision> decide_queue_by_dequeues(const AnyModel& model,
   if (model.collection() != CollectionKind::fifo_queue) return std::nullopt;
   const DequeuesOnly queue = dequeues_of(model, intervals);
   const bool has_guesses = queue.enqueues.empty() || queue.unknown_numbers.empty() ||
-                           queue.commands.back().kind == Kind::take_unknown;
+                           queue.commands.back().kind == DequeueKind::take_unknown;
   if (!has_guesses) return std::nullopt;
   const auto search = [&](const SearchLimits& within, PendingWindow pending_window) {
     ModelBehind<DequeueModel> dequeues(queue.enqueues, queue.unknown_dequeues, queue.is_ever_empty,

@@ -20,9 +20,9 @@ constexpr const char* examples =
     "index of committed with a lower term`, `panicked: never`";
 
 // The words of a rule from the left to the right; commas are spaces.
-class Words {
+class RuleTokens {
  public:
-  explicit Words(std::string_view text) : text_(text) {
+  explicit RuleTokens(std::string_view text) : text_(text) {
     std::string word;
     for (const char c : text) {
       if (c != ' ' && c != '\t' && c != ',') {
@@ -60,14 +60,14 @@ class Words {
   std::size_t next_ = 0;
 };
 
-std::vector<std::string> take_events(Words& words) {
+std::vector<std::string> take_events(RuleTokens& words) {
   std::vector<std::string> events = {words.take("the name of an event")};
   while (words.takes({"or"})) events.push_back(words.take("the name of an event"));
   return events;
 }
 
 // What is left: fields, with commas or `and` between them.
-std::vector<std::string> take_fields(Words& words) {
+std::vector<std::string> take_fields(RuleTokens& words) {
   std::vector<std::string> fields;
   do {
     fields.push_back(words.take("the name of a field"));
@@ -76,12 +76,13 @@ std::vector<std::string> take_fields(Words& words) {
   return fields;
 }
 
-std::vector<std::string> take_keys(Words& words, const std::vector<std::string_view>& opening) {
+std::vector<std::string> take_keys(RuleTokens& words,
+                                   const std::vector<std::string_view>& opening) {
   return words.takes(opening) ? take_fields(words) : std::vector<std::string>();
 }
 
 // "2s", "500ms".
-Duration take_time(Words& words) {
+Duration take_time(RuleTokens& words) {
   const std::string text = words.take("a time such as 2s");
   std::int64_t number = 0;
   const char* const end = text.data() + text.size();
@@ -97,7 +98,7 @@ Duration take_time(Words& words) {
 }
 
 // "index of committed".
-void read_other_field(Words& words, Rule& rule) {
+void read_other_field(RuleTokens& words, Rule& rule) {
   rule.other_field = words.take("the name of a field");
   if (!words.takes({"of"})) {
     throw RuleError(
@@ -107,7 +108,7 @@ void read_other_field(Words& words, Rule& rule) {
 }
 
 // "reaches index of committed with a lower term".
-void read_reach(Words& words, Rule& rule) {
+void read_reach(RuleTokens& words, Rule& rule) {
   rule.form = Rule::Form::reaches;
   read_other_field(words, rule);
   if (!words.takes({"with", "a", "lower"})) {
@@ -116,7 +117,7 @@ void read_reach(Words& words, Rule& rule) {
   rule.order = words.take("the name of a field");
 }
 
-void read_speakers(Words& words, Rule& rule) {
+void read_speakers(RuleTokens& words, Rule& rule) {
   if (words.takes({"by", "a", "majority"})) {
     rule.speakers = Rule::Speakers::majority;
   } else if (words.takes({"by", "half", "of", "the", "others"})) {
@@ -127,7 +128,7 @@ void read_speakers(Words& words, Rule& rule) {
   }
 }
 
-void read_claim(Words& words, Rule& rule) {
+void read_claim(RuleTokens& words, Rule& rule) {
   if (words.takes({"after"})) {
     rule.form = Rule::Form::after;
     rule.others = take_events(words);
@@ -232,10 +233,10 @@ Rule read_rule(std::string_view whole) {
         "`{}` is not a valid rule: it must start with an event name, a colon and a space; {}", text,
         examples));
   }
-  Words events(text.substr(0, colon));
+  RuleTokens events(text.substr(0, colon));
   rule.events = take_events(events);
   events.expect_end();
-  Words claim(text.substr(colon + 2));
+  RuleTokens claim(text.substr(colon + 2));
   read_claim(claim, rule);
   claim.expect_end();
   return rule;

@@ -4,8 +4,6 @@
 
 namespace faultrig {
 
-using Kind = TransactionHistory::Kind;
-
 bool VersionOrders::counts(std::uint32_t version) const {
   const TransactionHistory::Version& known = history_.versions[version];
   return !known.is_ambiguous && known.writer < history_.size() &&
@@ -78,7 +76,7 @@ std::uint32_t VersionOrders::place_of(const TransactionHistory::Access& read) co
     return TransactionHistory::none;
   }
   if (read.version == TransactionHistory::initial) return 0;
-  if (history_.kind == Kind::lists) {
+  if (history_.kind == TransactionHistory::Kind::lists) {
     return shown_[history_.keys[read.key].order_begin + read.key + read.length];
   }
   const std::uint32_t position = position_[read.version];

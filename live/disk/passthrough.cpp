@@ -294,7 +294,7 @@ void create_file(fuse_req_t request, fuse_ino_t folder, const char* name, mode_t
   if (entry.ino != 0) state.inodes.forget(entry.ino, 1);
 }
 
-void read_file(fuse_req_t request, fuse_ino_t id, std::size_t size, off_t offset,
+void read_data(fuse_req_t request, fuse_ino_t id, std::size_t size, off_t offset,
                fuse_file_info* info) {
   if (id != disk(request).detector_file && refuses(request, false)) return;
   fuse_bufvec content = FUSE_BUFVEC_INIT(size);
@@ -357,7 +357,7 @@ ssize_t write_for_caller(fuse_req_t request, const char* bytes, std::size_t size
   return needs_sync && sync_descriptor(request, file_of(info), scope, [] {}) != 0 ? -1 : written;
 }
 
-void write_file(fuse_req_t request, fuse_ino_t id, const char* bytes, std::size_t size,
+void write_data(fuse_req_t request, fuse_ino_t id, const char* bytes, std::size_t size,
                 off_t offset, fuse_file_info* info) {
   DiskState& state = disk(request);
   if (id == state.detector_file) {
@@ -471,8 +471,8 @@ fuse_lowlevel_ops operations() {
   all.rename = rename_entry;
   all.open = open_file;
   all.create = create_file;
-  all.read = read_file;
-  all.write = write_file;
+  all.read = read_data;
+  all.write = write_data;
   all.fsync = sync_inode;
   all.fallocate = allocate;
   all.lseek = seek;

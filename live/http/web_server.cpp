@@ -93,10 +93,10 @@ WebAnswer refusal(int status, std::string words) {
 }
 
 // From the first byte of a question to the last of its answer.
-class Exchange : public std::enable_shared_from_this<Exchange> {
+class WebExchange : public std::enable_shared_from_this<WebExchange> {
  public:
-  Exchange(tcp::socket socket, const WebServer::Answerer& answer, std::uint16_t port,
-           std::size_t& open)
+  WebExchange(tcp::socket socket, const WebServer::Answerer& answer, std::uint16_t port,
+              std::size_t& open)
       : socket_(std::move(socket)),
         limit_(socket_.get_executor()),
         answer_(answer),
@@ -104,9 +104,9 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
         open_(open) {
     ++open_;
   }
-  ~Exchange() { --open_; }
-  Exchange(const Exchange&) = delete;
-  Exchange& operator=(const Exchange&) = delete;
+  ~WebExchange() { --open_; }
+  WebExchange(const WebExchange&) = delete;
+  WebExchange& operator=(const WebExchange&) = delete;
 
   void begin() {
     be_patient();
@@ -204,7 +204,7 @@ struct WebServer::Parts {
     acceptor.async_accept([this](ErrorCode error, tcp::socket socket) {
       if (error == boost::asio::error::operation_aborted) return;
       if (!error && open < max_connections) {
-        std::make_shared<Exchange>(std::move(socket), answer, port, open)->begin();
+        std::make_shared<WebExchange>(std::move(socket), answer, port, open)->begin();
       }
       accept();
     });

@@ -14,7 +14,7 @@ namespace faultrig::live {
 namespace {
 
 constexpr const char* agent_pods_record = "agent-pods.json";
-constexpr const char* run_label = "faultrig/run";
+constexpr const char* pod_run_label = "faultrig/run";
 constexpr std::chrono::seconds agent_pod_timeout{120};
 constexpr std::chrono::seconds agent_deletion_timeout{20};
 constexpr std::chrono::milliseconds agent_deletion_interval{250};
@@ -27,7 +27,7 @@ constexpr const char* image_advice =
 // Returns the names of the pods once they are gone. Throws EnvironmentError.
 std::vector<std::string> delete_agent_pods(const Kubectl& kubectl, const std::string& run) {
   const std::string action = "cannot delete the agent pods";
-  const std::string selector = fmt::format("--selector={}={}", run_label, run);
+  const std::string selector = fmt::format("--selector={}={}", pod_run_label, run);
   const auto list = [&] {
     const Value all = kubectl.json({"get", "pods", selector, "--output=json"}, action);
     std::vector<PodFacts> pods;
@@ -91,7 +91,7 @@ Value AgentPodPlan::definition(const std::string& host, int number) const {
   });
   const Value metadata = Value::map({
       {"name", fmt::format("faultrig-{}-{}", run, number)},
-      {"labels", Value::map({{"app.kubernetes.io/managed-by", "faultrig"}, {run_label, run}})},
+      {"labels", Value::map({{"app.kubernetes.io/managed-by", "faultrig"}, {pod_run_label, run}})},
       {"annotations",
        Value::map({{"sidecar.istio.io/inject", "false"}, {"linkerd.io/inject", "disabled"}})},
   });

@@ -15,7 +15,7 @@ using std::chrono::milliseconds;
 using std::chrono::steady_clock;
 
 constexpr milliseconds pod_news_interval{100};  // each request passes through the API server
-constexpr milliseconds pod_signal_timeout{10'000};
+constexpr milliseconds signal_request_timeout{10'000};
 constexpr int max_agent_starts = 3;  // a new pod may vanish while its agent starts
 constexpr std::size_t max_listed_outages = 8;
 
@@ -159,7 +159,7 @@ void PodNode::note_outage(const char* cause) {
 
 int PodNode::kill() {
   const AgentMessage answer =
-      is_attached_ ? agent_->ask({AgentVerb::kill}, pod_signal_timeout) : AgentMessage{};
+      is_attached_ ? agent_->ask({AgentVerb::kill}, signal_request_timeout) : AgentMessage{};
   exits_.note_kill(answer.texts, steady_clock::now());
   if (answer.number > 0) note_outage("kill");
   is_paused_ = false;
@@ -169,12 +169,12 @@ int PodNode::kill() {
 int PodNode::pause() {
   if (!is_attached_) return 0;
   is_paused_ = true;
-  return static_cast<int>(agent_->ask({AgentVerb::pause}, pod_signal_timeout).number);
+  return static_cast<int>(agent_->ask({AgentVerb::pause}, signal_request_timeout).number);
 }
 
 int PodNode::resume() {
   if (!is_attached_) return 0;
-  const AgentMessage answer = agent_->ask({AgentVerb::resume}, pod_signal_timeout);
+  const AgentMessage answer = agent_->ask({AgentVerb::resume}, signal_request_timeout);
   is_paused_ = false;
   return static_cast<int>(answer.number);
 }

@@ -30,7 +30,7 @@ namespace fs = std::filesystem;
 namespace files = emulator_files;
 
 constexpr std::chrono::minutes boot_timeout{10};  // a busy machine takes half a minute
-constexpr std::chrono::milliseconds between_looks{50};
+constexpr std::chrono::milliseconds vm_poll_interval{50};
 const std::string booted_ending = ".booted", kept_ending = ".kept";
 constexpr std::size_t max_booted = 5;  // each takes 300 MB
 constexpr std::size_t max_kept = 24;   // within each of them
@@ -91,7 +91,7 @@ Descriptor turn_to_make(const fs::path& beside, const std::function<std::string(
   while (::flock(lock.get(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
     const std::string why = should_stop ? should_stop() : "";
     if (!why.empty()) throw EnvironmentError("cannot snapshot the VM:", why, 0);
-    std::this_thread::sleep_for(between_looks);
+    std::this_thread::sleep_for(vm_poll_interval);
   }
   return lock;
 }
@@ -134,7 +134,7 @@ std::string console_of(const fs::path& folder) {
 void await_stop(Emulator& emulator, const fs::path& folder, const RequestLog& course,
                 const std::function<std::string()>& should_stop) {
   const auto deadline = std::chrono::steady_clock::now() + boot_timeout;
-  while (!emulator.has_stopped(between_looks)) {
+  while (!emulator.has_stopped(vm_poll_interval)) {
     const std::string why = should_stop ? should_stop() : "";
     if (!why.empty()) throw EnvironmentError("cannot snapshot the VM:", why, 0);
     const bool has_ended = emulator.has_ended(std::chrono::milliseconds(0));
@@ -276,7 +276,7 @@ MachineEnd run_machine(const MachineParts& parts, const RequestLog& course, cons
     Words errors(work.path() / files::errors, watch.errors);
     bool has_ended = false;
     while (!has_ended && end.why.empty()) {
-      has_ended = emulator.has_ended(between_looks);
+      has_ended = emulator.has_ended(vm_poll_interval);
       errors.look();
       output.look();
       if (!has_ended && watch.should_stop) end.why = watch.should_stop();

@@ -24,7 +24,7 @@ constexpr const char* our_groups = "faultrig-";
 // The files of control groups of version 2, and of version 1.
 constexpr const char* memory_limits[] = {"memory.max", "memory.limit_in_bytes"};
 
-Descriptor open_folder(const fs::path& folder) {
+Descriptor open_group(const fs::path& folder) {
   return Descriptor(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
 }
 
@@ -60,7 +60,7 @@ void remove_abandoned(const fs::path& above) {
   std::error_code gone;
   for (const auto& entry : fs::directory_iterator(above, gone)) {
     if (!entry.path().filename().string().starts_with(our_groups)) continue;
-    const Descriptor group = open_folder(entry.path());
+    const Descriptor group = open_group(entry.path());
     if (group.get() < 0 || ::flock(group.get(), LOCK_EX | LOCK_NB) != 0) continue;
     end_and_remove(entry.path());
   }
@@ -69,7 +69,7 @@ void remove_abandoned(const fs::path& above) {
 }  // namespace
 
 ControlGroup::ControlGroup(const fs::path& above, std::uint64_t memory_mb) {
-  const Descriptor alone = open_folder(above);  // so that nobody removes ours before it is locked
+  const Descriptor alone = open_group(above);  // so that nobody removes ours before it is locked
   if (alone.get() < 0 || ::flock(alone.get(), LOCK_EX) != 0) {
     throw EnvironmentError("cannot enter the control group", above.string(), errno);
   }
@@ -79,7 +79,7 @@ ControlGroup::ControlGroup(const fs::path& above, std::uint64_t memory_mb) {
     throw EnvironmentError("could not create a control group in", above.string(), errno);
   }
   folder_ = name;
-  lock_ = open_folder(folder_);
+  lock_ = open_group(folder_);
   ::flock(lock_.get(), LOCK_EX);
   if (limit_memory(folder_, memory_mb)) return;
   end_and_remove(folder_);

@@ -122,8 +122,8 @@ long long sum_of(const std::map<pid_t, long long>& ticks) {
 constexpr std::size_t max_printed = std::size_t{64} << 20;  // for one question
 constexpr std::size_t kept_words = 16'384;
 constexpr std::int16_t max_processes = 2'000;
-constexpr std::chrono::seconds between_counts{1};
-constexpr std::chrono::milliseconds between_looks{250};
+constexpr std::chrono::seconds count_interval{1};
+constexpr std::chrono::milliseconds program_poll_interval{250};
 constexpr std::chrono::minutes longest_wait{3};
 constexpr std::uint64_t questions_between_looks = 64;
 constexpr int exec_failed = 127;
@@ -386,7 +386,7 @@ void ProgramProcess::refuse_forks() {
   if (const Clock::time_point now = Clock::now(); now >= next_count_) {
     refuse_to_use_up_processes();
     const Clock::time_point then = Clock::now();
-    next_count_ = then + std::max<Clock::duration>(between_counts, (then - now) * 50);
+    next_count_ = then + std::max<Clock::duration>(count_interval, (then - now) * 50);
   }
   if (more < max_processes || count_beside(pid_) <= max_processes) return;
   fail({fmt::format("it started more than {} processes", max_processes)});
@@ -405,15 +405,15 @@ bool ProgramProcess::await(bool wants_to_write) {
                                  {wants_to_write ? input_.get() : -1, POLLOUT, 0}}};
   const Clock::time_point now = Clock::now();
   if (next_look_ == Clock::time_point{}) {
-    next_look_ = now + between_looks;
+    next_look_ = now + program_poll_interval;
     waited_ = {};
     activity_ = {};
     if (was_interrupted_) activity_.look(pid_, {});  // it has had some time
   } else if (now >= next_look_) {
-    next_look_ = now + between_looks;
+    next_look_ = now + program_poll_interval;
     refuse_to_wait_longer();
   }
-  ::poll(ends.data(), ends.size(), static_cast<int>(between_looks.count()));
+  ::poll(ends.data(), ends.size(), static_cast<int>(program_poll_interval.count()));
   if ((ends[1].revents & (POLLIN | POLLHUP)) != 0) {
     keep_last_words();
     may_block_ = false;  // it has so much to say that it waits for us
@@ -426,9 +426,9 @@ bool ProgramProcess::await(bool wants_to_write) {
 
 void ProgramProcess::refuse_to_wait_longer() {
   // Not what the clock says: we may have been stopped together with the program.
-  waited_ += between_looks;
+  waited_ += program_poll_interval;
   refuse_forks();
-  activity_.look(pid_, between_looks);
+  activity_.look(pid_, program_poll_interval);
   using Hang = Timeouts::Hang;
   const auto give_up = [this](Hang kind, const char* what, std::chrono::milliseconds length) {
     refuse_to_use_up_processes();
@@ -478,7 +478,7 @@ void ProgramProcess::keep_last_words() {
 }
 
 // Ends and reaps it, whatever it still does.
-ProgramEnd ProgramProcess::how_it_ended(const char* else_what) {
+ProgramExit ProgramProcess::how_it_ended(const char* else_what) {
   refuse_to_use_up_processes();  // it may have ended for want of them
   constexpr int timeout_ms = 200;
   const Descriptor process(static_cast<int>(::syscall(SYS_pidfd_open, pid_, 0)));
@@ -510,7 +510,7 @@ std::string ProgramProcess::with_last_words(const std::string& what) {
   return fmt::format("{}; its last words: {}", what, crash.empty() ? printable(last_line) : crash);
 }
 
-void ProgramProcess::fail(const ProgramEnd& end) {
+void ProgramProcess::fail(const ProgramExit& end) {
   const std::string what = with_last_words(end.how);
   throw ProgramFailure(what, end.cause, last_words_);
 }

@@ -57,7 +57,7 @@ struct ProgramHangs : ProgramFailure {
   Timeouts::Hang kind;
 };
 
-struct ProgramEnd {
+struct ProgramExit {
   std::string how;  // "it ended with exit code 1"
   EndCause cause = EndCause::unknown;
 };
@@ -98,7 +98,7 @@ class ProgramProcess {
   void refuse_forks();
   // How it ended. Ends it where it has not: then `else_what` is the answer. Throws ProgramFailure
   // where that was for want of processes, as refuse_forks does.
-  ProgramEnd how_it_ended(const char* else_what);
+  ProgramExit how_it_ended(const char* else_what);
 
   pid_t pid() const { return pid_; }
   // For who goes on with it alone: the ends of its standard input and output, and what was read and
@@ -119,7 +119,7 @@ class ProgramProcess {
   bool listen();
   void keep_last_words();
   std::string with_last_words(const std::string& what);
-  [[noreturn]] void fail(const ProgramEnd& end);
+  [[noreturn]] void fail(const ProgramExit& end);
 
   pid_t pid_ = -1;
   Home home_;

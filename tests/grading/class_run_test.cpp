@@ -9,7 +9,7 @@
 namespace faultrig {
 namespace {
 
-const std::string small_lab = R"([lab]
+const std::string short_class_lab = R"([lab]
 name = "small"
 [[program]]
 file = "register.py"
@@ -31,7 +31,7 @@ Grade grade_by(const std::string& script) {
   options.command_of_worker = [&](const WorkerOrder&) {
     return std::vector<std::string>{"/bin/sh", "-c", script};
   };
-  const Lab lab = read_lab(small_lab, work.path().string());
+  const Lab lab = read_lab(short_class_lab, work.path().string());
   const auto result = grade_class(lab, {{"work", work.path()}}, options, [](auto, const Grade&) {});
   EXPECT_TRUE(result.grades.at(0).is_complete);
   return result.grades.at(0);

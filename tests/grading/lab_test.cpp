@@ -42,14 +42,14 @@ points = 4
 nodes = 5
 )";
 
-std::string with(std::string text, const std::string& from, const std::string& to) {
+std::string lab_with(std::string text, const std::string& from, const std::string& to) {
   const std::size_t at = text.find(from);
   EXPECT_NE(at, std::string::npos) << from;
   return text.replace(at, from.size(), to);
 }
 
 // "lab.toml:LINE: ..." of what is refused.
-std::string refusal_of(const std::string& toml) {
+std::string lab_error(const std::string& toml) {
   try {
     read_lab(toml, "here");
   } catch (const UsageError& error) {
@@ -59,7 +59,7 @@ std::string refusal_of(const std::string& toml) {
 }
 
 void expect_refusal(const std::string& toml, const std::string& words) {
-  const std::string refusal = refusal_of(toml);
+  const std::string refusal = lab_error(toml);
   EXPECT_NE(refusal.find(words), std::string::npos) << refusal;
 }
 
@@ -91,7 +91,7 @@ TEST(Lab, schedules_of_an_item_lie_over_it) {
 TEST(Lab, items_share_schedules_by_their_names) {
   const std::string seven = "[schedule.seven]\ntells = \"Seven nodes.\"\nrun.nodes = 7\n";
   const std::string text =
-      with(small, "points = 4", "points = 4\nschedules = [\"seven\", \"seven\"]") +
+      lab_with(small, "points = 4", "points = 4\nschedules = [\"seven\", \"seven\"]") +
       "[[item.schedule]]\n" + seven;
   const Lab lab = read_lab(text, "here");
   const LabItem& item = lab.items.at(1);
@@ -101,32 +101,34 @@ TEST(Lab, items_share_schedules_by_their_names) {
   EXPECT_EQ(item.told_of(3), "");
   EXPECT_EQ(item.told_of(4), "Seven nodes.\n\n");
 
-  const Lab changed = read_lab(with(text, "nodes = 7", "nodes = 9"), "here");
+  const Lab changed = read_lab(lab_with(text, "nodes = 7", "nodes = 9"), "here");
   EXPECT_EQ(changed.items.at(0).graded_by, lab.items.at(0).graded_by);
   EXPECT_NE(changed.items.at(1).graded_by, item.graded_by);
-  expect_refusal(with(text, "[schedule.seven]", "[schedule.sevens]"),
+  expect_refusal(lab_with(text, "[schedule.seven]", "[schedule.sevens]"),
                  "the lab has no table [schedule.seven]; did you mean `sevens`?");
-  expect_refusal(with(text, "tells =", "descripton ="), "did you mean `description`?");
+  expect_refusal(lab_with(text, "tells =", "descripton ="), "did you mean `description`?");
 }
 
 TEST(Lab, an_item_about_recovery_has_no_rules_but_its_own) {
-  const std::string text = with(small, "\"works\"", "\"recovers\"") + "[check]\nrules = \"raft\"\n";
+  const std::string text =
+      lab_with(small, "\"works\"", "\"recovers\"") + "[check]\nrules = \"raft\"\n";
   const Lab lab = read_lab(text, "here");
   EXPECT_EQ(lab.items.at(0).plan.rules, "raft");
   EXPECT_EQ(lab.items.at(1).plan.rules, "");
-  const std::string own = with(text, "points = 4", "points = 4\ncheck.rules = \"paxos\"");
+  const std::string own = lab_with(text, "points = 4", "points = 4\ncheck.rules = \"paxos\"");
   EXPECT_EQ(read_lab(own, "here").items.at(1).plan.rules, "paxos");
 }
 
 TEST(Lab, what_is_wrong_is_refused_with_its_place) {
-  expect_refusal(with(small, "guarantee = \"safe\"", "guarantee = \"save\""),
+  expect_refusal(lab_with(small, "guarantee = \"safe\"", "guarantee = \"save\""),
                  "here/lab.toml:18:1: unknown guarantee `save`; did you mean `safe`?");
-  expect_refusal(with(small, "points = 3", "point = 3"), "did you mean `points`?");
-  expect_refusal(with(small, "nodes = 5", "nodes = 500"), "here/lab.toml:30:1:");
-  expect_refusal(with(small, "id = \"two\"", "id = \"one\""), "two items are called `one`");
-  expect_refusal(with(small, "points = 4", "points = 4\nneeds = [\"on\"]"), "did you mean `one`?");
-  expect_refusal(with(small, "\"1..3\"", "\"3..1\""), "is not a valid seed or range of seeds");
-  expect_refusal(with(small, "nodes = 3", "seed = 3"), "a lab cannot set `run.seed`");
+  expect_refusal(lab_with(small, "points = 3", "point = 3"), "did you mean `points`?");
+  expect_refusal(lab_with(small, "nodes = 5", "nodes = 500"), "here/lab.toml:30:1:");
+  expect_refusal(lab_with(small, "id = \"two\"", "id = \"one\""), "two items are called `one`");
+  expect_refusal(lab_with(small, "points = 4", "points = 4\nneeds = [\"on\"]"),
+                 "did you mean `one`?");
+  expect_refusal(lab_with(small, "\"1..3\"", "\"3..1\""), "is not a valid seed or range of seeds");
+  expect_refusal(lab_with(small, "nodes = 3", "seed = 3"), "a lab cannot set `run.seed`");
   expect_refusal(small + "[limits]\nsent_mb = 0\n", "sent_mb");
   expect_refusal("", "the table [lab] is missing");
   expect_refusal(

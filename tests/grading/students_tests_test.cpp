@@ -47,9 +47,9 @@ function step(state, operation)
 end
 )";
 
-class Models : public ::testing::Test {
+class StudentModels : public ::testing::Test {
  protected:
-  Models() {
+  StudentModels() {
     std::filesystem::create_directories(folder_.path() / "lab");
     folder_.write("lab/lab.toml", lab_with_plan);
   }
@@ -65,11 +65,11 @@ class Models : public ::testing::Test {
   ScratchFolder folder_;
 };
 
-TEST_F(Models, that_know_the_object_find_the_bug) {
+TEST_F(StudentModels, that_know_the_object_find_the_bug) {
   EXPECT_EQ(graded(right_model).standing, ItemStanding::earned);
 }
 
-TEST_F(Models, that_refuse_everything_are_a_false_alarm_that_can_be_looked_at) {
+TEST_F(StudentModels, that_refuse_everything_are_a_false_alarm_that_can_be_looked_at) {
   const std::string refuses =
       "function initial() return 0 end function step(state, operation) return nil end";
   const ItemGrade grade = graded(refuses);
@@ -80,13 +80,13 @@ TEST_F(Models, that_refuse_everything_are_a_false_alarm_that_can_be_looked_at) {
   EXPECT_EQ(shown.exit_code, 1) << shown.output;
 }
 
-TEST_F(Models, that_allow_everything_find_nothing) {
+TEST_F(StudentModels, that_allow_everything_find_nothing) {
   const ItemGrade grade =
       graded("function initial() return 0 end function step(state) return state end");
   EXPECT_EQ(grade.reason, "your tests pass with this bug, in 5 seeds");
 }
 
-TEST_F(Models, that_are_broken_say_where) {
+TEST_F(StudentModels, that_are_broken_say_where) {
   EXPECT_EQ(graded("function initial() return 0 end\nfunction step(state").reason,
             "Your tests cannot be run: model.lua:2: ')' expected near <eof>; docs/models.md "
             "shows how to write one");

@@ -12,7 +12,7 @@
 namespace faultrig {
 namespace {
 
-using Timeline = std::vector<std::string>;
+using TriggerTimeline = std::vector<std::string>;
 
 // Runs the schedule of a plan in steps of 1 ms. Node n3 is elected at the given times.
 class TriggeredRun {
@@ -31,7 +31,7 @@ class TriggeredRun {
   }
 
   Nemesis nemesis;
-  Timeline timeline;  // "700 start-kill n3"
+  TriggerTimeline timeline;  // "700 start-kill n3"
 
  private:
   bool take_due(const GeneratorContext& context, int ms) {
@@ -60,38 +60,39 @@ constexpr const char* triggered_kills =
 
 TEST(Triggers, a_step_waits_for_the_first_firing_after_its_time_and_delays_no_other) {
   const TriggeredRun run(triggered_step, {100, 700, 750}, 2'000);
-  EXPECT_EQ(run.timeline,
-            Timeline({"600 start-pause", "700 start-kill n3", "800 stop-kill", "900 stop-pause"}));
-  EXPECT_EQ(warnings_of(run.nemesis), Timeline());
+  EXPECT_EQ(run.timeline, TriggerTimeline({"600 start-pause", "700 start-kill n3", "800 stop-kill",
+                                           "900 stop-pause"}));
+  EXPECT_EQ(warnings_of(run.nemesis), TriggerTimeline());
 }
 
 TEST(Triggers, a_step_whose_trigger_never_fires_is_left_out_and_reported) {
   const TriggeredRun run(triggered_step, {}, 5'000);
-  EXPECT_EQ(run.timeline, Timeline({"600 start-pause", "900 stop-pause"}));
-  EXPECT_EQ(warnings_of(run.nemesis), Timeline({"trigger `leader` never fired"}));
+  EXPECT_EQ(run.timeline, TriggerTimeline({"600 start-pause", "900 stop-pause"}));
+  EXPECT_EQ(warnings_of(run.nemesis), TriggerTimeline({"trigger `leader` never fired"}));
 }
 
 TEST(Triggers, a_random_fault_waits_until_the_timeout) {
-  EXPECT_EQ(TriggeredRun(triggered_kills, {50, 60}, 500).timeline, Timeline({"50 start-kill n3"}));
-  EXPECT_EQ(TriggeredRun(triggered_kills, {}, 500).timeline, Timeline({"200 start-kill"}));
+  EXPECT_EQ(TriggeredRun(triggered_kills, {50, 60}, 500).timeline,
+            TriggerTimeline({"50 start-kill n3"}));
+  EXPECT_EQ(TriggeredRun(triggered_kills, {}, 500).timeline, TriggerTimeline({"200 start-kill"}));
 }
 
 TEST(Triggers, a_fault_that_timed_out_makes_way_for_a_triggered_one) {
   EXPECT_EQ(TriggeredRun(triggered_kills, {300, 400}, 500).timeline,
-            Timeline({"200 start-kill", "300 stop-kill", "300 start-kill n3"}));
+            TriggerTimeline({"200 start-kill", "300 stop-kill", "300 start-kill n3"}));
 }
 
 TEST(Triggers, an_event_soon_after_a_fault_that_timed_out_starts_the_next) {
   const std::string rare =
       std::string(triggered_kills) + "duration_ms = 10\ninterval_ms = 900000\n";
-  const Timeline timeline = TriggeredRun(rare, {400, 450}, 500).timeline;
+  const TriggerTimeline timeline = TriggeredRun(rare, {400, 450}, 500).timeline;
   ASSERT_EQ(timeline.size(), 4U);
   EXPECT_EQ(timeline[2], "400 start-kill n3");
 }
 
 TEST(Triggers, a_random_leave_isolated_comes_with_a_partition) {
   const TriggeredRun run("[nemesis]\nfaults = ['leave-isolated']\nfirst_ms = 0\n", {}, 500);
-  EXPECT_EQ(run.timeline, Timeline({"0 start-partition", "0 start-membership"}));
+  EXPECT_EQ(run.timeline, TriggerTimeline({"0 start-partition", "0 start-membership"}));
 }
 
 TEST(Triggers, one_that_cannot_fire_is_refused) {

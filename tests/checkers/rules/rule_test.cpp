@@ -10,7 +10,7 @@ using std::chrono::milliseconds;
 using std::chrono::seconds;
 using Words = std::vector<std::string>;
 
-std::string refusal_of(const std::string& text) {
+std::string rule_error(const std::string& text) {
   try {
     rules_of(text);
   } catch (const RuleError& error) {
@@ -86,7 +86,7 @@ TEST(Rule, may_have_a_name) {
   EXPECT_TRUE(rule.has_own_name);
   EXPECT_EQ(rule.events, Words{"promoted"});
   EXPECT_FALSE(read_rule("promoted: one node per view").has_own_name);
-  EXPECT_FALSE(refusal_of(" = promoted: one node per view").empty());
+  EXPECT_FALSE(rule_error(" = promoted: one node per view").empty());
 }
 
 TEST(Rule, several_stand_between_semicolons) {
@@ -124,10 +124,10 @@ TEST(Rule, a_text_that_is_none_is_refused_with_what_is_wrong) {
                            "elected: last reaches index",
                            "elected: last reaches index of committed",
                            "elected: last reaches index of committed with a lower"}) {
-    EXPECT_FALSE(refusal_of(text).empty()) << text;
+    EXPECT_FALSE(rule_error(text).empty()) << text;
   }
-  EXPECT_NE(refusal_of("rafft").find("raft, paxos"), std::string::npos);
-  EXPECT_NE(refusal_of("granted: token shrinks").find("token grows per lock"), std::string::npos);
+  EXPECT_NE(rule_error("rafft").find("raft, paxos"), std::string::npos);
+  EXPECT_NE(rule_error("granted: token shrinks").find("token grows per lock"), std::string::npos);
 }
 
 TEST(RuleSets, each_holds_rules_with_names_of_their_own) {
