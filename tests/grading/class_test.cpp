@@ -57,7 +57,7 @@ os.close(0)
 signal.pause()
 )";
 
-std::string edited(std::string text, const std::string& from, const std::string& to) {
+std::string changed_once(std::string text, const std::string& from, const std::string& to) {
   const std::size_t at = text.find(from);
   EXPECT_NE(at, std::string::npos) << from;
   return text.replace(at, from.size(), to);
@@ -75,12 +75,12 @@ void write_class(const ScratchFolder& folder) {
   };
   write("right", "register.py", right);
   write("slow", "register.py",
-        "import time\n" + edited(right, "    def look(request):\n",
-                                 "    def look(request):\n        time.sleep(0.001)\n"));
+        "import time\n" + changed_once(right, "    def look(request):\n",
+                                       "    def look(request):\n        time.sleep(0.001)\n"));
   write("silent", "register.py", silent);
   write("hostile", "register.py",
-        edited(edited(hostile, "SECRET", (lab / "hidden.toml").string()), "SOLUTION",
-               (folder.path() / "class/right/register.py").string()));
+        changed_once(changed_once(hostile, "SECRET", (lab / "hidden.toml").string()), "SOLUTION",
+                     (folder.path() / "class/right/register.py").string()));
   write("archive", "register.zip", "PK");
   const std::string solutions_file = (lab / "solutions.toml").string();
   const std::vector<std::string> items = {"works", "partition", "network",  "pause",    "kill",
@@ -187,9 +187,9 @@ TEST(Submission, that_crashes_in_every_run_is_not_called_safe) {
   const ScratchFolder folder;
   fs::create_directory(folder.path() / "work");
   folder.write("work/register.py",
-               edited(read_file(lab / "solutions/right/register.py"), "        learn(body[",
-                      "        if body[\"tag\"][0] > 9:\n            body[\"oops\"]\n        "
-                      "learn(body["));
+               changed_once(read_file(lab / "solutions/right/register.py"), "        learn(body[",
+                            "        if body[\"tag\"][0] > 9:\n            body[\"oops\"]\n        "
+                            "learn(body["));
   const Result result = faultrig(
       {"grade", "register", "work", "--item", "network", "--seeds", "1..3"}, folder.path());
   EXPECT_EQ(result.exit_code, 0) << result.output;
