@@ -49,7 +49,7 @@ void AgentCaller::await_boot() {
       in_stream([&](AgentStream& stream) { report = stream.ask_for_boot(follow_); });
       seen = report.boot.empty() ? "it does not report its boot id" : "it has not rebooted yet";
     } catch (const EnvironmentError& error) {
-      seen = error.what();
+      seen = EnvironmentError(error.action, error.object, error.error).what();  // without its hint
     }
     if (!report.boot.empty() && report.boot != boot_) {
       if (report.has_folder) return adopt_files(report.sizes);

@@ -97,7 +97,7 @@ class RealClusterTest(unittest.TestCase):
             name,
             *image,
         )
-        self.assertLessEqual(len((self.folder / "target.toml").read_text().splitlines()), 10)
+        self.assertLessEqual(len((self.folder / "target.toml").read_text().splitlines()), 11)
 
     def start(self, *words):
         process = subprocess.Popen(

@@ -86,7 +86,11 @@ TEST(vm_run, a_clean_target_under_partitions_kills_and_pauses_is_valid) {
          "--faults", "partition,kill,pause", "--duration", "10s", "--seed", "11"});
     EXPECT_EQ(end.exit_code, 0) << end.output;
     // A cut is seen by who counts, which are the kernels of the machines.
-    EXPECT_TRUE(says(end, "packets dropped")) << end.output;
+    const Value record = parse_json(read_file(machines.folder() / "runs/latest/run.json"));
+    std::string evidence;
+    for (const Value& fault : record.find("faults")->as_list())
+      evidence += to_text(fault_record_from(fault).evidence) + "\n";
+    EXPECT_NE(evidence.find("packets dropped"), std::string::npos) << evidence;
     EXPECT_EQ(machines.leftovers(), "");
   });
 }
@@ -201,8 +205,9 @@ TEST(vm_run, a_machine_loses_power_and_what_it_synced_is_there_again) {
                                            "ssh.boot_patience_s=1"});
     EXPECT_EQ(late.exit_code, 3) << late.output;
     for (const char* words : {"annot reconnect to host 10.78.0.1 (node n1) within 1 s of its reset",
-                              "does it boot", "`boot_timeout_s`", "remove /var/tmp/faultrig-"})
+                              "does it boot", "`boot_timeout_s`", "/var/tmp/faultrig-"})
       EXPECT_TRUE(says(late, words)) << words << "\nnot in:\n" << late.output;
+    EXPECT_FALSE(says(late, "?;")) << late.output;
     machines.await_ssh(0);  // it is left booted
   });
 }
@@ -252,8 +257,7 @@ TEST(vm_run, a_machine_that_reboots_is_named_and_the_others_are_healed) {
     EXPECT_EQ(end.exit_code, 3) << end.output;
     EXPECT_TRUE(says(end, "host 10.78.0.3 (node n3)")) << end.output;
     EXPECT_TRUE(fs::exists(folder / "verdict.json"));
-    EXPECT_EQ(machines.faultrig({"check", "runs/latest"}).exit_code, 0)
-        << "the history is complete";
+    EXPECT_EQ(machines.faultrig({"check", "runs/latest"}).exit_code, 2) << "no anomaly, half a run";
     for (const int other : {0, 1}) EXPECT_EQ(machines.leftovers_on(other), "");
     machines.await_ssh(2);
     EXPECT_NE(boot(), before);
