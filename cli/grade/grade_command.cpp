@@ -2,7 +2,6 @@
 #include "cli/grade/grade_command.hpp"
 
 #include <fmt/format.h>
-#include <sys/resource.h>
 #include <unistd.h>
 
 #include <CLI/CLI.hpp>
@@ -310,7 +309,8 @@ void add_lab(CLI::App& app, SelectedCommand& command) {
                     "Write the student edition, without hidden seeds or solutions");
 }
 
-constexpr rlim_t max_memory = rlim_t{2} << 30;  // of ours, which floods of messages would fill
+// For the grader itself, whose memory a flood of messages would fill.
+constexpr std::size_t max_memory = std::size_t{2} << 30;
 
 const SimulatedTarget* guarded_program(const TargetManifest& manifest) {
   return guarded_target(live::stepped_target(manifest));
@@ -369,10 +369,7 @@ void add_grade_commands(CLI::App& app, SelectedCommand& command) {
 // The worker process of `faultrig grade`, which grades one submission.
 
 ExitCode grade_one(const GradeFlags& flags) {
-  rlimit memory{};
-  ::getrlimit(RLIMIT_DATA, &memory);
-  memory.rlim_cur = std::min(max_memory, memory.rlim_max);  // a machine gets more
-  ::setrlimit(RLIMIT_DATA, &memory);
+  const MemoryLimit limit(max_memory);  // a VM gets more
   live::adopt_orphans();
   find_program_target = guarded_program;
   Lab lab = find_lab(flags.lab);
