@@ -175,6 +175,9 @@ ExitCode open_bundle(const BundleFlags& flags) {
 
 ExitCode bundle_command(const BundleFlags& flags) {
   std::error_code none;
+  if (flags.what.ends_with(".faultrig") && !fs::exists(flags.what, none)) {
+    throw UsageError(fmt::format("the bundle `{}` does not exist", visible_line(flags.what)));
+  }
   return fs::is_regular_file(flags.what, none) ? open_bundle(flags) : pack(flags);
 }
 

@@ -82,6 +82,9 @@ TEST_F(MovedRun, a_truncated_bundle_leaves_no_run) {
   ASSERT_EQ(faultrig({"bundle", "runs/latest", "../one.faultrig"}, top_ / "ci").exit_code, 0);
   fs::resize_file(top_ / "one.faultrig", fs::file_size(top_ / "one.faultrig") - 200);
   EXPECT_EQ(faultrig({"bundle", "../one.faultrig"}, top_ / "elsewhere").exit_code, 254);
+  const Result missing = faultrig({"bundle", "two.faultrig"}, top_ / "elsewhere");
+  EXPECT_EQ(missing.exit_code, 254);
+  EXPECT_NE(missing.output.find("does not exist"), std::string::npos) << missing.output;
   EXPECT_TRUE(fs::is_empty(top_ / "elsewhere/runs"));
 }
 
