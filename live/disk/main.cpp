@@ -148,6 +148,7 @@ int run(const std::string& folder, std::uint64_t seed, const std::string& space)
   // A process that still has a file open is told that the disk is gone, as soon as we are. Waiting
   // for the last answer instead would be waiting for ourselves.
   mounted.give_back();
+  server.detach();
   ::_exit(0);
 }
 
