@@ -61,8 +61,12 @@ function(faultrig_tests name folder)
   if(suite_PROPERTIES MATCHES "RESOURCE_" AND NOT "COST" IN_LIST suite_PROPERTIES)
     list(APPEND suite_PROPERTIES COST 1000)
   endif()
+  set(timeout 300)
+  if(FAULTRIG_SANITIZER)
+    set(timeout 1800)  # a simulation takes ten to twenty times as long
+  endif()
   gtest_discover_tests(${name}_tests DISCOVERY_MODE PRE_TEST DISCOVERY_TIMEOUT 60 ${rest}
-                       PROPERTIES TIMEOUT 300 ${suite_PROPERTIES})
+                       PROPERTIES TIMEOUT ${timeout} ${suite_PROPERTIES})
 endfunction()
 
 faultrig_tests(house house)
