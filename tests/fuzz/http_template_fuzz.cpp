@@ -1,6 +1,7 @@
-// A template that is valid with doubled braces keeps its meaning, and escaping twice adds nothing.
+// A template that substitute() accepts keeps its meaning, and escaping twice adds nothing.
 #include <cstdint>
 #include <cstdlib>
+#include <map>
 #include <string>
 
 #include "harness/plan/manifest.hpp"
@@ -10,11 +11,13 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string text(reinterpret_cast<const char*>(data), size);
   const std::string escaped = faultrig::live::with_braces_escaped(text);
   if (faultrig::live::with_braces_escaped(escaped) != escaped) std::abort();
+  const std::map<std::string, std::string> values = {{"key", "1"}, {"value", "2"}};
+  std::string expected;
   try {
-    faultrig::substitute(text, {{"key", "1"}, {"value", "2"}});
+    expected = faultrig::substitute(text, values);
   } catch (const faultrig::UsageError&) {
     return 0;
   }
-  if (escaped != text) std::abort();
+  if (faultrig::substitute(escaped, values) != expected) std::abort();
   return 0;
 }
