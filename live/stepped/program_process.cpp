@@ -480,12 +480,14 @@ void ProgramProcess::keep_last_words() {
 // Ends and reaps it, whatever it still does.
 ProgramExit ProgramProcess::how_it_ended(const char* else_what) {
   refuse_to_use_up_processes();  // it may have ended for want of them
-  constexpr int timeout_ms = 200;
+  // A process closes its pipes before it has exited, and on a busy host long before.
+  const Clock::time_point deadline = Clock::now() + std::chrono::seconds(3);
   const Descriptor process(static_cast<int>(::syscall(SYS_pidfd_open, pid_, 0)));
   pollfd end{process.get(), POLLIN, 0};
-  int polled = ::poll(&end, 1, timeout_ms);
-  if (polled < 0) polled = ::poll(&end, 1, timeout_ms);  // WakeUps come less often
-  const bool has_ended = polled == 1;
+  bool has_ended = false;
+  while (!has_ended && Clock::now() < deadline) {
+    has_ended = ::poll(&end, 1, static_cast<int>(program_poll_interval.count())) == 1;
+  }
   ::kill(-pid_, SIGKILL);
   const int status = wait_for_child(std::exchange(pid_, -1));
   if (!has_ended) return {else_what};

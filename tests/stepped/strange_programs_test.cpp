@@ -55,6 +55,7 @@ TEST(StrangePrograms, each_is_told_by_name) {
   expect_words(Script("read x; echo '{\"done\":1}'; cat").start(), "did not answer `init`");
   expect_words(Script("echo no module >&2; exit 3").start(),
                "it ended with exit code 3; its last words: no module");
+  expect_words(Script("exec <&- >&-; sleep 0.5; exit 4").start(), "it ended with exit code 4");
   expect_words(Script("kill -9 $$").start(), "it was ended by signal 9 (Killed)");
   expect_words(Script("exec >&-; sleep 1000").start(), "it closed its standard output");
   expect_words(Script("tr '\\0' x </dev/zero").start(), "without an end of line");
