@@ -63,7 +63,7 @@ function(faultrig_tests name folder)
   endif()
   set(timeout 300)
   if(FAULTRIG_SANITIZER)
-    set(timeout 1800)  # a simulation takes ten to twenty times as long
+    set(timeout 1800)  # a simulation takes about 25 times as long under TSan
   endif()
   gtest_discover_tests(${name}_tests DISCOVERY_MODE PRE_TEST DISCOVERY_TIMEOUT 60 ${rest}
                        PROPERTIES TIMEOUT ${timeout} ${suite_PROPERTIES})

@@ -18,7 +18,6 @@ namespace {
 
 // The length of the {name} or {env:name} with which the text begins; 0 if there is none.
 std::size_t placeholder_length(std::string_view text) {
-  if (text.size() < 2 || std::isalpha(static_cast<unsigned char>(text[1])) == 0) return 0;
   const std::size_t name = text.starts_with("{env:") ? 5 : 1;
   std::size_t end = name;
   while (end < text.size() &&

@@ -39,7 +39,7 @@ TEST(HttpTemplates, take_plain_json_and_doubled_braces) {
   EXPECT_EQ(body_from(R"({"a": {"b": {value}}})"), R"({"a": {"b": 7}})");
   EXPECT_EQ(body_from(R"({"a": {"b": {}}, "v": [{value}]})"), R"({"a": {"b": {}}, "v": [7]})");
   EXPECT_EQ(body_from(R"({{"a": {{"b": {value}}}}})"), R"({"a": {"b": 7}})");
-  EXPECT_EQ(body_from(R"({"match": "a{3}", "v": {value}})"), R"({"match": "a{3}", "v": 7})");
+  EXPECT_THROW(body_from(R"({"key": "{0}", "v": {value}})"), UsageError);
   EXPECT_EQ(body_from("v={{value}}&w={value}"), "v={value}&w=7");
   EXPECT_THROW(body_from(R"({"value": {valeu}})"), UsageError);
   EXPECT_THROW(body_from(R"({{"value": {value}})"), UsageError);

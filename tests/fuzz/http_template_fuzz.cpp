@@ -1,4 +1,5 @@
-// A template that substitute() accepts keeps its meaning, and escaping twice adds nothing.
+// Escaping never changes what a template means, and escaping twice adds nothing. It may make
+// substitute() refuse one, as with {0} in JSON.
 #include <cstdint>
 #include <cstdlib>
 #include <map>
@@ -12,12 +13,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string escaped = faultrig::live::with_braces_escaped(text);
   if (faultrig::live::with_braces_escaped(escaped) != escaped) std::abort();
   const std::map<std::string, std::string> values = {{"key", "1"}, {"value", "2"}};
-  std::string expected;
   try {
-    expected = faultrig::substitute(text, values);
+    if (faultrig::substitute(text, values) != faultrig::substitute(escaped, values)) std::abort();
   } catch (const faultrig::UsageError&) {
     return 0;
   }
-  if (faultrig::substitute(escaped, values) != expected) std::abort();
   return 0;
 }
