@@ -171,6 +171,7 @@ add_executable(docker_echo_node docker/echo_node.cpp)
 target_compile_options(docker_echo_node PRIVATE -fno-sanitize=all)
 target_link_options(docker_echo_node PRIVATE -fno-sanitize=all -static)
 
+add_subdirectory(verdicts)  # ordinary programs, and the verdicts that they must get
 add_subdirectory(web)  # the page, in a browser
 add_subdirectory(integrations)  # suites on clusters and in CI
 
