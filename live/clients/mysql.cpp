@@ -16,6 +16,7 @@
 #include "harness/lazy_library.hpp"
 #include "live/clients/client_settings.hpp"
 #include "live/clients/conversation.hpp"
+#include "live/clients/library_environment.hpp"
 #include "live/clients/library_socket.hpp"
 #include "live/clients/node_lookup.hpp"
 #include "live/clients/sql.hpp"
@@ -216,9 +217,13 @@ class MysqlSession final : public SqlSession {
     end();
     std::string fingerprint;
     if (settings_.tls != nullptr) fingerprint = co_await verified_fingerprint(probe_, address);
-    connection_ = ::mysql_init(nullptr);
+    {
+      const HiddenDatabaseVariables hidden;
+      connection_ = ::mysql_init(nullptr);
+    }
     if (connection_ == nullptr) throw std::bad_alloc();
     ::mysql_options(connection_, MYSQL_OPT_NONBLOCK, nullptr);
+    ::mysql_options(connection_, MYSQL_SET_CHARSET_NAME, "utf8mb4");
     if (const std::string& plugins = bundled_login_plugins(); !plugins.empty()) {
       ::mysql_options(connection_, MYSQL_PLUGIN_DIR, plugins.c_str());
     }
@@ -327,6 +332,7 @@ class MysqlSession final : public SqlSession {
   void login_step(const std::function<void()>& step) {
     std::jthread watchdog;
     if (settings_.tls != nullptr) watchdog = handshake_watchdog(connection_, place_.timeout);
+    const HiddenDatabaseVariables hidden;
     in_client_space(place_, step);
   }
 

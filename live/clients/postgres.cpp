@@ -9,6 +9,7 @@
 #include "harness/lazy_library.hpp"
 #include "live/clients/client_settings.hpp"
 #include "live/clients/conversation.hpp"
+#include "live/clients/library_environment.hpp"
 #include "live/clients/library_socket.hpp"
 #include "live/clients/node_lookup.hpp"
 #include "live/clients/sql.hpp"
@@ -89,7 +90,7 @@ class PostgresSession final : public SqlSession {
     if (!is_verified) {
       words += " host=" + as_postgres_word(certificate_names(place_, settings_, address).front());
     }
-    in_client_space(place_, [&] { connection_ = ::PQconnectStart(words.c_str()); });
+    connection_step([&] { connection_ = ::PQconnectStart(words.c_str()); });
     if (connection_ == nullptr) throw std::bad_alloc();
     ::PQsetErrorVerbosity(connection_, PQERRORS_VERBOSE);  // the only way to a login's SQLSTATE
     PostgresPollingStatusType state = PGRES_POLLING_WRITING;
@@ -99,7 +100,7 @@ class PostgresSession final : public SqlSession {
       }
       co_await socket_.wait(::PQsocket(connection_), state == PGRES_POLLING_READING);
       socket_.release();  // libpq may replace its socket at every step, under the same number
-      in_client_space(place_, [&] { state = ::PQconnectPoll(connection_); });
+      connection_step([&] { state = ::PQconnectPoll(connection_); });
       // It returns between the handshake and the startup message.
       if (!is_verified) is_verified = verify_server(address);
     }
@@ -186,6 +187,11 @@ class PostgresSession final : public SqlSession {
   }
 
  private:
+  void connection_step(const std::function<void()>& step) const {
+    const HiddenDatabaseVariables hidden;
+    in_client_space(place_, step);
+  }
+
   void end() {
     socket_.release();
     if (connection_ != nullptr) ::PQfinish(connection_);
