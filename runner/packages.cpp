@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <cstdlib>
 #include <filesystem>
 
 #include "harness/errors.hpp"
@@ -28,13 +27,6 @@ std::string folder_name(const std::vector<std::string>& packages) {
 }
 
 }  // namespace
-
-fs::path cache_folder() {
-  const char* cache = std::getenv("XDG_CACHE_HOME");
-  if (cache != nullptr && *cache == '/') return fs::path(cache) / "faultrig";
-  const char* home = std::getenv("HOME");
-  return fs::path(home == nullptr ? "/tmp" : home) / ".cache/faultrig";
-}
 
 fs::path package_folder(const std::vector<std::string>& names) {
   return cache_folder() / "packages" / folder_name(names);

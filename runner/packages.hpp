@@ -5,10 +5,9 @@
 #include <string>
 #include <vector>
 
-namespace faultrig {
+#include "harness/cache_folder.hpp"
 
-// What is kept between runs and can be made again: $XDG_CACHE_HOME/faultrig.
-std::filesystem::path cache_folder();
+namespace faultrig {
 
 // Where these packages are unpacked, whether or not they have been fetched.
 std::filesystem::path package_folder(const std::vector<std::string>& names);

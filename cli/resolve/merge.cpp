@@ -24,7 +24,6 @@
 #include "runner/backend.hpp"
 #include "runner/bundled.hpp"
 #include "runner/output.hpp"
-#include "runner/packages.hpp"
 
 namespace faultrig {
 
@@ -270,7 +269,7 @@ RunPlan merged_plan(const RunFlags& flags) {
   if (plan.target.empty()) throw UsageError("the plan has no target", "add target = \"...\"");
   understand_workload(plan);
   check_goals(plan);
-  live::conceal_secrets(plan, traits_of(plan.backend).runs_in_vm ? cache_folder() / "secrets" : "");
+  live::conceal_secrets(plan, {secrets_folder(), traits_of(plan.backend).runs_in_vm});
   return plan;
 }
 

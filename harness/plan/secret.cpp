@@ -9,6 +9,7 @@
 #include <functional>
 #include <optional>
 
+#include "harness/cache_folder.hpp"
 #include "harness/store.hpp"
 
 namespace faultrig {
@@ -134,10 +135,10 @@ std::string secret_at(const std::string& source) {
     throw UsageError(fmt::format("the plan needs the secret in {}, which does not exist", source),
                      "secrets are not stored with a run, so give this one again");
   }
-  // NOLINTNEXTLINE(concurrency-mt-unsafe): it is changed only before threads start
-  if (const char* const value = std::getenv(source.c_str())) return value;
+  if (const std::optional<std::string> value = find_secret_variable(source)) return *value;
   throw UsageError(
-      fmt::format("the plan needs the environment variable {}, which is not set", source),
+      fmt::format("the plan needs the environment variable {}, which is not set",
+                  secret_variable_name(source)),
       "secrets are not stored with a run, so set that variable to give this one again");
 }
 
@@ -225,6 +226,24 @@ bool is_secret_header(std::string_view name) {
   const std::string plain = snake_case_name(name);
   return std::ranges::any_of(words,
                              [&](std::string_view word) { return plain.find(word) != plain.npos; });
+}
+
+std::filesystem::path secrets_folder() { return cache_folder() / "secrets"; }
+
+std::string secret_variable_name(const std::string& name) {
+  return is_secret_variable(name) ? name.substr(0, name.find('@')) : name;
+}
+
+std::optional<std::string> find_secret_variable(const std::string& name) {
+  const std::string variable = secret_variable_name(name);
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): it is changed only before threads start
+  if (const char* const value = std::getenv(variable.c_str())) return value;
+  const std::string id = name.substr(std::min(name.size(), variable.size() + 1));
+  if (id.empty() || id.find_first_not_of("0123456789abcdef") != std::string::npos) return {};
+  const std::filesystem::path file = secrets_folder() / id / "secret";
+  std::error_code unreadable;
+  if (!std::filesystem::is_regular_file(file, unreadable)) return {};
+  return read_file(file);
 }
 
 std::string secret_reference(const std::string& source) {

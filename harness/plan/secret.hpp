@@ -2,7 +2,9 @@
 // place.
 #pragma once
 
+#include <filesystem>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -56,11 +58,20 @@ bool is_secret_header(std::string_view name);
 // What a plan has in place of a secret, and how the secret is found again where it is needed.
 //
 //   {secret:FAULTRIG_TARGET_PASSWORD}    an environment variable, which child processes inherit
-//   {secret:.../secrets/1f3a09bc/secret} a private file, for a VM, which has no such environment
-//   {vary:2}                             the second choice that the manifest's [vary] lists
+//   {secret:FAULTRIG_TARGET_PASSWORD@ID} the same, or if that is not set, a file in the user's
+//   cache {secret:.../secrets/1f3a09bc/secret} a private file, for a VM, which has no such
+//   environment {vary:2}                             the second choice that the manifest's [vary]
+//   lists
 //
-// live/clients/secrets.hpp makes the first two. A plan may come from anybody, so a reference to
+// live/clients/secrets.hpp makes the first three. A plan may come from anybody, so a reference to
 // any other variable or file is ordinary text.
+
+// The folder of the private files, each of which is ID/secret.
+std::filesystem::path secrets_folder();
+// The value of "NAME" or "NAME@ID", as above. Nothing if it is not available.
+std::optional<std::string> find_secret_variable(const std::string& name);
+// The NAME of either.
+std::string secret_variable_name(const std::string& name);
 
 // `source` is the name of a variable or the path of a file.
 std::string secret_reference(const std::string& source);

@@ -57,29 +57,36 @@ Options without_options(const Options& options, Predicate is_dropped) {
   return rest;
 }
 
-// `key` includes its table.
-std::string exported(const std::string& key, const Secret& secret) {
-  std::string variable = "FAULTRIG_" + variable_name(key);
-  // NOLINTNEXTLINE(concurrency-mt-unsafe): there is no other thread yet
-  ::setenv(variable.c_str(), secret.reveal().c_str(), 1);
-  return variable;
-}
-
-// The same secret gets the same file, so that the VM's image stays the same. Its name is random,
-// since a digest could be used to guess the secret.
+// The same secret gets the same file, so that plans and the VM's image stay the same. Its name is
+// random, since a digest could be used to guess the secret.
 fs::path deposited(const fs::path& vault, const Secret& secret) {
   std::error_code error;
   fs::create_directories(vault, error);
   if (!error) fs::permissions(vault, fs::perms::owner_all, error);
   if (error) throw EnvironmentError("cannot create", vault.string(), error.value());
-  for (const fs::path& folder : fs::directory_iterator(vault)) {
+  for (const fs::path& folder : fs::directory_iterator(vault, error)) {
     fs::path file = folder / "secret";
-    if (fs::exists(file) && read_file(file) == secret.reveal()) return file;
+    if (fs::exists(file, error) && read_file(file) == secret.reveal()) return file;
   }
-  const fs::path folder = vault / fmt::format("{:08x}", std::random_device()());
-  fs::create_directory(folder, error);
-  write_file(folder / "secret", secret.reveal());
-  return folder / "secret";
+  std::random_device random;
+  fs::path file = vault / fmt::format("{:08x}{:08x}", random(), random()) / "secret";
+  fs::create_directory(file.parent_path(), error);
+  write_file(file, secret.reveal());
+  fs::permissions(file, fs::perms::owner_read | fs::perms::owner_write, error);
+  return file;
+}
+
+// `key` includes its table. Returns the variable, with the ID of the copy in the vault.
+std::string exported(const std::string& key, const Secret& secret, const SecretVault& vault) {
+  std::string variable = "FAULTRIG_" + variable_name(key);
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): there is no other thread yet
+  ::setenv(variable.c_str(), secret.reveal().c_str(), 1);
+  if (vault.folder.empty() || vault.is_for_vm) return variable;
+  try {
+    return variable + "@" + deposited(vault.folder, secret).parent_path().filename().string();
+  } catch (const EnvironmentError&) {
+    return variable;  // a read-only home must not stop the run; the stored plan will ask for it
+  }
 }
 
 bool is_literal_secret(const Value::Field& header) {
@@ -136,7 +143,7 @@ std::string with_stars(const std::set<std::string>& secrets, std::string text) {
 }
 
 // The keys of logins have `_env` and `_file` forms, and headers have {env:NAME}.
-void conceal_logins(Options& client, const fs::path& vault) {
+void conceal_logins(Options& client, const SecretVault& vault) {
   const Options given = client;
   // A flag, which has no line, replaces what the plan file says in another way.
   const auto is_replaced = [&](const std::string& name, const Options::Entry& entry) {
@@ -153,7 +160,7 @@ void conceal_logins(Options& client, const fs::path& vault) {
       for (Value::Field& header : headers) {
         if (!is_literal_secret(header)) continue;
         const std::string key = fmt::format("client.{}.{}", name, header.first);
-        header.second = "{env:" + exported(key, Secret(header.second.as_string())) + "}";
+        header.second = "{env:" + exported(key, Secret(header.second.as_string()), vault) + "}";
       }
       client.set(name, Value(std::move(headers)), entry.line, entry.column);
     }
@@ -165,23 +172,24 @@ void conceal_logins(Options& client, const fs::path& vault) {
     // --set reads digits as a number.
     const Secret secret(entry.value.is_string() ? entry.value.as_string()
                                                 : entry.value.to_string());
-    client.set(
-        name + (vault.empty() ? "_env" : "_file"),
-        vault.empty() ? exported("client." + name, secret) : deposited(vault, secret).string(),
-        entry.line, entry.column);
+    client.set(name + (vault.is_for_vm ? "_file" : "_env"),
+               vault.is_for_vm ? deposited(vault.folder, secret).string()
+                               : exported("client." + name, secret, vault),
+               entry.line, entry.column);
   }
 }
 
 // A second secret of the same key gets a variable that ends in _2.
-SecretReplacer concealer(const std::string& key, const fs::path& vault) {
+SecretReplacer concealer(const std::string& key, const SecretVault& vault) {
   return [key, vault, count = 0](const Secret& secret) mutable {
-    if (!vault.empty()) return secret_reference(deposited(vault, secret).string());
+    if (vault.is_for_vm) return secret_reference(deposited(vault.folder, secret).string());
     ++count;
-    return secret_reference(exported(count == 1 ? key : fmt::format("{}.{}", key, count), secret));
+    return secret_reference(
+        exported(count == 1 ? key : fmt::format("{}.{}", key, count), secret, vault));
   };
 }
 
-void conceal_options(const std::string& table, Options& options, const fs::path& vault) {
+void conceal_options(const std::string& table, Options& options, const SecretVault& vault) {
   const Options given = options;
   for (const auto& [name, entry] : given.entries()) {
     const std::string key = fmt::format("{}.{}", table, name);
@@ -256,11 +264,11 @@ void Secrets::mask_capture(const fs::path& file) const {
 }
 
 std::string secret_variable(const Options& client, std::string_view key, const std::string& name) {
-  // NOLINTNEXTLINE(concurrency-mt-unsafe): it is changed only before threads start
-  if (const char* const value = std::getenv(name.c_str())) return value;
+  if (const std::optional<std::string> value = find_secret_variable(name)) return *value;
   throw client.error(
       key,
-      fmt::format("`client.{}` needs the environment variable {}, which is not set", key, name),
+      fmt::format("`client.{}` needs the environment variable {}, which is not set", key,
+                  secret_variable_name(name)),
       name.starts_with(own_variables)
           ? "secrets are not stored with a run, so set that variable to give this one again"
           : "");
@@ -312,7 +320,7 @@ Options merged_client_options(const Options& manifest, const Options& plan) {
   return options;
 }
 
-void conceal_secrets(RunPlan& plan, const fs::path& vault) {
+void conceal_secrets(RunPlan& plan, const SecretVault& vault) {
   conceal_logins(plan.client_options, vault);
   conceal_options("client", plan.client_options, vault);
   conceal_options("target", plan.target_options, vault);

@@ -1,8 +1,8 @@
 // Keeps passwords and tokens out of everything that a run stores or prints.
 //
 // A plan never holds one: a literal moves into the environment of this process, and the plan names
-// the variable. So child processes inherit it, and a stored plan asks for it again. Text that a
-// server echoes, and captured packets, are masked by value.
+// the variable, so child processes inherit it. A copy in the user's cache lets the same user run
+// the stored plan again. Text that a server echoes, and captured packets, are masked by value.
 #pragma once
 
 #include <filesystem>
@@ -49,10 +49,14 @@ std::optional<Secret> read_secret(const Options& client, const std::string& key,
 // replaces the one that the manifest gives in another.
 Options merged_client_options(const Options& manifest, const Options& plan);
 
+// Where secrets are kept in private files.
+struct SecretVault {
+  std::filesystem::path folder = {};  // called `secrets`; empty: they are not kept
+  bool is_for_vm = false;             // a VM inherits no environment, so the plan names the files
+};
+
 // Replaces the literal secrets in a plan's target, target options and client options by references.
-// A VM does not inherit the environment, so with a `vault`, a folder called `secrets`, they go into
-// private files below that folder instead.
-void conceal_secrets(RunPlan& plan, const std::filesystem::path& vault = {});
+void conceal_secrets(RunPlan& plan, const SecretVault& vault = {});
 // The argument of a --set flag as it may be shown, given the plan that was concealed.
 std::string concealed_setting(const std::string& setting, const RunPlan& plan);
 

@@ -67,7 +67,7 @@ TEST(ClientSecrets, reach_a_vm_through_one_private_file) {
   for (RunPlan* plan : {&first, &second}) {
     plan->client_options.set("token", "word");
     plan->target_options.set("password", "other");
-    conceal_secrets(*plan, cache.path() / "secrets");
+    conceal_secrets(*plan, {cache.path() / "secrets", true});
   }
   EXPECT_EQ(read_secret(first.client_options, "token", {}).value().reveal(), "word");
   EXPECT_FALSE(first.client_options.has("token"));

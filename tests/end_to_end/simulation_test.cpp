@@ -232,7 +232,7 @@ TEST_F(Simulated, a_program_takes_arguments_before_and_after_two_dashes) {
             "--duration", "2s", "--rate", "40", "--seed", "1", "--", "--password", "Tulip4711"});
   EXPECT_EQ(result.exit_code, 0) << result.output;
   const std::string plan = read_file(scratch.path() / "runs/latest/plan.toml");
-  EXPECT_NE(plan.find("--password {secret:FAULTRIG_RUN_TARGET}"), std::string::npos) << plan;
+  EXPECT_NE(plan.find("--password {secret:FAULTRIG_RUN_TARGET@"), std::string::npos) << plan;
 }
 
 TEST_F(Simulated, lua_files_may_be_in_another_folder_whose_name_has_a_space) {
