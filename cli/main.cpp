@@ -2,6 +2,7 @@
 
 #include "cli/commands.hpp"
 #include "experiment/targets.hpp"
+#include "live/host/plain_paths.hpp"
 #include "live/stepped/stepped_target.hpp"
 #include "runner/output.hpp"
 #ifdef FAULTRIG_HAS_LUA
@@ -12,6 +13,7 @@
 int main(int argc, char** argv) {
   ::prctl(PR_SET_NAME, "faultrig");  // started by cli/launcher.cpp, we have the loader's name
   faultrig::outlive_readers();
+  faultrig::live::own_path_aliases();
   faultrig::find_program_target = faultrig::live::stepped_target;
 #ifdef FAULTRIG_HAS_LUA
   faultrig::bring_lua_models();

@@ -13,11 +13,13 @@
 
 #include "checkers/history/whole.hpp"
 #include "checkers/strings.hpp"
+#include "harness/backend_traits.hpp"
 #include "harness/crash/crash.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/clock_speed.hpp"
 #include "harness/plan/secret.hpp"
 #include "harness/random.hpp"
+#include "live/host/plain_paths.hpp"
 #include "live/node/member_order.hpp"
 #include "live/node/node_life.hpp"
 
@@ -117,6 +119,9 @@ void add_node_placeholders(Placeholders& values, const NodePlace& place, const R
 // Whatever of the command and its environment is a file must stay visible in the node.
 std::vector<std::string> visible_paths(const NodeProgram& program, const Placeholders& values) {
   std::vector<std::string> paths{program.folder, values.at("bin"), values.at("manifest")};
+  std::error_code no_link;  // as with_reference_nodes makes them
+  const fs::path runner = fs::read_symlink(fs::path(values.at("bin")) / runner_program, no_link);
+  if (runner.is_absolute()) paths.push_back(runner.parent_path());
   if (!values.at("packages").empty()) paths.push_back(values.at("packages"));
   for (const fs::path& linked : programs_on_host(values.at("packages"))) {
     const fs::path folder = fs::weakly_canonical(linked).parent_path();
@@ -154,12 +159,10 @@ void add_builds(const TargetManifest& manifest, const Placeholders& values,
   }
 }
 
-using FillIn = std::function<std::string(const std::string&)>;
+using FillIn = PlaceholderFiller;
 
-std::vector<std::string> filled_in(const std::vector<std::string>& words, const FillIn& fill_in) {
-  std::vector<std::string> all;
-  for (const std::string& word : words) all.push_back(fill_in(word));
-  return all;
+Value filled_request(const Value& request, const FillIn& fill_in) {
+  return filled_in(request, [&](const std::string& text) { return fill_in.argument(text); });
 }
 
 // The file that says that the node was set up.
@@ -170,29 +173,29 @@ NodeLife life_of(const TargetManifest& manifest, const NodePlace& place, const F
   life.mark = mark_of(place);
   life.folder = place.data();
   for (const NodeFile& file : manifest.files) {
-    life.files.emplace_back(fill_in(file.path), fill_in(file.text));
+    life.files.emplace_back(fill_in.argument(file.path), fill_in.text(file.text));
   }
-  life.setup = filled_in(manifest.setup, fill_in);
+  life.setup = fill_in.command(manifest.setup);
   life.setup_within = manifest.setup_within;
   for (const NodeCommand& process : manifest.processes) {
-    life.processes.push_back({process.name, filled_in(process.command, fill_in)});
+    life.processes.push_back({process.name, fill_in.command(process.command)});
   }
   if (life.processes.empty()) {
-    life.processes.push_back({manifest.name, filled_in(manifest.command, fill_in)});
+    life.processes.push_back({manifest.name, fill_in.command(manifest.command)});
   }
   life.user = manifest.user;
-  life.ready = filled_in(manifest.ready_command, fill_in);
-  life.leader = filled_in(manifest.leader_command, fill_in);
-  life.position = filled_in(manifest.catch_up.command, fill_in);
+  life.ready = fill_in.command(manifest.ready_command);
+  life.leader = fill_in.command(manifest.leader_command);
+  life.position = fill_in.command(manifest.catch_up.command);
   return life;
 }
 
 // A request is sent by the runner itself, like that of an operator.
 std::vector<std::string> status_query(const MemberOrder& query, const NodePlace& place,
                                       const fs::path& programs, const FillIn& fill_in) {
-  if (query.request.is_nil()) return filled_in(query.command, fill_in);
+  if (query.request.is_nil()) return fill_in.command(query.command);
   MemberOrderThere there;
-  there.request = filled_in(query.request, fill_in);
+  there.request = filled_request(query.request, fill_in);
   there.peers = {{place.name, place.address.ip, place.address.port}};
   there.is_single_attempt = true;
   return {(fs::absolute(programs) / runner_program).string(), "members", to_text(there)};
@@ -200,7 +203,7 @@ std::vector<std::string> status_query(const MemberOrder& query, const NodePlace&
 
 void add_bootstrap(NodeLife& life, const TargetManifest& manifest,
                    const std::vector<NodePlace>& places, const FillIn& fill_in) {
-  life.bootstrap = filled_in(manifest.bootstrap, fill_in);
+  life.bootstrap = fill_in.command(manifest.bootstrap);
   if (life.bootstrap.empty() || !manifest.ready_when_port_accepts) return;
   for (const NodePlace& place : places) {
     life.awaited.push_back(fmt::format("{}:{}", place.address.ip, place.address.port));
@@ -214,21 +217,22 @@ std::vector<NodeProgram> programs_by(const RunPlan& plan, const TargetManifest& 
                                      const MakeCommand& make, Placeholders values = {}) {
   check_bugs(plan, manifest, names_of(places));
   values.merge(common_placeholders(plan, manifest, places, programs));
+  const BackendTraits traits = traits_of(plan.backend);
+  const bool runs_on_this_host = !traits.runs_in_containers && !traits.uses_remote_hosts;
   std::vector<NodeProgram> all;
   for (const NodePlace& place : places) {
     add_node_placeholders(values, place, plan, manifest.options.has("id"));
     NodeProgram program;
     program.name = place.name;
     program.folder = place.data().string();
-    const FillIn fill_in = [&](const std::string& text) {
-      return substitute(text, values, [&](const std::string& name, const std::string& form) {
-        if (name == "workload") return std::optional(workload_option(plan, form));
-        return formed_value(name, form, places, place.name);
-      });
+    const FormedValue formed = [&](const std::string& name, const std::string& form) {
+      if (name == "workload") return std::optional(workload_option(plan, form));
+      return formed_value(name, form, places, place.name);
     };
+    const FillIn fill_in(values, formed, runs_on_this_host);
     make(program, place, fill_in);
     for (const auto& [key, value] : manifest.environment)
-      program.environment.push_back(key + "=" + fill_in(value));
+      program.environment.push_back(key + "=" + fill_in.argument(value));
     const std::string libraries = library_path(manifest.packages_folder);
     if (!libraries.empty() && !manifest.environment.contains("LD_LIBRARY_PATH")) {
       program.environment.push_back("LD_LIBRARY_PATH=" + libraries);
@@ -236,6 +240,7 @@ std::vector<NodeProgram> programs_by(const RunPlan& plan, const TargetManifest& 
     program.visible = visible_paths(program, values);
     add_builds(manifest, values, program.visible);
     program.visible.push_back(place.folder.string());
+    keep_aliases_visible(program.visible);
     all.push_back(std::move(program));
   }
   return all;
@@ -264,8 +269,8 @@ NodeProgram single_attempt(const RunPlan& plan, const TargetManifest& manifest,
   const MakeCommand make = [&](NodeProgram& program, const NodePlace&, const FillIn& fill_in) {
     MemberOrderThere there;
     there.folder = program.folder = host.data();
-    there.command = program.words_within = filled_in(order.command, fill_in);
-    there.request = filled_in(order.request, fill_in);
+    there.command = program.words_within = fill_in.command(order.command);
+    there.request = filled_request(order.request, fill_in);
     there.peers = {{host.name, host.address.ip, host.address.port}};
     there.is_single_attempt = true;
     program.command = {(fs::absolute(programs) / runner_program).string(), "members",
@@ -354,7 +359,7 @@ std::vector<NodeProgram> node_programs(const RunPlan& plan, const TargetManifest
           life.status = status_query(manifest.status.query, place, programs, fill_in);
           live_through_runner(program, life, programs);
         } else {
-          program.command = filled_in(manifest.command, fill_in);
+          program.command = fill_in.command(manifest.command);
         }
         if (manifest.environment.contains(sdk_output_variable)) return;
         program.environment.push_back(
@@ -372,8 +377,8 @@ std::vector<NodeProgram> member_programs(const RunPlan& plan, const TargetManife
                        const bool is_new = joins && !manifest.membership.keeps_data;
                        MemberOrderThere there{
                            place.data().string(), is_new, {mark_of(place).string()}, {}, {}, {}};
-                       there.command = filled_in(order.command, fill_in);
-                       there.request = filled_in(order.request, fill_in);
+                       there.command = fill_in.command(order.command);
+                       there.request = filled_request(order.request, fill_in);
                        for (const NodePlace& other : places) {
                          there.peers.push_back({other.name, other.address.ip, other.address.port});
                        }

@@ -27,6 +27,7 @@
 #include "live/clients/catalog.hpp"
 #include "live/clients/json_lines.hpp"
 #include "live/clients/sql_invariants.hpp"
+#include "live/host/programs.hpp"
 #include "live/journal.hpp"
 #include "live/live_driver.hpp"
 #include "live/machine/machine_backend.hpp"
@@ -270,7 +271,7 @@ class LiveRunner final : public InProcessRunner {
     std::optional<MachineTurn> turn;
     if (traits().runs_in_vm) turn.emplace();
     live::UndoJournal journal(folder, launcher_);
-    const std::filesystem::path programs = programs_folder();
+    const std::filesystem::path programs = live::with_reference_nodes(programs_folder());
     const auto is_cancelled = [&] { return cancellation.is_requested(); };
     const auto cluster = experiment.machines.make(
         {plan, experiment.manifest, folder, programs, journal, is_cancelled});

@@ -20,6 +20,7 @@
 #include "harness/errors.hpp"
 #include "harness/plan/manifest_words.hpp"
 #include "harness/random.hpp"
+#include "live/host/plain_paths.hpp"
 #include "live/host/programs.hpp"
 #include "live/machine/machine_backend.hpp"
 #include "live/node_commands.hpp"
@@ -117,6 +118,15 @@ bool fetch_from_conda(const TargetManifest& manifest, const std::string& version
   const std::string conda = conda_program();
   if (conda.empty() || packages.empty()) return false;
   const fs::path folder = conda_folder(manifest, version);
+  // An environment cannot be moved, so an alias would not help.
+  if (const std::size_t at = folder.string().find_first_of("\"'`$\\;&|<>()\n");
+      at != std::string::npos) {
+    throw EnvironmentError(
+        "cannot fetch", fmt::format("{} from conda-forge", packages.front()), 0,
+        fmt::format("conda passes paths to a shell, and that of the cache, {}, contains `{}`; set "
+                    "XDG_CACHE_HOME to another folder",
+                    cache_folder().string(), folder.string()[at]));
+  }
   std::error_code ignored;
   fs::create_directories(folder, ignored);
   const Descriptor lock(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
@@ -278,9 +288,8 @@ std::string ask_for_version(const RunPlan& plan, const TargetManifest& manifest)
   if (live::find_program("timeout").empty()) return "";
   const std::string libraries = live::library_path(manifest.packages_folder);
   if (!libraries.empty()) command.push_back("LD_LIBRARY_PATH=" + libraries);
-  for (const std::string& word : manifest.programs.version) {
-    command.push_back(substitute(word, values));
-  }
+  std::ranges::move(live::PlaceholderFiller(values).command(manifest.programs.version),
+                    std::back_inserter(command));
   const live::ChildResult result = run_to_end(command, live::ChildOutput::output_and_errors);
   constexpr std::size_t max_length = 100;
   std::istringstream lines(result.exit_code == 0 ? result.output : "");
@@ -315,8 +324,10 @@ void provide_programs(const RunPlan& plan, TargetManifest& manifest) {
                         Dependencies::fetched);
     }
   }
-  // Remote hosts and images have programs of their own, whose version may not be this host's.
   const BackendTraits traits = traits_of(plan.backend);
+  // A VM gets a copy of the folder, under a plain name.
+  if (!traits.runs_in_vm) manifest.packages_folder = live::mount_alias(manifest.packages_folder);
+  // Remote hosts and images have programs of their own, whose version may not be this host's.
   const bool runs_other_programs =
       traits.uses_remote_hosts || (traits.runs_in_containers && !needs_packages(plan, manifest));
   if (manifest.programs.version.empty() || runs_other_programs) return;

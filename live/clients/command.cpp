@@ -29,6 +29,7 @@
 #include "harness/run/readiness.hpp"
 #include "harness/store.hpp"
 #include "live/clients/conversation.hpp"
+#include "live/host/plain_paths.hpp"
 #include "live/node_commands.hpp"
 #include "live/switch/descriptor.hpp"
 
@@ -225,14 +226,10 @@ class ProgramConversation final : public Conversation {
                   [&](const NodePlace& one) { return settings_.run->unasked.contains(one.name); });
     values["peers"] = *formed_value("peers", "NAME=ADDRESS:PORT", nodes, node);
     values["nodes"] = *formed_value("peers", "NAME", nodes, node);
-    std::vector<std::string> words;
     const FormedValue formed = [&](const std::string& name, const std::string& form) {
       return formed_value(name, form, name == "address" ? all : nodes, node);
     };
-    for (const std::string& word : program_->command) {
-      words.push_back(substitute(word, values, formed));
-    }
-    return words;
+    return PlaceholderFiller(values, formed).command(program_->command);
   }
 
   void start(const std::string& node) {

@@ -18,6 +18,7 @@
 #include "harness/store.hpp"
 #include "live/clock/node_clock.hpp"
 #include "live/docker/images.hpp"
+#include "live/host/plain_paths.hpp"
 #include "live/node/member_tellers.hpp"
 #include "live/spawn/process_list.hpp"
 #include "live/spawn/process_stat.hpp"
@@ -134,7 +135,12 @@ void bind_folders(ContainerPlan& node, const ClusterParts& parts, const NodePlac
                   bool has_agent, const TargetImage& image) {
   node.binds = {{place.folder.string(), folder_inside}};
   const std::string& packages = parts.manifest.packages_folder;
-  if (!packages.empty() && fs::exists(packages)) node.binds.push_back({packages, packages, true});
+  if (!packages.empty() && fs::exists(packages)) {
+    // The path may be an alias in our /tmp, which the engine need not see.
+    const std::string real = fs::canonical(packages);
+    node.binds.push_back({real, packages, true});
+    if (!is_plain_path(real) && real != packages) node.binds.push_back({real, real, true});
+  }
   if (has_agent) {
     const fs::path agent = fs::absolute(parts.programs / agent_program);
     node.binds.push_back({agent.string(), agent_inside, true});

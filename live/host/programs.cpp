@@ -12,12 +12,15 @@
 #include <boost/process/v2/process.hpp>
 #include <boost/process/v2/stdio.hpp>
 #include <cerrno>
+#include <fstream>
+#include <map>
 #include <set>
 
 #include "harness/backend_traits.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/wrapped_commands.hpp"
 #include "live/disk/node_disk.hpp"
+#include "live/host/plain_paths.hpp"
 #include "live/machine/machine_backend.hpp"
 #include "live/node/member_tellers.hpp"
 #include "live/node_commands.hpp"
@@ -74,6 +77,30 @@ void require_own_programs(const RunPlan& plan, const TargetManifest& manifest,
                                        (folder / program.name).string(), program.needed_for),
                            0, std::string(own_programs_remedy));
   }
+}
+
+std::vector<std::string> reference_node_names(const std::filesystem::path& folder) {
+  std::vector<std::string> names;
+  std::ifstream list(folder / "node_names.txt");
+  for (std::string name; list >> name;) names.push_back(name);
+  for (const auto& entry : std::filesystem::directory_iterator(folder)) {
+    if (entry.is_symlink() && std::filesystem::read_symlink(entry).filename() == "faultrig_nodes") {
+      names.push_back(entry.path().filename());
+    }
+  }
+  return names;
+}
+
+std::filesystem::path with_reference_nodes(const std::filesystem::path& folder) {
+  if (!std::filesystem::exists(folder / "node_names.txt")) return folder;
+  std::map<std::string, std::filesystem::path> links;
+  for (const auto& entry : std::filesystem::directory_iterator(folder)) {
+    links[entry.path().filename()] = entry.path();
+  }
+  for (const std::string& name : reference_node_names(folder)) {
+    links[name] = folder / "faultrig_nodes";
+  }
+  return folder_of_links("bin", links);
 }
 
 ChildResult run_to_end(const std::vector<std::string>& command, ChildOutput capture) {

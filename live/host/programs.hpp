@@ -28,6 +28,12 @@ std::vector<OwnProgram> missing_own_programs(const std::filesystem::path& folder
 void require_own_programs(const RunPlan& plan, const TargetManifest& manifest,
                           const std::filesystem::path& folder);
 
+// The names by which faultrig_nodes runs the reference systems. They are links beside it, except in
+// a Python wheel, which cannot hold links and lists them in node_names.txt.
+std::vector<std::string> reference_node_names(const std::filesystem::path& folder);
+// `folder` itself, or for a wheel a temporary folder of links that has those names too.
+std::filesystem::path with_reference_nodes(const std::filesystem::path& folder);
+
 // Runs an ordinary child process to its end, with Boost.Process. Nodes, helpers in namespaces and
 // the static programs start their children by hand, because they set up more than this can.
 

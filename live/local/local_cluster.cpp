@@ -19,6 +19,7 @@
 #include "harness/plan/clock_speed.hpp"
 #include "harness/plan/manifest_services.hpp"
 #include "live/clock/cycle_counter.hpp"
+#include "live/host/plain_paths.hpp"
 #include "live/local/programs.hpp"
 #include "live/local/thread_stacks.hpp"
 #include "live/node/member_order.hpp"
@@ -141,8 +142,9 @@ bool can_preload(const std::string& library) {
 
 // See live/backtrace. LD_PRELOAD cannot name a path that has a space or a colon in it.
 void preload_backtrace(NodeProgram& program, const fs::path& programs) {
-  const std::string library = fs::absolute(programs / "backtrace.so");
-  if (!fs::exists(library) || library.find_first_of(" :") != std::string::npos) return;
+  if (!fs::exists(programs / "backtrace.so")) return;
+  const std::string library = link_alias(fs::absolute(programs / "backtrace.so"));
+  keep_aliases_visible(program.visible);
   static const bool is_loadable = can_preload(library);
   if (!is_loadable) return;
   append_to_variable(program, "LD_PRELOAD", library);
@@ -156,6 +158,7 @@ void Local::plan_nodes(const RunPlan& plan, const RunFolder& folder, const fs::p
   const fs::path hosts_file = fs::absolute(folder.file("hosts"));
   write_file(hosts_file, hosts);
 
+  const fs::path run = hosts_file.parent_path(), run_alias = mount_alias(run);
   std::vector<NodePlace> places;
   for (const NodeName& node : nodes()) {
     NodePlace place{node, address_of(node), fs::absolute(folder.node(node))};
@@ -164,6 +167,7 @@ void Local::plan_nodes(const RunPlan& plan, const RunFolder& folder, const fs::p
     if (error) throw EnvironmentError("could not create", place.data().string(), error.value());
     if (options_.has_disk_faults) node_disks().add(plan, manifest_, node, place.data(), programs);
     follow(place);
+    place.folder = run_alias / place.folder.lexically_relative(run);
     places_.emplace(node, place);
     places.push_back(std::move(place));
   }
@@ -218,7 +222,8 @@ void Local::plan_client_clock(const RunFolder& folder) {
 std::vector<std::string> Local::remarks() {
   std::vector<std::string> all = SwitchedCluster::remarks();
   if (!run_clock().is_fast()) return all;
-  for (const fs::path& program : cycle_counter_readers(bin_)) {
+  const fs::path own_programs = fs::weakly_canonical(bin_ / "faultrig").parent_path();
+  for (const fs::path& program : cycle_counter_readers(own_programs)) {
     all.push_back(fmt::format("{} may read the CPU's cycle counter, which does not run faster",
                               program.filename().string()));
   }

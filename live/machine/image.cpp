@@ -12,6 +12,7 @@
 #include "harness/errors.hpp"
 #include "harness/lazy_library.hpp"
 #include "harness/store.hpp"
+#include "live/host/programs.hpp"
 #include "live/machine/archive.hpp"
 #include "live/machine/guest_wire.hpp"
 #include "live/machine/host_files.hpp"
@@ -182,10 +183,8 @@ void add_faultrig(const ImageParts& parts, HostFiles& host, ImageFiles& files) {
   } else {
     host.need_loaded_libraries(load_lazy_libraries());
   }
-  for (const auto& entry : fs::directory_iterator(parts.programs)) {
-    if (entry.is_symlink() && fs::read_symlink(entry.path()).filename() == "faultrig_nodes") {
-      files.add_link(folder + "/" + entry.path().filename().string(), "faultrig_nodes");
-    }
+  for (const std::string& name : reference_node_names(parts.programs)) {
+    files.add_link(fmt::format("{}/{}", folder, name), "faultrig_nodes");
   }
   const fs::path guest = parts.programs / "faultrig_guest";
   if (!fs::exists(guest)) {

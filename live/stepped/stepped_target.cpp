@@ -14,6 +14,7 @@
 #include "checkers/history/shown_text.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/wrapped_commands.hpp"
+#include "live/host/plain_paths.hpp"
 #include "live/node_commands.hpp"
 #include "live/stepped/stepped_node.hpp"
 
@@ -82,7 +83,7 @@ class SteppedTarget {
     ProgramEnvironment environment;
     for (const auto& [name, text] : environment_) {
       try {
-        environment.emplace(name, substitute(text, values));
+        environment.emplace(name, PlaceholderFiller(values).argument(text));
       } catch (const UsageError&) {
         continue;  // the manifest's reader has rejected the placeholders that no backend knows
       }
@@ -92,9 +93,7 @@ class SteppedTarget {
 
   ProgramCommand command_of(const NodeSettings& settings) const {
     const auto values = placeholders_of(settings);
-    ProgramCommand command;
-    for (const std::string& word : command_) command.push_back(substitute(word, values));
-    return command;
+    return PlaceholderFiller(values).command(command_);
   }
 
   std::string name_;
