@@ -150,6 +150,12 @@ ExitCode show_program(const Lab& lab, const LabItem& item, const ClassWork& work
   const fs::path folder =
       fs::absolute(flags.results_folder).lexically_normal() / work.name / "submission";
   refuse_without_tools(lab, {work});
+  const fs::path copy = fs::weakly_canonical(folder), original = fs::weakly_canonical(work.work);
+  if (copy.parent_path() == original || std::ranges::mismatch(copy, original).in1 == copy.end()) {
+    throw UsageError(
+        fmt::format("the working copy in {} would replace the submission's files", folder.string()),
+        "choose another folder with --results");
+  }
   fs::remove_all(folder);
   make_results_folder(folder);
   const GroupFolder group = control_group_for(lab, flags.control_group, 1);
