@@ -5,12 +5,12 @@
 
 #include <algorithm>
 #include <cctype>
+#include <cerrno>
 #include <filesystem>
 
 #include "checkers/history/whole.hpp"
 #include "harness/plan/manifest_words.hpp"
 #include "harness/plan/plan.hpp"
-#include "harness/store.hpp"
 
 namespace faultrig {
 namespace {
@@ -66,13 +66,14 @@ void read_recipe_service(const TomlTable& table, Service& service) {
   service.node.client = table.table("client").plain();
   if (!table.options.has("schema")) return;
   const SourcePlace place = table.options.place("schema");
-  const auto folder = std::filesystem::path(place.file).parent_path();
-  try {
-    service.node.options.set("schema", read_file(folder / table.options.text("schema", "")),
-                             place.line, place.column);
-  } catch (const EnvironmentError& error) {
-    throw place.error(error.what(), "`schema` names an SQL file, relative to the manifest");
+  const auto file =
+      std::filesystem::absolute(place.file).parent_path() / table.options.text("schema", "");
+  if (std::error_code ignored; !std::filesystem::exists(file, ignored)) {
+    throw place.error(EnvironmentError("cannot open", file.string(), ENOENT).what(),
+                      "`schema` names an SQL file, relative to the manifest");
   }
+  service.node.options.set("schema_file", file.lexically_normal().string(), place.line,
+                           place.column);
 }
 
 void read_command_service(const TomlTable& table, const NodeReader& read_node,
@@ -185,7 +186,9 @@ void load_recipe(Service& service, TargetManifest recipe) {
     throw service.place.error(fmt::format("`{}` is not a database recipe", service.recipe),
                               "docs/databases.md lists them");
   }
-  if (service.node.options.has("schema") && !recipe.options.has("schema")) {
+  const bool has_schema =
+      service.node.options.has("schema") || service.node.options.has("schema_file");
+  if (has_schema && !recipe.options.has("schema")) {
     throw service.place.error(fmt::format("recipe `{}` takes no `schema`", service.recipe),
                               "create the tables in the application's `setup.command`");
   }

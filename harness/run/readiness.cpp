@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <set>
 
+#include "checkers/history/shown_text.hpp"
 #include "harness/crash/exit_cause.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/clock_speed.hpp"
@@ -41,6 +42,27 @@ std::string exception_in(const std::filesystem::path& log) {
   for (const std::string& line : lines) process.take(line, {});
   const std::vector<std::string> exception = process.find_exception({});
   return exception.empty() ? "" : fmt::format("it logged: {}", fmt::join(exception, " | "));
+}
+
+// Why the node's `setup.command` failed: its last line that names an error, or else its last line.
+// Empty if the node got further, or the command printed nothing.
+std::string setup_error(const std::filesystem::path& log) {
+  constexpr std::string_view prefix = "setup | ";
+  constexpr std::size_t max_length = 400;
+  std::string last, error;
+  for (const std::string& line : last_lines(log, searched_lines)) {
+    if (line == ends_setup) return "";
+    if (line.find("faultrig_agent: cannot set up the node") == 0 &&
+        line.find(" ended with ") != std::string::npos) {
+      return visible_line((error.empty() ? last : error).substr(0, max_length));
+    }
+    if (!line.starts_with(prefix) || line.size() == prefix.size()) continue;
+    last = line.substr(prefix.size());
+    for (const char* word : {"ERROR", "Error", "error", "FATAL", "fatal"}) {
+      if (last.find(word) != std::string::npos) error = last;
+    }
+  }
+  return "";
 }
 
 // Throws UnreadyTarget with what the node wrote last, and what follows from that beside `hints`.
@@ -93,6 +115,11 @@ void refuse_ended_nodes(Cluster& cluster, const RunFolder* folder) {
   for (const NodeName& node : cluster.nodes()) {
     const std::string why = why_down(cluster, node);
     if (why.empty()) continue;
+    const std::string error = folder == nullptr ? "" : setup_error(folder->node(node) / "log.txt");
+    if (!error.empty()) {
+      refuse(node, fmt::format("the setup of node {} failed: {}", node, error), {}, folder,
+             cluster.status(node).cause);
+    }
     const char* const advice =
         why == "exit 0" ? "if the program daemonizes, configure it to stay in the foreground" : "";
     refuse(node, fmt::format("node {} exited unexpectedly ({})", node, why), {advice}, folder,

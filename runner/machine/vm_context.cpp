@@ -151,6 +151,20 @@ void take_file(const fs::path& file, live::ImageParts& parts) {
   if (!is_program && !is_of_system(file)) take_folder_of(file, parts);
 }
 
+// The VM has the scripts of the bundled recipes, but not the programs that they call.
+void take_programs_of_recipe_script(const std::string& argument, const TargetManifest& manifest,
+                                    live::ImageParts& parts) {
+  constexpr std::string_view beside = "{manifest}/";
+  if (!argument.starts_with(beside) || !argument.ends_with(".sh")) return;
+  const std::string script =
+      read_file(fs::path(manifest.file).parent_path() / argument.substr(beside.size()));
+  for (const std::string_view line : strings::words(script, "\n")) {
+    for (const std::string& name : names_in(std::string(line.substr(0, line.find("# "))))) {
+      if (name.find('/') == std::string::npos) take_file(program_named(name), parts);
+    }
+  }
+}
+
 // Whether the path begins like a device of the machine, or like what bash takes for a connection.
 bool is_device_of_machine(std::string_view path) {
   constexpr std::string_view all[] = {"null", "zero", "full", "random",  "urandom", "std",
@@ -323,6 +337,7 @@ live::ImageParts machine_files(const Experiment& experiment) {
   if (experiment.plan.has_own_manifest()) take_folder_of(experiment.plan.target, parts);
   for (const std::vector<std::string>& command : commands) {
     for (const std::string& word : command) {
+      take_programs_of_recipe_script(word, experiment.manifest, parts);
       const bool is_script = word.find(' ') != std::string::npos;
       for (const std::string& name : is_script ? names_in(word) : std::vector<std::string>{word}) {
         const bool may_be_program = is_script || &word == &command.front();
