@@ -206,6 +206,7 @@ std::map<std::string, std::string> files_to_write(const InitFlags& flags) {
   std::map<std::string, std::string> files;
   for (const auto& entry : fs::recursive_directory_iterator(kit)) {
     if (!entry.is_regular_file() || entry.path().filename() == starter_template) continue;
+    if (entry.path().extension() == ".pyc") continue;  // pip compiles what it installs
     files[entry.path().lexically_relative(kit)] = read_file(entry.path());
   }
   if (files.size() == files_of_kit(flags.language).size() + 1) {  // and target.toml

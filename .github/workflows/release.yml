@@ -1,4 +1,4 @@
-# Builds and tests the archives and Debian packages of a tag, and attaches them to a draft release.
+# Builds and tests the archives, wheels and Debian packages of a tag, and attaches them to a draft release.
 name: release
 on:
   push:
@@ -21,7 +21,7 @@ jobs:
       - uses: actions/checkout@v7
       - run: git config --global --add safe.directory "$PWD"
       - if: matrix.architecture == 'amd64'  # the packages are made of this same build
-        run: ./dev test
+        run: ./dev test --integration
       - run: ./dev package ${{ matrix.architecture }}
       - uses: actions/upload-artifact@v7
         with:
@@ -41,5 +41,5 @@ jobs:
           GH_TOKEN: ${{ github.token }}
         run: |
           mv student/* .
-          sha256sum -- *.tar.gz *.deb >SHA256SUMS
-          gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --draft -- *.tar.gz *.deb SHA256SUMS
+          sha256sum -- *.tar.gz *.whl *.deb >SHA256SUMS
+          gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --draft -- *.tar.gz *.whl *.deb SHA256SUMS

@@ -30,7 +30,8 @@ namespace fs = std::filesystem;
 std::vector<WorkFile> files_of_solution(const fs::path& folder) {
   std::vector<WorkFile> files;
   for (const auto& entry : fs::recursive_directory_iterator(folder)) {
-    if (!entry.is_regular_file()) continue;
+    // pip compiles the Python files that it installs.
+    if (!entry.is_regular_file() || entry.path().extension() == ".pyc") continue;
     files.push_back({entry.path().lexically_relative(folder).string(), read_file(entry.path())});
   }
   return files;

@@ -49,6 +49,33 @@ TEST(PackageImage, judges_a_history) {
   EXPECT_NE(checked.output.find("A stale read"), std::string::npos) << checked.output;
 }
 
+// No image can be fetched here, so an empty Debian with pip stands for Python's.
+TEST(PackageImage, the_command_for_a_mac_gives_a_shell_that_can_run_a_cluster) {
+  if (!fs::exists(made_folder() / "packages")) GTEST_SKIP() << "NOT TESTED: there is no wheel";
+  const ScratchFolder scratch;
+  if (run({"mmdebstrap", "--quiet", "--variant=essential", "--include=python3-pip", "bookworm",
+           "root.tar"},
+          scratch.path())
+          .exit_code != 0) {
+    GTEST_SKIP() << "NOT TESTED: no empty Debian";
+  }
+  FAULTRIG_NEED_ENGINE(engine);
+  MUST_RUN(run(
+      {"docker", "import", "--change=ENV PIP_BREAK_SYSTEM_PACKAGES=1", "root.tar", "python:3-slim"},
+      scratch.path()));
+  for (const auto& entry : fs::directory_iterator(made_folder() / "packages")) {
+    if (entry.path().extension() == ".whl") fs::copy(entry, scratch.path());
+  }
+  const std::string page = read_file(fs::path(FAULTRIG_SOURCE_DIR) / "docs/install.md");
+  const std::size_t begin = page.find("docker run");
+  std::string command = page.substr(begin, page.find("\n```", begin) - begin);
+  command.replace(command.find("-it"), 3, "-i");  // there is no terminal
+  scratch.write("typed",
+                "faultrig run raft_kv --nodes 3 --duration 4s --faults partition --seed 3");
+  MUST_RUN(run({"sh", "-c", command + " <typed"}, scratch.path()));
+  EXPECT_TRUE(fs::exists(scratch.path() / "runs/latest/report.html"));
+}
+
 // With few seeds, since it is the zip that is tried and not the solution.
 TEST(Package, of_a_lab_grades_in_an_empty_root_without_network_and_privileges) {
   if (::geteuid() != 0) GTEST_SKIP() << "NOT TESTED: making a root file system needs root";
