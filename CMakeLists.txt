@@ -276,7 +276,7 @@ install(FILES ${PROJECT_BINARY_DIR}/share/faultrig/integrations/source-url
 
 find_package(GTest QUIET)
 find_package(benchmark QUIET)
-if(FAULTRIG_BUILD_TESTS AND GTest_FOUND AND NOT FAULTRIG_SYSTEMS)
+if(FAULTRIG_BUILD_TESTS AND GTest_FOUND AND dynamo IN_LIST bundled_targets AND bank_2pc IN_LIST bundled_targets)
   enable_testing()
   add_subdirectory(tests)
   if(FAULTRIG_BUILD_BENCHMARKS AND benchmark_FOUND)

@@ -102,9 +102,9 @@ void check_target(const RunPlan& plan, const TargetManifest& manifest) {
   const SimulatedTarget* target = find_simulated_target(manifest);
   if (target == nullptr && !manifest.command.empty() &&
       manifest.command.front() == "{bin}/" + manifest.name) {
-    throw EnvironmentError(
-        "cannot run", manifest.name + ", which is not part of this build", 0,
-        "`./dev demo` builds only raft_kv; `./dev build` builds all reference systems");
+    throw EnvironmentError("cannot run", manifest.name + ", which is not part of this build", 0,
+                           "`./dev demo` and `./dev test` build only some; `./dev build` builds "
+                           "all reference systems");
   }
   if (target == nullptr || !target->check) return;
   Surroundings around{static_cast<std::size_t>(plan.nodes), {}};

@@ -1,4 +1,7 @@
 # One test program a layer, mirroring the source tree; a new file is picked up by itself.
+# `./dev test` builds the target quick_tests and runs the label `quick`. Those tests need no root, no server and no
+# reference system but raft_kv, dynamo and bank_2pc. `./dev test --integration` runs the others too.
+add_custom_target(quick_tests DEPENDS faultrig)
 find_package(rapidcheck QUIET)
 include(GoogleTest)
 # gold links the test programs in half the time.
@@ -15,7 +18,7 @@ set_property(SOURCE folders.cpp PROPERTY COMPILE_DEFINITIONS
 target_include_directories(faultrig_folders PUBLIC ${PROJECT_SOURCE_DIR})
 # Precompiled headers come first on a command line, so they have it among them.
 target_compile_options(faultrig_folders INTERFACE
-  "$<$<NOT:$<BOOL:$<TARGET_PROPERTY:PRECOMPILE_HEADERS_REUSE_FROM>>>:SHELL:-include ${PROJECT_SOURCE_DIR}/tests/folders.hpp>")
+  "$<$<NOT:$<BOOL:$<TARGET_PROPERTY:PRECOMPILE_HEADERS_REUSE_FROM>>>:-include${PROJECT_SOURCE_DIR}/tests/folders.hpp>")
 if(COMMAND faultrig_precompile)
   faultrig_precompile(faultrig_headers_tests OPTIONS -Og DEPENDS GTest::gtest
                       HEADERS <gtest/gtest.h> <tests/folders.hpp> ${run_headers})
@@ -33,16 +36,20 @@ if(TARGET faultrig_headers_tests)
 endif()
 
 # faultrig_tests(NAME FOLDER [DEPENDS target...] [PROPERTIES property value...]
-#                [IN_CONTAINERS pattern])
+#                [IN_CONTAINERS pattern] [INTEGRATION pattern...] [EXCLUDE folder...])
+# Tests are quick unless they match INTEGRATION, a filter of GoogleTest; with `*`, the program is not built for them.
 # Properties are tried with the same cases each time; RC_PARAMS="seed=N" asks for others.
 # Tests that match IN_CONTAINERS share a Docker engine, so ctest knows them as one: NAME.in_containers. resources.json
 # says how many engines and live runs there are at a time. Tests that wait for their turn begin first, those for the
 # engine before all, since they have the longest way: the others go beside them.
 function(faultrig_tests name folder)
-  cmake_parse_arguments(PARSE_ARGV 2 suite "" "IN_CONTAINERS" "DEPENDS;PROPERTIES")
+  cmake_parse_arguments(PARSE_ARGV 2 suite "" "IN_CONTAINERS" "DEPENDS;PROPERTIES;INTEGRATION;EXCLUDE")
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/*_test.cpp
        ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/*_support.cpp)
   list(REMOVE_ITEM sources ${shared_support})
+  foreach(excluded IN LISTS suite_EXCLUDE)
+    list(FILTER sources EXCLUDE REGEX "/tests/${folder}/${excluded}/")
+  endforeach()
   add_executable(${name}_tests ${sources})
   faultrig_batches(${name}_tests)
   target_link_libraries(${name}_tests PRIVATE ${suite_DEPENDS} faultrig_fmt faultrig_folders
@@ -51,12 +58,12 @@ function(faultrig_tests name folder)
     faultrig_use_headers(${name}_tests faultrig_headers_tests)
   endif()
   list(APPEND suite_PROPERTIES ENVIRONMENT_MODIFICATION "RC_PARAMS=string_prepend:seed=1 ")
-  set(rest "")
+  set(elsewhere Corpus.*)  # checkers.public_histories runs it
   if(suite_IN_CONTAINERS)
     add_test(NAME ${name}.in_containers COMMAND ${name}_tests --gtest_filter=${suite_IN_CONTAINERS})
     set_tests_properties(${name}.in_containers PROPERTIES SKIP_REGULAR_EXPRESSION "NOT TESTED" TIMEOUT 1800
                          RESOURCE_GROUPS engines:1 COST 3000 LABELS docker)
-    set(rest TEST_FILTER -${suite_IN_CONTAINERS})
+    string(APPEND elsewhere :${suite_IN_CONTAINERS})
   endif()
   if(suite_PROPERTIES MATCHES "RESOURCE_" AND NOT "COST" IN_LIST suite_PROPERTIES)
     list(APPEND suite_PROPERTIES COST 1000)
@@ -65,16 +72,29 @@ function(faultrig_tests name folder)
   if(FAULTRIG_SANITIZER)
     set(timeout 1800)  # a simulation takes about 25 times as long under TSan
   endif()
-  gtest_discover_tests(${name}_tests DISCOVERY_MODE PRE_TEST DISCOVERY_TIMEOUT 60 ${rest}
-                       PROPERTIES TIMEOUT ${timeout} ${suite_PROPERTIES})
+  set(discovery ${name}_tests DISCOVERY_MODE PRE_TEST DISCOVERY_TIMEOUT 60)
+  list(JOIN suite_INTEGRATION : integration)
+  if(integration)
+    gtest_discover_tests(${discovery} TEST_FILTER ${integration}-${elsewhere}
+                         PROPERTIES TIMEOUT ${timeout} ${suite_PROPERTIES})
+    string(APPEND elsewhere :${integration})
+  endif()
+  if(NOT integration STREQUAL "*")
+    gtest_discover_tests(${discovery} TEST_FILTER -${elsewhere}
+                         PROPERTIES TIMEOUT ${timeout} ${suite_PROPERTIES} LABELS quick)
+    add_dependencies(quick_tests ${name}_tests)
+  endif()
 endfunction()
 
 faultrig_tests(house house)
-faultrig_tests(checkers checkers DEPENDS faultrig_checkers)
+faultrig_tests(checkers checkers DEPENDS faultrig_checkers INTEGRATION Collections/DeepHistory.*)
+add_test(NAME checkers.public_histories COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/checkers/linearizability/public_histories
+         $<TARGET_FILE:checkers_tests> ${PROJECT_BINARY_DIR}/public_histories)
+set_tests_properties(checkers.public_histories PROPERTIES SKIP_RETURN_CODE 77)
 faultrig_tests(harness harness DEPENDS faultrig_harness)
 faultrig_tests(sim sim DEPENDS faultrig_harness)
 faultrig_tests(compose compose DEPENDS faultrig_compose faultrig_runner)
-faultrig_tests(live live DEPENDS faultrig_test_support faultrig_clients)
+faultrig_tests(live live DEPENDS faultrig_test_support faultrig_clients INTEGRATION RealExt4.* languages/*)
 add_dependencies(live_tests faultrig_agent)
 # Clients of other protocols, and what users write in Lua, as far as this machine has the libraries.
 faultrig_tests(clients clients DEPENDS faultrig_test_support faultrig_clients)
@@ -82,14 +102,25 @@ if(FAULTRIG_HIREDIS)
   target_compile_definitions(clients_tests PRIVATE FAULTRIG_HAS_HIREDIS)
 endif()
 if(FAULTRIG_LUA)
-  faultrig_tests(lua lua DEPENDS faultrig_lua faultrig_experiment)
+  faultrig_tests(lua lua DEPENDS faultrig_lua faultrig_experiment INTEGRATION BundledSystems.*)
 endif()
-faultrig_tests(targets targets DEPENDS faultrig_bundled faultrig_host)
+# The tests of the other reference systems are compiled only if all systems are.
+set(unbuilt_systems "")
+if(FAULTRIG_SYSTEMS)
+  file(GLOB unbuilt_systems RELATIVE ${PROJECT_SOURCE_DIR}/targets ${PROJECT_SOURCE_DIR}/targets/*)
+  list(REMOVE_ITEM unbuilt_systems raft_kv dynamo bank_2pc kit host)
+  set_property(SOURCE targets/bundled_support.cpp PROPERTY COMPILE_DEFINITIONS FAULTRIG_THREE_SYSTEMS)
+endif()
+faultrig_tests(targets targets DEPENDS faultrig_bundled faultrig_host EXCLUDE ${unbuilt_systems}
+               INTEGRATION BundledTargets.* CausalProcess.*)
 faultrig_tests(workloads workloads DEPENDS faultrig_workloads)
 faultrig_tests(nemesis nemesis DEPENDS faultrig_nemesis)
 faultrig_tests(reports reports DEPENDS faultrig_reports)
-faultrig_tests(experiment experiment DEPENDS faultrig_experiment)
-faultrig_tests(campaign campaign DEPENDS faultrig_campaign)
+faultrig_tests(experiment experiment DEPENDS faultrig_experiment
+               INTEGRATION TargetOptions.values_that_contradict_* Workloads/Sifting.*/doubled_values)
+faultrig_tests(campaign campaign DEPENDS faultrig_campaign
+               INTEGRATION CausalKvRun.* MvccKvRun.* PaxosRun.* Promises.what_is_judged_* All/WorkloadHunt.*/session_*
+                           WorkloadBugs.*/bcast_* WorkloadBugs.*/causal_*)
 # Suites of runs: their decisions, and the built program as a user starts it.
 faultrig_tests(suite suite DEPENDS faultrig_test_support faultrig_commands
                PROPERTIES RESOURCE_GROUPS runs:1)
@@ -97,6 +128,8 @@ add_dependencies(suite_tests faultrig ${bundled_targets})
 # Labs and grades, and the built program on a folder of submissions. Hostile ones leave little of the machine to
 # live runs, so they take the places of both.
 faultrig_tests(grading grading DEPENDS faultrig_test_support faultrig_commands
+               INTEGRATION MitLabs.* ClassOfTen.* GradedThreads.* WorkWithThreads.* SimulatedGoroutines.* SimulatedNode.*
+                           LongBuild.* ShippedLabs.* Starters.* StudentModels.* TimeLimits.*
                PROPERTIES RESOURCE_GROUPS runs:2 TIMEOUT 900 COST 2000)
 add_dependencies(grading_tests faultrig ${bundled_targets})
 # All solutions of MIT's labs, among them the correct but unusual ones, which must get full marks.
@@ -111,24 +144,31 @@ add_test(NAME grading.raft_variants COMMAND faultrig_program lab check raft --se
          --solution leases --results ${PROJECT_BINARY_DIR}/lab_checks)
 set_tests_properties(grading.raft_variants PROPERTIES LABELS slow RESOURCE_GROUPS runs:2 TIMEOUT 3600)
 # Nodes that are programs in any language.
-faultrig_tests(stepped stepped DEPENDS faultrig_live faultrig_campaign)
+faultrig_tests(stepped stepped DEPENDS faultrig_live faultrig_campaign INTEGRATION Kits/* GoCrash.* EndlessPrograms.*)
 # End to end: the built programs, as a user starts them. A live run mostly waits, so two go beside other tests.
 faultrig_tests(end_to_end end_to_end DEPENDS faultrig_test_support faultrig_commands
+               INTEGRATION SimulatedCrash.* GoRaft.* RightRaft.* Mistakes/* Maelstrom.* FailingServer.* LongRun.*
+                           LiveSearch.* ModesOfLiveRuns.* Operations.* DiskFaults.* probes/* UsualFaults.* SearchedProgram.*
+                           # These use other reference systems.
+                           Transactions.* RunRecord.IsReadBack* CommandLine.a_planted_bug_brings_*
+                           Run.a_clean_causal_store_* Run.nodes_that_never_agree_* Run.a_workload_brings_*
+                           Searched.a_workload_in_a_file_* Searched.an_order_that_fails_*
+                           Simulated.a_run_is_held_to_* Simulated.every_bundled_target_*
                PROPERTIES RESOURCE_GROUPS runs:1)
 add_dependencies(end_to_end_tests faultrig ${bundled_targets})
 # Against sshd in network namespaces: needs root and openssh-server, and is skipped without them. These tests
 # mostly wait, so they run one at a time, but beside others.
-faultrig_tests(ssh ssh DEPENDS faultrig_test_support faultrig_live
+faultrig_tests(ssh ssh DEPENDS faultrig_test_support faultrig_live INTEGRATION *
                PROPERTIES RESOURCE_LOCK hosts LABELS ssh)
 add_dependencies(ssh_tests faultrig faultrig_agent raft_kv)
 faultrig_tests(kubernetes kubernetes DEPENDS faultrig_live)
 add_subdirectory(kubernetes)
 # Against virtual machines: needs root, QEMU and the image of vm/build_image, and is skipped without.
-faultrig_tests(vm vm DEPENDS faultrig_test_support faultrig_live
+faultrig_tests(vm vm DEPENDS faultrig_test_support faultrig_live INTEGRATION *
                PROPERTIES RUN_SERIAL TRUE LABELS vm TIMEOUT 1200)
 add_dependencies(vm_tests faultrig faultrig_agent raft_kv)
 # In a virtual machine that repeats: needs QEMU and Debian's kernel, and is skipped without.
-faultrig_tests(machine machine DEPENDS faultrig_test_support faultrig_live
+faultrig_tests(machine machine DEPENDS faultrig_test_support faultrig_live INTEGRATION *
                PROPERTIES RESOURCE_GROUPS runs:2 LABELS machine TIMEOUT 900 COST 2000)
 add_dependencies(machine_tests faultrig raft_kv)
 add_executable(racy_ids machine/racy_ids.cpp)
@@ -140,28 +180,33 @@ set_tests_properties(machine.planted_race machine.pairs PROPERTIES
                      SKIP_RETURN_CODE 77 LABELS "systems;machine" TIMEOUT 3600)
 # One scenario suite over every backend.
 faultrig_tests(parity parity DEPENDS faultrig_test_support faultrig_live PROPERTIES RESOURCE_GROUPS runs:1
-               IN_CONTAINERS *docker*:bridge*)
+               IN_CONTAINERS *docker*:bridge* INTEGRATION *)
 add_dependencies(parity_tests faultrig raft_kv bank_2pc)
 # Containers, on an engine of their own: root and Debian's docker.io.
-faultrig_tests(docker docker DEPENDS faultrig_test_support faultrig_live
+faultrig_tests(docker docker DEPENDS faultrig_test_support faultrig_live INTEGRATION *
                PROPERTIES RESOURCE_GROUPS engines:1 LABELS docker COST 3000)
 add_dependencies(docker_tests faultrig raft_kv docker_echo_node)
 # The package in an empty Debian, then the image made of it: needs root, mmdebstrap and a network. These take minutes,
-# so `./dev test` leaves them to --all, and tries the archive in a root without a C library.
-faultrig_tests(package package DEPENDS faultrig_test_support faultrig_live
+# so `./dev test --integration` leaves them to --all, and tries the archive in a root without a C library.
+faultrig_tests(package package DEPENDS faultrig_test_support faultrig_live INTEGRATION *
                PROPERTIES LABELS package_slow TIMEOUT 900 COST 2000 IN_CONTAINERS PackageImage.*)
 if(NOT FAULTRIG_SANITIZER)
   set(made ${PROJECT_BINARY_DIR}/package_test)
   add_test(NAME package.make COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/package/make ${PROJECT_BINARY_DIR} ${made}/packages)
   add_test(NAME package.without_libc COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/package/without_libc ${made}/packages
            ${made}/without_libc)
+  add_test(NAME package.wheel COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/package/wheel ${made}/packages ${made}/wheel)
+  add_test(NAME package.wheel_runs_recipes COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/package/wheel ${made}/packages
+           ${made}/recipes --recipes)
+  set_tests_properties(package.wheel_runs_recipes PROPERTIES FIXTURES_REQUIRED packages SKIP_RETURN_CODE 77
+                       LABELS package_slow TIMEOUT 3600 RUN_SERIAL TRUE)
   foreach(suite IN ITEMS bookworm trixie)
     add_test(NAME package.${suite} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/package/in_empty_root ${suite} ${made}/packages
              ${made}/${suite})
   endforeach()
   set_tests_properties(package.make PROPERTIES FIXTURES_SETUP packages LABELS package COST 4000)
-  set_tests_properties(package.without_libc package.bookworm package.trixie PROPERTIES FIXTURES_REQUIRED packages
-                       SKIP_RETURN_CODE 77 LABELS package TIMEOUT 900 COST 2000 RESOURCE_GROUPS runs:1)
+  set_tests_properties(package.without_libc package.wheel package.bookworm package.trixie PROPERTIES
+                       FIXTURES_REQUIRED packages SKIP_RETURN_CODE 77 LABELS package TIMEOUT 900 COST 2000 RESOURCE_GROUPS runs:1)
   set_tests_properties(package.in_containers PROPERTIES DEPENDS package.bookworm)
   set_tests_properties(package.bookworm package.trixie package.in_containers PROPERTIES LABELS package_slow)
 endif()
@@ -177,7 +222,7 @@ add_subdirectory(integrations)  # suites on clusters and in CI
 
 # Tests of the host start the program.
 if(TARGET targets_tests AND TARGET raft_kv)
-  add_dependencies(targets_tests raft_kv causal_kv bank_2pc)
+  add_dependencies(targets_tests ${bundled_targets})
 endif()
 
 # libFuzzer drivers of the readers: tests/fuzz/NAME_fuzz.cpp -> fuzz_NAME, all of them by `fuzzers`.
@@ -302,5 +347,6 @@ add_test(NAME packages.come_with_dependencies COMMAND ${CMAKE_CURRENT_SOURCE_DIR
 set_tests_properties(packages.come_with_dependencies PROPERTIES SKIP_RETURN_CODE 77)
 add_test(NAME dev.says_what_a_machine_lacks COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/dev/bad_machine_test
          ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR}/bad_machine)
+set_tests_properties(dev.says_what_a_machine_lacks PROPERTIES LABELS quick)
 add_test(NAME bench.real_bugs_are_matched COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/bench/real_bugs_test.py)
 set_tests_properties(bench.real_bugs_are_matched PROPERTIES ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/bench/real_bugs)

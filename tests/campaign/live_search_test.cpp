@@ -13,6 +13,7 @@
 #include "harness/faults/fault_catalog.hpp"
 #include "harness/plan/clock_speed.hpp"
 #include "harness/store.hpp"
+#include "live/clock/node_clock.hpp"
 #include "live/machine/work_folder.hpp"
 #include "nemesis/targets.hpp"
 
@@ -330,7 +331,10 @@ struct SpeedOfSearch : LiveSearchOfSystem {
     return seen;
   }
   void SetUp() override {
-    if (variation.fixed_speed()) GTEST_SKIP() << "NOT TESTED, this host has no fast clocks";
+    if (const std::string why = live::clocks_cannot(); !why.empty()) {
+      GTEST_SKIP() << "NOT TESTED, " << why;
+    }
+    ASSERT_EQ(variation.fixed_speed(), std::nullopt);
   }
 };
 

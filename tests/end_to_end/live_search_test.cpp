@@ -102,7 +102,7 @@ TEST_F(LiveSearch, attempts_vary_the_faults_unless_they_are_named) {
                                     "2",      "--duration", "1s",      "--rate", "50",
                                     "--seed", "1",          "--quiet"};
   const Result varied = faultrig(words, scratch.path());
-  EXPECT_NE(varied.exit_code, 1) << varied.output;
+  EXPECT_TRUE(varied.exit_code == 0 || varied.exit_code == 2) << varied.output;
   EXPECT_NE(read_file(scratch.path() / "runs/0002-raft_kv/plan.toml").find("partition-leader"),
             std::string::npos)
       << varied.output;

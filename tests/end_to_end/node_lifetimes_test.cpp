@@ -56,7 +56,7 @@ script = [
 ]
 )");
   const Result result = faultrig({"run", "--plan", "./plan.toml"}, folder.path());
-  EXPECT_NE(result.exit_code, 1) << result.output;
+  EXPECT_TRUE(result.exit_code == 0 || result.exit_code == 2) << result.output;
   const std::string history = read_file(folder.path() / "runs/latest/history.jsonl");
   EXPECT_NE(history.find("the server stopped during a response"), std::string::npos)
       << result.output;

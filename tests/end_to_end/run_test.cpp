@@ -68,7 +68,7 @@ TEST_F(Run, nodes_that_never_agree_are_found_by_their_final_reads) {
 
 TEST_F(Run, a_workload_brings_its_own_faults) {
   const Result result = call({"run", "causal_kv", "--workload", "session", "--duration", "6s"});
-  EXPECT_NE(result.exit_code, 1) << result.output;
+  EXPECT_TRUE(result.exit_code == 0 || result.exit_code == 2) << result.output;
   EXPECT_NE(
       text_in(latest("plan.toml")).find(R"(faults = ["partition", "kill", "pause", "packet"])"),
       std::string::npos)

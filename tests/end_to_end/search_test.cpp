@@ -33,7 +33,7 @@ TEST_F(Searched, a_find_is_told_and_replayed) {
 TEST_F(Searched, a_clean_system_leaves_words_on_what_was_seen) {
   const Result clean =
       call({"run", "raft_kv", "--backend", "sim", "--search", "--seeds", "1..24", "--quiet"});
-  EXPECT_NE(clean.exit_code, 1) << clean.output;
+  EXPECT_EQ(clean.exit_code, 0) << clean.output;
   EXPECT_TRUE(has_words(clean, "24 runs in")) << clean.output;
   EXPECT_TRUE(has_words(clean, "behaviour")) << clean.output;
 }

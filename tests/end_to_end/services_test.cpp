@@ -100,7 +100,7 @@ targets = ["api"]
 for_ms = 100
 )");
   const Result result = faultrig({"run", "--plan", "plan.toml"}, scratch.path());
-  EXPECT_NE(result.exit_code, 1) << result.output;
+  EXPECT_TRUE(result.exit_code == 0 || result.exit_code == 2) << result.output;
   EXPECT_NE(read_file(scratch.path() / "runs/latest/nodes/api/log.txt").find("URLError"),
             std::string::npos);
 }

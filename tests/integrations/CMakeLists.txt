@@ -1,5 +1,5 @@
 # Suites on clusters, and the files for CI systems. What is missing here is skipped loudly: Slurm, GNU parallel, and the
-# npm packages of tests/web/package.json, which ./dev test installs.
+# npm packages of tests/web/package.json, which ./dev test --integration installs.
 foreach(engine slurm parallel)
   if(engine STREQUAL "slurm")
     set(recipe slurm/suite.sbatch)

@@ -1,6 +1,6 @@
 // The files for CI systems and clusters, checked by what knows their formats: the workflow that `faultrig init`
 // writes for GitHub by a validator of workflows, the job for GitLab by GitLab's own schema, the Indexed Job by that of
-// Kubernetes. ./dev test installs these by npm; without them this is skipped.
+// Kubernetes. ./dev test --integration installs these by npm; without them this is skipped.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -16,7 +16,7 @@ const modules = resolve(tools, "node_modules");
 
 for (const name of ["@action-validator/cli", "gitlab-ci-local", "kubernetes-models", "ajv", "js-yaml"]) {
   if (existsSync(join(modules, name))) continue;
-  console.log(`SKIPPED: ${name} is not in ${tools}; ./dev test installs it by npm`);
+  console.log(`SKIPPED: ${name} is not in ${tools}; ./dev test --integration installs it by npm`);
   process.exit(77);
 }
 const require = createRequire(join(modules, "any.js"));

@@ -20,7 +20,7 @@ const chromium =
   process.env.CHROMIUM ??
   (process.env.PATH ?? "").split(":").flatMap((path) => [join(path, "chromium"), join(path, "google-chrome")]).find(existsSync) ??
   skip("there is no chromium on the PATH, nor named by CHROMIUM");
-if (!existsSync(join(tools, "playwright-core"))) skip(`playwright-core is not in ${tools}; ./dev test installs it by npm`);
+if (!existsSync(join(tools, "playwright-core"))) skip(`playwright-core is not in ${tools}; ./dev test --integration installs it by npm`);
 const playwright = createRequire(join(tools, "any.js"))("playwright-core");
 
 const folder = mkdtempSync(join(tmpdir(), "faultrig-suite-page-"));

@@ -61,7 +61,8 @@ TEST_F(RunnerTest, tells_why_a_node_cannot_be_set_up) {
 }
 
 TEST_F(RunnerTest, ends_with_the_first_of_several_programs) {
-  life_.processes = {{"server", {"sh", "-c", "echo up; sleep 1000"}},
+  // In a node, the end of its PID namespace kills the server. Here it has to notice by itself.
+  life_.processes = {{"server", {"sh", "-c", "echo up; while kill -0 $PPID; do sleep 0.05; done"}},
                      {"helper", {"sh", "-c", "echo down; exit 4"}}};
   const end_to_end::Result result = live();
   EXPECT_EQ(result.exit_code, 4);

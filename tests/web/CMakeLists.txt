@@ -1,5 +1,5 @@
 # The page in a real browser: needs node, Chromium and playwright-core, and is skipped loudly without.
-# ./dev test puts playwright-core and axe-core into build/web_tests (tests/web/package.json).
+# ./dev test --integration puts playwright-core and axe-core into build/web_tests (tests/web/package.json).
 find_program(FAULTRIG_NODE NAMES node nodejs)
 if(FAULTRIG_NODE)
   file(GLOB web_tests CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.mjs)

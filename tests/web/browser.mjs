@@ -22,7 +22,7 @@ function findChromium() {
 
 function load(name) {
   const folder = join(tools, "node_modules", name);
-  if (!existsSync(folder)) skip(`${name} is not in ${tools}; ./dev test installs it by npm`);
+  if (!existsSync(folder)) skip(`${name} is not in ${tools}; ./dev test --integration installs it by npm`);
   return createRequire(import.meta.url)(folder);
 }
 

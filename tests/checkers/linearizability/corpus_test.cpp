@@ -1,6 +1,6 @@
 // Histories that other projects recorded, with verdicts known from their own tests: a folder with
-// an INDEX.tsv (path, source, format, model, expected, ops, how_known), named by FAULTRIG_CORPUS or
-// beside the source tree. Skipped where there is none.
+// an INDEX.tsv (path, source, format, model, expected, ops, how_known), named by FAULTRIG_CORPUS.
+// The script public_histories makes one, and runs this test.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -19,8 +19,8 @@ namespace {
 namespace fs = std::filesystem;
 
 fs::path corpus() {
-  if (const char* folder = std::getenv("FAULTRIG_CORPUS")) return folder;
-  return fs::path(FAULTRIG_SOURCE_DIR) / "../shared/corpus";
+  const char* folder = std::getenv("FAULTRIG_CORPUS");
+  return folder == nullptr ? "" : folder;
 }
 
 std::vector<std::string> fields_of(const std::string& line) {
@@ -47,8 +47,9 @@ std::string model_of(const std::string& words) {
 }
 
 TEST(Corpus, every_verdict_is_the_one_that_is_known) {
+  if (corpus().empty()) GTEST_SKIP() << "FAULTRIG_CORPUS is not set";
   std::ifstream index(corpus() / "INDEX.tsv");
-  if (!index) GTEST_SKIP() << "there is no corpus at " << corpus();
+  ASSERT_TRUE(index) << "there is no corpus at " << corpus();
   std::string line;
   std::getline(index, line);  // the head
   int files = 0;
