@@ -169,8 +169,9 @@ std::vector<AnyHistory> read_all(const std::string& source, const CheckFlags& fl
   const bool needs_single_keys =
       asks_about_order(flags) ||
       (!flags.checker.empty() && make_invariant_checker(flags.checker)->name() != etcd_checker);
-  const ReadOptions options{known_format(flags.format), keyed, flags.model, bytes,
-                            needs_single_keys};
+  ReadOptions options{known_format(flags.format), keyed, flags.model, bytes, needs_single_keys};
+  options.needs_real_time =
+      flags.ladder || !flags.checker.empty() || !promise_implies("sequential", flags.consistency);
   const CheckClock clock(flags.limit);
   const ReadingTime time(clock.token());
   try {

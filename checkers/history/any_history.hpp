@@ -63,6 +63,8 @@ struct ReadOptions {
   bool splits_etcd_requests = false;
   bool tries_fast_path =
       true;  // checkers/history/imports/regular_events.hpp; false only to compare the two readers
+  // False if the check uses only the order within each process. Completions alone then suffice.
+  bool needs_real_time = true;
 };
 
 // What the text looks like; nothing when like none of them.

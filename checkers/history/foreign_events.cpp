@@ -330,10 +330,13 @@ History ForeignEvents::finish(Keyed keyed, bool mends) {
   set_nemesis_apart();
   const bool are_transactions = has_only_transactions(events_);
   if (are_transactions && mends) complete_transactions(events_, source_, warnings_);
+  if (!are_transactions && !needs_real_time_) add_all_invocations(events_);
+  flatten_drains(events_, [this](ProcessId process) { return new_process(name_of(process)); });
   const bool is_excerpt = !are_transactions && complete_excerpt(events_, source_, warnings_);
   pair_events();
   settle_keys(keyed);
   settle_words(events_, source_);
+  const std::string other_values = settle_completed_writes(events_, source_, warnings_);
   if (is_excerpt) {
     doubts_.is_beginning_known = add_what_was_there(events_, new_process("before the excerpt"));
     is_doubtful_ = is_doubtful_ || !doubts_.is_beginning_known;
@@ -349,6 +352,7 @@ History ForeignEvents::finish(Keyed keyed, bool mends) {
                 doubts_.order.is_indexed ? events_[i].index : events_[i].line);
   }
   History history = builder.finish();
+  if (!other_values.empty()) history.add_reading({other_values, {}, true});
   const bool has_two_orders = doubts_.order.may_be_by_lines || doubts_.order.are_lines_doubtful;
   if (is_doubtful_ || has_two_orders || !open_.empty()) {
     add_doubts(doubts_, events_, open_, history);

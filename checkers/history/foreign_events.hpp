@@ -72,6 +72,8 @@ class ForeignEvents {
   void expect_key_parts() { has_key_parts_ = true; }
   // The events may also have happened in another order: places by number, and why.
   void may_be_ordered(std::vector<std::int64_t> places, std::string why);
+  // The check uses only the order within each process, so it needs no invocations.
+  void ignore_real_time() { needs_real_time_ = false; }
   void warn(std::string warning) { warnings_.push_back(std::move(warning)); }
   bool is_empty() const { return events_.empty(); }
   // Throws HistoryError when the events break the contract of a history. `mends`: missing events of
@@ -114,6 +116,7 @@ class ForeignEvents {
 
   bool is_log_ = true;  // no event came from a map
   bool has_key_parts_ = false;
+  bool needs_real_time_ = true;
   // The ids of events that name no process, in order, as long as every such event has one.
   std::vector<Value> ids_;
   bool is_doubtful_ = false;  // something was told that may mean two things

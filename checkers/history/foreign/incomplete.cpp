@@ -198,6 +198,20 @@ class TransactionMender {
   std::vector<std::size_t> dropped_;                             // in order
 };
 
+// What a drain returned beyond the values of its own dequeues.
+Value rest_of_drain(const Value& result, const Value::List& dequeued) {
+  if (result.is_string() && (result.as_string() == "exhausted" || result.as_string() == "empty")) {
+    return Value::list({});
+  }
+  if (!result.is_list()) return result;
+  std::unordered_multiset<Value> known(dequeued.begin(), dequeued.end());
+  Value::List rest;
+  for (const Value& value : result.as_list()) {
+    if (known.extract(value).empty()) rest.push_back(value);
+  }
+  return {std::move(rest)};
+}
+
 void warn_of(const Mended& mended, std::string_view what, const std::string& source,
              std::vector<std::string>& warnings) {
   if (mended.count == 0) return;
@@ -274,6 +288,61 @@ bool add_what_was_there(std::vector<ForeignEvent>& events, ProcessId process) {
   events.insert(events.begin(), std::make_move_iterator(before.begin()),
                 std::make_move_iterator(before.end()));
   return is_certain;
+}
+
+void add_all_invocations(std::vector<ForeignEvent>& events) {
+  const bool is_possible = std::ranges::all_of(events, [](const ForeignEvent& one) {
+    return one.event.type != EventType::invoke && can_be_completed(one.event);
+  });
+  if (!is_possible) return;
+  std::vector<ForeignEvent> all;
+  all.reserve(2 * events.size());
+  for (ForeignEvent& completion : events) {
+    all.push_back(invocation_for(completion, completion));
+    all.push_back(std::move(completion));
+  }
+  events = std::move(all);
+}
+
+void flatten_drains(std::vector<ForeignEvent>& events,
+                    const std::function<ProcessId(ProcessId)>& another_process) {
+  const auto is_drain = [](const ForeignEvent& one) { return one.event.f == "drain"; };
+  if (std::ranges::none_of(events, is_drain)) return;
+  struct Drain {
+    std::size_t invocation;  // in `flat`
+    bool has_dequeues = false;
+    Value::List dequeued = {};
+  };
+  std::unordered_map<ProcessId, Drain> open;
+  std::unordered_set<std::size_t> moved;
+  std::vector<ForeignEvent> flat;
+  for (ForeignEvent& one : events) {
+    Event& event = one.event;
+    const auto found = open.find(event.process);
+    if (is_drain(one) && event.type == EventType::invoke) {
+      open.insert_or_assign(event.process, Drain{flat.size()});
+    } else if (found != open.end() && event.f == "dequeue") {
+      Drain& drain = found->second;
+      if (!std::exchange(drain.has_dequeues, true)) {
+        flat[drain.invocation].event.process = another_process(event.process);
+      }
+      if (event.type == EventType::ok) drain.dequeued.push_back(event.value);
+    } else if (found != open.end() && is_drain(one)) {
+      const Drain drain = std::move(open.extract(found).mapped());
+      if (drain.has_dequeues) {
+        moved.insert(drain.invocation);
+        flat.push_back(ForeignEvent(flat[drain.invocation]));
+        flat.back().event.time = event.time;
+        event.process = flat.back().event.process;
+        event.value = rest_of_drain(event.value, drain.dequeued);
+      }
+    }
+    flat.push_back(std::move(one));
+  }
+  events.clear();
+  for (std::size_t i = 0; i < flat.size(); ++i) {
+    if (!moved.contains(i)) events.push_back(std::move(flat[i]));
+  }
 }
 
 bool has_only_transactions(const std::vector<ForeignEvent>& events) {

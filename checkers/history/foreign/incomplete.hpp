@@ -1,6 +1,7 @@
 // Completes histories in which invocations or completions are missing.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,15 @@ bool complete_excerpt(std::vector<ForeignEvent>& events, const std::string& sour
 // Puts in what registers held. Needs keys apart from values. `process`: nobody else's. Returns
 // whether it is known what the objects held.
 bool add_what_was_there(std::vector<ForeignEvent>& events, ProcessId process);
+
+// If no event is an invocation, puts one before each completion. That keeps the order within each
+// process, but invents an order in real time, so the check must not use one.
+void add_all_invocations(std::vector<ForeignEvent>& events);
+
+// Jepsen's RabbitMQ test records the dequeues of a drain between the drain's own two events. Such a
+// drain becomes an operation of another process that follows them and takes only what they did not.
+void flatten_drains(std::vector<ForeignEvent>& events,
+                    const std::function<ProcessId(ProcessId)>& another_process);
 
 // Histories of transactions in which invocations or completions are missing, or stand there twice,
 // as Elle takes them: many are written down when a transaction has ended, and only then.

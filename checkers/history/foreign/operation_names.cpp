@@ -6,6 +6,7 @@
 #include <array>
 #include <string_view>
 #include <unordered_map>
+#include <unordered_set>
 
 #include "checkers/history/history.hpp"
 #include "checkers/history/short_text.hpp"
@@ -62,6 +63,13 @@ void settle_silent_writes(std::vector<ForeignEvent>& events, const std::string& 
                                      told.event.f));
     }
   }
+}
+
+bool is_register_write(std::string_view f) { return f == "write" || f == "put" || f == "set"; }
+
+bool has_member(const Value& whole, const Value& part) {
+  if (whole.is_map()) return std::ranges::count(whole.as_map(), part, &Value::Field::second) > 0;
+  return whole.is_list() && std::ranges::count(whole.as_list(), part) > 0;
 }
 
 }  // namespace
@@ -127,6 +135,57 @@ void settle_lock(Event& event) {
   const bool said_no = event.type == EventType::ok && event.value.kind() == Value::Kind::boolean &&
                        !event.value.as_boolean();
   if (said_no && strings::is_among(event.f, locking)) event.type = EventType::fail;
+}
+
+bool completes_with_other_value(const Event& completion, const Value& argument) {
+  return completion.type == EventType::ok && is_register_write(completion.f) &&
+         tells_a_value(completion) && completion.value != argument;
+}
+
+std::string settle_completed_writes(std::vector<ForeignEvent>& events, const std::string& source,
+                                    std::vector<std::string>& warnings) {
+  std::vector<std::pair<ForeignEvent*, const Event*>> changed;  // invocation and completion
+  bool has_other_updates = false;  // whose stored values no completion shows
+  for (ForeignEvent& one : events) {
+    if (one.event.type != EventType::invoke || changes_nothing(one.event.f)) continue;
+    const Event* const end =
+        one.partner < 0 ? nullptr : &events[static_cast<std::size_t>(one.partner)].event;
+    if (end != nullptr && completes_with_other_value(*end, one.event.value)) {
+      changed.emplace_back(&one, end);
+    } else if (end == nullptr || end->type != EventType::fail) {
+      has_other_updates = true;
+    }
+  }
+  if (changed.empty()) return "";
+  std::unordered_set<Value> read;
+  for (const ForeignEvent& one : events) {
+    if (one.event.type == EventType::ok && changes_nothing(one.event.f))
+      read.insert(one.event.value);
+  }
+  // A write may also return the previous value or a status. Reads then return its argument.
+  const auto is_argument_read = [&](const auto& write) {
+    return read.contains(write.first->event.value);
+  };
+  const auto is_result_read = [&](const auto& write) { return read.contains(write.second->value); };
+  if (std::ranges::any_of(changed, is_argument_read) ||
+      std::ranges::none_of(changed, is_result_read)) {
+    return "";
+  }
+  const std::int64_t line = changed.front().first->line;
+  const bool are_extended = std::ranges::all_of(changed, [](const auto& write) {
+    return has_member(write.second->value, write.first->event.value);
+  });
+  if (!are_extended) {
+    return fmt::format(
+        "the write of line {} completes with another value, which it may have stored", line);
+  }
+  for (const auto& [invocation, completion] : changed) invocation->event.value = completion->value;
+  warnings.push_back(fmt::format(
+      "{}:{}: writes take their values from their completions, since that is what reads return",
+      source, line));
+  return has_other_updates ? "the values of some updates are missing, since only the completions "
+                             "of writes give them"
+                           : "";
 }
 
 void settle_words(std::vector<ForeignEvent>& events, const std::string& source) {

@@ -40,4 +40,13 @@ void settle_words(std::vector<ForeignEvent>& events, const std::string& source);
 // The part of settle_words that needs only one event: try-lock is lock, and `false` is a failure.
 void settle_lock(Event& event);
 
+// Whether a write of a register has completed with another value than it was invoked with.
+bool completes_with_other_value(const Event& completion, const Value& argument);
+
+// Knossos takes a write's value from its completion, which may add a version to it. If reads return
+// such values, this does the same, and warns. Needs paired events, and keys apart from values.
+// Returns why a violation would then be uncertain; empty if it would not.
+std::string settle_completed_writes(std::vector<ForeignEvent>& events, const std::string& source,
+                                    std::vector<std::string>& warnings);
+
 }  // namespace faultrig

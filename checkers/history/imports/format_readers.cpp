@@ -222,6 +222,7 @@ RecordOptions record_options(const ReadOptions& options) {
 
 // A model that was asked for checks what is there, and nothing that was put in.
 void finish_maps(MapEvents& maps, const ReadOptions& options, AnyHistory& result) {
+  if (!options.needs_real_time) maps.ignore_real_time();
   result.history = maps.finish(options.keyed, options.model.empty());
   result.nemesis = maps.events().nemesis();
   result.time_goes_back = maps.events().time_goes_back();

@@ -33,6 +33,7 @@ class MapEvents {
 
   // After finish().
   const ForeignEvents& events() const { return events_; }
+  void ignore_real_time() { events_.ignore_real_time(); }
   // What the records say of themselves: a model, an initial value; empty for none.
   const std::string& model() const { return records_.model(); }
   const std::string& initial() const { return records_.initial(); }

@@ -128,6 +128,8 @@ class RegularHistory {
     const Event& invocation = invocations_[event.process];
     keys_.add_event(event, 0);
     if (event.type == EventType::ok) keys_.add_answer(invocation, event);
+    // The general reader finds out which of the two values was written.
+    if (completes_with_other_value(event, invocation.value)) return false;
     if (!splits_keys_) return true;
     if (event.key || !invocation.key) return false;
     give_key_of(invocation, event);

@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <charconv>
 #include <initializer_list>
+#include <map>
 #include <optional>
 #include <utility>
 
@@ -132,8 +134,25 @@ class MapFinder {
     }
   }
 
+  // "... 0.600 seconds before the invocation of T1, at index 9032"
+  void take_real_time_edge() {
+    constexpr std::string_view before = "before the invocation of ", between = ", at index ";
+    if (transactions_.empty()) return;
+    std::string_view text = outside();
+    const std::size_t start = text.find(before);
+    if (start == text.npos) return;
+    text.remove_prefix(start + before.size());
+    const std::size_t end = text.find(between);
+    const auto named = transactions_.find(text.substr(0, end));
+    if (end == text.npos || named == transactions_.end()) return;
+    text.remove_prefix(end + between.size());
+    std::from_chars(text.data(), text.data() + text.size(),
+                    found_.events[named->second].invoked_at);
+  }
+
   void end_line() {
     check_outside();
+    take_real_time_edge();
     const bool says_something = outside().find_first_not_of(" \t\r,[](){};`~'") != text_.npos;
     if (says_something && !has_event_in_line_ && !found_.events.empty() && dropped_ == 0) {
       dropped_ = line_;
@@ -218,12 +237,14 @@ class MapFinder {
     if (!map) return take_broken();
     const std::int64_t line = line_;
     const bool is_named = is_named_by_elle();
+    const std::string_view name = without_blanks(outside());
     const std::size_t before = at_ == 0 ? text_.npos : text_.find_last_not_of(all_blanks, at_ - 1);
     const bool opens_list = before != text_.npos && (text_[before] == '[' || text_[before] == '(');
     const std::size_t first = found_.events.size();
     pass(length);
     if (add(*map, line, notation == Notation::edn)) {
       found_.events[first].is_named = is_named;
+      if (is_named) transactions_[name.substr(0, name.find(' '))] = first;
       found_.events[first].opens_list = opens_list;
     } else {
       if (names_an_operation(*map)) found_.incomplete_lines.push_back(line);
@@ -327,6 +348,8 @@ class MapFinder {
   std::size_t looked_in_vain_ = 0;
   std::string why_not_;
   FoundMaps found_;
+  std::map<std::string_view, std::size_t>
+      transactions_;  // the last event with each of Elle's names
 };
 
 }  // namespace

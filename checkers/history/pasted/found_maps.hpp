@@ -22,8 +22,9 @@ struct FoundMap {
   Value map;
   std::int64_t line = 0;
   bool is_edn = false;
-  bool opens_list = false;  // an opening bracket stands before it
-  bool is_named = false;    // T1, T2 ..., as Elle names transactions
+  bool opens_list = false;       // an opening bracket stands before it
+  bool is_named = false;         // T1, T2 ..., as Elle names transactions
+  std::int64_t invoked_at = -1;  // the index of its invocation, if Elle's explanation gives it
 };
 
 struct FoundMaps {

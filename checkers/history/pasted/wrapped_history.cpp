@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <unordered_set>
 #include <utility>
 #include <vector>
@@ -231,15 +232,33 @@ using Histories = std::vector<AnyHistory>;
 constexpr std::size_t max_histories = 1000;  // in one text
 constexpr const char* too_many = "this text appears to contain more than 1,000 histories";
 
+// Elle shows only completions, and names the invocations on which a real-time edge depends.
+void add_stated_invocations(std::vector<FoundMap>& events) {
+  if (!std::ranges::is_sorted(events, is_before)) return;
+  std::vector<FoundMap> invocations;
+  for (const FoundMap& one : events) {
+    if (one.invoked_at < 0 || one.invoked_at >= index_of(one)) continue;
+    Value::Map fields = {{"type", "invoke"}, {"index", one.invoked_at}};
+    for (const char* name : {"process", "f", "value"}) {
+      if (const Value* field = one.map.find(name)) fields.emplace_back(name, *field);
+    }
+    invocations.push_back({Value(std::move(fields)), one.line, one.is_edn, false, true});
+  }
+  events.insert(events.end(), invocations.begin(), invocations.end());
+  std::ranges::stable_sort(events, is_before);
+}
+
 AnyHistory read_maps(std::vector<FoundMap> events, const std::string& source,
                      const ReadOptions& options) {
   AnyHistory result{HistoryFormat::json, {}, {}, {}, {}, {}, {}, true, {}};
   if (events.front().is_edn) result.format = HistoryFormat::edn;
   result.is_excerpt = events.front().is_named;
   order_by_index(events, source, result.warnings);
+  if (result.is_excerpt) add_stated_invocations(events);
   MapEvents maps(source, record_options(options));
   for (const FoundMap& one : events) maps.add(one.map, one.line);
   finish_maps(maps, options, result);
+  if (result.is_excerpt) result.skipped.add("the transactions that Elle's explanation omits", 0);
   return result;
 }
 
@@ -456,8 +475,14 @@ void order_by_index(std::vector<FoundMap>& events, const std::string& source,
 }
 
 void drop_repeated(std::vector<FoundMap>& events) {
-  std::unordered_set<Value> seen;
-  std::erase_if(events, [&](const FoundMap& one) { return !seen.insert(one.map).second; });
+  std::unordered_map<Value, std::size_t> seen;
+  std::vector<FoundMap> distinct;
+  for (const FoundMap& one : events) {
+    const auto [first, is_new] = seen.try_emplace(one.map, distinct.size());
+    if (is_new) distinct.push_back(one);
+    if (one.invoked_at >= 0) distinct[first->second].invoked_at = one.invoked_at;
+  }
+  events = std::move(distinct);
 }
 
 std::optional<FoundLines> find_lines(std::string_view text) {
