@@ -6,6 +6,7 @@
 #include <set>
 
 #include "checkers/built_in_checks.hpp"
+#include "checkers/history/http_headers.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "checkers/transactions/transaction_checker.hpp"
 #include "reports/chart.hpp"
@@ -279,9 +280,18 @@ std::string page_policy(bool is_running) {
       page_bundle_source(), is_running ? "'self'" : "'none'");
 }
 
-std::string live_payload(const Report& report) { return page_payload(report, {}); }
+std::string live_payload(const Report& report) {
+  Report shown = report;
+  std::vector<Operation> storage;
+  shown.operations = without_http_headers(report.operations, storage);
+  return page_payload(shown, {});
+}
 
 std::string html_report(const Report& report) {
+  std::vector<Operation> storage;
+  Report shown = report;
+  shown.operations = without_http_headers(report.operations, storage);
+  if (!storage.empty()) return html_report(shown);
   const std::string title = report.record != nullptr ? report.record->plan.name : "history";
   const std::string_view bundle = page_bundle();
   const Story told = tell(report);

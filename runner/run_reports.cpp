@@ -7,6 +7,7 @@
 #include <chrono>
 #include <cstdio>
 
+#include "checkers/history/http_headers.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "experiment/run_folder.hpp"
 #include "live/compose/compose_name.hpp"
@@ -136,7 +137,9 @@ ExitCode report_run(JudgedRun& run, const RunFolder& folder, const OutputOptions
   run.record.version = version_text;
   if (!run.record.costs) run.record.costs.emplace();
   const ExitCode code = exit_code_of(run);
-  const Report report = report_of(run, code);
+  Report report = report_of(run, code);
+  std::vector<Operation> storage;
+  report.operations = without_http_headers(report.operations, storage);
   const int written = with_exit_codes([&] {
     write_reports(report, run, folder, options);
     return ExitCode::valid;

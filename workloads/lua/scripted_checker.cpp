@@ -11,6 +11,7 @@
 #include <string>
 #include <utility>
 
+#include "checkers/history/http_headers.hpp"
 #include "checkers/invariants/findings.hpp"
 #include "harness/faults/fault_catalog.hpp"
 #include "workloads/lua/prelude.hpp"
@@ -181,7 +182,8 @@ Verdict ScriptedJudge::check(const History& history, const CheckBudget& budget) 
     run.emplace_back("operations", Value(std::move(all)));
     const std::array<Value, 1> arguments = {Value(std::move(run))};
     const Value said = script->call("faultrig_judge", arguments);
-    take_accusations(said, operations, findings);
+    std::vector<Operation> storage;
+    take_accusations(said, without_http_headers(operations, storage), findings);
     for (const Value& doubt : said.list_or_empty("doubts")) {
       findings.leave_open(doubt.is_string() ? doubt.as_string() : doubt.to_string());
     }
