@@ -25,6 +25,7 @@
 #define mysql_close FAULTRIG_LAZY(mariadb, mysql_close)
 #define mysql_errno FAULTRIG_LAZY(mariadb, mysql_errno)
 #define mysql_error FAULTRIG_LAZY(mariadb, mysql_error)
+#define mysql_fetch_fields FAULTRIG_LAZY(mariadb, mysql_fetch_fields)
 #define mysql_fetch_lengths FAULTRIG_LAZY(mariadb, mysql_fetch_lengths)
 #define mysql_fetch_row FAULTRIG_LAZY(mariadb, mysql_fetch_row)
 #define mysql_free_result FAULTRIG_LAZY(mariadb, mysql_free_result)
@@ -87,6 +88,16 @@ void expect_mysql_session(const std::string& node, const MysqlVariables& variabl
           "set the server's default_storage_engine to InnoDB, or remove `client.isolation`");
     }
   }
+}
+
+// MySQL has no Boolean type: TRUE is 1.
+SqlType mysql_type(enum_field_types type) {
+  constexpr enum_field_types numbers[] = {
+      MYSQL_TYPE_TINY,       MYSQL_TYPE_SHORT, MYSQL_TYPE_INT24,  MYSQL_TYPE_LONG,
+      MYSQL_TYPE_LONGLONG,   MYSQL_TYPE_FLOAT, MYSQL_TYPE_DOUBLE, MYSQL_TYPE_DECIMAL,
+      MYSQL_TYPE_NEWDECIMAL, MYSQL_TYPE_YEAR};
+  if (type == MYSQL_TYPE_JSON) return SqlType::json;
+  return std::ranges::count(numbers, type) > 0 ? SqlType::number : SqlType::text;
 }
 
 struct FreeMysqlResult {
@@ -279,11 +290,14 @@ class MysqlSession final : public SqlSession {
       co_return told;
     }
     const unsigned columns = ::mysql_num_fields(result.get());
+    const MYSQL_FIELD* const described = ::mysql_fetch_fields(result.get());
+    told.is_query = true;
     while (MYSQL_ROW row = ::mysql_fetch_row(result.get())) {
       const unsigned long* lengths = ::mysql_fetch_lengths(result.get());
       std::vector<std::string>& fields = told.rows.emplace_back();
       for (unsigned i = 0; i < columns; ++i) {
         fields.emplace_back(row[i] == nullptr ? "" : std::string(row[i], lengths[i]));
+        told.types.push_back(row[i] == nullptr ? SqlType::null : mysql_type(described[i].type));
       }
     }
     co_return told;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <libpq-fe.h>
 
+#include <algorithm>
 #include <memory>
 
 #include "checkers/strings.hpp"
@@ -25,7 +26,9 @@
 #define PQfinish FAULTRIG_LAZY(pq, PQfinish)
 #define PQflush FAULTRIG_LAZY(pq, PQflush)
 #define PQfreemem FAULTRIG_LAZY(pq, PQfreemem)
+#define PQftype FAULTRIG_LAZY(pq, PQftype)
 #define PQgetResult FAULTRIG_LAZY(pq, PQgetResult)
+#define PQgetisnull FAULTRIG_LAZY(pq, PQgetisnull)
 #define PQgetlength FAULTRIG_LAZY(pq, PQgetlength)
 #define PQgetvalue FAULTRIG_LAZY(pq, PQgetvalue)
 #define PQisBusy FAULTRIG_LAZY(pq, PQisBusy)
@@ -65,6 +68,16 @@ std::string as_postgres_word(std::string_view text) {
     word += c;
   }
   return word + "'";
+}
+
+// The ids of the built-in types are fixed (src/include/catalog/pg_type.dat).
+SqlType postgres_type(Oid type) {
+  constexpr Oid boolean = 16, json = 114, jsonb = 3802;
+  // int8, int2, int4, oid, xid, float4, float8, numeric and xid8
+  constexpr Oid numbers[] = {20, 21, 23, 26, 28, 700, 701, 1700, 5069};
+  if (type == boolean) return SqlType::boolean;
+  if (type == json || type == jsonb) return SqlType::json;
+  return std::ranges::count(numbers, type) > 0 ? SqlType::number : SqlType::text;
 }
 
 class PostgresSession final : public SqlSession {
@@ -259,6 +272,7 @@ class PostgresSession final : public SqlSession {
     }
     const std::string_view changed = ::PQcmdTuples(const_cast<PGresult*>(&result));
     told.changed = 0;
+    told.is_query = told.is_query || status == PGRES_TUPLES_OK;
     for (const char digit : changed) {
       told.changed = told.changed * 10 + static_cast<std::uint64_t>(digit - '0');
     }
@@ -267,6 +281,9 @@ class PostgresSession final : public SqlSession {
       for (int column = 0; column < ::PQnfields(&result); ++column) {
         fields.emplace_back(::PQgetvalue(&result, row, column),
                             static_cast<std::size_t>(::PQgetlength(&result, row, column)));
+        told.types.push_back(::PQgetisnull(&result, row, column) != 0
+                                 ? SqlType::null
+                                 : postgres_type(::PQftype(&result, column)));
       }
     }
   }

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "checkers/history/json.hpp"
+#include "checkers/history/numbers/number.hpp"
 #include "checkers/history/whole.hpp"
 #include "live/clients/conversation.hpp"
 #include "live/clients/http_template.hpp"
@@ -43,14 +44,24 @@ std::string raw_path(const Value& path) {
   return target;
 }
 
-Value with_numbers(const Value& value) {
-  if (value.is_list()) {
-    Value::List items;
-    std::ranges::transform(value.as_list(), std::back_inserter(items), with_numbers);
-    return {std::move(items)};
+Value sql_value(const std::string& text, SqlType type) {
+  switch (type) {
+    case SqlType::null:
+      return {};
+    case SqlType::boolean:
+      return {text == "t"};
+    case SqlType::number:  // NaN and Infinity stay text
+      return number_from(text).value_or(Value(text));
+    case SqlType::json:
+      try {
+        return parse_json(text);
+      } catch (const JsonError&) {
+        break;  // it is nested too deeply
+      }
+    case SqlType::text:
+      break;
   }
-  const auto number = value.is_string() ? whole<std::int64_t>(value.as_string()) : std::nullopt;
-  return number && std::to_string(*number) == value.as_string() ? Value(*number) : value;
+  return {text};
 }
 
 Value type_of_answer(const Value& body) { return body.string_or("type", "") + "_ok"; }
@@ -97,11 +108,22 @@ class RawSqlConversation final : public Conversation {
 
  private:
   static Value answer_with(const Value& body, const SqlRows& result) {
+    if (!result.is_query && body.field_or_nil(must_be_query) == Value(true)) {
+      return refusal(ErrorCode::malformed_request,
+                     "it is not a query; write a SELECT that returns the offending rows");
+    }
     Value::List rows;
     rows.reserve(result.rows.size());
-    for (const auto& row : result.rows) rows.emplace_back(Value::List(row.begin(), row.end()));
+    auto type = result.types.begin();
+    for (const auto& row : result.rows) {
+      Value::List fields;
+      for (const std::string& field : row) {
+        fields.push_back(sql_value(field, type == result.types.end() ? SqlType::text : *type++));
+      }
+      rows.emplace_back(std::move(fields));
+    }
     return Value::map({{"type", type_of_answer(body)},
-                       {"rows", with_numbers(Value(std::move(rows)))},
+                       {"rows", Value(std::move(rows))},
                        {"changed", result.changed}});
   }
 
@@ -111,6 +133,16 @@ class RawSqlConversation final : public Conversation {
 };
 
 }  // namespace
+
+Value with_numbers(const Value& value) {
+  if (value.is_list()) {
+    Value::List items;
+    std::ranges::transform(value.as_list(), std::back_inserter(items), with_numbers);
+    return {std::move(items)};
+  }
+  const auto number = value.is_string() ? whole<std::int64_t>(value.as_string()) : std::nullopt;
+  return number && std::to_string(*number) == value.as_string() ? Value(*number) : value;
+}
 
 HttpRequest raw_http_request(const Value& body, HttpRequest common) {
   HttpRequest request = std::move(common);

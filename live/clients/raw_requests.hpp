@@ -4,8 +4,8 @@
 //   {type, sql, params}                                  ->  {rows, changed}
 //   {type, redis = ["INCR", "visits"]}                   ->  {value}
 //
-// Errors mean what they mean to the protocol's other clients. Integers in SQL and Redis replies
-// become numbers.
+// Errors mean what they mean to the protocol's other clients. SQL results keep their types, and
+// integers in Redis replies become numbers.
 #pragma once
 
 #include <string>
@@ -16,6 +16,12 @@
 #include "live/clients/sql.hpp"
 
 namespace faultrig::live {
+
+// With this field, an SQL request is malformed unless its statement has a result set.
+inline constexpr const char* must_be_query = "must_be_query";
+
+// Turns strings that are integers into numbers, also within lists.
+Value with_numbers(const Value& value);
 
 // `common` has the headers of all requests. Throws std::invalid_argument.
 HttpRequest raw_http_request(const Value& body, HttpRequest common);

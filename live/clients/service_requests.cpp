@@ -6,7 +6,6 @@
 #include <filesystem>
 #include <functional>
 #include <map>
-#include <sstream>
 #include <utility>
 
 #include "harness/plan/manifest_services.hpp"
@@ -15,6 +14,8 @@
 #include "live/clients/conversation.hpp"
 #include "live/clients/http.hpp"
 #include "live/clients/http_template.hpp"
+#include "live/clients/raw_requests.hpp"
+#include "live/clients/redis_words.hpp"
 #include "live/clients/sql_parameters.hpp"
 #include "live/node_commands.hpp"
 
@@ -97,7 +98,8 @@ void translate_to_sql(const std::string& text, const ClientSettings& settings,
     if (!returns_value(type) && answer.integer_or("changed", 0) == 0) {
       return refusal(ErrorCode::crash, "the statement reported no changed row");
     }
-    const Value column = pick(answer, "rows.*.0").value_or(Value::list({}));
+    // The workloads write integers, which an application may store in a text column.
+    const Value column = with_numbers(pick(answer, "rows.*.0").value_or(Value::list({})));
     return picker(is_list ? column : pick(column, "0").value_or(Value()));
   };
 }
@@ -105,9 +107,8 @@ void translate_to_sql(const std::string& text, const ClientSettings& settings,
 void translate_to_redis(const std::string& text, const ClientSettings& settings,
                         const std::string& type, ServiceRoute& route) {
   const std::vector<std::string> names = fields_in_template(text);
-  std::vector<std::string> words;
-  std::istringstream stream(text);
-  for (std::string word; stream >> word;) words.push_back(with_braces_escaped(word));
+  std::vector<std::string> words = redis_words(text);
+  for (std::string& word : words) word = with_braces_escaped(word);
   route.encode = [words, names, type](const Value& request) {
     std::map<std::string, std::string> values;
     for (const std::string& name : names) values[name] = word_of(request.field_or_nil(name));

@@ -30,9 +30,13 @@
 
 namespace faultrig::live {
 
+enum class SqlType : std::uint8_t { text, null, boolean, number, json };
+
 struct SqlRows {
   std::vector<std::vector<std::string>> rows;  // NULL is empty
   std::uint64_t changed = 0;                   // rows that the statement changed
+  std::vector<SqlType> types = {};             // of all fields, row by row
+  bool is_query = false;                       // the statement has a result set, which may be empty
 };
 
 // The database refused the statement, and with it the transaction: nothing of it happened.

@@ -12,6 +12,7 @@
 #include "harness/client.hpp"
 #include "harness/node/message.hpp"
 #include "harness/plan/manifest_services.hpp"
+#include "live/clients/raw_requests.hpp"
 #include "live/clients/service_requests.hpp"
 
 namespace faultrig::live {
@@ -93,13 +94,14 @@ class SqlInvariantWatch final : public RunObserver {
         continue;
       }
       query.is_in_flight = true;
-      query.client->call(0, query.node,
-                         Value::map({{"type", "query"}, {"sql", query.invariant.sql}}),
-                         [this, &query, is_final = is_final_](const RpcResult& result) {
-                           query.is_in_flight = false;
-                           query.due = driver_->now() + invariant_interval;
-                           take_result(query, result, is_final);
-                         });
+      query.client->call(
+          0, query.node,
+          Value::map({{"type", "query"}, {"sql", query.invariant.sql}, {must_be_query, true}}),
+          [this, &query, is_final = is_final_](const RpcResult& result) {
+            query.is_in_flight = false;
+            query.due = driver_->now() + invariant_interval;
+            take_result(query, result, is_final);
+          });
     }
   }
 

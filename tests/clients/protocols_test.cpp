@@ -143,7 +143,7 @@ TEST(HttpClient, fills_in_its_templates) {
     EXPECT_EQ(code_of(read_three), 20);
     EXPECT_EQ(code_of(write_three), 13) << "a redirect is not followed";
     EXPECT_EQ(code_of(write_three), 13);
-    EXPECT_EQ(code_of(write_three), 14);
+    EXPECT_EQ(code_of(write_three), 11) << "it had no effect, and nobody was served";
   }
   EXPECT_EQ(script.seen[1].body, R"({"v":7})");
   EXPECT_EQ(script.seen[2].line, "POST /kv/3?from=7&to=8 HTTP/1.1");

@@ -1,0 +1,8 @@
+# shellcheck shell=bash
+# SQL results keep their types, and an invariant must be a query.
+run() { expect_exit "$1" faultrig run ./target.toml --clients 3 --rate 40 --duration 1s --faults none --seed 1 "${@:2}"; }
+run 0
+run 0 --workload ./types.lua
+printf '[invariants]\nno_rows = "-- SELECT k FROM kv"\n' >>target.toml
+run 254
+expect_output 'it is not a query'
