@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "checkers/built_in_checks.hpp"
+#include "harness/crash/crash_scanner.hpp"
 #include "harness/plan/clock_speed.hpp"
 
 namespace faultrig {
@@ -16,24 +17,6 @@ namespace {
 constexpr std::size_t max_kinds_of_warnings = 20;  // each keeps a run folder
 // Threads wait for each other at the end of a batch, so it is large.
 constexpr std::uint64_t runs_per_batch = 4'096;
-
-// This only decides the order of a list, so it may include errors that are sometimes deliberate.
-bool suggests_programming_error(std::string_view message) {
-  constexpr std::string_view signs[] = {
-      // Several languages
-      "ssertion", "Check failed", "Sanitizer", "out of bounds", "out of range", "out_of_range",
-      "logic_error", "runtime error", "on a `None` value", "with overflow", "SIGSEGV", "SIGABRT",
-      // The JVM
-      "NullPointer", "OutOfBounds", "ClassCast", "ConcurrentModification", "NoSuchElement",
-      "ArithmeticException", "StackOverflow",
-      // Python, Ruby and JavaScript
-      "TypeError", "KeyError", "IndexError", "AttributeError", "NameError", "UnboundLocalError",
-      "ZeroDivisionError", "RecursionError", "NoMethodError", "ReferenceError", "RangeError",
-      // Erlang
-      "badmatch", "badarg", "badarith", "function_clause", "case_clause"};
-  return std::ranges::any_of(
-      signs, [&](std::string_view sign) { return message.find(sign) != message.npos; });
-}
 
 // Beyond this, starting the nodes is most of a run.
 constexpr int max_search_speed = 10;

@@ -286,6 +286,7 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
   parts.liars = byzantine_nodes_among(plan, manifest);
   parts.chance = context.chance;
   parts.supervisor = &cluster;
+  cluster.follow(parts);
   parts.is_simulated = is_simulated;
   // A client program is started for one node, and finds other servers by itself.
   parts.follows_leader = context.driver.reports_leader_hints() && !manifest.client.has("command") &&

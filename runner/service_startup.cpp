@@ -46,6 +46,7 @@ ServiceStartup::ServiceStartup(Cluster& cluster, const TargetManifest& manifest,
 
 void ServiceStartup::follow(RunParts& parts, RunCallbacks&) {
   driver_ = &parts.driver;
+  injector_ = &parts.injector;
   parts.not_ready = [this]() -> std::optional<AwaitedNode> {
     const auto late = std::ranges::find(replicas_, false, &Replica::is_ready);
     if (late == replicas_.end()) return std::nullopt;
@@ -55,13 +56,30 @@ void ServiceStartup::follow(RunParts& parts, RunCallbacks&) {
 
 void ServiceStartup::start(const NodeName& node) {
   Replica& replica = *std::ranges::find(replicas_, node, &Replica::name);
+  if (replica.is_finished_job) return;
   if (replica.deadline) return ForwardingCluster::start(node);
   if (may_start(replica)) launch(replica);
 }
 
 NodeStatus ServiceStartup::status(const NodeName& node) {
-  const bool is_held_back = !std::ranges::find(replicas_, node, &Replica::name)->deadline;
-  return is_held_back ? NodeStatus{NodeState::running, ""} : ForwardingCluster::status(node);
+  Replica& replica = *std::ranges::find(replicas_, node, &Replica::name);
+  if (replica.deadline && !replica.is_finished_job) {
+    NodeStatus status = ForwardingCluster::status(node);
+    replica.is_finished_job = status.how == "exit 0" && may_be_job(replica);
+    if (!replica.is_finished_job) return status;
+  }
+  return {NodeState::running, ""};
+}
+
+// A worker may also exit with status 0, after a batch of work or when it loses its database.
+bool ServiceStartup::may_be_job(const Replica& replica) const {
+  const Service& service = *replica.service;
+  if (service.node.ready_when_port_accepts) return false;
+  if (!service.node.failures.restarts) return true;
+  if (injector_ != nullptr && !injector_->records().empty()) return false;
+  return std::ranges::any_of(replicas_, [&](const Replica& other) {
+    return std::ranges::count(other.service->depends_on, service.name) > 0;
+  });
 }
 
 std::string ServiceStartup::version(const NodeName& node) const {

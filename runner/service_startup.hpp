@@ -3,7 +3,8 @@
 //
 // The run asks for all nodes to start at once, and then probes until they are ready. This cluster
 // holds those starts back, and each probe starts what has become possible. A service without a
-// port may refuse connections.
+// port may refuse connections. If it is a one-shot job that has finished, it counts as running, and
+// is never started again.
 #pragma once
 
 #include <map>
@@ -44,16 +45,19 @@ class ServiceStartup final : public ForwardingCluster, public RunObserver {
     bool is_setting_up = false;
     std::optional<Time> deadline = {};  // from its start on
     bool is_ready = false;
+    bool is_finished_job = false;
   };
 
   std::chrono::milliseconds timeout_of(const Replica& replica) const;
   void check_readiness(Replica& replica, const Connectivity& measured);
   bool may_start(const Replica& replica) const;
   void launch(Replica& replica);
+  bool may_be_job(const Replica& replica) const;
 
   const RunFolder& folder_;
   std::optional<std::chrono::milliseconds> timeout_;
   Driver* driver_ = nullptr;
+  const FaultInjector* injector_ = nullptr;
   std::vector<Replica> replicas_;
 };
 

@@ -8,6 +8,7 @@
 
 #include "checkers/history/json.hpp"
 #include "checkers/history/shown_text.hpp"
+#include "harness/crash/crash_scanner.hpp"
 
 namespace faultrig {
 namespace {
@@ -80,13 +81,23 @@ void CrashList::add(Crash crash) {
   if (known != distinct.end()) {
     ++known->count;
     if (std::ranges::count(known->nodes, crash.node) == 0) known->nodes.push_back(crash.node);
-  } else if (distinct.size() == max_distinct) {
-    ++omitted;
-  } else {
-    crash.nodes = {crash.node};
-    const auto later = std::ranges::upper_bound(distinct, crash.at, {}, &Crash::at);
-    distinct.insert(later, std::move(crash));
+    return;
   }
+  if (distinct.size() == max_distinct) {
+    // Routine errors must not crowd out a programming error.
+    const auto routine = std::find_if(distinct.rbegin(), distinct.rend(), [](const Crash& other) {
+      return !suggests_programming_error(other.message);
+    });
+    if (routine == distinct.rend() || !suggests_programming_error(crash.message)) {
+      ++omitted;
+      return;
+    }
+    omitted += routine->count;
+    distinct.erase(std::next(routine).base());
+  }
+  crash.nodes = {crash.node};
+  const auto later = std::ranges::upper_bound(distinct, crash.at, {}, &Crash::at);
+  distinct.insert(later, std::move(crash));
 }
 
 void SdkAssertions::take(const std::string& node, std::string_view line, Time now) {

@@ -217,6 +217,36 @@ bool mentions_disk_error(std::string_view text) {
              "unsafe memory access", "SyncFailedException", "iostream error"});
 }
 
+bool mentions_full_disk(std::string_view text) {
+  // Linux reports its limit on inotify watches as ENOSPC too.
+  return contains_any(text, {"o space left on device", "ENOSPC", "enospc", "disk is full",
+                             "isk quota exceeded", "EDQUOT"}) &&
+         !contains_any(text, {"inotify", "file watchers"});
+}
+
+bool is_failed_fetch(std::string_view message) {
+  return contains_any(message, {"TypeError: fetch failed", "TypeError: terminated",
+                                "TypeError: Failed to fetch", "TypeError: error sending request"});
+}
+
+bool suggests_programming_error(std::string_view message) {
+  constexpr std::string_view signs[] = {
+      // Several languages
+      "ssertion", "Check failed", "Sanitizer", "out of bounds", "out of range", "out_of_range",
+      "logic_error", "runtime error", "on a `None` value", "with overflow", "SIGSEGV", "SIGABRT",
+      // The JVM
+      "NullPointer", "OutOfBounds", "ClassCast", "ConcurrentModification", "NoSuchElement",
+      "ArithmeticException", "StackOverflow",
+      // Python, Ruby and JavaScript
+      "TypeError", "KeyError", "IndexError", "AttributeError", "NameError", "UnboundLocalError",
+      "ZeroDivisionError", "RecursionError", "NoMethodError", "ReferenceError", "RangeError",
+      // Erlang
+      "badmatch", "badarg", "badarith", "function_clause", "case_clause"};
+  return !is_failed_fetch(message) && std::ranges::any_of(signs, [&](std::string_view sign) {
+    return message.find(sign) != message.npos;
+  });
+}
+
 void CrashScanner::take(std::string_view line, Time now) {
   std::string storage;
   line = plain_log_line(line.substr(0, max_line_length), storage);

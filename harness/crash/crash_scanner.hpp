@@ -112,6 +112,14 @@ class CrashScanner {
 
 // Whether the text names a full or failing disk, in the words of any of these runtimes.
 bool mentions_disk_error(std::string_view text);
+// Whether the text names a disk that has no space left, or an exhausted quota.
+bool mentions_full_disk(std::string_view text);
+// Whether an error's message looks like a bug rather than an ordinary failure. This only decides
+// the order of lists, so it includes errors that are sometimes deliberate.
+bool suggests_programming_error(std::string_view message);
+// Whether the message is one of the TypeErrors with which JavaScript's fetch() reports a failed
+// connection.
+bool is_failed_fetch(std::string_view message);
 // Replaces a mangled C++ name at the start of a frame.
 std::string demangled(std::string_view frame);
 // Whether a frame has the mangled name of a function in namespace std.

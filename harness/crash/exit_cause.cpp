@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "checkers/history/shown_text.hpp"
+#include "harness/cut_line.hpp"
 #include "harness/store.hpp"
 
 namespace faultrig {
@@ -19,6 +20,8 @@ namespace {
 constexpr Duration report_window = std::chrono::seconds(5);
 // Between a failed assertion and its abort, a program may dump its state or test its memory.
 constexpr Duration abort_window = std::chrono::seconds(60);
+// An error that another one has caused follows it at once.
+constexpr Duration consequence_window = std::chrono::milliseconds(500);
 constexpr std::size_t max_open_reports = 16;
 constexpr std::size_t max_recent_lines = 200;
 constexpr std::size_t context_lines = 3;
@@ -84,6 +87,17 @@ bool is_programming_error(const CrashReport& report) {
   if (report.runtime == native && !report.message.empty()) {
     return !report.message.starts_with("Guru Meditation");
   }
+  // "DuplicateKeyError" and "HostNameError" are ordinary errors.
+  const auto is_other_class = [](std::string_view text) {
+    const std::string_view name = text.substr(0, text.find(':'));
+    return std::ranges::any_of(
+        std::initializer_list<std::string_view>{"KeyError", "IndexError", "TypeError", "NameError"},
+        [&](std::string_view end) {
+          return name.size() > end.size() && name.ends_with(end) &&
+                 std::isalpha(static_cast<unsigned char>(name[name.size() - end.size() - 1])) != 0;
+        });
+  };
+  if (is_failed_fetch(report.message) || is_other_class(report.message)) return false;
   const auto names_bug = [](std::string_view text) {
     return contains_any(
         text, {"ssertion",          "runtime error",     "concurrent map",   "out of bounds",
@@ -94,6 +108,37 @@ bool is_programming_error(const CrashReport& report) {
                "StackOverflow",     "std::out_of_range", "std::logic_error", "std::bad_optional"});
   };
   return report.runtime == sanitizer || names_bug(report.message);
+}
+
+// Whether a process can print this report and carry on. Python and Ruby print a caught exception
+// just like an uncaught one, and the JVM outlives its main thread.
+bool may_be_survived(const CrashReport& report) {
+  using enum CrashReport::Runtime;
+  if (report.runtime == sanitizer) return false;  // it decides the exit status
+  return report.severity != CrashReport::Severity::fatal || report.runtime == python ||
+         report.runtime == jvm_or_node || contains_any(report.message, {":in `", ":in '"});
+}
+
+// Whether `earlier` is what ended the process, although `later` was printed after it.
+bool is_underlying_cause(const CrashReport& earlier, const CrashReport& later) {
+  if (!may_be_survived(earlier)) return true;
+  // A main thread ends only once, so it had caught the first of two exceptions.
+  const bool are_both_fatal = earlier.severity == CrashReport::Severity::fatal &&
+                              later.severity == CrashReport::Severity::fatal;
+  if (are_both_fatal && earlier.runtime == later.runtime) return false;
+  return later.first_seen <= earlier.last_seen + consequence_window;
+}
+
+// What keeps a correct service from starting although its dependencies are healthy, such as a lock
+// or a connection that its previous process still holds.
+bool is_waiting_error(const CrashReport& report) {
+  const auto names_one = [](std::string_view text) {
+    return contains_any(
+        text, {"onnect", "ECONN", " lock", "Lock", "LOCK", "lease", "Lease", "imeout", "imed out",
+               "TIMEDOUT", "in use", "already", "navailable"});
+  };
+  return names_one(report.message) || names_one(report.root_cause) ||
+         is_failed_fetch(report.message);
 }
 
 bool mentions_port_in_use(std::string_view line) {
@@ -141,6 +186,7 @@ std::optional<ExitStatus> parse_exit_status(std::string_view text) {
 }
 
 void ProcessLog::take(std::string_view line, Time now) {
+  if (line.ends_with(cut_line_mark)) return;
   line = line.substr(0, CrashScanner::max_line_length);
   const bool is_from_wrapper =
       (line.starts_with("faultrig: ") && line.find(" ended (") != std::string_view::npos) ||
@@ -238,6 +284,10 @@ std::optional<CrashReport> ProcessLog::take_cause(const ExitStatus& status, Time
   const bool is_signal = !crash_meaning(status.signal).empty();
   const auto is_cause = [&](const CrashReport& report) {
     const bool may_be_slow = is_signal && report.severity == fatal;
+    // A program that dies of an exception exits, or aborts at once.
+    if (may_be_slow && may_be_survived(report) && report.last_seen + 2 * consequence_window < at) {
+      return false;
+    }
     if (report.last_seen + (may_be_slow ? abort_window : report_window) < at) return false;
     if (report.severity == fatal) return status.code != 0;
     if (is_network_error(report)) return false;
@@ -247,9 +297,16 @@ std::optional<CrashReport> ProcessLog::take_cause(const ExitStatus& status, Time
     return status.code != 0 &&
            (is_last || (is_signal && report.runtime == CrashReport::Runtime::native));
   };
-  const auto cause = std::ranges::find_if(reports, is_cause);
+  auto cause = reports.end();
+  bool follows_disk_error = false;
+  for (auto earlier = reports.end(); earlier != reports.begin();) {
+    if (!is_cause(*--earlier)) continue;
+    follows_disk_error = follows_disk_error || earlier->mentions_disk_error;
+    if (cause == reports.end() || is_underlying_cause(*earlier, *cause)) cause = earlier;
+  }
   if (cause == reports.end()) return std::nullopt;
   CrashReport report = std::move(*cause);
+  report.mentions_disk_error = follows_disk_error;
   if (report.stack.empty() && cause + 1 != reports.end()) report.stack = reports.back().stack;
   reports.erase(cause, reports.end());
   return report;
@@ -282,6 +339,10 @@ ProcessLog::Outcome ProcessLog::explain_exit(std::string_view how, Time at,
   const auto is_allowed = [&](const std::string& line) {
     return std::ranges::any_of(allowed, [&](const LogExpression& one) { return one.is_in(line); });
   };
+  // Whatever a program does after a write has failed, it may be the host's fault.
+  if (faults.is_host_disk_full || (faults.uses_host_disk && was_logged(mentions_full_disk))) {
+    return outcome(ExitCause::host_disk_full);
+  }
   if (std::ranges::count(policy.allowed_statuses, status.code) > 0 || was_logged(is_allowed) ||
       (report && is_allowed(report->message))) {
     return outcome(ExitCause::allowed);
@@ -301,7 +362,9 @@ ProcessLog::Outcome ProcessLog::explain_exit(std::string_view how, Time at,
       return outcome(ExitCause::disk_fault);
     }
     if (was_logged(mentions_port_in_use)) return outcome(ExitCause::port_in_use);
-    if (!report || faults.is_connecting) return outcome(ExitCause::unexplained);
+    if (!report || faults.is_connecting || (faults.is_starting && is_waiting_error(*report))) {
+      return outcome(ExitCause::unexplained);
+    }
   }
   if (is_bare_abort) {  // C has no exceptions: a program prints the error and aborts
     const auto last = recent_.end() - std::min(std::ssize(recent_), std::ptrdiff_t{context_lines});

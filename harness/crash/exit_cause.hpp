@@ -35,13 +35,14 @@ std::optional<ExitStatus> parse_exit_status(std::string_view text);
 
 enum class ExitCause : std::uint8_t {
   crash,
-  allowed,      // by the manifest
-  killed,       // by a SIGKILL that was not ours, which is what the OOM killer sends
-  disk_fault,   // the process gave up on a disk that failed
-  corruption,   // the process refused data in which a fault had flipped bits
-  removed,      // the node was removed from the cluster
-  port_in_use,  // the kernel still held the port of the previous process
-  unexplained,  // no sign of a crash, and none of these reasons
+  allowed,         // by the manifest
+  killed,          // by a SIGKILL that was not ours, which is what the OOM killer sends
+  disk_fault,      // the process gave up on a disk that failed
+  host_disk_full,  // the disk was full, and no fault had filled it
+  corruption,      // the process refused data in which a fault had flipped bits
+  removed,         // the node was removed from the cluster
+  port_in_use,     // the kernel still held the port of the previous process
+  unexplained,     // no sign of a crash, and none of these reasons
 };
 
 // What had been done to a process by the time that it exited.
@@ -49,7 +50,11 @@ struct FaultExposure {
   bool disk_failed = false;
   bool data_corrupted = false;
   bool removed = false;
-  bool is_connecting = false;  // it has just been restarted, and depends on another service
+  // It has just been restarted, depends on another service, and has not served a client yet.
+  bool is_starting = false;
+  bool is_connecting = false;      // the same, and that service may have been out of reach
+  bool uses_host_disk = false;     // no fault has filled a disk, so a full one is the host's
+  bool is_host_disk_full = false;  // as measured
 };
 
 // The output of one process, from its start to its exit.

@@ -82,6 +82,7 @@ void read_command_service(const TomlTable& table, const NodeReader& read_node,
   ServiceNames known = {"recipe", "replicas", "depends_on"};
   known.insert(known.end(), of_node.begin(), of_node.end());
   known.insert(known.end(), of_root.begin(), of_root.end());
+  known.emplace_back("restart");
   table.options.expect_only(known);
   table.expect_only_tables(known);
   if (table.options.texts("command", {}).empty() && !table.lists.contains("processes")) {
@@ -102,6 +103,7 @@ void read_command_service(const TomlTable& table, const NodeReader& read_node,
   TomlTable root = table_with_keys(table, of_root);
   root.tables.emplace("node", table_with_keys(table, of_node));
   read_node(root, node);
+  node.failures.restarts = table.options.boolean("restart", true);
   if (!table.options.has("port")) node.ready_when_port_accepts = false;
 }
 
@@ -249,6 +251,10 @@ void read_services(const TomlTable& root, const NodeReader& read_node, TargetMan
   for (const auto& [name, entry] : tables.options.entries()) tables.table(name);
   for (const auto& [name, list] : tables.lists) tables.table(name);
   if (tables.tables.empty()) throw tables.options.error("", "`services` is empty");
+  if (std::ssize(tables.tables) > max_replicas_in_all) {  // reading them takes quadratic time
+    throw tables.options.error(
+        "", fmt::format("the services have more than {} replicas in all", max_replicas_in_all));
+  }
   for (const auto& [name, table] : tables.tables) {
     check_service_name(name, table.options);
     Service& service = manifest.services.emplace_back();

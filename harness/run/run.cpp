@@ -444,6 +444,24 @@ class RunInProgress {
     return true;
   }
 
+  // A node may stop serving on purpose after a disk error, so it gets one restart before the system
+  // is blamed.
+  void retry_after_disk_errors() {
+    if (parts_.supervisor == nullptr || !record_.healed || !watch_.stopped().empty()) return;
+    RecoveryRecord* const recovery = record_.recovery ? &*record_.recovery : nullptr;
+    const bool has_failed =
+        recovery != nullptr && (recovery->unserved_since || !recovery->not_listening.empty() ||
+                                !recovery->unresponsive.empty());
+    if (!has_failed && parts_.stuck_nodes().empty()) return;
+    if (!parts_.supervisor->restart_after_disk_errors()) return;
+    if (recovery != nullptr) *recovery = {recovery->timeout, recovery->needs_operator};
+    record_.connected.reset();
+    wait_for_system([&] { measure_connectivity(); });
+    if (has_failed && watch_.stopped().empty()) wait_for_system([&] { final_phase(); });
+    if (watch_.stopped().empty()) wait_for_system([&] { await_responses(); });
+    if (record_.connected && watch_.stopped().empty()) wait_for_system([&] { come_to_rest(); });
+  }
+
   // --- ending ---
 
   void finish() {
@@ -482,6 +500,7 @@ class RunInProgress {
     if (record_.connected && !is_stuck && watch_.stopped().empty()) {
       wait_for_system([&] { come_to_rest(); });
     }
+    if (has_questions && !broken_promise_) attempt([&] { retry_after_disk_errors(); });
     watch_.begin_phase(RunPhase::stopping, Time{});
     if (record_.ready) {
       watch_.look_at_everything();

@@ -1,13 +1,18 @@
 #include "harness/run/supervisor.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cerrno>
+#include <filesystem>
 #include <stdexcept>
 #include <utility>
 
+#include "harness/faults/fault_catalog.hpp"
 #include "harness/plan/manifest_services.hpp"
 #include "harness/run/member_log.hpp"
+#include "harness/run/run.hpp"
 
 namespace faultrig {
 namespace {
@@ -27,6 +32,13 @@ constexpr Duration wait_before_early_start = std::chrono::milliseconds(500);
 // A service may wait this long for a dependency before it gives up starting.
 constexpr Duration max_connect_time = std::chrono::seconds(10);
 constexpr std::size_t failed_start_lines = 3;
+// A worker may exit with status 0 after every batch of work.
+constexpr Duration max_worker_backoff = std::chrono::seconds(1);
+constexpr int max_early_exits = 3;
+// With less free space than this, a disk is full whatever a node says.
+constexpr std::uintmax_t min_free_bytes = 1 << 20;
+// With less than this, a running node is believed when it says so. Databases reserve large files.
+constexpr std::uintmax_t ample_free_bytes = 1 << 30;
 
 // "etcd.service: Main process exited, code=killed, status=6/ABRT" gives "signal 6".
 std::string exit_in_journal(std::string_view line) {
@@ -56,9 +68,14 @@ Supervisor::Supervisor(Cluster& cluster, const TargetManifest& manifest, const R
   }
   for (const NodeName& name : cluster.nodes()) {
     Node& node = nodes_.emplace_back(name, tracebacks_);
-    node.has_dependencies = std::ranges::any_of(manifest.services, [&](const Service& service) {
-      return !service.depends_on.empty() && !replicas_among({name}, service.name).empty();
-    });
+    for (const Service& service : manifest.services) {
+      if (replicas_among({name}, service.name).empty()) continue;
+      node.is_service = true;
+      node.has_dependencies = !service.depends_on.empty();
+      node.may_restart = service.node.failures.restarts;
+      node.may_be_job = service.node.command.empty() && !service.gets_clients;
+      node.is_worker = node.may_be_job || !service.node.ready_when_port_accepts;
+    }
     if (logs == nullptr) continue;
     node.log_file.emplace(logs->file("nodes") / name / "log.txt", CrashScanner::max_line_length);
     node.sdk_file.emplace(logs->file("nodes") / name / sdk_output_file, max_sdk_line_length);
@@ -110,6 +127,7 @@ void Supervisor::release(const NodeName& name) {
 void Supervisor::set_disk(const NodeName& name, const DiskRule& rule) {
   Node& node = node_named(name);
   node.is_disk_failing = rule.is_full || rule.is_broken;
+  has_filled_disk_ = has_filled_disk_ || rule.is_full;
   node.faults.disk_failed = node.faults.disk_failed || node.is_disk_failing;
   inner().disks().set_disk(name, rule);
 }
@@ -174,7 +192,95 @@ int Supervisor::begin_removal(const NodeName& name, const NodeName& other) {
   return inner().members().begin_removal(name, other);
 }
 
-void Supervisor::begin(Duration startup_time) { startup_time_ = startup_time; }
+void Supervisor::follow(RunParts& parts) {
+  injector_ = &parts.injector;
+  if (std::ranges::any_of(nodes_, &Node::is_service)) {
+    parts.on_event.join([this](const Event& event) { see(event); });
+  }
+}
+
+void Supervisor::see(const Event& event) {
+  if (event.type == EventType::invoke) {
+    invoked_[event.process] = event.time;
+    return;
+  }
+  const auto invoked = invoked_.extract(event.process);
+  const auto node = std::ranges::find(nodes_, event.node, &Node::name);
+  if (invoked.empty() || event.type != EventType::ok || node == nodes_.end()) return;
+  node->has_served = node->has_served || invoked.mapped() >= node->started;
+  node->has_worked = true;
+  node->is_worker = node->may_be_job = false;
+}
+
+bool Supervisor::has_had_faults() const {
+  return injector_ == nullptr || !injector_->records().empty();
+}
+
+// Whether the node's current process may have found another service out of reach by that time. A
+// service that has just been restarted may take as long as the cluster did to get ready.
+bool Supervisor::was_disturbed(const Node& node, Time until) const {
+  if (injector_ == nullptr) return true;
+  const Time since = node.started - std::max<Duration>(max_connect_time, 2 * ready_);
+  const auto disturbs = [&](const FaultRecord& fault) {
+    const bool only_stops_it = holds_down(fault) && fault.targets == std::vector{node.name};
+    return !only_stops_it && fault.started <= until && fault.ended.value_or(until) >= since;
+  };
+  return std::ranges::any_of(injector_->records(), disturbs) ||
+         std::ranges::any_of(nodes_, [&](const Node& other) {
+           return &other != &node && !other.is_worker && (other.exit || other.last_exit >= since);
+         });
+}
+
+bool Supervisor::has_less_space_than(std::uintmax_t bytes) const {
+  if (logs_ == nullptr) return false;
+  std::error_code error;
+  const std::filesystem::space_info space = std::filesystem::space(logs_->path(), error);
+  return !error && space.capacity > 0 && space.available < bytes;
+}
+
+void Supervisor::note_full_disk(const Node& node) {
+  if (error_) return;
+  error_.emplace("cannot store the data of", node.name, ENOSPC,
+                 fmt::format("no fault filled this disk; free some space on the host, or choose "
+                             "another folder with --runs (see nodes/{}/log.txt)",
+                             node.name));
+}
+
+// A service that cannot run without any fault has a mistake in its setup.
+void Supervisor::count_early_exit(Node& node, const ProcessLog::Outcome& outcome) {
+  if (node.has_worked || (node.early_exits == 0 && has_had_faults())) return;
+  if (++node.early_exits < max_early_exits || has_had_faults() || error_) return;
+  const std::vector<std::string> lines = node.log.last_lines(failed_start_lines);
+  error_.emplace(
+      "cannot run",
+      fmt::format("service {}: it ended with {} in each of {} attempts before any fault", node.name,
+                  outcome.exit, node.early_exits),
+      0,
+      lines.empty() ? "its log is empty" : fmt::format("it logged: {}", fmt::join(lines, " | ")));
+}
+
+void Supervisor::begin(Duration startup_time) {
+  startup_time_ = startup_time;
+  ready_ = clock_();
+}
+
+bool Supervisor::restart_after_disk_errors() {
+  if (logs_ == nullptr) return false;
+  bool has_restarted = false;
+  for (Node& node : nodes_) {
+    if (!node.faults.disk_failed || node.is_disk_failing || node.is_stopped ||
+        status(node.name).state != NodeState::running) {
+      continue;
+    }
+    kill(node.name);
+    start(node.name);
+    node.backoff = {};
+    restarted_after_disk_errors_.push_back(node.name);
+    has_restarted = true;
+  }
+  if (has_restarted) restarts_ = policy_.restarts;
+  return has_restarted;
+}
 
 void Supervisor::begin_recovery() {
   recovery_began_ = clock_();
@@ -193,10 +299,11 @@ void Supervisor::poll() {
         !node.log_file || (had_exited && !has_output) || now >= node.exit->at + max_log_delay;
     if (is_log_complete) explain_exit(node);
     // A disk fault restarts the node itself when it ends, and so does a membership change.
-    const bool may_start = restarts_ && !node.is_disk_failing && !node.faults.removed &&
+    const bool may_start = restarts_ && !error_ && !node.is_disk_failing && !node.faults.removed &&
                            (recovery_began_ || !node.waits_for_healing);
     if (had_exited && node.restart_at && now >= *node.restart_at && may_start) start(node.name);
   }
+  if (error_) throw EnvironmentError(*error_);
 }
 
 void Supervisor::check_status(Node& node) {
@@ -231,13 +338,18 @@ void Supervisor::take_line(Node& node, std::string_view line) {
   for (const std::string& prefix : log_prefixes_) {
     if (line.starts_with(prefix)) line.remove_prefix(prefix.size());
   }
+  if (!has_filled_disk_ && mentions_full_disk(line) && has_less_space_than(ample_free_bytes)) {
+    note_full_disk(node);
+  }
   // systemd may restart a unit before its status shows the exit, but the journal always has it.
   const std::string how = runs_under_systemd_ ? exit_in_journal(line) : "";
   if (how.empty()) return node.log.take(line, clock_());
+  node.faults.uses_host_disk = !has_filled_disk_;
   ProcessLog::Outcome outcome =
       node.log.explain_exit(how, clock_(), node.faults, policy_, allowed_);
   node.systemd_reported_exit = outcome.crash.has_value();
   if (outcome.crash) crashes_.add(std::move(*outcome.crash));
+  if (outcome.cause == ExitCause::host_disk_full) note_full_disk(node);
   node.log = ProcessLog(node.name, tracebacks_);
 }
 
@@ -250,8 +362,14 @@ void Supervisor::explain_exit(Node& node) {
     node.log.take(line, exit.at);
     rest.remove_prefix(std::min(rest.size(), line.size() + 1));
   }
-  node.faults.is_connecting =
-      node.has_dependencies && node.is_restarted && exit.at - node.started < max_connect_time;
+  const Duration lifetime = exit.at - node.started;
+  node.last_exit = exit.at;
+  node.has_worked = node.has_worked || exit.at - std::max(node.started, ready_) >= max_connect_time;
+  node.faults.is_starting =
+      node.has_dependencies && node.is_restarted && !node.has_served && lifetime < max_connect_time;
+  node.faults.is_connecting = node.faults.is_starting && was_disturbed(node, exit.at);
+  node.faults.uses_host_disk = logs_ != nullptr && !has_filled_disk_;
+  node.faults.is_host_disk_full = has_less_space_than(min_free_bytes);
   ProcessLog::Outcome& outcome = exit.outcome.emplace(
       node.log.explain_exit(exit.status.how, exit.at, node.faults, policy_, allowed_));
   if (node.systemd_reported_exit) {
@@ -259,8 +377,14 @@ void Supervisor::explain_exit(Node& node) {
   } else if (outcome.crash) {
     crashes_.add(*outcome.crash);
   }
-  schedule_restart(node, outcome.cause, exit.at - node.started);
-  const bool is_attempt = recovery_began_ && node.started >= *recovery_began_;
+  if (outcome.cause == ExitCause::host_disk_full) note_full_disk(node);
+  const bool is_unexplained = outcome.cause == ExitCause::unexplained;
+  node.is_between_runs = node.is_worker && is_unexplained && outcome.exit == ExitStatus().text();
+  if (node.is_service && is_unexplained && !node.is_between_runs) count_early_exit(node, outcome);
+  schedule_restart(node, outcome.cause, lifetime);
+  // A service that has never worked says nothing about recovery.
+  const bool is_attempt = recovery_began_ && node.started >= *recovery_began_ &&
+                          !node.is_between_runs && (node.has_worked || node.early_exits == 0);
   if (is_attempt && outcome.cause == ExitCause::unexplained && node.restart_at) {
     node.failed_start = {node.name, node.failed_start.attempts + 1, outcome.exit,
                          node.log.last_lines(failed_start_lines)};
@@ -270,22 +394,35 @@ void Supervisor::explain_exit(Node& node) {
 }
 
 void Supervisor::schedule_restart(Node& node, ExitCause cause, Duration lifetime) {
-  const bool failed_to_start = node.faults.is_connecting ||
-                               (node.is_restarted && lifetime < startup_time_.value_or(Duration{}));
+  const bool failed_to_start =
+      !node.is_between_runs &&
+      (node.faults.is_starting ||
+       (node.is_restarted && !node.has_served && lifetime < startup_time_.value_or(Duration{})));
   if (recovery_began_ && cause == ExitCause::crash) ++node.crashes_in_recovery;
+  const bool has_finished =
+      node.may_be_job && node.is_between_runs && !node.is_restarted && !has_had_faults();
   if (cause == ExitCause::corruption || cause == ExitCause::removed ||
+      cause == ExitCause::host_disk_full || !node.may_restart || has_finished ||
       node.crashes_in_recovery >= max_crashes_in_recovery) {
     return;
   }
   if (cause == ExitCause::unexplained || cause == ExitCause::port_in_use) {
     // There is no status if a simulated program hangs or breaks the protocol.
     const auto status = node.exit ? parse_exit_status(node.exit->status.how) : std::nullopt;
-    if (!status || (!failed_to_start && (status->code == 0 || !policy_.checks_recovery))) return;
-    node.has_given_up = node.has_given_up || !failed_to_start;
-    node.waits_for_healing = !failed_to_start;
+    if (node.is_service) {
+      // Many services exit when they lose a dependency, and rely on being started again.
+      const bool has_reason =
+          failed_to_start || (status && status->code == 0) || was_disturbed(node, clock_());
+      node.has_given_up = node.has_given_up || !has_reason;
+    } else {
+      if (!status || (!failed_to_start && (status->code == 0 || !policy_.checks_recovery))) return;
+      node.has_given_up = node.has_given_up || !failed_to_start;
+      node.waits_for_healing = !failed_to_start;
+    }
   }
+  const Duration limit = node.is_between_runs ? max_worker_backoff : max_backoff;
   node.backoff =
-      lifetime < max_backoff ? std::clamp(node.backoff * 2, min_backoff, max_backoff) : min_backoff;
+      lifetime < max_backoff ? std::clamp(node.backoff * 2, min_backoff, limit) : min_backoff;
   node.restart_at = clock_() + node.backoff;
   node.probation =
       failed_to_start ? lifetime + std::min(lifetime, max_backoff) + max_backoff / 4 : Duration{};
@@ -306,7 +443,7 @@ void Supervisor::begin_process(Node& node) {
   node.log = ProcessLog(node.name, tracebacks_);
   node.started = clock_();
   node.is_restarted = startup_time_.has_value();
-  node.is_stopped = node.systemd_reported_exit = node.waits_for_healing = false;
+  node.is_stopped = node.has_served = node.systemd_reported_exit = node.waits_for_healing = false;
   node.faults.disk_failed = node.is_disk_failing;
   node.exit.reset();
   node.restart_at.reset();
@@ -316,6 +453,7 @@ bool Supervisor::is_restarting() const {
   const Time now = clock_();
   return std::ranges::any_of(nodes_, [&](const Node& node) {
     if (node.is_stopped || node.faults.removed) return false;
+    if (node.is_between_runs && recovery_began_ && node.started >= *recovery_began_) return false;
     if (node.exit) return !node.exit->outcome || (restarts_ && node.restart_at);
     return now < node.started + node.probation;
   });
@@ -337,7 +475,17 @@ std::vector<FailedStart> Supervisor::failed_starts() const {
 
 void Supervisor::note_in(RunRecord& record) {
   if (!startup_time_) return;
+  for (const NodeName& node : restarted_after_disk_errors_) {
+    record.warnings.push_back(fmt::format(
+        "{} was restarted, because it may have stopped working on purpose after a disk error",
+        node));
+  }
   for (Node& node : nodes_) {
+    if (node.is_between_runs && node.is_restarted) {  // it would have been started again
+      const auto stored = std::ranges::find(record.nodes, node.name, &NodeRecord::name);
+      const auto status = parse_exit_status(stored->down_at_end);
+      if (status && status->code == 0) stored->down_at_end.clear();
+    }
     if (node.joining_since && logs_ != nullptr && !membership_.starts_first) {
       record.warnings.push_back(
           fmt::format("`membership.add` did not succeed for {}; if the system only adds nodes that "
@@ -355,6 +503,7 @@ void Supervisor::note_in(RunRecord& record) {
         fmt::format("{} logged so fast that {} MiB were not searched for tracebacks", node.name,
                     (node.log_file->skipped_bytes() >> 20) + 1));
   }
+  if (error_ && record.environment_error.empty()) record.environment_error = error_->what();
   record.crashes = crashes_;
   record.tracebacks = tracebacks_;
   record.assertions = assertions_.record();

@@ -4,22 +4,29 @@
 // The run and the nemesis use the cluster through it. That way it sees a dead process before a
 // fault kills or restarts the node, and knows which faults each process has lived through.
 //
+// The services of an application are restarted however they exit, as they are in production. A full
+// disk that no fault has filled ends the run as an error of the environment.
+//
 // Cost: poll() asks for each node's status and reads at most 1 MiB of its log.
 #pragma once
 
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "harness/crash/crash.hpp"
 #include "harness/crash/exit_cause.hpp"
+#include "harness/errors.hpp"
 #include "harness/plan/manifest.hpp"
 #include "harness/run/forwarding_cluster.hpp"
 #include "harness/run/run_record.hpp"
 #include "harness/store.hpp"
 
 namespace faultrig {
+
+struct RunParts;
 
 class Supervisor final : public ForwardingCluster, public DiskControl, public MemberControl {
  public:
@@ -45,16 +52,22 @@ class Supervisor final : public ForwardingCluster, public DiskControl, public Me
   bool terminate(const NodeName& node) override;
   int begin_removal(const NodeName& node, const NodeName& other) override;
 
+  // Lets it see the run's faults and the clients' requests.
+  void follow(RunParts& parts);
   // The cluster is ready. Until then an exit is a setup error, which readiness.hpp reports. A
   // restarted process that exits within `startup_time` has failed to start.
   void begin(Duration startup_time);
-  // To be called a few times a second. Throws EnvironmentError if the backend does.
+  // To be called a few times a second. Throws EnvironmentError if the backend does, if the host's
+  // disk is full, or if a service keeps exiting before the first fault.
   void poll();
   // The faults are about to be healed. Failed starts count from now on.
   void begin_recovery();
   // Whether a node waits for its restart, or has not yet outlived its last failed start.
   bool is_restarting() const;
   void stop_restarting() { restarts_ = false; }
+  // A process may stop serving on purpose after its disk calls have failed. This restarts each such
+  // process of a live run, and returns whether there was one. Call it before blaming the system.
+  bool restart_after_disk_errors();
 
   const FailurePolicy& policy() const { return policy_; }
   bool has_finding() const { return !crashes_.distinct.empty() || assertions_.has_failure(); }
@@ -76,7 +89,15 @@ class Supervisor final : public ForwardingCluster, public DiskControl, public Me
 
     NodeName name;
     std::optional<LogFollower> log_file, sdk_file;
+    bool is_service = false;
     bool has_dependencies = false;
+    bool may_restart = true;
+    bool is_worker = false;        // a service that need not listen, and has never served a client
+    bool may_be_job = false;       // a worker of a compose file, which does not say what it is
+    bool has_worked = false;       // one of its processes served a client or ran for a while
+    int early_exits = 0;           // before the first fault and before it has worked
+    bool is_between_runs = false;  // a worker whose last exit had status 0
+    std::optional<Time> last_exit;
     bool is_disk_failing = false;
     FaultExposure faults;
     std::optional<Time> joining_since;  // `add` has been tried since then, and has not succeeded
@@ -89,6 +110,7 @@ class Supervisor final : public ForwardingCluster, public DiskControl, public Me
     Time started{};
     bool is_restarted = false;  // it is not the node's first process
     bool is_stopped = false;    // a fault killed it, and will start the next one
+    bool has_served = false;
     bool systemd_reported_exit = false;
     std::optional<Exit> exit;
     std::optional<Time> restart_at;
@@ -104,6 +126,12 @@ class Supervisor final : public ForwardingCluster, public DiskControl, public Me
   bool read_output(Node& node, std::uint64_t max_bytes);
   void read_assertions_again(Node& node);
   void take_line(Node& node, std::string_view line);
+  void see(const Event& event);
+  bool has_had_faults() const;
+  bool was_disturbed(const Node& node, Time until) const;
+  bool has_less_space_than(std::uintmax_t bytes) const;
+  void note_full_disk(const Node& node);
+  void count_early_exit(Node& node, const ProcessLog::Outcome& outcome);
   void check_status(Node& node);
   void explain_exit(Node& node);
   void schedule_restart(Node& node, ExitCause cause, Duration lifetime);
@@ -119,7 +147,13 @@ class Supervisor final : public ForwardingCluster, public DiskControl, public Me
   std::function<Time()> clock_;
   bool restarts_;
   std::optional<Duration> startup_time_;  // set once the cluster is ready
+  Time ready_{};
   std::optional<Time> recovery_began_;
+  const FaultInjector* injector_ = nullptr;
+  std::map<ProcessId, Time> invoked_;      // the requests in flight, if there are services
+  bool has_filled_disk_ = false;           // by a fault
+  std::optional<EnvironmentError> error_;  // the first one; poll() throws it
+  std::vector<NodeName> restarted_after_disk_errors_;
   CrashList crashes_, tracebacks_;
   SdkAssertions assertions_;
   std::vector<Node> nodes_;

@@ -8,6 +8,7 @@
 
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/shown_text.hpp"
+#include "harness/crash/crash_scanner.hpp"
 #include "reports/words.hpp"
 
 namespace faultrig {
@@ -121,7 +122,11 @@ void explain_crashes(const CrashList& failures, const RunRecord& record, Chapter
 
 std::vector<std::string> crash_warnings(const RunRecord& record) {
   std::vector<std::string> warnings;
-  for (const Crash& traceback : record.tracebacks.distinct) {
+  std::vector<Crash> tracebacks = record.tracebacks.distinct;
+  std::ranges::stable_sort(tracebacks, {}, [](const Crash& traceback) {
+    return std::pair(!suggests_programming_error(traceback.message), traceback.count);
+  });
+  for (const Crash& traceback : tracebacks) {
     warnings.push_back(
         fmt::format("{} logged {} and {}, first at {}: {}", listed(traceback.nodes),
                     counted(static_cast<std::uint64_t>(traceback.count), "traceback"),

@@ -260,6 +260,56 @@ TEST(ExitCause, an_exit_without_a_report_of_its_own_is_not_a_crash) {
   EXPECT_EQ(ExitedProcess("").exit("signal 15 (SIGTERM)").cause, ExitCause::unexplained);
 }
 
+TEST(ExitCause, a_crash_is_named_after_the_error_that_ended_the_process) {
+  const std::string in_thread = "Exception in thread \"pool-1\" kv.Early\n\tat kv.A.f(A.java:1)\n";
+  struct Case {
+    std::string first, second, how, message;
+  };
+  const Case cases[] = {
+      {python_uncaught("KeyError: 5"), python_uncaught("Gap"), "exit 1", "Gap"},
+      {python_uncaught("KeyError: 5"), "", "signal 11", "SIGSEGV (segmentation fault)"},
+      {in_thread, java_uncaught("kv.Late"), "exit 1", "kv.Late"},
+      {"thread 'a' panicked at a.rs:1:1:\nearly\n", "thread 'main' panicked at b.rs:1:1:\nlate\n",
+       "exit 101", "panicked at b.rs:1:1: late"},
+      {"kv: Assertion `a' failed.\n", python_uncaught("Child"), "exit 1",
+       "kv: Assertion `a' failed."}};
+  for (const Case& one : cases) {
+    ExitedProcess process(one.first);
+    process.print(one.second, seconds(2));
+    EXPECT_EQ(process.exit(one.how, {}, seconds(2)).crash.value_or(Crash()).message, one.message);
+  }
+  ExitedProcess at_once(python_uncaught("KeyError: 5") + python_uncaught("Gap"));
+  EXPECT_EQ(at_once.exit("exit 1").crash.value_or(Crash()).message, "Gap");
+  EXPECT_EQ(at_once.tracebacks.distinct.at(0).message, "KeyError: 5");
+
+  ExitedProcess after_disk_error(python_uncaught("OSError: Input/output error") + "a\nb\nc\n");
+  after_disk_error.print(python_uncaught("RuntimeError: the writer has died"), seconds(2));
+  EXPECT_EQ(after_disk_error.exit("exit 1", during_disk_fault, seconds(2)).cause,
+            ExitCause::disk_fault);
+}
+
+TEST(ExitCause, a_service_may_fail_to_start_but_not_by_a_bug) {
+  const auto is_excused = [](const std::string& output, bool is_disturbed) {
+    const FaultExposure faults{.is_starting = true, .is_connecting = is_disturbed};
+    return ExitedProcess(output).exit("exit 1", faults).cause == ExitCause::unexplained;
+  };
+  EXPECT_TRUE(is_excused(node_uncaught("TypeError: fetch failed"), true));
+  EXPECT_TRUE(is_excused(python_uncaught("pymongo.errors.DuplicateKeyError: leader"), true));
+  EXPECT_TRUE(is_excused(python_uncaught("ValueError: empty reply"), true));
+  EXPECT_TRUE(is_excused(python_uncaught("LockError: held by another worker"), false));
+  EXPECT_FALSE(is_excused(python_uncaught("ValueError: 70,00"), false));
+  EXPECT_FALSE(is_excused(node_uncaught("TypeError: x is not a function"), true));
+}
+
+TEST(ExitCause, a_disk_that_no_fault_has_filled_is_the_hosts) {
+  const std::string full = python_uncaught("OSError: [Errno 28] No space left on device");
+  EXPECT_EQ(ExitedProcess(full).exit("exit 1", {.uses_host_disk = true}).cause,
+            ExitCause::host_disk_full);
+  EXPECT_EQ(ExitedProcess("").exit("signal 7", {.is_host_disk_full = true}).cause,
+            ExitCause::host_disk_full);
+  EXPECT_EQ(ExitedProcess("").exit("signal 7", {.uses_host_disk = true}).cause, ExitCause::crash);
+}
+
 TEST(ExitCause, a_kill_from_outside_is_not_a_crash) {
   for (const char* how : {"signal 9 (SIGKILL)", "exit 137", "signal 9 (SIGKILL), out of memory"}) {
     EXPECT_EQ(ExitedProcess(go_panic("x")).exit(how).cause, ExitCause::killed) << how;
