@@ -173,6 +173,12 @@ std::optional<Verdict> check_catch_up(const RunRecord& record) {
               "no node reported a position; check [catch_up] in the manifest");
     return verdict;
   }
+  verdict.statistics = {{"furthest position", std::to_string(wait.furthest->position.value_or(0))}};
+  if (wait.furthest->position == 0) {
+    add_doubt(verdict, {UnknownCause::untried_rule},
+              "no node reported a position beyond 0; check [catch_up] in the manifest");
+    return verdict;
+  }
   const std::string goal =
       fmt::format("{} had reached {} at {}", wait.furthest->node,
                   wait.furthest->position.value_or(0), seconds(wait.furthest->reported));

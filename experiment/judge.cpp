@@ -45,7 +45,11 @@ Judgement judge(const History& history, std::span<const std::unique_ptr<Checker>
   if (record != nullptr) {
     if (record->simulation || record->traces || record->rules || record->terms_checked > 0 ||
         record->status || !record->broken_invariants.empty()) {
-      judgement.verdicts.push_back(judge_invariants(*record));
+      // A check that saw no evidence has not passed. The run's warnings say why.
+      Verdict invariants = judge_invariants(*record);
+      if (invariants.validity != Validity::valid || !invariants.statistics.empty()) {
+        judgement.verdicts.push_back(std::move(invariants));
+      }
     }
     if (record->crashes) judgement.verdicts.push_back(check_crashes(*record->crashes));
     if (record->assertions) judgement.verdicts.push_back(check_assertions(*record->assertions));

@@ -81,6 +81,12 @@ Verdict judge_progress(const RunRecord& record) {
     return verdict;
   }
   const ProgressRecord& progress = *record.progress;
+  if (progress.reached && record.plan.progress.count() == 0) {
+    verdict.validity = Validity::valid;
+    verdict.procedure = "whenever a majority was healthy and connected";
+    verdict.statistics = {{"longest wait", seconds(*progress.reached - progress.begun)}};
+    return verdict;
+  }
   if (progress.reached) {
     verdict.validity = Validity::valid;
     verdict.statistics = {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "checkers/history/shown_text.hpp"
+#include "harness/cut_line.hpp"
 #include "harness/store.hpp"
 #include "nemesis/waits.hpp"
 
@@ -19,6 +20,16 @@ constexpr const char* says_position = "^faultrig: position (\\d+)$";
 constexpr std::string_view agent_prefix = "faultrig: ";
 constexpr std::size_t max_line_bytes = 64 << 20;
 constexpr std::size_t backlog_bytes = 1 << 20;  // read_from returns no more at once
+
+// Where a line of the runner begins; npos if there is none.
+std::size_t runner_line_in(std::string_view line) {
+  const std::size_t at = line.find(agent_prefix);
+  if (at == 0 || at == std::string_view::npos) return at;
+  const std::string_view rest = line.substr(at + agent_prefix.size());
+  const bool is_ours = rest == "ready" || rest.starts_with("status ") ||
+                       rest.starts_with("leader ") || rest.starts_with("position ");
+  return is_ours ? at : std::string_view::npos;
+}
 
 }  // namespace
 
@@ -119,7 +130,29 @@ bool LogWatch::read_more(const NodeName& node, Log& log) {
   return text.size() >= backlog_bytes;
 }
 
+void LogWatch::note_restart(const NodeName& node) {
+  const auto log = logs_.find(node);
+  if (log != logs_.end()) read_more(node, log->second);
+  interrupted_.erase(node);
+}
+
+// A program that buffers its output writes parts of lines. A line of the runner may follow such a
+// part, and a kill may leave it unfinished.
 void LogWatch::take(const NodeName& node, const std::string& line) {
+  if (line.ends_with(cut_line_mark)) {
+    interrupted_.erase(node);
+    return;
+  }
+  if (const std::size_t ours = runner_line_in(line); ours != std::string::npos) {
+    if (ours > 0) interrupted_[node] += line.substr(0, ours);
+    return take_whole_line(node, line.substr(ours));
+  }
+  const auto start = interrupted_.extract(node);
+  if (start.empty()) return take_whole_line(node, line);
+  take_whole_line(node, start.mapped() + line);
+}
+
+void LogWatch::take_whole_line(const NodeName& node, const std::string& line) {
   // The output of a command is not something that the node logged, so no pattern may match it.
   if (line.starts_with("faultrig: ready.command failed") ||
       line.starts_with("faultrig: bootstrap.command failed")) {

@@ -33,6 +33,8 @@ class LogWatch final : public RunObserver {
   // For whoever has the lines already: who hears of events, and a line.
   void tell(std::function<void(const TraceEvent&)> to) { tell_ = std::move(to); }
   void take(const NodeName& node, const std::string& line);
+  // The node is about to get a new process, which will not finish the lines of the previous one.
+  void note_restart(const NodeName& node);
   // Reads what is new in the logs.
   void look(Time now);
   // Reads the logs to their ends, after the nodes have stopped.
@@ -55,6 +57,7 @@ class LogWatch final : public RunObserver {
     bool is_cut = false;     // that line is too long to keep
   };
   bool read_more(const NodeName& node, Log& log);
+  void take_whole_line(const NodeName& node, const std::string& line);
   void take_leader(const NodeName& node, const std::string& line);
   std::optional<AwaitedNode> missing() const;
 
@@ -64,6 +67,7 @@ class LogWatch final : public RunObserver {
   std::map<std::string, LogExpression> events_;  // by name
   std::string waits_for_;                        // in words, for whoever waits in vain
   std::map<NodeName, Log> logs_;
+  std::map<NodeName, std::string> interrupted_;  // the start of a line that one of ours has split
   std::set<NodeName> ready_nodes_;
   bool awaits_bootstrap_ = false;
   NodeName first_node_;                           // which runs `bootstrap.command`

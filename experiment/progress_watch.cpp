@@ -5,8 +5,10 @@
 #include <algorithm>
 
 #include "checkers/built_in_checks.hpp"
+#include "checkers/history/text_lines.hpp"
 #include "experiment/promises.hpp"
 #include "harness/faults/fault_catalog.hpp"
+#include "harness/node/message.hpp"
 #include "harness/plan/clock_speed.hpp"
 #include "harness/run/service.hpp"
 #include "harness/run/supervisor.hpp"
@@ -27,7 +29,9 @@ constexpr Duration unmeasured_wait = std::chrono::seconds(1);
 ProgressWatch::ProgressWatch(const TargetManifest& manifest, const RunPlan& plan)
     : request_timeout_(plan.timeout),
       speed_(clock_speed(plan)),
-      ends_run_(plan.expected_checker.empty() || plan.expected_checker == checks::progress) {
+      ends_run_(plan.expected_checker.empty() || plan.expected_checker == checks::progress),
+      has_services_(!manifest.services.empty()),
+      is_script_(has_file_ending(plan.workload, ".lua")) {
   if (plan.progress.count() > 0) return;
   RunPlan promised = plan;
   promise_progress(promised, manifest);
@@ -35,7 +39,10 @@ ProgressWatch::ProgressWatch(const TargetManifest& manifest, const RunPlan& plan
 }
 
 void ProgressWatch::follow(RunParts& parts, RunCallbacks& callbacks) {
-  if (within_.count() == 0 || parts.is_simulated || !parts.liars.empty()) return;
+  if (parts.is_simulated) within_ = {};
+  has_byzantine_nodes_ = !has_services_ && !parts.liars.empty();
+  if (within_.count() == 0 || has_byzantine_nodes_) return;
+  unasked_ = parts.liars;
   cluster_ = &parts.cluster;
   injector_ = &parts.injector;
   supervisor_ = parts.supervisor;
@@ -57,9 +64,17 @@ void ProgressWatch::see(const Event& event) {
     return;
   }
   const auto invoked = invoked_.extract(event.process);
-  if (invoked.empty()) return;
+  // A request that went straight to the database says nothing about the application.
+  if (invoked.empty() || unasked_.contains(event.node)) return;
   if (event.type == EventType::ok) latencies_[event.f] = event.time - invoked.mapped();
-  if (shows_service(event)) return restart_wait(event.time);
+  if (is_service(event)) {
+    const bool is_longest =
+        !longest_wait_ || event.time - began_ > *longest_wait_->reached - longest_wait_->begun;
+    if (!majority_.empty() && event.time >= began_ && is_longest) {
+      longest_wait_ = ProgressRecord{majority_, began_, within_, event.time};
+    }
+    return restart_wait(event.time);
+  }
   // A request that was already slow may simply have outgrown the clients' timeout.
   const auto latency = latencies_.find(event.f);
   const bool timed_out =
@@ -68,6 +83,16 @@ void ProgressWatch::see(const Event& event) {
   auto& [count, sent] = unserved_[event.node];
   ++count;
   sent = std::max(sent, invoked.mapped());
+}
+
+// The built-in clients report every refusal as `abort`. Only for a script's own requests and for a
+// lock that is taken can that be the system's answer.
+bool ProgressWatch::is_service(const Event& event) const {
+  const bool is_aborted =
+      event.error &&
+      error_word(*event.error) == error_name(static_cast<std::int64_t>(ErrorCode::abort));
+  if (is_aborted) return is_script_ || event.f == "acquire" || event.f == "release";
+  return shows_service(event);
 }
 
 void ProgressWatch::restart_wait(Time now) {
@@ -96,10 +121,20 @@ void ProgressWatch::look(Time now) {
   }
   // Every node must have failed several requests, the last of them sent after the time was up.
   const auto has_failed = [&](const NodeName& node) {
+    if (unasked_.contains(node)) return true;
     const auto& [count, sent] = unserved_[node];
     return count >= min_unserved_requests && sent >= began_ + within_;
   };
-  if (!measured_since_ || !std::ranges::all_of(majority, has_failed)) return;
+  if (!measured_since_) return;
+  if (const auto untried = std::ranges::find_if_not(majority, has_failed);
+      untried != majority.end()) {
+    if (now >= began_ + within_ + 2 * request_timeout_) untried_ = *untried;
+    return;
+  }
+  if (supervisor_ != nullptr && supervisor_->restart_after_disk_errors()) {
+    for (const NodeName& node : majority) nodes_[node].recovered = now + *ready_;
+    return restart_wait(now);
+  }
   ClockControl* const clocks = cluster_->controls().clocks;
   if (clocks != nullptr && clocks->slow_down()) {
     slowed_down_ = now;
@@ -146,7 +181,10 @@ std::vector<NodeName> ProgressWatch::healthy_majority(Time now) const {
     for (const NodeName& node : all) {
       if (!nodes_.at(node).began && (node == first || !is_cut(first, node))) part.push_back(node);
     }
-    bool is_healthy = part.size() * 2 > all.size();
+    const auto unasked = static_cast<std::size_t>(
+        std::ranges::count_if(part, [&](const NodeName& node) { return unasked_.contains(node); }));
+    bool is_healthy =
+        unasked == unasked_.size() && (part.size() - unasked) * 2 > all.size() - unasked;
     for (const NodeName& node : part) {
       is_healthy = is_healthy && is_sound(nodes_.at(node));
       for (const NodeName& other : all) {
@@ -176,13 +214,37 @@ bool ProgressWatch::has_harmless_faults(const std::vector<NodeName>& majority) c
   });
 }
 
+// Empty if the run has shown that clients were served in time.
+std::string ProgressWatch::why_unchecked() const {
+  if (has_byzantine_nodes_) return "a Byzantine node may delay the others";
+  if (!starvation_.empty()) {
+    return fmt::format(
+        "a healthy majority served no client for {} ms, but the host was overloaded: {}",
+        within_.count(), starvation_);
+  }
+  if (!untried_.empty()) {
+    return fmt::format(
+        "no client was served for {} ms, but {} got too few requests, or only slow ones; try more "
+        "--clients or a longer --timeout",
+        within_.count(), untried_);
+  }
+  if (!longest_wait_) return "no client was served while a majority was healthy and connected";
+  if (*longest_wait_->reached - longest_wait_->begun > within_) {
+    return fmt::format("one wait took longer than {} ms, but too few requests were sent during it",
+                       within_.count());
+  }
+  return "";
+}
+
 void ProgressWatch::note_in(RunRecord& record) {
   if (slowed_down_) record.slowed_down = slowed_down_;
-  if (violation_) record.progress = violation_;
-  if (violation_ || starvation_.empty()) return;
-  record.warnings.push_back(
-      fmt::format("a healthy majority served no client for {} ms, but the host was overloaded: {}",
-                  within_.count(), starvation_));
+  if (within_.count() == 0 || !record.main_ended) return;
+  const std::string why = why_unchecked();
+  if (violation_ || why.empty()) {
+    record.progress = violation_ ? violation_ : longest_wait_;
+  } else {
+    record.warnings.push_back("`progress.within` was not checked: " + why);
+  }
 }
 
 }  // namespace faultrig

@@ -7,12 +7,17 @@
 // on an overloaded host does not count, and one on fast clocks is repeated at normal speed. A
 // violation ends the main phase, so that the stacks of the nodes can be taken.
 //
+// Services that get no requests, such as an application's database, must all be healthy, and the
+// majority is one of the others. A run that passes records its longest wait as evidence; one that
+// could not measure any says so.
+//
 // Cost: a look at every link ten times a second.
 #pragma once
 
 #include <chrono>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -35,6 +40,8 @@ class ProgressWatch final : public RunObserver {
     Time recovered{};
   };
   void see(const Event& event);
+  bool is_service(const Event& event) const;
+  std::string why_unchecked() const;
   void look(Time now);
   void note_outages(Time now);
   std::vector<NodeName> healthy_majority(Time now) const;
@@ -45,9 +52,13 @@ class ProgressWatch final : public RunObserver {
   Duration request_timeout_;
   int speed_;
   bool ends_run_;
+  bool has_services_;
+  bool is_script_;
+  bool has_byzantine_nodes_ = false;
+  std::set<NodeName> unasked_;
   Cluster* cluster_ = nullptr;
   const FaultInjector* injector_ = nullptr;
-  const Supervisor* supervisor_ = nullptr;
+  Supervisor* supervisor_ = nullptr;
 
   std::optional<Time> ready_;
   Time last_look_{};
@@ -68,6 +79,8 @@ class ProgressWatch final : public RunObserver {
   std::optional<Time> slowed_down_;
   Time fast_until_{};  // no wait begins before the clocks have really slowed down
   std::optional<ProgressRecord> violation_;
+  std::optional<ProgressRecord> longest_wait_;  // that ended with a client being served
+  NodeName untried_;                            // it had too few requests while the time ran out
   std::string starvation_;
 };
 

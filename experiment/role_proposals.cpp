@@ -124,6 +124,26 @@ bool shows_violation(const TargetManifest& manifest,
   return !checker.violations().empty();
 }
 
+// [catch_up] needs a position that every node logs at every change. One that is logged only at the
+// start or at a snapshot makes a correct node look as if it had stayed behind.
+bool follows_every_change(const std::string& pattern,
+                          const std::map<std::string, std::string>& logs) {
+  const LogExpression position(pattern);
+  return std::ranges::all_of(logs, [&](const auto& log) {
+    std::istringstream lines(log.second);
+    std::optional<std::int64_t> last;
+    bool has_stepped = false;
+    for (std::string line; std::getline(lines, line);) {
+      const std::optional<std::int64_t> next = position.whole_number_in(line);
+      if (!next) continue;
+      if (next < last) return false;
+      has_stepped = has_stepped || (last && *next - 1 == *last);
+      last = next;
+    }
+    return has_stepped;
+  });
+}
+
 }  // namespace
 
 std::vector<RoleProposal> propose_roles(const TargetManifest& manifest,
@@ -158,7 +178,8 @@ std::vector<RoleProposal> propose_roles(const TargetManifest& manifest,
   }
   const RoleProposal position = proposal_for({{{{applied_index, "index", R"(\d+)"}}}}, logs);
   if (!manifest.catch_up.is_given() && !position.pattern.empty() &&
-      position.pattern.find('|') == std::string::npos) {
+      position.pattern.find('|') == std::string::npos &&
+      follows_every_change(position.pattern, logs)) {
     proposals.push_back({"catch_up", "log", position.pattern, position.example});
   }
   return proposals;

@@ -1,6 +1,7 @@
 // Proposes patterns for [roles] and [catch_up] from the logs of a run without faults. It looks for
 // lines that resemble those of well-known Raft libraries, turns each into a pattern of its own
-// words, and keeps a pattern only if the logs show no violation under it.
+// words, and keeps a pattern only if the logs show no violation under it. A position must also have
+// advanced on every node.
 //
 // Cost: a few matches for each line of the first megabyte of each log.
 #pragma once

@@ -78,7 +78,7 @@ StatusChecker::StatusChecker(const TargetManifest& manifest)
 
 void StatusChecker::take(const NodeName& name, const std::string& line, Time now) {
   const Node& node = nodes_[name];
-  const Report report{name, now, line, {}, 0, node.running, node.process};
+  const Report report{name, now, line, {}, 0, node.running, node.process, has_sole_voter_};
   const bool is_query = line.starts_with(status_prefix);
   if (is_query) take_query(report);
   const auto leader = leader_ && !is_query ? leader_->fields_in(line) : std::nullopt;
@@ -132,7 +132,9 @@ void StatusChecker::take_inferred(const Report& report, bool is_leader_line) {
   const auto term = integer_field(*fields, "term");
   Node& node = nodes_[report.node];
   if (!term || report.at < node.settled) return;
-  std::deque<Report>& last = node.groups[Value()].terms[Source::inferred];
+  Group& group = node.groups[Value()];
+  std::deque<Report>& last = group.terms[Source::inferred];
+  if (*term == 0 && !last.empty() && last.back().term > 0) note_term_zero(node, group, report);
   // In a pre-vote, a candidate may log a term that it does not enter.
   if (!last.empty() && *term < last.back().term - last.back().value.as_integer() &&
       !inferred_violation_) {
@@ -154,6 +156,9 @@ void StatusChecker::take_term(Source source, const Value& fields, std::optional<
   Node& node = nodes_[report.node];
   Group& group = node.groups[group_in(fields)];
   std::deque<Report>& earlier = group.terms[source];
+  if (*term == 0 && source != Source::leader && !earlier.empty() && earlier.back().term > 0) {
+    note_term_zero(node, group, report);
+  }
   const auto fall = [&](const Report& from) {
     return fmt::format("The term of {}{} fell from {} to {}", report.node, of_group(fields),
                        from.term, *term);
@@ -212,24 +217,34 @@ void StatusChecker::take_state(const Value& fields, Report report) {
   if (states_.size() > max_kept_states) states_.erase(states_.begin());
 }
 
-void StatusChecker::note_restart(const NodeName& name, Time now, Time settled) {
-  Node& node = nodes_[name];
+// A supervisor within the node, as in Erlang, restarts Raft without a new process.
+void StatusChecker::note_term_zero(const Node& node, Group& group, const Report& report) {
+  restart_group(node, group);
+  restarted_within_.insert(report.node);
+}
+
+void StatusChecker::restart_group(const Node& node, Group& group) {
   const auto is_stored = [&](const Report& report) {
     return node.running - report.running >= time_to_persist;
   };
-  for (auto& [id, group] : node.groups) {
-    for (const auto& [source, reports] : group.terms) {
-      for (const Report& report : reports) {
-        const bool binds =
-            source == Source::leader || (source != Source::inferred && is_stored(report));
-        if (binds && (!group.stored_term || report.term > group.stored_term->term)) {
-          group.stored_term = report;
-        }
+  const auto binds = [&](Source source, const Report& report) {
+    if (source == Source::leader) return !report.is_of_sole_voter || node.last_write > report.at;
+    return source != Source::inferred && is_stored(report);
+  };
+  for (auto& [source, reports] : group.terms) {
+    for (const Report& report : reports) {
+      if (binds(source, report) && (!group.stored_term || report.term > group.stored_term->term)) {
+        group.stored_term = report;
       }
     }
-    group.terms.clear();
-    std::erase_if(group.votes, [&](const auto& vote) { return !is_stored(vote.second); });
+    reports.clear();
   }
+  std::erase_if(group.votes, [&](const auto& vote) { return !is_stored(vote.second); });
+}
+
+void StatusChecker::note_restart(const NodeName& name, Time now, Time settled) {
+  Node& node = nodes_[name];
+  for (auto& [id, group] : node.groups) restart_group(node, group);
   ++node.process;
   node.restarted = now;
   node.settled = settled;
@@ -273,6 +288,10 @@ void StatusChecker::note_in(RunRecord& record) const {
     if (std::ranges::count(broken, violation.property, &BrokenInvariant::property) > 0) continue;
     const auto is_later = [&](const BrokenInvariant& other) { return other.at > violation.at; };
     broken.insert(std::ranges::find_if(broken, is_later), violation);
+  }
+  for (const NodeName& node : restarted_within_) {
+    record.warnings.push_back(fmt::format(
+        "the term of {} fell to 0, which was taken for a restart within its process", node));
   }
   if (!record.ready || !(term_ || vote_ || state_ || has_query_)) return;
   std::vector<std::string>& not_checked = record.status.emplace(counts_).not_checked;

@@ -3,7 +3,9 @@
 //
 // Each source of terms is compared only with itself while a process lives, because different
 // threads may log them. A node may log a term or a vote before it has stored it. So after a restart
-// it is held only to what it logged well before, and to the terms that it led.
+// it is held only to what it logged well before, and to the terms that it led. A sole voter needs
+// no votes and may lead before it has stored its term, so that term binds it only once it has
+// acknowledged a write. A fall to term 0 counts as a restart within the process.
 //
 // Without `term_log`, terms are also taken from lines such as "became follower at term 3", if
 // `leader_log` accounts for all similar lines about leaders. Such terms bind only their process.
@@ -41,6 +43,10 @@ class StatusChecker {
   void take(const NodeName& node, const std::string& line, Time now);
   // The node has run for this long, with a working disk.
   void note_running(const NodeName& node, Duration length) { nodes_[node].running += length; }
+  // Whether a node may now be the only voter.
+  void note_sole_voter(bool may_be_one) { has_sole_voter_ = may_be_one; }
+  // The node has acknowledged a write that was sent at that time.
+  void note_write(const NodeName& node, Time sent) { nodes_[node].last_write = sent; }
   // The node has a new process. Lines that arrive before `settled` may be of either process.
   void note_restart(const NodeName& node, Time now, Time settled);
   // The node has left the system or lost its data, so it is held to nothing that it logged before.
@@ -63,6 +69,7 @@ class StatusChecker {
     std::int64_t term = 0;  // of a report of a term
     Duration running{};     // the node's, at that time
     int process = 0;
+    bool is_of_sole_voter = false;
   };
   struct Group {
     std::map<Source, std::deque<Report>> terms;  // of the current process, increasing
@@ -74,9 +81,12 @@ class StatusChecker {
     Duration running{};
     int process = 0;
     Time restarted{}, settled = Time::min();
+    Time last_write = Time::min();
     std::optional<std::int64_t> index;
   };
 
+  static void restart_group(const Node& node, Group& group);
+  void note_term_zero(const Node& node, Group& group, const Report& report);
   void take_query(const Report& report);
   void take_inferred(const Report& report, bool is_leader_line);
   void take_term(Source source, const Value& fields, std::optional<std::int64_t> term,
@@ -96,6 +106,8 @@ class StatusChecker {
   bool knows_role_changes_ = false;  // one was also a line of `leader_log`
   bool has_term_line_ = false, has_vote_line_ = false, has_state_line_ = false;
   bool has_query_result_ = false;
+  bool has_sole_voter_ = false;
+  std::set<NodeName> restarted_within_;  // their terms fell to 0
   StatusRecord counts_;
 };
 

@@ -41,8 +41,11 @@ void StatusWatch::follow(RunParts& parts, RunCallbacks& callbacks) {
     // Damaged data may spread to any node.
     if (supervisor != nullptr && supervisor->has_corrupted_data()) return;
     if (leaving_.contains(node) || liars.contains(node)) return;
+    checker_.note_sole_voter(nodes().size() <= leaving_.size() + 1);
     checker_.take(node, line, driver_.now());
   });
+  parts.on_event.join(
+      [this, &codec = parts.codec](const Event& event) { note_write(event, codec); });
   callbacks.should_stop.join([this, &injector = parts.injector] {
     count_running_time(injector.records());
     return std::string();
@@ -53,6 +56,19 @@ void StatusWatch::follow(RunParts& parts, RunCallbacks& callbacks) {
     });
   }
   await_equal_indexes(parts);
+}
+
+void StatusWatch::note_write(const Event& event, const ClientCodec& codec) {
+  if (event.type == EventType::invoke) {
+    Invocation invocation;
+    invocation.f = event.f;
+    invocation.key = event.key;
+    invocation.value = event.value;
+    if (!codec.is_idempotent(invocation)) writes_[event.process] = event.time;
+    return;
+  }
+  const auto sent = writes_.extract(event.process);
+  if (!sent.empty() && event.type == EventType::ok) checker_.note_write(event.node, sent.mapped());
 }
 
 void StatusWatch::await_equal_indexes(RunParts& parts) {
@@ -101,6 +117,7 @@ void StatusWatch::start(const NodeName& node) {
     const Time settled = has_prompt_logs_ ? now : now + remote_log_delay;
     checker_.note_restart(node, now, has_unseen_restarts_ ? Time::max() : settled);
   }
+  logs_.note_restart(node);
   ForwardingCluster::start(node);
 }
 

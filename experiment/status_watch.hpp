@@ -46,6 +46,7 @@ class StatusWatch final : public ForwardingCluster, public MemberControl, public
   int begin_removal(const NodeName& node, const NodeName& other) override;
 
  private:
+  void note_write(const Event& event, const ClientCodec& codec);
   void count_running_time(const std::vector<FaultRecord>& faults);
   void await_equal_indexes(RunParts& parts);
 
@@ -57,6 +58,7 @@ class StatusWatch final : public ForwardingCluster, public MemberControl, public
   bool has_prompt_logs_;      // a line is in the run folder as soon as the node has written it
   bool has_unseen_restarts_;  // systemd or Kubernetes may restart a node
   std::set<NodeName> running_, leaving_, joining_;
+  std::map<ProcessId, Time> writes_;  // in flight, and when they were sent
   Time last_count_{};
   std::size_t ended_faults_ = 0;  // so many of the first records have ended
   std::optional<Time> rest_began_;

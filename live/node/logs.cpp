@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "harness/cut_line.hpp"
 #include "harness/errors.hpp"
 #include "live/switch/descriptor.hpp"
 
@@ -13,6 +14,13 @@ namespace faultrig::live {
 Descriptor open_log(const std::filesystem::path& log) {
   Descriptor file(::open(log.c_str(), O_CREAT | O_WRONLY | O_APPEND | O_CLOEXEC, 0644));
   if (!file.is_open()) throw EnvironmentError("cannot open", log.string(), errno);
+  const Descriptor reader(::open(log.c_str(), O_RDONLY | O_CLOEXEC));
+  const off_t size = ::lseek(reader.get(), 0, SEEK_END);
+  if (char last = '\n';
+      size > 0 && ::pread(reader.get(), &last, 1, size - 1) == 1 && last != '\n') {
+    const std::string mark = fmt::format("{}\n", cut_line_mark);
+    (void)!::write(file.get(), mark.data(), mark.size());
+  }
   return file;
 }
 

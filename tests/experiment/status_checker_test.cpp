@@ -2,8 +2,10 @@
 
 #include <gtest/gtest.h>
 
+#include "experiment/log_watch.hpp"
 #include "experiment/membership_outcome.hpp"
 #include "experiment/role_proposals.hpp"
+#include "harness/cut_line.hpp"
 #include "harness/errors.hpp"
 
 namespace faultrig {
@@ -23,13 +25,15 @@ TargetManifest manifest_with_roles(const std::string& roles) {
       "target.toml");
 }
 
-// A step is a line that n1 logs, "n2: LINE", or one of "restart", "wipe" and "wait".
+// A step is a line that n1 logs, "n2: LINE", or "restart", "wipe", "wait", "alone" or "write".
 RunRecord record_after(const std::string& roles, const std::vector<std::string>& steps) {
   StatusChecker checker(manifest_with_roles(roles));
   Time now{};
   for (const std::string& step : steps) {
     now += std::chrono::milliseconds(1);
     if (step == "wait") checker.note_running("n1", StatusChecker::time_to_persist);
+    if (step == "alone") checker.note_sole_voter(true);
+    if (step == "write") checker.note_write("n1", now);
     if (step == "wipe") checker.forget("n1");
     if (step == "restart" || step == "wipe") checker.note_restart("n1", now, now);
     if (step == "remote restart") checker.note_restart("n1", now, now + std::chrono::seconds(2));
@@ -73,6 +77,21 @@ TEST(StatusChecker, a_restart_may_lose_only_what_was_logged_just_before) {
   EXPECT_EQ(broken_by(all_status_logs, {"term 7", "wait", "restart", "term 0", "term 7"}),
             Properties());
   EXPECT_EQ(broken_by(all_status_logs, {"term 7", "wait", "wipe", "term 1"}), Properties());
+}
+
+TEST(StatusChecker, a_sole_voter_is_held_to_its_term_once_it_has_served) {
+  const std::string leader = "became leader at term 7";
+  EXPECT_EQ(broken_by(all_status_logs, {"alone", "write", leader, "wait", "restart", "term 6"}),
+            Properties());
+  EXPECT_EQ(broken_by(all_status_logs, {"alone", leader, "write", "restart", "term 6"}),
+            Properties{"durable-term"});
+}
+
+TEST(StatusChecker, a_fall_to_term_zero_is_a_restart_within_the_process) {
+  EXPECT_EQ(broken_by(all_status_logs, {"term 6", "wait", "term 7", "term 0", "term 6"}),
+            Properties());
+  EXPECT_EQ(broken_by(all_status_logs, {"term 6", "wait", "term 0", "term 1"}),
+            Properties{"durable-term"});
 }
 
 TEST(StatusChecker, the_last_lines_of_a_remote_process_may_arrive_after_its_restart) {
@@ -130,8 +149,11 @@ TEST(StatusChecker, a_pattern_without_its_groups_is_refused) {
 
 TEST(RoleProposals, are_made_of_the_words_in_the_logs) {
   const std::map<std::string, std::string> logs = {
-      {"n1", "12:00 a1 became follower at term 1\nb2 became leader at term 2\napplied 3 crc=9f\n"},
-      {"n2", "c3 cast MsgVoteResp for b2 [logterm: 1, index: 3] at term 2\n"}};
+      {"n1",
+       "12:00 a1 became follower at term 1\nb2 became leader at term 2\napplied 3 crc=9f\n"
+       "applied 4 crc=2c\n"},
+      {"n2",
+       "c3 cast MsgVoteResp for b2 [logterm: 1, index: 3] at term 2\napplied 3\napplied 4\n"}};
   std::map<std::string, std::string> patterns;
   for (const RoleProposal& proposal : propose_roles(manifest_with_roles(""), logs)) {
     patterns[proposal.key] = proposal.pattern;
@@ -145,6 +167,32 @@ TEST(RoleProposals, are_made_of_the_words_in_the_logs) {
 TEST(RoleProposals, leave_out_what_a_run_without_faults_violates) {
   const std::string log = "n1 is now leader in term 2\nnew term 5\nnew term 3\n";
   EXPECT_TRUE(propose_roles(manifest_with_roles(""), {{"n1", log}, {"n2", log}}).empty());
+}
+
+TEST(RoleProposals, a_position_must_follow_every_change_on_every_node) {
+  const auto is_proposed = [](const std::string& second) {
+    return !propose_roles(manifest_with_roles(""),
+                          {{"n1", "applied 1\napplied 2\n"}, {"n2", second}})
+                .empty();
+  };
+  EXPECT_TRUE(is_proposed("applied 0\napplied 1\n"));
+  EXPECT_FALSE(is_proposed("applied 0\n"));
+  EXPECT_FALSE(is_proposed("applied 50\napplied 100\n"));
+  EXPECT_FALSE(is_proposed(""));
+}
+
+TEST(LogWatch, joins_a_line_that_the_runner_has_split_and_drops_one_that_was_cut) {
+  LogWatch logs(manifest_with_roles(""));
+  std::vector<std::string> lines;
+  logs.on_line([&](const NodeName&, const std::string& line) { lines.push_back(line); });
+  logs.take("n1", "hash 2afaultrig: position 3");
+  logs.take("n1", "75");
+  logs.take("n1", "hash 3b" + std::string(cut_line_mark));
+  logs.take("n1", "hash 4cfaultrig: position 4");
+  logs.note_restart("n1");
+  logs.take("n1", "starting");
+  EXPECT_EQ(lines,
+            (Properties{"faultrig: position 3", "hash 2a75", "faultrig: position 4", "starting"}));
 }
 
 TEST(MembershipOutcome, a_node_that_left_must_also_have_come_back) {
