@@ -78,9 +78,14 @@ std::vector<NodeEvent> events_in_logs(const fs::path& run, const Asked& asked, R
   });
   TraceContinuity continuity;
   for (const StoredLog& log : logs_of_run(run)) {
+    std::optional<std::string> last;  // it waits, since the last line of a log may be unfinished
     each_line(log, 0, [&](std::string_view line, Time at) {
+      if (last) patterns.take(log.node, *last);
       now = at;
-      if (!log.is_trace) return patterns.take(log.node, std::string(line));
+      if (!log.is_trace) {
+        last = line;
+        return;
+      }
       const std::optional<TraceEvent> event = read_trace_line(log.node, line);
       if (!event) return;
       const bool is_numbered = event->fields.find("seq") != nullptr;
@@ -89,6 +94,9 @@ std::vector<NodeEvent> events_in_logs(const fs::path& run, const Asked& asked, R
       }
       keep(*event);
     });
+    if (!last) continue;
+    std::uint64_t end = fs::file_size(log.file) - 1;
+    if (read_from(log.file, end).ends_with('\n')) patterns.take(log.node, *last);
   }
   std::ranges::stable_sort(events, {}, &NodeEvent::at);
   return events;

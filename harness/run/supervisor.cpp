@@ -227,7 +227,8 @@ bool Supervisor::was_disturbed(const Node& node, Time until) const {
   };
   return std::ranges::any_of(injector_->records(), disturbs) ||
          std::ranges::any_of(nodes_, [&](const Node& other) {
-           return &other != &node && !other.is_worker && (other.exit || other.last_exit >= since);
+           return &other != &node && !other.is_between_runs &&
+                  (other.exit || other.last_exit >= since);
          });
 }
 
