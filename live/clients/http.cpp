@@ -224,7 +224,9 @@ class HttpConversation final : public Conversation {
   Value rejection(ErrorCode code, const HttpAnswer& answer) const {
     // `client.refusals` says that these had no effect. They still mean that nobody was served.
     const bool is_unavailable = answer.status >= 500 || answer.status == 429;
-    if (code == ErrorCode::abort && is_unavailable) code = ErrorCode::temporarily_unavailable;
+    if (is_unavailable && meaning_of(answer) == Meaning::refused) {
+      code = ErrorCode::temporarily_unavailable;
+    }
     if (answer.location.empty()) {
       const std::string text = fmt::format("status {}: {}", answer.status, shown_body(answer.body));
       if (answer.status == unauthorized) {

@@ -159,8 +159,8 @@ bool follow_indices(std::vector<ForeignEvent>& events, const std::string& source
   const Indices indices(events);
   if (!indices.are_complete || events.empty()) return false;
   if (indices.goes_back == none) return true;
-  const auto is_like_first = [&](const ForeignEvent& one) { return one.index == events[0].index; };
-  if (std::ranges::all_of(events, is_like_first)) return false;  // it was never filled in
+  const auto is_zero = [](const ForeignEvent& one) { return one.index == 0; };
+  if (std::ranges::all_of(events, is_zero)) return false;  // it was never filled in
   const ForeignEvent& back = events[indices.goes_back];
   const std::int64_t before = events[indices.goes_back - 1].index;
   const bool are_of_processes = indices.grow_by_process && indices.repeat;
