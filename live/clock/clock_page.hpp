@@ -85,6 +85,7 @@ struct RealFunctions {
   std::uint64_t time;
   std::uint64_t clock_getres;
   std::uint64_t getcpu;
+  std::uint64_t start, end;  // of its code
 };
 
 // What our filter passes with SIGSYS, as si_errno.

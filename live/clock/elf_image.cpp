@@ -108,6 +108,9 @@ ElfImage read_elf_image(const void* start) {
   ElfImage image;
   const Tables tables = read_tables(bytes, image);
   image.name = tables.name;
+  if (const Elf64_Phdr* load = segment(static_cast<const char*>(start), PT_LOAD)) {
+    image.size = load->p_memsz;
+  }
   image.system_call = find_system_call(bytes);
   if (tables.symbols == nullptr || tables.texts == nullptr) return image;
   for (std::size_t i = 0; i < symbol_count(tables); ++i) {

@@ -25,6 +25,7 @@ struct ElfImage {
   std::vector<ElfFunction> functions;
   std::string name;             // its soname
   std::size_t relocations = 0;  // tables of them
+  std::uint64_t size = 0;       // of its first segment
   // Where its first segment has the two bytes of a system call; empty where it has none.
   std::optional<std::uint64_t> system_call;
 
@@ -47,8 +48,13 @@ inline RealFunctions real_functions(const ElfImage& vdso, std::uint64_t base) {
     const std::uint64_t offset = vdso.find(name);
     return offset == 0 ? 0 : base + offset;
   };
-  return {address("__vdso_clock_gettime"), address("__vdso_gettimeofday"), address("__vdso_time"),
-          address("__vdso_clock_getres"), address("__vdso_getcpu")};
+  return {address("__vdso_clock_gettime"),
+          address("__vdso_gettimeofday"),
+          address("__vdso_time"),
+          address("__vdso_clock_getres"),
+          address("__vdso_getcpu"),
+          base,
+          base + vdso.size};
 }
 
 inline RealFunctions real_functions(const void* own) {

@@ -12,7 +12,9 @@ inline std::int64_t host_nanoseconds() {
 }
 
 inline RunClock start_run_clock(int speed) {
-  const std::chrono::nanoseconds wall = std::chrono::system_clock::now().time_since_epoch();
+  // In whole microseconds, so that more file times survive their conversion (image/readings.hpp).
+  const std::chrono::nanoseconds wall = std::chrono::floor<std::chrono::microseconds>(
+      std::chrono::system_clock::now().time_since_epoch());
   return {speed, host_nanoseconds(), wall.count()};
 }
 

@@ -112,7 +112,7 @@ class Program {
   }
 
   unsigned size_ = 0;
-  sock_filter code_[1024];
+  sock_filter code_[BPF_MAXINSNS];
 };
 
 constexpr std::uint32_t futex_waitv = 449, futex_wait = 455, epoll_pwait2 = 441;
@@ -170,11 +170,27 @@ void trap_all_timeouts(Program& program) {
     program.trap(call, {});
   for (const std::uint32_t call : {SYS_setitimer, SYS_getitimer})
     program.trap(call, {equal(0, ITIMER_REAL), not_null(1)});
-  for (const std::uint32_t option : {SO_RCVTIMEO, SO_SNDTIMEO})
+  for (const std::uint32_t option :
+       {SO_RCVTIMEO_OLD, SO_SNDTIMEO_OLD, SO_RCVTIMEO_NEW, SO_SNDTIMEO_NEW}) {
     program.trap(SYS_setsockopt,
                  {equal(1, SOL_SOCKET), equal(2, option), equal(4, sizeof(timeval))});
+    program.trap(SYS_getsockopt, {equal(1, SOL_SOCKET), equal(2, option)});
+  }
   // Its timeouts are out of our reach, and libraries fall back to epoll.
   program.refuse(SYS_io_uring_setup, ENOSYS);
+}
+
+// With a fast clock, every other source of the time has to agree with the vDSO.
+void trap_readings(Program& program) {
+  for (const std::uint32_t clock :
+       {CLOCK_REALTIME, CLOCK_REALTIME_COARSE, CLOCK_REALTIME_ALARM, CLOCK_TAI, CLOCK_MONOTONIC,
+        CLOCK_MONOTONIC_RAW, CLOCK_MONOTONIC_COARSE, CLOCK_BOOTTIME, CLOCK_BOOTTIME_ALARM})
+    program.trap(SYS_clock_gettime, {equal(0, clock)});
+  for (const std::uint32_t call :
+       {SYS_gettimeofday, SYS_time, SYS_stat, SYS_fstat, SYS_lstat, SYS_newfstatat, SYS_statx})
+    program.trap(call, {});
+  for (const std::uint32_t call : {SYS_utime, SYS_utimes}) program.trap(call, {not_null(1)});
+  for (const std::uint32_t call : {SYS_futimesat, SYS_utimensat}) program.trap(call, {not_null(2)});
 }
 
 // The calls at which threads hand work to each other, to the network or to the disk. sendmsg is
@@ -192,7 +208,10 @@ void trap_stall_points(Program& program) {
 
 bool install_trap_filter(const ClockPage& page) {
   Program program;
-  if (page.run.is_fast()) trap_all_timeouts(program);
+  if (page.run.is_fast()) {
+    trap_all_timeouts(program);
+    trap_readings(program);
+  }
   if (page.stalls.is_enabled != 0) trap_stall_points(program);
   trap_futexes(program);
   trap_times(program);

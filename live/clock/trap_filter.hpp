@@ -14,7 +14,8 @@ namespace faultrig::live {
 
 // After install_exec_filter and last before exec: from here on a trapped call of a program without
 // the image ends it. False with errno: there is no such filter here.
-// In a fast run all timeouts are trapped, and if the node may be stalled, the calls that stall.
+// In a fast run all timeouts and readings of the time are trapped, and if the node may be stalled,
+// the calls that stall.
 bool install_trap_filter(const ClockPage& page);
 
 }  // namespace faultrig::live

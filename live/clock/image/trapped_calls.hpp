@@ -17,6 +17,7 @@
 #include <asm/ucontext.h>
 // clang-format on
 
+#include "live/clock/image/readings.hpp"
 #include "live/clock/image/waits.hpp"
 
 namespace {
@@ -86,6 +87,12 @@ long change_mask(const Call& call, std::uint64_t& current) {
   return 0;
 }
 
+// Whether this is how a C library handles pthread_cancel. glibc uses signal 32. musl uses 33 and
+// blocks all signals meanwhile, unlike glibc, which uses 33 for setuid.
+bool is_for_cancellation(int signal, const KernelAction& action) {
+  return signal == 32 || (signal == 33 && action.mask == ~std::uint64_t{0});
+}
+
 // SIGSYS stays ours: who sets it is told that it was done, and who asks that it is as it was at
 // first.
 long change_action(const Call& call) {
@@ -99,6 +106,11 @@ long change_action(const Call& call) {
     return result;
   }
   KernelAction action = *at<const KernelAction*>(static_cast<std::uint64_t>(given));
+  // musl, and glibc from 2.41 on, cancel a blocked thread only if their own code made the call, or
+  // if the call fails with EINTR. With stalls we make the calls, so they must not be restarted.
+  if (clock_page.stalls.is_enabled != 0 && is_for_cancellation(static_cast<int>(signal), action)) {
+    action.flags &= ~std::uint64_t{SA_RESTART};
+  }
   action.mask &= ~own_signal;
   return system_call(SYS_rt_sigaction, signal, as_long(&action), old, mask_size);
 }
@@ -183,8 +195,10 @@ faultrig_return:
 )");
 
 // The handler of SIGSYS. It runs with all signals blocked, on the signal stack where there is one:
-// the stacks of Go's routines have no room for a signal.
-FAULTRIG_EXPORT void faultrig_on_trap(int, const siginfo_t* why, ucontext* context) {
+// the stacks of Go's routines have no room for a signal. `cold` optimizes it for size, since the
+// image has to end before ImageLayout::functions.
+FAULTRIG_EXPORT __attribute__((cold)) void faultrig_on_trap(int, const siginfo_t* why,
+                                                            ucontext* context) {
   constexpr int by_filter = 1;  // SYS_SECCOMP
   // A filter of the program's own may trap as well.
   if (why->si_code != by_filter || why->si_errno != faultrig::live::trap_mark)
@@ -213,6 +227,23 @@ FAULTRIG_EXPORT void faultrig_on_trap(int, const siginfo_t* why, ucontext* conte
       return finish(get_timer(call));
     case SYS_setsockopt:
       return finish(set_socket_timeout(call));
+    case SYS_getsockopt:
+      return finish(get_socket_timeout(call));
+    case SYS_clock_gettime:
+    case SYS_gettimeofday:
+    case SYS_time:
+      return finish(read_clock(call, registers.rip));
+    case SYS_stat:
+    case SYS_fstat:
+    case SYS_lstat:
+    case SYS_newfstatat:
+    case SYS_statx:
+      return finish(read_file_status(call));
+    case SYS_utime:
+    case SYS_utimes:
+    case SYS_futimesat:
+    case SYS_utimensat:
+      return finish(set_file_times(call));
     default:
       registers.rcx = registers.rip;
       registers.rip = reinterpret_cast<std::uint64_t>(&faultrig_go_on);

@@ -46,9 +46,73 @@ __attribute__((noinline)) long wait_until(Call& call, int place, long clock) {
   }
 }
 
+// The descriptor sets of a call of pselect6, which the kernel clears when the call times out. They
+// are kept in a mapping of their own, since the stack may be too small.
+class SavedSets {
+ public:
+  explicit SavedSets(const Call& call) : call_(call) {
+    constexpr long max_descriptors = 1 << 20, bits = 64;
+    const long count = static_cast<int>(call.arguments[0]);
+    if (count < 0 || count > max_descriptors) return;
+    words_ = (count + bits - 1) / bits;
+    // Old programs pass the limit of open files, and the kernel reads no more than is open.
+    constexpr long words_of_fd_set = 1'024 / bits;
+    if (words_ > words_of_fd_set && !are_readable()) words_ = words_of_fd_set;
+    if (!are_readable()) return;
+    constexpr long read_and_write = 3, private_and_anonymous = 0x22;
+    if (words_ > 0)
+      copy_ = system_call(SYS_mmap, 0, size(), read_and_write, private_and_anonymous, -1);
+    is_saved_ = copy_ >= 0;
+    if (is_saved_) transfer(false);
+  }
+  ~SavedSets() {
+    if (copy_ > 0) system_call(SYS_munmap, copy_, size(), 0);
+  }
+  SavedSets(const SavedSets&) = delete;
+  SavedSets& operator=(const SavedSets&) = delete;
+
+  // False if they could not be saved.
+  bool restore() const {
+    if (is_saved_) transfer(true);
+    return is_saved_;
+  }
+
+ private:
+  static constexpr long sets = 3, word_size = sizeof(long);
+
+  long size() const { return sets * words_ * word_size; }
+  bool are_readable() const {
+    for (long set = 1; set <= sets && words_ > 0; ++set) {
+      const long address = call_.arguments[set];
+      if (address != 0 && !is_readable(address, static_cast<unsigned long>(words_ * word_size))) {
+        return false;
+      }
+    }
+    return true;
+  }
+  // Only words that have been cleared are written back.
+  void transfer(bool is_back) const {
+    for (long set = 0; set < sets; ++set) {
+      const long address = call_.arguments[set + 1];
+      for (long word = 0; word < words_ && address != 0; ++word) {
+        long& own = memory_at<long>(address + word * word_size);
+        long& saved = memory_at<long>(copy_ + (set * words_ + word) * word_size);
+        if (!is_back) saved = own;
+        if (is_back && own == 0 && saved != 0) own = saved;
+      }
+    }
+  }
+
+  const Call& call_;
+  long words_ = 0;  // of each set
+  long copy_ = 0;
+  bool is_saved_ = false;
+};
+
 // Makes a call whose argument `place` is a relative timespec, for `length` on the run's clock, and
-// leaves in `length` what remains of it. The call returns `timed_out` when its time is over.
-long wait_for(Call& call, int place, long timed_out, std::int64_t& length) {
+// leaves in `length` what remains of it. The call returns `timed_out` when its time is over. It is
+// made again if the clock was slowed down meanwhile, except for pselect6.
+long repeat_until_due(Call& call, int place, long timed_out, std::int64_t& length) {
   const faultrig::live::RunClock& run = clock_page.run;
   Argument argument(call, place);
   std::int64_t host = true_time(CLOCK_MONOTONIC);
@@ -59,9 +123,26 @@ long wait_for(Call& call, int place, long timed_out, std::int64_t& length) {
     const long result = call.make();
     host = true_time(CLOCK_MONOTONIC);
     length = deadline > run.at(host) ? deadline - run.at(host) : 0;
-    // It ends early only if the clock was slowed down meanwhile. select has cleared its sets then.
     if (result != timed_out || length == 0 || call.number == SYS_pselect6) return result;
   }
+}
+
+__attribute__((noinline)) long select_until_due(Call& call, int place, std::int64_t& length) {
+  const SavedSets sets(call);
+  while (true) {
+    const long result = repeat_until_due(call, place, 0, length);
+    if (result != 0 || length == 0 || !sets.restore()) return result;
+  }
+}
+
+// The same for any call.
+long wait_for(Call& call, int place, long timed_out, std::int64_t& length) {
+  // A slowdown is announced 100 ms ahead (slow_down_notice), so it cannot surprise a short wait.
+  const faultrig::live::RunClock& run = clock_page.run;
+  const bool may_end_early = run.slowed_at() == 0 && length / run.speed > second / 20;
+  return call.number == SYS_pselect6 && may_end_early
+             ? select_until_due(call, place, length)
+             : repeat_until_due(call, place, timed_out, length);
 }
 
 // Whether the kernel could write 16 bytes there, which it then has.
@@ -225,10 +306,10 @@ void to_real_time(timespec& time, std::int64_t fraction) {
   time.tv_nsec /= fraction;
 }
 
-// The reverse, for a setting that the kernel has just written to `address`, which may be null.
-void to_run_time(long address, std::int64_t fraction) {
+// The reverse, for `count` times that the kernel has just written to `address`, which may be null.
+void to_run_time(long address, std::int64_t fraction, int count = 2) {
   if (address == 0 || clock_page.run.slowed_at() != 0) return;
-  for (int i = 0; i < 2; ++i) {
+  for (int i = 0; i < count; ++i) {
     timespec& time = memory_at<timespec>(address + i * static_cast<long>(sizeof(timespec)));
     if (time.tv_sec > second / 10) continue;  // years away, and too large to multiply
     time = in_seconds((time.tv_sec * second + time.tv_nsec * fraction) * clock_page.run.speed);
@@ -282,6 +363,14 @@ long set_socket_timeout(Call call) {
   to_real_time(timeout, 1'000);
   call.arguments[3] = as_long(&timeout);
   return call.make();
+}
+
+long get_socket_timeout(const Call& call) {
+  const long result = call.make();
+  if (result == 0 && memory_at<const unsigned>(call.arguments[4]) == sizeof(timeval)) {
+    to_run_time(call.arguments[3], 1'000, 1);
+  }
+  return result;
 }
 
 long get_timer(const Call& call) {
