@@ -51,12 +51,19 @@ bool fails_for_clients(const JudgedRun& run) {
   });
 }
 
-struct SearchByClients final : SearchStrategy {
-  using SearchStrategy::SearchStrategy;
-  RunRole inspect(std::size_t index, Trial& trial) override {
+// A run whose clients saw nothing wrong is valid here.
+class CheckedByClients final : public Runner {
+ public:
+  explicit CheckedByClients(Runner& inner)
+      : Runner(inner.experiment(), inner.output()), inner_(inner) {}
+  Trial run(const RunRequest& request, const Cancellation& cancellation) override {
+    Trial trial = inner_.run(request, cancellation);
     trial.result.validity = fails_for_clients(trial.run) ? Validity::invalid : Validity::valid;
-    return SearchStrategy::inspect(index, trial);
+    return trial;
   }
+
+ private:
+  Runner& inner_;
 };
 
 // Each of these goes on to the first failure, or until it is too late.
@@ -70,12 +77,13 @@ bool by_seeds(const ReadySimulation& ready, std::uint64_t seed, const IsLate& is
 }
 
 bool by_search(const ReadySimulation& ready, std::uint64_t first, const IsLate& is_late) {
-  const auto runner = make_simulation_runner(experiment_of(ready));
-  SearchByClients strategy(*runner, {first, first + endless}, true);
+  const auto simulator = make_simulation_runner(experiment_of(ready));
+  CheckedByClients runner(*simulator);
+  SearchStrategy strategy(runner, {first, first + endless}, true);
   bool is_over = false;  // the clock is read between runs, as for the other ways
   const CampaignOptions options{1, Cancellation([&] { return is_over ? "it is late" : ""; }),
                                 [&](const Tally&) { is_over = is_late(); }};
-  return run_campaign(*runner, strategy, options).first_failure.has_value();
+  return run_campaign(runner, strategy, options).first_failure.has_value();
 }
 
 constexpr std::array ways = {by_seeds, by_search};

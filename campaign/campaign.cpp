@@ -4,6 +4,7 @@
 #include <atomic>
 #include <mutex>
 #include <new>
+#include <stdexcept>
 
 #include "checkers/built_in_checks.hpp"
 #include "checkers/parallel.hpp"
@@ -13,10 +14,11 @@ namespace {
 
 // A run that waits for the earlier ones of its batch to be counted.
 struct FinishedRun {
-  RunRole role = RunRole::discarded;
+  RunRole role = RunRole::probe;
   RunResult result;
-  std::string stored_in;         // empty unless it is stored
-  std::optional<Trial> failure;  // only while it may be the first
+  std::string stored_in;                   // empty unless it is stored and reported
+  std::optional<Trial> failure = {};       // only while it may be the first
+  std::vector<FinishedRun> controls = {};  // those that are invalid
 };
 
 void add_checks(const RunResult& result, std::vector<Verdict>& checks) {
@@ -30,7 +32,22 @@ void add_checks(const RunResult& result, std::vector<Verdict>& checks) {
   }
 }
 
+bool counts_in_tally(const FinishedRun& run, const Tally& tally) {
+  const bool is_invalid = run.result.validity == Validity::invalid;
+  switch (run.role) {
+    case RunRole::probe:
+      return is_invalid;
+    case RunRole::repeat:
+      return is_invalid && tally.invalid == 0;
+    case RunRole::abandoned:
+      return false;
+    default:
+      return true;
+  }
+}
+
 void count_run(FinishedRun& run, std::uint64_t seed, const RunPlan& plan, Tally& tally) {
+  if (!counts_in_tally(run, tally)) return;
   const RunResult& result = run.result;
   const bool is_unknown = result.validity == Validity::unknown;
   const bool is_stored = !run.stored_in.empty();
@@ -51,7 +68,7 @@ void count_run(FinishedRun& run, std::uint64_t seed, const RunPlan& plan, Tally&
     tally.last_stored_code = result.exit_code;
   }
   if (is_stored && is_unknown) tally.unknown_folders.push_back(run.stored_in);
-  if (run.role == RunRole::variant) {
+  if (run.role != RunRole::sample) {
     ++tally.variants;
     if (is_unknown) ++tally.unknown_variants;
     return;
@@ -68,7 +85,13 @@ void count_run(FinishedRun& run, std::uint64_t seed, const RunPlan& plan, Tally&
 class CampaignLoop {
  public:
   CampaignLoop(Runner& runner, Strategy& strategy, const CampaignOptions& options)
-      : runner_(runner), strategy_(strategy), options_(options), tally_{strategy.rules()} {}
+      : runner_(runner),
+        strategy_(strategy),
+        options_(options),
+        keeps_order_(runner.traits().is_deterministic),
+        own_controls_(runner, options.cancellation),
+        controls_(options.controls != nullptr ? *options.controls : own_controls_),
+        tally_{strategy.rules()} {}
 
   Tally run() {
     while (!is_over_ && !is_cancelled_ && !error_) guarded([this] { run_batch(); });
@@ -76,6 +99,7 @@ class CampaignLoop {
     tally_.error = error_;
     tally_.was_cancelled = is_cancelled_;
     tally_.doubt = strategy_.doubt();
+    tally_.unconfirmed = controls_.unconfirmed();
     return std::move(tally_);
   }
 
@@ -92,7 +116,9 @@ class CampaignLoop {
   }
 
   void run_batch() {
+    const std::uint64_t invalid = tally_.invalid;
     batch_ = strategy_.next_batch(tally_);
+    if (tally_.invalid < invalid) throw std::logic_error("a strategy has dropped an invalid run");
     is_over_ = batch_.empty();
     finished_.clear();
     next_ = 0;
@@ -101,7 +127,7 @@ class CampaignLoop {
     parallel_for(batch_.size(), static_cast<unsigned>(threads),
                  [this](std::size_t index) { guarded([&] { run_one(index); }, index); });
     // Finished runs may still wait behind one that was cut short or has thrown.
-    while (!finished_.empty() && !is_over_) guarded([this] { count_next(); });
+    while (!finished_.empty()) guarded([this] { count_next(); });
   }
 
   void run_one(std::size_t index) {
@@ -111,9 +137,15 @@ class CampaignLoop {
     });
     // A stored run reports its own interruption, and then counts like any other.
     std::optional<Trial> trial;
+    std::vector<Trial> controls;
+    const auto review = [&](Trial& made) {
+      if (options_.makes_controls) controls = controls_.review(made);
+    };
     if (request.is_stored || !cancellation.is_requested()) {
       strategy_.prepare(request);
+      if (request.is_stored) request.before_report = review;
       trial = try_run(request, cancellation);
+      trial->request.before_report = nullptr;
     }
     const bool is_cut_short = !trial || (trial->was_cancelled && !request.is_stored);
     if (is_cut_short && index < end_) is_cancelled_ = true;
@@ -121,17 +153,50 @@ class CampaignLoop {
     // The limits of figures hold for all runs together.
     if (!request.is_stored) trial->result.ignore(limits_verdict);
     if (is_cut_short) ignore_goals(trial->result);
+    const bool has_finding = trial->result.validity == Validity::invalid;
+    if (!request.is_stored) review(*trial);
     if (options_.observe) options_.observe(*trial);
-    if (is_cut_short && trial->result.validity != Validity::invalid) return;
-    const RunRole role = strategy_.inspect(index, *trial);
-    FinishedRun run{role, trial->result, request.is_stored ? trial->folder.string() : "", {}};
+    if (is_cut_short && !has_finding) return;
+    record(index, std::move(*trial), std::move(controls));
+  }
+
+  // The run is counted even if the strategy throws.
+  void record(std::size_t index, Trial trial, std::vector<Trial> controls) {
+    FinishedRun run{RunRole::probe, trial.result,
+                    trial.request.is_stored ? trial.folder.string() : ""};
+    guarded(
+        [&] {
+          run.role = strategy_.inspect(index, trial);
+          for (const Trial& control : controls) strategy_.inspect_control(control);
+        },
+        index + 1);
+    if (run.role == RunRole::abandoned && trial.request.chooser == nullptr) {
+      run.role = RunRole::probe;
+    }
+    if (run.role == RunRole::probe && !trial.unconfirmed.empty()) run.role = RunRole::variant;
+    const bool is_invalid = run.result.validity == Validity::invalid;
+    if (is_invalid) {
+      trial.result = run.result;
+    } else {
+      run.result = trial.result;
+    }
+    for (Trial& control : controls) {
+      if (control.result.validity != Validity::invalid) continue;
+      const RunResult result = control.result;
+      run.controls.push_back({RunRole::repeat, result, "", std::move(control)});
+    }
+
     const std::lock_guard lock(mutex_);
-    if (role != RunRole::discarded && run.result.validity == Validity::invalid) {
+    if (is_invalid && run.role != RunRole::abandoned) {
+      const bool is_awaited =
+          !keeps_order_ && run.role == RunRole::sample && !tally_.met_expectation &&
+          meets_guarantee(runner_.experiment().plan, run.result.validity, run.result.verdicts);
+      if (is_awaited) tally_.first_failure.reset();
       if (!tally_.first_failure) run.failure = std::move(trial);
       if (tally_.rules.stops_at_failure) end_ = std::min<std::size_t>(end_, index + 1);
     }
     finished_.emplace(index, std::move(run));
-    while (finished_.contains(next_) && !is_over_) count_next();
+    while (keeps_order_ ? finished_.contains(next_) : !finished_.empty()) count_next();
   }
 
   Trial try_run(const RunRequest& request, const Cancellation& cancellation) {
@@ -148,18 +213,25 @@ class CampaignLoop {
     const std::size_t index = first.key();
     FinishedRun& run = first.mapped();
     next_ = index + 1;
-    if (run.role != RunRole::discarded) {
-      count_run(run, batch_[index].seed, runner_.experiment().plan, tally_);
-    }
-    is_over_ = !strategy_.learn(index, run.result) ||
+    // A deterministic run behind the end of the campaign must not make the tally depend on the
+    // number of threads, so it counts only if it changes the verdict.
+    if (is_over_ && keeps_order_ && run.role != RunRole::abandoned) run.role = RunRole::repeat;
+    const RunPlan& plan = runner_.experiment().plan;
+    count_run(run, batch_[index].seed, plan, tally_);
+    for (FinishedRun& control : run.controls) count_run(control, batch_[index].seed, plan, tally_);
+    if (is_over_ && keeps_order_) return;
+    is_over_ = is_over_ || !strategy_.learn(index, run.result) ||
                (tally_.rules.stops_at_failure && tally_.invalid > 0);
-    if (is_over_) end_ = std::min<std::size_t>(end_, next_);
+    if (is_over_) end_ = std::min<std::size_t>(end_, keeps_order_ ? next_ : 0);
     if (options_.progress) options_.progress(tally_);
   }
 
   Runner& runner_;
   Strategy& strategy_;
   const CampaignOptions& options_;
+  bool keeps_order_;
+  ControlRuns own_controls_;
+  ControlRuns& controls_;
   std::vector<RunRequest> batch_;
   std::atomic<std::size_t> end_ = 0;  // runs of the batch from this index on are not needed
   std::atomic<bool> is_cancelled_ = false;
@@ -204,7 +276,7 @@ void ignore_goals(RunResult& result) {
 Validity validity_of(const Tally& tally) {
   if (tally.invalid > 0) return Validity::invalid;
   const std::uint64_t weak = tally.weak_seeds.size();
-  const bool is_open = tally.valid == 0 || !tally.doubt.empty() ||
+  const bool is_open = tally.valid == 0 || !tally.doubt.empty() || !tally.unconfirmed.empty() ||
                        tally.unknown - tally.unknown_variants > weak ||
                        !are_few(weak, tally.runs() - tally.variants);
   return is_open ? Validity::unknown : Validity::valid;

@@ -1,8 +1,13 @@
 // The one loop that makes many runs. A strategy only chooses the next runs; this loop makes them on
 // any runner and counts their results. ending.hpp turns the count into reports and an exit code.
 //
-// Runs go on in several threads, but they are counted in the order in which they were chosen, so
-// the result does not depend on the number of threads.
+// A result is recorded before the strategy sees it, and an invalid one counts whatever the run was
+// made for. Only control runs (controls.hpp) can set a finding aside, and then the campaign is at
+// best unknown.
+//
+// Runs go on in several threads. Deterministic ones are counted in the order in which they were
+// chosen, so the result does not depend on the number of threads. Live ones are counted as they
+// end.
 #pragma once
 
 #include <cstdint>
@@ -14,6 +19,7 @@
 #include <string>
 #include <vector>
 
+#include "campaign/controls.hpp"
 #include "checkers/verdict.hpp"
 #include "harness/run/run_record.hpp"
 #include "runner/runner.hpp"
@@ -58,9 +64,13 @@ struct CampaignRules {
 };
 
 enum class RunRole {
-  sample,     // a run of the plan as it is
-  variant,    // a run of a changed plan, which can fail but leaves nothing open if it is unknown
-  discarded,  // it does not count at all
+  sample,   // a run of the plan as it is
+  variant,  // a run of a changed plan, which can fail but leaves nothing open if it is unknown
+  probe,    // it only informs the strategy, unless it has a finding
+  repeat,   // it looks for a known finding again, so it counts only as the first invalid run
+  // Its own chooser stopped it, because other runs cover what it would do. A run without a chooser
+  // cannot be abandoned, and is taken for a probe.
+  abandoned,
 };
 
 struct Tally {
@@ -74,6 +84,9 @@ struct Tally {
   Figures figures = {};                        // of all samples together
   bool met_expectation = false;                // some run had the verdict that the plan expects
 
+  std::vector<UnconfirmedFinding> unconfirmed = {};
+
+  // Among live runs, the first that fails as the plan expects replaces an earlier one.
   std::optional<Trial> first_failure = {};
   std::uint64_t first_failure_number = 0;  // among the runs, from 1
 
@@ -106,9 +119,12 @@ class Strategy {
   virtual std::vector<RunRequest> next_batch(Tally& tally) = 0;
   // Is called on the thread that is about to make the run, and may fill in the request's plan.
   virtual void prepare(RunRequest&) {}
-  // Is called on the thread that made run `index` of the batch, and may correct its result.
+  // Is called on the thread that made run `index` of the batch, and may correct its result unless
+  // that is invalid.
   virtual RunRole inspect(std::size_t /*index*/, Trial&) { return RunRole::sample; }
-  // Is called in the order of the batch, one call at a time. False ends the campaign.
+  // Is called after `inspect` with each control run that the run needed.
+  virtual void inspect_control(const Trial&) {}
+  // Is called when the run has been counted, one call at a time. False ends the campaign.
   virtual bool learn(std::size_t /*index*/, const RunResult&) { return true; }
   // Why the campaign is not valid even if all its runs are; empty if there is no such reason.
   virtual std::string doubt() const { return ""; }
@@ -120,6 +136,8 @@ struct CampaignOptions {
   std::function<void(const Tally&)> progress = {};  // after every run, one call at a time
   // Is called with every run, even one that does not count, on the thread that made it.
   std::function<void(const Trial&)> observe = {};
+  ControlRuns* controls = nullptr;  // borrowed; by default the campaign has its own
+  bool makes_controls = true;       // false only if another process does
 };
 
 // An exception ends the campaign. It is rethrown unless some run was invalid; see Tally::error.

@@ -93,6 +93,9 @@ Verdict check_runs(const RunPlan& plan, const Tally& tally) {
   if (tally.was_cancelled) add_doubt(verdict, {UnknownCause::cut_short}, "it was interrupted");
   if (validity_of(tally) == Validity::unknown) {
     if (!tally.doubt.empty()) add_doubt(verdict, {}, tally.doubt);
+    for (const UnconfirmedFinding& finding : tally.unconfirmed) {
+      add_doubt(verdict, {}, fmt::format("`{}` is unconfirmed: {}", finding.name, finding.reason));
+    }
     add_doubt(verdict, {}, verdict.procedure);
   }
   if (!tally.weak_seeds.empty()) verdict.procedure += "; " + describe_weak_seeds(tally);
@@ -135,6 +138,10 @@ std::string summary_page(const Report& report) {
 
 void print_tally(const Tally& tally) {
   print_counts("anomalies", tally.anomalies);
+  for (const UnconfirmedFinding& finding : tally.unconfirmed) {
+    print_row("unconfirmed", fmt::format("{}: {}; see {}", shown(finding.name), finding.reason,
+                                         visible_line(finding.folder.string())));
+  }
   print_counts("unknown", tally.unknowns.counts());
   if (!tally.weak_seeds.empty()) print_row("", describe_weak_seeds(tally));
   if (!tally.unknown_folders.empty()) print_row("", "see " + first_few(tally.unknown_folders));
@@ -158,14 +165,16 @@ ExitCode end_campaign(Runner& runner, const Tally& tally, const std::string& fai
   if (tally.error) report_errors([&] { std::rethrow_exception(tally.error); });
 
   if (tally.first_failure) {
-    if (!stored.empty()) return code;
+    const RunRequest& request = tally.first_failure->request;
+    const bool is_reported = request.is_stored && request.control_of.empty();
+    if (is_reported) return ExitCode::anomaly;
     fmt::print("\n{}:\n\n", failure_title);
     std::fflush(stdout);
     // A program that is not deterministic may pass when the run is made again for its folder.
     // Nothing else takes the anomaly back, not even a folder that cannot be written.
     code = ExitCode::anomaly;
     report_errors([&] {
-      const RunResult kept = runner.keep(*tally.first_failure).result;
+      const RunResult kept = runner.present(*tally.first_failure).result;
       if (kept.environment_error.empty()) code = worse(kept.exit_code, ExitCode::unknown);
     });
     return code;

@@ -4,10 +4,10 @@
 
 #include <algorithm>
 #include <atomic>
+#include <iterator>
 #include <string_view>
 #include <utility>
 
-#include "checkers/built_in_checks.hpp"
 #include "harness/plan/clock_speed.hpp"
 
 namespace faultrig {
@@ -53,13 +53,6 @@ double share_of_successes(const RunResult& result) {
   return all == 0 ? 0 : static_cast<double>(ok) / static_cast<double>(all);
 }
 
-// A crash does not count, since the program may not tolerate the way in which we stall it.
-bool violates_safety(const RunResult& result) {
-  return std::ranges::any_of(result.findings, [](const Finding& finding) {
-    return finding.check != checks::crashes && !checks::is_about_liveness(finding.check);
-  });
-}
-
 std::string describe_speed(int speed) {
   return speed > 1 ? fmt::format("{} times as fast as real time", speed) : "normal speed";
 }
@@ -67,15 +60,25 @@ std::string describe_speed(int speed) {
 }  // namespace
 
 LiveSearch::LiveSearch(Runner& runner, PlanVariation& variation, SeedRange seeds,
-                       bool stops_at_failure, Progress progress)
+                       bool stops_at_failure, Progress progress, Cancellation budget)
     : runner_(runner),
       variation_(variation),
       seeds_(seeds),
       stops_at_failure_(stops_at_failure),
-      progress_(std::move(progress)) {}
+      progress_(std::move(progress)),
+      budget_(std::move(budget)),
+      controls_(runner, Cancellation([this] { return reason_to_end_overtime(); })) {}
+
+Stop LiveSearch::reason_to_end_overtime() const {
+  if (budget_.is_by_signal()) return budget_.reason();
+  const bool is_over = stops_at_failure_ || budget_.is_requested();
+  return is_over && has_findings() ? Stop("the search is over") : Stop();
+}
 
 Tally LiveSearch::explore(CampaignOptions options) {
   options.observe = [this](const Trial& trial) { note_tracebacks(trial); };
+  options.progress = [this](const Tally& tally) { announce(tally); };
+  options.controls = &controls_;
   return run_campaign(runner_, *this, options);
 }
 
@@ -127,6 +130,8 @@ void LiveSearch::prepare(RunRequest& request) {
   if (speed_) variation_.set_speed(speed_->speed());
   request.seed = seeds_.first + explored_++;
   request.plan = variation_.with_everything_varied(request.seed);
+  request.overtime.emplace(
+      [this] { return has_findings() ? Stop("the search is over") : reason_to_end_overtime(); });
 }
 
 // A system that never syncs does not try to survive a power failure. The writes that it would lose
@@ -146,41 +151,62 @@ void LiveSearch::learn_from_sync_test(const RunResult& result) {
 RunRole LiveSearch::inspect(std::size_t index, Trial& trial) {
   const RunResult& result = trial.result;
   const std::lock_guard lock(mutex_);
+  const bool is_sync_test = phase_ == Phase::opening && index > 0;
   if (phase_ == Phase::probing) {
     speed_->learn_from_probe(trial);
-    return RunRole::discarded;
-  }
-  if (phase_ == Phase::opening && index > 0) {
+  } else if (is_sync_test) {
     learn_from_sync_test(result);
-    if (result.validity != Validity::invalid) return RunRole::discarded;
   } else if (phase_ == Phase::opening && result.operations.empty()) {
     failed_smoke_test_ = trial;
     return RunRole::variant;
   } else if (phase_ == Phase::opening) {
     speed_.emplace(trial, variation_.fixed_speed(), variation_.has_group("stall"));
+  } else if (speed_) {
+    speed_->learn_from_run(trial.run.record);
+    if (!trial.unconfirmed.empty()) avoid_instrument_of(trial);
   }
-  if (speed_) speed_->learn_from_run(trial.run.record);
+  const bool is_probe = phase_ == Phase::probing || is_sync_test;
+  if (is_probe && result.validity != Validity::invalid) return RunRole::probe;
   const bool is_attempt = findings_.is_attempt(trial.request.seed);
-  if (!is_attempt) count(trial);
-  note_findings(trial);
-  return is_attempt ? RunRole::discarded : RunRole::variant;
+  if (!is_attempt) note_coverage(trial);
+  std::ranges::move(findings_.add(trial), std::back_inserter(unannounced_));
+  return is_attempt ? RunRole::repeat : RunRole::variant;
 }
 
-void LiveSearch::note_findings(const Trial& trial) {
-  const std::vector<std::string> fresh = findings_.add(trial);
-  progress_(report(), fresh);
+void LiveSearch::inspect_control(const Trial& trial) {
+  const std::lock_guard lock(mutex_);
+  std::ranges::move(findings_.add_control(trial), std::back_inserter(unannounced_));
+}
+
+// Otherwise the same finding would spoil run after run, and might hide a real one.
+void LiveSearch::avoid_instrument_of(const Trial& trial) {
+  const Instruments instruments = instruments_of(trial.run.record.plan);
+  const Finding& finding = trial.unconfirmed.front();
+  if (instruments.fast_clocks && speed_->distrust_fast_clocks(finding)) return;
+  if (!instruments.stalls) return;
+  variation_.leave_out(Capability::stall,
+                       fmt::format("stalls were turned off after `{}`", finding.name()));
+}
+
+void LiveSearch::announce(const Tally& tally) {
+  const std::lock_guard lock(mutex_);
+  if (phase_ != Phase::shrinking) {  // which is a campaign of its own
+    valid_ = tally.valid;
+    invalid_ = tally.invalid;
+    unknown_ = tally.unknown;
+  }
+  progress_(report(), std::exchange(unannounced_, {}));
   announced_ = findings_.examples();
 }
 
-void LiveSearch::count(const Trial& trial) {
+void LiveSearch::note_coverage(const Trial& trial) {
   const RunResult& result = trial.result;
-  ++runs_[result.validity];
   membership_ = std::max(membership_, membership_outcome(trial.run.record));
   if (result.validity == Validity::valid && phase_ == Phase::exploring) ++valid_varied_runs_;
-  if (result.validity == Validity::unknown) {
-    ++unknowns_.try_emplace(result.why(), Group{0, trial, result.reason()}).first->second.runs;
-  } else {
+  if (result.validity != Validity::unknown) {
     checked_workloads_.insert(result.workload);
+  } else if (trial.unconfirmed.empty()) {
+    ++unknowns_.try_emplace(result.why(), Group{0, trial, result.reason()}).first->second.runs;
   }
   for (const FaultRecord& fault : trial.run.record.faults) {
     FaultCount& count = faults_[fault.kind];
@@ -238,9 +264,6 @@ LiveSearchReport LiveSearch::finish() {
 LiveSearchReport LiveSearch::report() const {
   const OutputOptions& output = runner_.output();
   const TargetManifest& manifest = runner_.experiment().manifest;
-  const auto runs = [&](Validity validity) {
-    return runs_.contains(validity) ? runs_.at(validity) : 0;
-  };
   const auto folder_of = [&](const Group& group) {
     const std::filesystem::path& folder = group.example.folder;
     return folder.empty() ? "" : folder.lexically_relative(output.runs_folder).string();
@@ -248,9 +271,9 @@ LiveSearchReport LiveSearch::report() const {
   LiveSearchReport report{.target = manifest.name,
                           .folder = output.runs_folder,
                           .validity = findings_.empty() ? Validity::unknown : Validity::invalid,
-                          .valid = runs(Validity::valid),
-                          .invalid = runs(Validity::invalid),
-                          .unknown = runs(Validity::unknown),
+                          .valid = valid_,
+                          .invalid = invalid_,
+                          .unknown = unknown_,
                           .findings = findings_.report(runner_),
                           .faults = faults_,
                           .attempts = attempted_,
@@ -263,6 +286,10 @@ LiveSearchReport LiveSearch::report() const {
     std::ranges::stable_sort(notes, std::greater(), &SearchNote::runs);
     return notes;
   };
+  for (const UnconfirmedFinding& finding : controls_.unconfirmed()) {
+    report.unconfirmed.push_back({finding.name, finding.runs, finding.reason,
+                                  finding.folder.lexically_relative(output.runs_folder).string()});
+  }
   report.unknowns = notes_of(unknowns_);
   report.warnings = notes_of(warnings_);
   report.tracebacks = tracebacks_.ranked(output.runs_folder);
@@ -368,6 +395,10 @@ std::string SearchSpeed::new_warning(const Trial& probe) const {
 std::string SearchSpeed::misbehavior(const Trial& probe) const {
   if (std::string warning = new_warning(probe); !warning.empty()) return warning;
   const RunResult& result = probe.result;
+  if (!probe.unconfirmed.empty()) {
+    return fmt::format("it showed `{}`", probe.unconfirmed.front().name());
+  }
+  if (result.validity == Validity::invalid) return "";  // control runs have blamed the system
   if (result.validity != Validity::valid && result.validity != normal_.validity) {
     return result.reason();
   }
@@ -382,16 +413,16 @@ void SearchSpeed::learn_from_probe(const Trial& probe) {
   const Probe tried = probes_.front();
   probes_.pop_front();
   const std::string why = misbehavior(probe);
-  // Any thread may be stalled in production, so a violation of safety speaks for trying stalls.
+  // Any thread may be stalled in production, so a confirmed finding speaks for trying stalls.
   if (tried.has_stalls) {
-    allows_stalls_ = why.empty() || violates_safety(probe.result);
+    allows_stalls_ = why.empty() || probe.result.validity == Validity::invalid;
     obstacle_ = why;
   }
   const bool is_last = tried.speed == 1 || is_given_;
   if (!why.empty() && !is_last) {
     if (tried.has_stalls) return;
-    // A warning, such as one about the cycle counter, would hold at any other fast speed too.
-    if (!new_warning(probe).empty()) {
+    // A finding or a warning, as about the cycle counter, would only come later at a lower speed.
+    if (!new_warning(probe).empty() || !probe.unconfirmed.empty()) {
       std::erase_if(probes_, [](const Probe& next) { return next.speed > 1; });
     }
     speed_ = probes_.empty() ? 1 : probes_.front().speed;
@@ -400,6 +431,14 @@ void SearchSpeed::learn_from_probe(const Trial& probe) {
     return;
   }
   probes_.clear();
+}
+
+bool SearchSpeed::distrust_fast_clocks(const Finding& finding) {
+  if (is_given_) return false;
+  if (std::exchange(speed_, 1) > 1) {
+    note_ += fmt::format("; lowered to normal speed after `{}`", finding.name());
+  }
+  return true;
 }
 
 void SearchSpeed::learn_from_run(const RunRecord& record) {

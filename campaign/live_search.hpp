@@ -3,7 +3,8 @@
 //
 // It begins with a run without faults, and probes that choose the speed of the clocks. It goes on
 // after a finding, and spends a share of its runs on reproducing it. The folder of a finding is on
-// disk before the finding is announced.
+// disk before the finding is announced. If a finding stays unconfirmed (controls.hpp), the rest of
+// the search does without the instrument that may have caused it.
 #pragma once
 
 #include <deque>
@@ -67,6 +68,8 @@ class SearchSpeed {
   std::optional<Probe> next_probe() const;
   void learn_from_probe(const Trial& probe);
   void learn_from_run(const RunRecord& record);
+  // Returns to normal speed after this unconfirmed finding. False if the speed was given.
+  bool distrust_fast_clocks(const Finding& finding);
 
   int speed() const { return speed_; }
   bool allows_stalls() const { return allows_stalls_; }
@@ -98,14 +101,17 @@ class LiveSearch final : public Strategy {
   // that are new.
   using Progress = std::function<void(const LiveSearchReport&, const std::vector<std::string>&)>;
 
-  // The runner and the variation are borrowed. The runner must allow several runs at once.
+  // The runner and the variation are borrowed. The runner must allow several runs at once. Until
+  // there is a finding, control runs and runs that wait for recovery outlast `budget`, unless a
+  // signal has ended it.
   LiveSearch(Runner& runner, PlanVariation& variation, SeedRange seeds, bool stops_at_failure,
-             Progress progress);
+             Progress progress, Cancellation budget = {});
 
   CampaignRules rules() const override { return {seeds_.count(), stops_at_failure_, false}; }
   std::vector<RunRequest> next_batch(Tally& tally) override;
   void prepare(RunRequest& request) override;
   RunRole inspect(std::size_t index, Trial& trial) override;
+  void inspect_control(const Trial& trial) override;
   bool learn(std::size_t index, const RunResult& result) override;
   std::string doubt() const override;
 
@@ -135,8 +141,10 @@ class LiveSearch final : public Strategy {
   std::vector<RunRequest> next_probe();
   void learn_from_sync_test(const RunResult& result);
   void note_tracebacks(const Trial& trial);
-  void count(const Trial& trial);
-  void note_findings(const Trial& trial);
+  void note_coverage(const Trial& trial);
+  void avoid_instrument_of(const Trial& trial);
+  void announce(const Tally& tally);
+  Stop reason_to_end_overtime() const;
   LiveSearchReport report() const;
   void add_not_exercised(LiveSearchReport& report) const;
 
@@ -145,16 +153,19 @@ class LiveSearch final : public Strategy {
   SeedRange seeds_;
   bool stops_at_failure_;
   Progress progress_;
+  Cancellation budget_;
+  ControlRuns controls_;
   Phase phase_ = Phase::opening;  // changes only between batches
 
   mutable std::mutex mutex_;                    // guards the members below
   std::uint64_t explored_ = 0, attempted_ = 0;  // runs that were started
   std::optional<Trial> failed_smoke_test_;
   std::optional<SearchSpeed> speed_;
-  std::map<Validity, std::uint64_t> runs_;
+  std::uint64_t valid_ = 0, invalid_ = 0, unknown_ = 0;  // copied from the tally
   std::uint64_t valid_varied_runs_ = 0;
   MembershipOutcome membership_ = MembershipOutcome::not_tried;
   SearchFindings findings_;
+  std::vector<std::string> unannounced_;  // the names of new findings
   std::vector<Trial> announced_;  // their folders stay until the stored report no longer names them
   std::map<WhyUnknown, Group> unknowns_;
   std::map<std::string, Group> warnings_;  // by kind

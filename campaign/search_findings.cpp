@@ -104,16 +104,6 @@ std::int64_t whole_ms(Duration time) {
   return std::chrono::ceil<std::chrono::milliseconds>(time).count();
 }
 
-// Another node will be the leader in the next run, so such a fault keeps its role as the target.
-Options repeatable_step(const FaultRecord& fault, Time end) {
-  Options exact = script_step(fault, end);
-  if (!is_leader_kind(fault.kind)) return exact;
-  Options step("", "nemesis.script");
-  step.set("fault", fault.kind);
-  for (const char* name : {"at_ms", "for_ms"}) step.set(name, exact.integer(name, 0, 0, INT64_MAX));
-  return step;
-}
-
 // `count` of the faults, in their order. The failure came right after the last one if
 // `ends_at_failure`.
 std::vector<const FaultRecord*> choose_faults(std::vector<const FaultRecord*> faults,
@@ -181,6 +171,16 @@ std::optional<Time> time_of(const Finding& finding, const Trial& trial) {
 
 }  // namespace
 
+// Another node will be the leader in the next run, so such a fault keeps its role as the target.
+Options repeatable_step(const FaultRecord& fault, Time end) {
+  Options exact = script_step(fault, end);
+  if (!is_leader_kind(fault.kind)) return exact;
+  Options step("", "nemesis.script");
+  step.set("fault", fault.kind);
+  for (const char* name : {"at_ms", "for_ms"}) step.set(name, exact.integer(name, 0, 0, INT64_MAX));
+  return step;
+}
+
 std::vector<std::string> SearchFindings::add(const Trial& trial) {
   const auto attempt = attempts_.find(trial.request.seed);
   if (attempt == attempts_.end()) {
@@ -189,10 +189,10 @@ std::vector<std::string> SearchFindings::add(const Trial& trial) {
     entries_.at(attempt->second.name).reproduction.learn(attempt->second.candidate, trial);
   }
   const RunRecord& record = trial.run.record;
-  const bool is_unconfirmed = !confirms_liveness(record.plan) && attempt != attempts_.end();
+  const bool had_short_wait = !confirms_liveness(record.plan) && attempt != attempts_.end();
   std::vector<std::string> fresh;
   for (const Finding& finding : trial.result.findings) {
-    if (is_unconfirmed && checks::is_about_liveness(finding.check)) continue;
+    if (had_short_wait && checks::is_about_liveness(finding.check)) continue;
     auto entry = entries_.find(finding.name());
     if (entry == entries_.end()) {
       const Entry first{finding, Reproduction(finding, trial), {}, record.faults.size()};
@@ -202,6 +202,17 @@ std::vector<std::string> SearchFindings::add(const Trial& trial) {
       entry->second.reproduction.add_example(trial);
     }
     if (attempt == attempts_.end()) entry->second.runs.insert(runs_);
+  }
+  return fresh;
+}
+
+std::vector<std::string> SearchFindings::add_control(const Trial& trial) {
+  std::vector<std::string> fresh;
+  for (const Finding& finding : trial.result.findings) {
+    if (entries_.contains(finding.name())) continue;
+    const Entry first{finding, Reproduction(finding, trial), {}, trial.run.record.faults.size()};
+    entries_.emplace(finding.name(), first);
+    fresh.push_back(finding.name());
   }
   return fresh;
 }

@@ -15,6 +15,9 @@
 
 namespace faultrig {
 
+// The script step that injects this fault in another live run. `end` is that of the main phase.
+Options repeatable_step(const FaultRecord& fault, Time end);
+
 // Looks for a small plan that reproduces one finding of a live search, and measures how often it
 // does.
 //
@@ -72,6 +75,8 @@ class SearchFindings {
 
   // Takes every run that has ended, and returns the names of the findings that are new.
   std::vector<std::string> add(const Trial& trial);
+  // The same for a control run, which only adds the findings that no other run has shown.
+  std::vector<std::string> add_control(const Trial& trial);
   bool is_attempt(std::uint64_t seed) const { return attempts_.contains(seed); }
 
   // Whether some finding still lacks a small, confirmed plan.

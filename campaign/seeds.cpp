@@ -2,49 +2,79 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstdio>
+#include <mutex>
+#include <optional>
 
 #include "campaign/ending.hpp"
 #include "reports/words.hpp"
 #include "runner/interruption.hpp"
+#include "runner/output.hpp"
 
 namespace faultrig {
 namespace {
 
 class AttemptStrategy final : public Strategy {
  public:
-  AttemptStrategy(const RunPlan& plan, std::uint64_t first_seed, PlanVariation* variation)
-      : plan_(plan), first_seed_(first_seed), variation_(variation) {}
+  AttemptStrategy(const RunPlan& plan, std::uint64_t first_seed, const AttemptOptions& options)
+      : plan_(plan), first_seed_(first_seed), options_(options) {}
 
   CampaignRules rules() const override {
-    return {static_cast<std::uint64_t>(plan_.expected_attempts), true};
+    return {static_cast<std::uint64_t>(plan_.expected_attempts), options_.threads == 1};
   }
 
   std::vector<RunRequest> next_batch(Tally& tally) override {
-    const std::uint64_t done = tally.runs();
-    const bool is_shown = tally.met_expectation && !plan_.expected_verdict.empty();
-    if (is_shown || done == tally.rules.max_runs) return {};
-    RunRequest request{.seed = first_seed_ + done, .is_stored = true};
-    if (done == 0) return {request};
-    if (variation_ != nullptr) request.plan = variation_->with_other_faults(request.seed);
-    fmt::print("no anomaly yet; attempt {} of {} with seed {}{}\n", done + 1, tally.rules.max_runs,
-               request.seed, request.plan ? " and faults " + listed(request.plan->faults) : "");
-    std::fflush(stdout);
-    return {request};
+    const std::uint64_t left = tally.rules.max_runs - requested_;
+    std::vector<RunRequest> batch(options_.threads > 1 ? left : std::min<std::uint64_t>(left, 1));
+    for (RunRequest& request : batch) {
+      request = {.seed = first_seed_ + requested_++, .is_stored = options_.threads == 1};
+      if (requested_ == 1) continue;
+      if (options_.variation != nullptr) {
+        request.plan = options_.variation->with_other_faults(request.seed);
+      }
+      if (!request.is_stored) continue;
+      fmt::print("no anomaly yet; attempt {} of {} with seed {}{}\n", requested_,
+                 tally.rules.max_runs, request.seed,
+                 request.plan ? " and faults " + listed(request.plan->faults) : "");
+      std::fflush(stdout);
+    }
+    return batch;
   }
 
   RunRole inspect(std::size_t, Trial& trial) override {
+    const std::lock_guard lock(mutex_);
+    // The output of a run with an unconfirmed finding would call it invalid.
+    if (!trial.request.is_stored && trial.unconfirmed.empty() && is_worst_so_far(trial.result)) {
+      worst_unreported_ = trial;
+    }
     return trial.request.plan ? RunRole::variant : RunRole::sample;
   }
 
   bool learn(std::size_t, const RunResult& result) override {
+    if (result.validity == Validity::invalid) {
+      return plan_.expected_verdict == "invalid" &&
+             !meets_guarantee(plan_, result.validity, result.verdicts);
+    }
     return result.exit_code == ExitCode::valid || result.exit_code == ExitCode::unknown;
   }
 
+  const std::optional<Trial>& worst_unreported() const { return worst_unreported_; }
+
  private:
+  bool is_worst_so_far(const RunResult& result) const {
+    if (!worst_unreported_) return true;
+    const RunResult& known = worst_unreported_->result;
+    return known.validity < result.validity ||
+           worse(known.exit_code, result.exit_code) != known.exit_code;
+  }
+
   const RunPlan& plan_;
   std::uint64_t first_seed_;
-  PlanVariation* variation_;
+  const AttemptOptions& options_;
+  std::uint64_t requested_ = 0;
+  std::mutex mutex_;
+  std::optional<Trial> worst_unreported_;
 };
 
 }  // namespace
@@ -59,17 +89,29 @@ std::vector<RunRequest> SeedStrategy::next_batch(Tally&) {
   return batch;
 }
 
-ExitCode run_attempts(Runner& runner, std::uint64_t first_seed, PlanVariation* variation) {
+ExitCode run_attempts(Runner& runner, std::uint64_t first_seed, const AttemptOptions& options) {
   return runner.host([&] {
     const Interruption interruption;
-    AttemptStrategy strategy(runner.experiment().plan, first_seed, variation);
-    const Tally tally = run_campaign(runner, strategy, {1, interruption.cancellation()});
-    if (tally.runs() > 1) {
+    AttemptStrategy strategy(runner.experiment().plan, first_seed, options);
+    const Tally tally = run_campaign(runner, strategy,
+                                     {.threads = options.threads,
+                                      .cancellation = interruption.cancellation(),
+                                      .makes_controls = options.makes_controls});
+    ExitCode code = ExitCode::valid;
+    const std::optional<Trial>& worst = strategy.worst_unreported();
+    if (worst && !tally.first_failure && tally.unconfirmed.empty()) {
+      code = report_errors([&] { runner.present(*worst); });
+      if (worst->result.validity != Validity::valid) code = worse(code, worst->result.exit_code);
+    }
+    if (tally.stored_codes.size() > 1 || options.threads > 1) {
       fmt::print("{} of {} attempts: {} valid, {} invalid, {} unknown\n", tally.runs(),
                  tally.rules.max_runs, tally.valid, tally.invalid, tally.unknown);
       print_tally(tally);
     }
-    return end_campaign(runner, tally, "");
+    const bool is_control = tally.first_failure && !tally.first_failure->request.control_of.empty();
+    return worse(code, end_campaign(runner, tally,
+                                    is_control ? "a control run found another anomaly"
+                                               : "the attempt that failed"));
   });
 }
 

@@ -46,10 +46,17 @@ class SeedStrategy : public Strategy {
   std::uint64_t requested_ = 0;
 };
 
-// What `faultrig run` does unless it is asked for more: as many stored runs as the plan has
-// attempts, until one finds an anomaly, meets the plan's expectation or cannot be completed.
-// Returns the worst exit code of all of them. With a variation, every attempt after the first has
-// other faults.
-ExitCode run_attempts(Runner& runner, std::uint64_t first_seed, PlanVariation* variation = nullptr);
+struct AttemptOptions {
+  PlanVariation* variation = nullptr;  // gives every attempt after the first other faults
+  // With more than one, the runner must allow several runs at once, and only the attempt that
+  // decides the result is kept and printed.
+  unsigned threads = 1;
+  bool makes_controls = true;  // see CampaignOptions
+};
+
+// What `faultrig run` does unless it is asked for more: as many runs as the plan has attempts,
+// until one finds an anomaly or cannot be completed. Attempts that run side by side continue until
+// the anomaly is the one that the plan expects. Returns the worst exit code of all of them.
+ExitCode run_attempts(Runner& runner, std::uint64_t first_seed, const AttemptOptions& options = {});
 
 }  // namespace faultrig

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <atomic>
+#include <map>
+#include <mutex>
 #include <numeric>
 #include <set>
 #include <utility>
@@ -30,7 +32,7 @@ class CandidateStrategy final : public Strategy {
   CandidateStrategy(RunRequest first, std::uint64_t seeds, const Finding& failure)
       : first_(std::move(first)), seeds_(seeds), failure_(failure) {}
 
-  CampaignRules rules() const override { return {seeds_, true}; }
+  CampaignRules rules() const override { return {seeds_}; }
 
   std::vector<RunRequest> next_batch(Tally&) override {
     std::vector<RunRequest> batch(std::min(few_seeds, seeds_ - requested_), first_);
@@ -38,17 +40,27 @@ class CandidateStrategy final : public Strategy {
     return batch;
   }
 
-  RunRole inspect(std::size_t, Trial& trial) override {
+  RunRole inspect(std::size_t index, Trial& trial) override {
     ++runs_;
     // A shared past may have ordered a fault that the plan no longer has.
     const auto injected = std::ranges::count_if(
         trial.run.record.faults, [](const FaultRecord& fault) { return !fault.order.is_nil(); });
     const bool is_by_plan =
         first_.past.request_log.empty() || injected <= std::ssize(first_.plan->fault_script);
-    return is_by_plan && shows_failure(trial.result.findings, failure_) ? RunRole::sample
-                                                                        : RunRole::discarded;
+    if (is_by_plan && shows_failure(trial.result.findings, failure_)) {
+      const std::lock_guard lock(mutex_);
+      shown_.emplace(index, trial);
+    }
+    return RunRole::probe;
   }
 
+  bool learn(std::size_t index, const RunResult&) override {
+    const std::lock_guard lock(mutex_);
+    if (auto shown = shown_.extract(index)) found_ = std::move(shown.mapped());
+    return !found_;
+  }
+
+  std::optional<Trial>& found() { return found_; }
   std::uint64_t runs() const { return runs_; }
 
  private:
@@ -57,6 +69,9 @@ class CandidateStrategy final : public Strategy {
   const Finding& failure_;
   std::uint64_t requested_ = 0;
   std::atomic<std::uint64_t> runs_ = 0;
+  std::mutex mutex_;
+  std::map<std::size_t, Trial> shown_;  // by index in the batch
+  std::optional<Trial> found_;
 };
 
 class Shrinker {
@@ -132,10 +147,11 @@ class Shrinker {
     CandidateStrategy strategy({seed, std::move(candidate),
                                 first_change ? past_before(*first_change, best()) : SharedPast()},
                                seeds_, failure_);
-    Tally tally = run_campaign(runner_, strategy, options_);
+    const Tally tally = run_campaign(runner_, strategy, options_);
     result_.runs += strategy.runs();
-    if (!tally.first_failure) return false;
-    result_.best = std::move(tally.first_failure);
+    if (!strategy.found() && tally.error) std::rethrow_exception(tally.error);
+    if (!strategy.found()) return false;
+    result_.best = std::move(strategy.found());
     plan_ = *result_.best->request.plan;
     plan_.seed = result_.best->request.seed;
     if (on_smaller_) on_smaller_(result_);

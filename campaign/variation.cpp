@@ -242,13 +242,24 @@ RunPlan PlanVariation::with_everything_varied(std::uint64_t seed) {
     plan.has_given_faults = true;
     return resolved(std::move(plan));
   }
-  const bool is_loaded = !backend_options(plan, plan.backend).has("speed") &&
-                         is_open(&RunPlan::rate) && plan.rate > light_rate;
-  const int speed = is_loaded ? speed_ * light_rate / plan.rate : speed_;
-  if (speed > 1) own_backend_options(plan).set("speed", speed);
+  set_clock_speed(plan);
   vary_faults(plan, random.fork("faults"));
   vary_timing(plan, random.fork("timing"));
   return resolved(std::move(plan));
+}
+
+// Whether timing is checked depends on the workload, so it is decided for each plan.
+void PlanVariation::set_clock_speed(RunPlan& plan) const {
+  if (speed_ == 1 || backend_options(plan, plan.backend).has("speed")) return;
+  if (may_check_by_time(resolved(plan), default_.manifest)) {
+    if (is_open(&RunPlan::duration) && asked_.fault_script.empty()) {
+      plan.duration = std::min(plan.duration, max_duration_);
+    }
+    return;
+  }
+  const bool is_loaded = is_open(&RunPlan::rate) && plan.rate > light_rate;
+  const int speed = is_loaded ? speed_ * light_rate / plan.rate : speed_;
+  if (speed > 1) own_backend_options(plan).set("speed", speed);
 }
 
 void PlanVariation::vary_size(RunPlan& plan, Random random) const {

@@ -50,7 +50,7 @@ class PlanVariation {
   void leave_out(Capability need, const std::string& reason);
 
   // The speed of the clocks, if the plan's backend or its checks leave no choice or the user has
-  // set one. Otherwise later plans have that of set_speed.
+  // set one. Otherwise later plans have that of set_speed, unless their workload checks timing.
   std::optional<int> fixed_speed() const;
   void set_speed(int speed) { speed_ = speed; }
   bool has_group(std::string_view name) const;
@@ -76,6 +76,7 @@ class PlanVariation {
   void find_workloads();
   std::vector<std::string> isolation_workloads() const;
   void set_workload(RunPlan& plan, const std::string& name) const;
+  void set_clock_speed(RunPlan& plan) const;
   void vary_size(RunPlan& plan, Random random) const;
   bool has_own_load() const;
   void vary_load(RunPlan& plan, Random random) const;

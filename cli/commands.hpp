@@ -41,6 +41,7 @@ struct RunFlags {
   bool until_anomaly = false;         // stop at the first seed that fails
   bool search = false;                // go on from what earlier runs showed, and not by seeds alone
   std::optional<std::string> budget;  // of a search: "10m"
+  bool no_controls = false;           // the process that started this one makes the control runs
   ExhaustiveFlags exhaustive;
   std::optional<int> threads;
   std::optional<std::string> check_limit;  // "60s,4GiB"

@@ -9,6 +9,7 @@
 #include "cli/search/search_runs.hpp"
 #include "harness/errors.hpp"
 #include "runner/live_runner.hpp"
+#include "runner/subprocess_runner.hpp"
 
 namespace faultrig {
 namespace {
@@ -49,12 +50,19 @@ ExitCode run_command(const RunFlags& flags) {
     const std::uint64_t seed = *experiment.plan.seed;
     std::optional<PlanVariation> variation = variation_of_attempts(experiment, flags);
     const BackendTraits traits = traits_of(experiment.plan.backend);
-    if (experiment.plan.expected_attempts > 1 && flags.threads > 1 && !variation &&
-        !traits.is_deterministic && !traits.uses_remote_hosts) {
-      return run_parallel_attempts(std::move(experiment), flags);
+    AttemptOptions attempts{variation ? &*variation : nullptr, 1, !flags.no_controls};
+    if (experiment.plan.expected_attempts == 1 || flags.threads.value_or(1) == 1 || variation ||
+        traits.is_deterministic || traits.uses_remote_hosts) {
+      return run_attempts(*make_runner(std::move(experiment), output), seed, attempts);
     }
-    return run_attempts(*make_runner(std::move(experiment), output), seed,
-                        variation ? &*variation : nullptr);
+    attempts.threads = static_cast<unsigned>(*flags.threads);
+    OutputOptions children = output;
+    children.runs_folder = RunFolder::create(std::filesystem::path(flags.runs_folder) / "attempts",
+                                             experiment.plan.name)
+                               .path()
+                               .string();
+    return run_attempts(*make_subprocess_runner(std::move(experiment), children, false), seed,
+                        attempts);
   }
   if (!traits_of(experiment.plan.backend).is_deterministic) {
     if (flags.search) return run_hunt(std::move(experiment), flags);

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cctype>
 #include <span>
 #include <utility>
 
@@ -55,8 +56,14 @@ std::string search_row(std::string_view title, const std::string& text) {
 }
 
 std::string run_link(const std::string& prefix, const std::string& folder) {
-  return fmt::format("<a href='{}/report.html'>Open the report</a>",
-                     escape_markup(prefix + folder));
+  std::string address;
+  for (const char c : prefix + folder) {
+    const auto byte = static_cast<unsigned char>(c);
+    const bool is_plain =
+        std::isalnum(byte) != 0 || std::string_view("-._~/").find(c) != address.npos;
+    address += is_plain ? std::string(1, c) : fmt::format("%{:02X}", byte);
+  }
+  return fmt::format("<a href='{}/report.html'>Open the report</a>", address);
 }
 
 constexpr const char* timeline_style =
@@ -130,6 +137,30 @@ std::string finding_sections(const LiveSearchReport& report, const std::string& 
   return html;
 }
 
+std::string unconfirmed_rows(const LiveSearchReport& report) {
+  std::string text;
+  for (const SearchUnconfirmed& finding : report.unconfirmed) {
+    text +=
+        fmt::format("\nUnconfirmed: {} ({})\n", shown(finding.name), counted(finding.runs, "run"));
+    text += search_row("why", "faultrig may have caused it: " + finding.reason);
+    text += fmt::format("  {:<11}{}\n", "run", visible_line(report.folder + "/" + finding.folder));
+  }
+  return text;
+}
+
+std::string unconfirmed_section(const LiveSearchReport& report, const std::string& link_prefix) {
+  if (report.unconfirmed.empty()) return "";
+  std::string html =
+      "<h2>Unconfirmed findings</h2>\n<p>Control runs could not rule out that faultrig caused "
+      "these. Their own reports were written before the control runs.</p>\n";
+  for (const SearchUnconfirmed& finding : report.unconfirmed) {
+    html += fmt::format("<p><b>{}</b>, in {}: {}. {}</p>\n", escape_markup(shown(finding.name)),
+                        counted(finding.runs, "run"), escape_markup(visible_line(finding.reason)),
+                        run_link(link_prefix, finding.folder));
+  }
+  return html;
+}
+
 std::string note_rows(const char* title, const std::vector<SearchNote>& notes,
                       std::size_t max_rows = 4) {
   constexpr std::size_t max_length = 200;
@@ -187,10 +218,11 @@ Value text_values(const std::vector<std::string>& texts) {
 }  // namespace
 
 std::string search_counts(const LiveSearchReport& report) {
-  return fmt::format("{}: {} valid, {} invalid, {} unknown; {}",
-                     counted(report.valid + report.invalid + report.unknown, "run"), report.valid,
-                     report.invalid, report.unknown,
-                     counted(findings_under("", report).size(), "distinct finding"));
+  return fmt::format(
+      "{}: {} valid, {} invalid, {} unknown; {}{}",
+      counted(report.valid + report.invalid + report.unknown, "run"), report.valid, report.invalid,
+      report.unknown, counted(findings_under("", report).size(), "distinct finding"),
+      report.unconfirmed.empty() ? "" : fmt::format(", {} unconfirmed", report.unconfirmed.size()));
 }
 
 std::string search_text(const LiveSearchReport& report) {
@@ -209,7 +241,7 @@ std::string search_text(const LiveSearchReport& report) {
     text += search_row("seen", describe_frequency(*finding, report));
     text += fmt::format("  {:<11}{}\n", "reproduce", visible_line(finding->command));
   }
-  text += "\n";
+  text += unconfirmed_rows(report) + "\n";
   if (!report.clocks.empty()) text += search_row("clocks", shown(report.clocks, 400));
   text += traceback_rows(report.tracebacks);
   text += note_rows("warnings", report.warnings) + note_rows("unknown", report.unknowns);
@@ -221,8 +253,9 @@ std::string search_text(const LiveSearchReport& report) {
 }
 
 std::string search_page(const LiveSearchReport& report, const std::string& link_prefix) {
-  std::string body =
-      finding_sections(report, link_prefix) + traceback_sections(report, link_prefix);
+  std::string body = finding_sections(report, link_prefix) +
+                     unconfirmed_section(report, link_prefix) +
+                     traceback_sections(report, link_prefix);
   if (!report.clocks.empty()) {
     body += fmt::format("<h2>Clocks</h2>\n<p>{}.</p>\n",
                         markup_with_code(shown(capital(report.clocks), 400)));
@@ -262,6 +295,13 @@ std::string search_json(const LiveSearchReport& report) {
                                    {"command", finding.command},
                                    {"listed_under", finding.cause}}));
   }
+  Value::List unconfirmed;
+  for (const SearchUnconfirmed& finding : report.unconfirmed) {
+    unconfirmed.push_back(Value::map({{"name", finding.name},
+                                      {"runs", finding.runs},
+                                      {"reason", finding.reason},
+                                      {"folder", finding.folder}}));
+  }
   Value::List tracebacks;
   for (const SearchTraceback& traceback : report.tracebacks) {
     tracebacks.push_back(Value::map({{"message", traceback.message},
@@ -285,6 +325,7 @@ std::string search_json(const LiveSearchReport& report) {
                              {"attempts", report.attempts},
                              {"clocks", report.clocks},
                              {"findings", Value(std::move(findings))},
+                             {"unconfirmed", Value(std::move(unconfirmed))},
                              {"tracebacks", Value(std::move(tracebacks))},
                              {"not_exercised", Value(std::move(not_exercised))}})) +
          "\n";

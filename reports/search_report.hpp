@@ -31,6 +31,14 @@ struct SearchFinding {
   std::string explanation = {};  // from the run's report, with the log lines that it quotes
 };
 
+// A failure that faultrig's fast clocks or trapped system calls may have caused.
+struct SearchUnconfirmed {
+  std::string name;
+  std::uint64_t runs = 0;
+  std::string reason;  // what its control runs showed
+  std::string folder;  // of the first run, relative to LiveSearchReport::folder
+};
+
 // Runs that have one warning, or one cause for their lack of a verdict.
 struct SearchNote {
   std::uint64_t runs = 0;
@@ -67,6 +75,7 @@ struct LiveSearchReport {
   std::map<std::string, std::vector<std::string>> unsupported = {};
   std::uint64_t attempts = 0;  // runs that were made to reproduce and shrink findings
   std::string clocks = {};     // how fast they ran, and why; may be empty
+  std::vector<SearchUnconfirmed> unconfirmed = {};
 };
 
 // "41 runs: 30 valid, 8 invalid, 3 unknown; 2 distinct findings".

@@ -141,7 +141,7 @@ ExitCode report_run(JudgedRun& run, const RunFolder& folder, const OutputOptions
     write_reports(report, run, folder, options);
     return ExitCode::valid;
   });
-  say(report, options);
+  if (!options.is_silent) say(report, options);
   return worse(code, static_cast<ExitCode>(written));
 }
 

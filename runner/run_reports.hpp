@@ -22,6 +22,7 @@ struct OutputOptions {
   bool ladder = false;  // also print the strongest consistency models that the history satisfies
   std::optional<std::string> junit = {};
   std::optional<std::string> html = {};
+  bool is_silent = false;  // not even the verdict is printed
 };
 
 // Stores the verdict and then prints it, so that a reader of the output finds the files. A full

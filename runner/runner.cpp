@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <cstdio>
+
 #include "checkers/history/shown_text.hpp"
 #include "experiment/varied_options.hpp"
 #include "harness/errors.hpp"
@@ -16,6 +18,32 @@ namespace faultrig {
 Trial Runner::keep(const Trial& trial) {
   const RunRequest& first = trial.request;
   return run({.seed = first.seed, .plan = first.plan, .past = first.past, .is_stored = true}, {});
+}
+
+Trial Runner::present(const Trial& trial) {
+  if (trial.request.control_of.empty()) return keep(trial);
+  present_folder(trial, read_file(trial.folder / "story.txt"),
+                 std::filesystem::path(output_.runs_folder) / "latest");
+  return trial;
+}
+
+void Runner::present_folder(const Trial& trial, const std::string& text,
+                            const std::filesystem::path& latest) const {
+  fmt::print("{}", text);
+  std::fflush(stdout);
+  if (trial.folder.empty()) return;
+  std::error_code ignored;  // the text names the run in any case
+  std::filesystem::remove(latest, ignored);
+  std::filesystem::create_symlink(trial.folder.lexically_relative(latest.parent_path()), latest,
+                                  ignored);
+  const RunResult& result = trial.result;
+  const RunPlan& plan = experiment_.plan;
+  const std::string title = fmt::format("{} {}", portable_target_name(plan), plan.workload);
+  write_named_files(
+      {nullptr, {}, result.verdicts, result.validity, static_cast<int>(result.exit_code), title},
+      {.junit = output_.junit});
+  const std::filesystem::path page = trial.folder / "report.html";
+  if (output_.html && std::filesystem::exists(page)) write_file(*output_.html, read_file(page));
 }
 
 Trial Runner::restore(const StoredRun& stored, bool must_repeat, const Cancellation& cancellation) {
@@ -48,7 +76,10 @@ Trial InProcessRunner::run(const RunRequest& request, const Cancellation& cancel
   Trial trial{request};
   std::optional<RunFolder> folder;
   if (request.is_stored) {
-    folder = RunFolder::create(output_.runs_folder, plan_for(request).name);
+    const std::filesystem::path runs = request.control_of.empty()
+                                           ? std::filesystem::path(output_.runs_folder)
+                                           : request.control_of / "controls";
+    folder = RunFolder::create(runs, plan_for(request).name);
     trial.folder = folder->path();
   }
   const Cancellation noted([&] {
@@ -61,6 +92,11 @@ Trial InProcessRunner::run(const RunRequest& request, const Cancellation& cancel
   if (record.repeat_with.empty()) record.repeat_with = repeat_command(request, trial.folder);
   trial.result = result_of(trial.run);
   if (!folder) return trial;
+  if (!request.control_of.empty()) {
+    trial.result.exit_code = report_run(trial.run, *folder, {.is_silent = true});
+    return trial;
+  }
+  if (request.before_report) request.before_report(trial);
   trial.result.exit_code = report_run(trial.run, *folder, output_);
   if (output_.ladder) say_ladder(trial.run.history, experiment_.workload().model, record.plan);
   return trial;

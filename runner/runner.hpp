@@ -29,6 +29,8 @@ struct SharedPast {
   bool is_required = false;  // else the run starts afresh if that moment cannot be restored
 };
 
+struct Trial;
+
 struct RunRequest {
   std::uint64_t seed = 0;
   std::optional<RunPlan> plan = {};  // complete; replaces the plan of the runner's experiment
@@ -41,6 +43,14 @@ struct RunRequest {
   sim::RunListener* listener = nullptr;
   std::function<void(const TraceEvent&)> on_trace = {};
   sim::Chooser* chooser = nullptr;  // picks the order of steps; only in a simulation
+
+  // Is called with a stored run after it is checked and before it is reported.
+  std::function<void(Trial&)> before_report = {};
+  // A stored control run lies in a subfolder of this run folder, and its verdict is not printed.
+  std::filesystem::path control_of = {};
+  // Once a run in a child process has had its planned duration, it ends early only if this is
+  // requested too. It may be waiting for a system that will never recover.
+  std::optional<Cancellation> overtime = {};
 };
 
 // One run that has ended.
@@ -53,6 +63,7 @@ struct Trial {
   std::filesystem::path folder = {};          // empty if the run has left no files
   std::vector<std::string> request_log = {};  // all that its VM was asked; see SharedPast
   std::any backend_state = {};                // for Runner::keep
+  std::vector<Finding> unconfirmed = {};      // taken from the result; see campaign/controls.hpp
 };
 
 class Runner {
@@ -81,6 +92,9 @@ class Runner {
   virtual Trial run(const RunRequest& request, const Cancellation& cancellation) = 0;
   // Turns a run that was not stored into a stored one. By default it is run again.
   virtual Trial keep(const Trial& trial);
+  // Reports a run that has not been reported yet, as a stored run is: it is kept and printed, and
+  // the files of --junit and --html describe it.
+  virtual Trial present(const Trial& trial);
   // The stored run that this runner was made for. By default it is run again. With `must_repeat`
   // it throws if runs here would not begin as that one did.
   virtual Trial restore(const StoredRun& stored, bool must_repeat,
@@ -90,6 +104,9 @@ class Runner {
   RunPlan plan_for(const RunRequest& request) const;
   // The command that repeats a run whose files are in `folder`. Empty if there is none.
   std::string repeat_command(const RunRequest& request, const std::string& folder) const;
+  // The same as `present` for a run whose folder is complete. `latest` is the link to point at it.
+  void present_folder(const Trial& trial, const std::string& text,
+                      const std::filesystem::path& latest) const;
 
   Experiment experiment_;
   OutputOptions output_;

@@ -13,6 +13,7 @@
 
 #include "experiment/run_folder.hpp"
 #include "harness/errors.hpp"
+#include "harness/plan/clock_speed.hpp"
 #include "harness/store.hpp"
 #include "runner/bundled.hpp"
 #include "runner/memory_limit.hpp"
@@ -79,19 +80,22 @@ class SubprocessRunner final : public Runner {
     const auto folder =
         std::make_shared<ChildFolder>(fs::path(output_.runs_folder) / std::to_string(++started_));
     trial.backend_state = folder;
+    const RunPlan plan = plan_for(request);
     ChildProcesses child;
     {
       const std::lock_guard turn(start_mutex_);
       wait_for_room(cancellation);
       trial.was_cancelled = cancellation.is_requested();
       if (trial.was_cancelled) return trial;
-      start(child, plan_for(request), folder->path);
+      start(child, plan, folder->path);
       ++running_;
     }
     constexpr std::chrono::milliseconds poll_interval{50};
+    const std::chrono::nanoseconds due = machine_time() + plan.duration / clock_speed(plan);
     std::optional<ChildProcesses::Ended> ended;
     while (!(ended = child.wait(poll_interval))) {
       if (trial.was_cancelled || !cancellation.is_requested()) continue;
+      if (request.overtime && machine_time() > due && !request.overtime->is_requested()) continue;
       trial.was_cancelled = true;
       child.ask_all_to_end();  // it heals its faults first
     }
@@ -102,6 +106,12 @@ class SubprocessRunner final : public Runner {
 
   Trial keep(const Trial& trial) override {
     child_folder_of(trial).is_kept = true;
+    return trial;
+  }
+
+  Trial present(const Trial& trial) override {
+    const fs::path users_runs = fs::path(output_.runs_folder).parent_path().parent_path();
+    present_folder(keep(trial), output_of(trial), users_runs / "latest");
     return trial;
   }
 
@@ -132,7 +142,9 @@ class SubprocessRunner final : public Runner {
     RunPlan single = keep_scripts(plan, folder);
     single.expected_attempts = 1;
     write_file(file, to_toml(single));
-    start_run(child, 0, command_for_plan(file), *plan.seed, folder);
+    std::vector<std::string> command = command_for_plan(file);
+    command.emplace_back("--no-controls");
+    start_run(child, 0, std::move(command), *plan.seed, folder);
   }
 
   static void read_result(Trial& trial, const fs::path& folder, int exit_code) {

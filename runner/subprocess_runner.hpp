@@ -2,7 +2,8 @@
 //
 // A live run mostly waits, so a host has room for several clusters. Every run gets a numbered
 // subfolder of the output's runs folder, which is removed with the last copy of its Trial unless
-// the run is kept. A Trial has the run's result and record, but no history.
+// the run is kept. A Trial has the run's result and record, but no history. The children make no
+// control runs, since the campaign that starts them does.
 #pragma once
 
 #include <memory>
@@ -28,7 +29,7 @@ void start_run(ChildProcesses& children, std::size_t number, std::vector<std::st
 std::filesystem::path latest_run(const std::filesystem::path& runs);
 
 // With `waits_for_room`, a run starts beside others only while the host has processor time and
-// memory to spare.
+// memory to spare. The runs folder of `output` must be KIND/NAME below the user's runs folder.
 std::unique_ptr<Runner> make_subprocess_runner(Experiment experiment, OutputOptions output,
                                                bool waits_for_room);
 

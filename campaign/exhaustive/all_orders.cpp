@@ -136,10 +136,15 @@ RunRole ExhaustiveStrategy::inspect(std::size_t, Trial& trial) {
   ++runs_;
   difference_ = difference_within(trial.run.record);
   if (difference_.empty()) difference_ = tree_->difference();
-  if (!difference_.empty()) return RunRole::discarded;
-  if (tree_->drop() == OrderTree::Drop::too_long) ++covered_.back().too_long;
-  // What a dropped run has shown up to there, another one shows as well.
-  if (tree_->drop() != OrderTree::Drop::none) return RunRole::discarded;
+  if (!difference_.empty()) return RunRole::abandoned;
+  // What such a run has shown up to there, another one shows as well.
+  if (tree_->drop() == OrderTree::Drop::seen) return RunRole::abandoned;
+  if (tree_->drop() == OrderTree::Drop::too_long) {
+    ++covered_.back().too_long;
+    RunResult so_far = trial.result;
+    ignore_goals(so_far);
+    if (so_far.validity != Validity::invalid) return RunRole::abandoned;
+  }
   ++covered_.back().orders;
   if (trial.result.validity == Validity::invalid) {
     sim::write_order(tree_->steps(), trial.request.plan.emplace(plan_));

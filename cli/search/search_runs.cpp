@@ -258,6 +258,7 @@ void add_search_flags(CLI::App& run, RunFlags& flags) {
   run.add_option("--budget", flags.budget, "Time limit for --search (10m on live backends)")
       ->type_name("TIME")
       ->needs(search);
+  run.add_flag("--no-controls", flags.no_controls)->group("");  // for our own child processes
   ExhaustiveFlags& all = flags.exhaustive;
   CLI::Option* const exhaustive =
       run.add_flag("--exhaustive", all.is_asked,

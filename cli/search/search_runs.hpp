@@ -13,7 +13,6 @@ namespace faultrig {
 ExitCode run_seeds(Runner& runner, const RunFlags& flags);  // also --until-anomaly
 ExitCode run_search(Runner& runner, const RunFlags& flags);
 ExitCode run_hunt(Experiment experiment, const RunFlags& flags);  // --search on a live backend
-ExitCode run_parallel_attempts(Experiment experiment, const RunFlags& flags);  // live ones
 ExitCode run_exhaustive(const RunFlags& flags);
 
 // Those of --seeds; else `count` many from `first`. Throws UsageError.

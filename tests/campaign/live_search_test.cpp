@@ -15,6 +15,7 @@
 #include "harness/store.hpp"
 #include "live/machine/work_folder.hpp"
 #include "nemesis/targets.hpp"
+#include "runner/backend.hpp"
 
 namespace faultrig {
 namespace {
@@ -324,13 +325,16 @@ struct SpeedOfSearch : LiveSearchOfSystem {
       RunRecord& record = trial.run.record;
       record.cpu = CpuUse{seconds(100), seconds(percent_of_core)};
       more(trial);
-      if (!record.plan.faults.empty()) seen.push_back(clock_speed(record.plan));
+      if (!record.plan.faults.empty() && record.plan.label != "control")
+        seen.push_back(clock_speed(record.plan));
     };
     live_search.explore({1});
     return seen;
   }
   void SetUp() override {
-    if (variation.fixed_speed()) GTEST_SKIP() << "NOT TESTED, this host has no fast clocks";
+    if (!backend_cannot("local", Capability::stall).empty()) {
+      GTEST_SKIP() << "NOT TESTED, this host has no fast clocks";
+    }
   }
 };
 
@@ -345,7 +349,7 @@ TEST_F(SpeedOfSearch, is_normal_for_nodes_that_spin) {
   EXPECT_EQ(speeds(100, [](Trial&) {}), std::vector(30, 1));
 }
 
-TEST_F(SpeedOfSearch, is_normal_if_a_fast_run_misbehaves_which_is_no_finding) {
+TEST_F(SpeedOfSearch, is_normal_after_a_finding_that_only_fast_runs_show) {
   const auto fail_if_fast = [](Trial& trial) {
     if (clock_speed(trial.run.record.plan) == 1) return;
     trial.run.record.warnings.emplace_back("it reads the counter");
@@ -356,23 +360,55 @@ TEST_F(SpeedOfSearch, is_normal_if_a_fast_run_misbehaves_which_is_no_finding) {
   const LiveSearchReport report = live_search.finish();
   EXPECT_TRUE(report.findings.empty());
   EXPECT_TRUE(report.clocks.ends_with("it reads the counter")) << report.clocks;
+  for (const std::string& text :
+       {search_text(report), search_page(report, ""), search_json(report)}) {
+    EXPECT_NE(text.find("crashes: too fast"), std::string::npos) << text;
+  }
 }
 
-TEST_F(SpeedOfSearch, keeps_stalls_that_reveal_a_bug_but_not_those_that_crash_a_node) {
-  const auto allows_stalls = [](const char* check) {
+TEST_F(SpeedOfSearch, returns_to_normal_if_a_varied_run_has_an_unconfirmed_finding) {
+  const std::vector<int> seen = speeds(1, [](Trial& trial) {
+    if (clock_speed(trial.run.record.plan) == 1 || trial.request.seed < 5) return;
+    trial.result.validity = Validity::invalid;
+    trial.result.findings.push_back({"crashes", "too fast"});
+  });
+  EXPECT_EQ(std::vector(seen.end() - 20, seen.end()), std::vector(20, 1));
+  const LiveSearchReport report = live_search.finish();
+  EXPECT_TRUE(report.findings.empty());
+  ASSERT_EQ(report.unconfirmed.size(), 1U);
+  EXPECT_TRUE(system.kept.contains(report.unconfirmed.front().folder));
+}
+
+TEST_F(SpeedOfSearch, is_normal_for_each_workload_that_checks_a_deadline) {
+  const live::WorkFolder folder(std::filesystem::temp_directory_path());
+  const std::string manifest = folder.path() / "target.toml";
+  write_file(manifest,
+             "name = 'x'\nworkloads = ['register', 'cache']\nnode.command = ['sleep', '9']\n");
+  PlanVariation both = variation_of("rate = 30\n", manifest);
+  both.set_speed(10);
+  std::map<std::string, std::set<int>> seen;
+  for (std::uint64_t seed = 1; seed <= 12; ++seed) {
+    const RunPlan plan = both.with_everything_varied(seed);
+    seen[plan.workload].insert(clock_speed(plan));
+  }
+  EXPECT_EQ(seen, (decltype(seen){{"cache", {1}}, {"register", {10}}}));
+}
+
+TEST_F(SpeedOfSearch, keeps_stalls_only_if_the_finding_of_their_probe_is_confirmed) {
+  const auto allows_stalls = [](bool is_confirmed) {
     Trial normal;
     normal.result.validity = Validity::valid;
     SearchSpeed speed(normal, 1, true);
     Trial probe;
-    probe.result.validity = Validity::invalid;
-    probe.result.findings.push_back({check, "found"});
+    probe.result.validity = is_confirmed ? Validity::invalid : Validity::unknown;
+    (is_confirmed ? probe.result.findings : probe.unconfirmed).push_back({"crashes", "found"});
     probe.run.record.warnings.emplace_back("something went wrong");
     speed.learn_from_probe(probe);
     EXPECT_FALSE(speed.next_probe());
     return speed.allows_stalls();
   };
-  EXPECT_TRUE(allows_stalls("invariants"));
-  EXPECT_FALSE(allows_stalls("crashes"));
+  EXPECT_TRUE(allows_stalls(true));
+  EXPECT_FALSE(allows_stalls(false));
 }
 
 TEST_F(LiveSearchOfSystem, reports_a_smaller_plan_for_a_hang_only_after_a_full_wait) {
@@ -446,6 +482,14 @@ TEST_F(LiveSearchOfSystem, spares_a_system_that_never_syncs_from_power_failures_
   EXPECT_TRUE(variation.left_out().at("power-one").starts_with("no node synced"));
 }
 
+TEST(LiveSearchReport, links_to_folders_with_any_name) {
+  LiveSearchReport report;
+  report.unknowns.push_back({1, "why", "2/0001-x"});
+  EXPECT_NE(
+      search_page(report, "./a#b?c 100%/").find("'./a%23b%3Fc%20100%25/2/0001-x/report.html'"),
+      std::string::npos);
+}
+
 TEST(LiveSearchReport, shows_what_a_system_wrote_as_text) {
   const std::string hostile = "<script>\x1b[2J";
   LiveSearchReport report{.target = hostile, .folder = "runs"};
@@ -454,6 +498,7 @@ TEST(LiveSearchReport, shows_what_a_system_wrote_as_text) {
   report.findings.back().explanation = report.clocks = hostile;
   report.unknowns.push_back({1, hostile, hostile});
   report.tracebacks.push_back({1, hostile, {hostile}, hostile, false, hostile});
+  report.unconfirmed.push_back({hostile, 1, hostile, hostile});
   report.not_exercised[hostile] = {hostile};
   const std::string page = search_page(report, "");
   EXPECT_EQ(page.find("<script>\x1b"), std::string::npos);

@@ -42,11 +42,12 @@ TEST_F(Endings, a_promised_anomaly_that_never_came_is_unknown_after_all_attempts
   EXPECT_EQ(times(many, "the plan expected invalid, but no seed showed it"), 1u) << many.output;
 }
 
-TEST_F(Endings, a_promise_that_is_kept_needs_one_attempt) {
+TEST_F(Endings, a_plan_that_expects_a_valid_run_gets_all_its_attempts) {
   scratch.write("p.toml", plan("verdict = \"valid\"\nattempts = 3\n"));
-  const Result kept = call({"run", "--plan", "p.toml", "--seed", "1", "--quiet"});
+  const Result kept =
+      call({"run", "--plan", "p.toml", "--seed", "1", "--duration", "10s", "--quiet"});
   EXPECT_EQ(kept.exit_code, 0) << kept.output;
-  EXPECT_EQ(times(kept, "attempt"), 0u) << kept.output;
+  EXPECT_EQ(times(kept, "3 of 3 attempts: 3 valid"), 1u) << kept.output;
 }
 
 // Runs of this length end before the first fault for some seeds, which makes those unknown.

@@ -1,0 +1,373 @@
+#include "campaign/controls.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdio>
+#include <exception>
+#include <iterator>
+#include <utility>
+
+#include "campaign/branches.hpp"
+#include "campaign/campaign.hpp"
+#include "campaign/search_findings.hpp"
+#include "checkers/built_in_checks.hpp"
+#include "checkers/history/shown_text.hpp"
+#include "harness/plan/clock_speed.hpp"
+#include "reports/words.hpp"
+#include "runner/backend.hpp"
+
+namespace faultrig {
+
+enum class ControlKind { without_instruments, without_faults, without_delays };
+
+namespace {
+
+// How many runs of each control are made at most.
+constexpr int runs_without_faults = 2;
+constexpr int majority_without_delays = 2;  // of three
+constexpr int plain_runs_if_faults_are_not_needed = 2;
+// A bug that ignores the instruments escapes these, yet recurs with them, at most one time in 19.
+constexpr int plain_runs_if_faults_are_needed = 4;
+// A finding that stays unconfirmed gets another run without instruments when it is seen again.
+constexpr int max_reviews = 3;
+
+Finding identity_of(const Finding& finding) { return failure_of({&finding, 1}).value_or(finding); }
+
+std::string describe_instruments(Instruments instruments) {
+  if (!instruments.stalls) return "fast clocks";
+  return instruments.fast_clocks ? "fast clocks and trapped system calls" : "trapped system calls";
+}
+
+// A shrinking candidate with a short wait only guides the search; see Reproduction.
+bool is_provisional(const Finding& finding, const RunPlan& plan) {
+  return checks::is_about_liveness(finding.check) && plan.label == "shrunk" &&
+         !confirms_liveness(plan);
+}
+
+bool ran_to_its_end(const Trial& trial) {
+  return !trial.was_cancelled && trial.result.environment_error.empty() &&
+         !trial.result.operations.empty();
+}
+
+// Removing one kind from a random schedule would change the others, so it becomes a script.
+void remove_stalls(RunPlan& plan, const RunRecord& record) {
+  if (!is_scripted(plan)) {
+    const Time end = record.main_ended.value_or(record.ready.value_or(Time{}) + plan.duration);
+    for (const FaultRecord& fault : record.faults) {
+      if (!fault.order.is_nil()) plan.fault_script.push_back(repeatable_step(fault, end));
+    }
+  }
+  std::erase_if(plan.fault_script,
+                [](const Options& step) { return step.text("fault", "") == "stall"; });
+  plan.faults.clear();
+  plan.nemesis_options.set("scripted", true);
+}
+
+RunPlan control_plan(const Trial& trial, ControlKind control) {
+  const RunRecord& record = trial.run.record;
+  const Instruments instruments = instruments_of(record.plan);
+  RunPlan plan = derived_plan(trial.request.plan.value_or(record.plan), "control");
+  if (!confirms_liveness(plan)) own_backend_options(plan).set("confirm", true);
+  if (record.ready && record.main_ended) {  // the run may have been cut short
+    const Duration length = *record.main_ended - *record.ready + std::chrono::seconds(5);
+    plan.duration = std::min(plan.duration, std::chrono::ceil<std::chrono::milliseconds>(length));
+  }
+  if (instruments.stalls || control == ControlKind::without_faults) remove_stalls(plan, record);
+  if (control == ControlKind::without_faults) plan.fault_script.clear();
+  if (control == ControlKind::without_instruments) {
+    if (instruments.fast_clocks) own_backend_options(plan).set("speed", 1);
+  } else if (instruments.stalls) {
+    plan.faults = {"stall"};  // beside a script, this traps the calls and never delays them
+  }
+  return plan;
+}
+
+// The checks that have a reason and none of the confirmed findings become unknown.
+void doubt_checks(std::vector<Verdict>& verdicts, const std::vector<Finding>& confirmed,
+                  const std::map<std::string, std::string>& reasons_by_check) {
+  for (Verdict& verdict : verdicts) {
+    const auto reason = reasons_by_check.find(verdict.checker);
+    if (reason == reasons_by_check.end() ||
+        std::ranges::count(confirmed, verdict.checker, &Finding::check) > 0) {
+      continue;
+    }
+    verdict.validity = Validity::unknown;
+    verdict.reasons.insert(verdict.reasons.begin(), reason->second);
+    verdict.why = {UnknownCause::undecided, "unconfirmed"};
+    verdict.evidence = {};
+  }
+}
+
+}  // namespace
+
+Instruments instruments_of(const RunPlan& plan) {
+  return {clock_speed(plan) > 1, std::ranges::count(fault_words(plan), "stall") > 0};
+}
+
+// One finding under review.
+struct ControlRuns::Case {
+  Finding finding;
+  bool was_suspected = false;  // the same instruments explained it in an earlier review
+  bool is_confirmed = false;
+  bool is_complete = true;  // all the control runs that it needed came to their end
+  std::string reason = {};  // for the decision
+};
+
+// The control runs of one run. Its findings share them, and each is made when it is first needed.
+class ControlRuns::Examination {
+ public:
+  Examination(const ControlRuns& controls, const Trial& trial)
+      : controls_(controls),
+        trial_(trial),
+        instruments_(describe_instruments(instruments_of(trial.run.record.plan))) {}
+
+  void decide(Case& one) {
+    if (recurs_without_instruments(one, 1) || one.was_suspected) return;
+    const std::vector<FaultRecord>& faults = trial_.run.record.faults;
+    const auto is_stall = [](const FaultRecord& fault) { return fault.kind == "stall"; };
+    std::string suspicion;
+    int plain_runs = plain_runs_if_faults_are_not_needed;
+    if (faults.empty()) {
+      suspicion = fmt::format("it appeared with {} and no faults", instruments_);
+    } else if (fails_without_faults(one)) {
+      suspicion = fmt::format("the system also failed with {} and no faults", instruments_);
+    } else if (!std::ranges::all_of(faults, is_stall) && mostly_recurs_without_delays(one)) {
+      suspicion = fmt::format("it recurred with {}", instruments_);
+      plain_runs = plain_runs_if_faults_are_needed;
+    }
+    if (suspicion.empty() && one.is_complete) {
+      one.is_confirmed = true;
+      one.reason = fmt::format("it needs the faults, and {} do not explain it", instruments_);
+      return;
+    }
+    if (one.is_complete && recurs_without_instruments(one, plain_runs)) return;
+    one.reason = one.is_complete ? fmt::format("{}, but in none of {} without them", suspicion,
+                                               counted(plain_runs, "control run"))
+                                 : fmt::format(
+                                       "it appeared with {}, and its control runs could "
+                                       "not be completed{}",
+                                       instruments_, error_.empty() ? "" : ": " + error_);
+  }
+
+  std::vector<Trial> take_runs() {
+    std::vector<Trial> all;
+    for (auto& [control, runs] : runs_) std::ranges::move(runs, std::back_inserter(all));
+    return all;
+  }
+
+ private:
+  bool recurs_without_instruments(Case& one, int runs) {
+    for (int index = 0; index < runs && !one.is_confirmed; ++index) {
+      one.is_confirmed = shows(one, ControlKind::without_instruments, index);
+    }
+    if (one.is_confirmed) one.reason = "it recurred without " + instruments_;
+    return one.is_confirmed;
+  }
+
+  // One disturbance may show as different findings, so any counts that is not known to be real.
+  bool fails_without_faults(Case& one) {
+    for (int index = 0; index < runs_without_faults && one.is_complete; ++index) {
+      if (shows(one, ControlKind::without_faults, index)) return true;
+      const std::vector<Finding>& others = run(ControlKind::without_faults, index).result.findings;
+      if (!std::ranges::all_of(others, [&](const Finding& other) { return is_real(other); })) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  bool mostly_recurs_without_delays(Case& one) {
+    int hits = 0, misses = 0;
+    while (std::max(hits, misses) < majority_without_delays && one.is_complete) {
+      const bool is_hit = shows(one, ControlKind::without_delays, hits + misses);
+      ++(is_hit ? hits : misses);
+    }
+    return hits == majority_without_delays;
+  }
+
+  bool is_real(const Finding& finding) {
+    const Finding failure = identity_of(finding);
+    const std::lock_guard lock(controls_.mutex_);
+    return controls_.confirmed_.contains(failure.name()) ||
+           std::ranges::any_of(runs_[ControlKind::without_instruments], [&](const Trial& plain) {
+             return shows_failure(plain.result.findings, failure);
+           });
+  }
+
+  bool shows(Case& one, ControlKind control, int index) {
+    const Trial& made = run(control, index);
+    if (shows_failure(made.result.findings, identity_of(one.finding))) return true;
+    if (!ran_to_its_end(made)) one.is_complete = false;
+    return false;
+  }
+
+  // The reference holds until the next call.
+  const Trial& run(ControlKind control, int index) {
+    std::vector<Trial>& runs = runs_[control];
+    while (std::ssize(runs) <= index) runs.push_back(make(control));
+    return runs[static_cast<std::size_t>(index)];
+  }
+
+  // An error must not lose the finding, so it only makes the control incomplete.
+  Trial make(ControlKind control) {
+    if (controls_.cancellation_.is_requested()) return {.request = {}, .was_cancelled = true};
+    const bool is_stored = trial_.request.is_stored;
+    if (is_stored && !controls_.runner_.output().quiet) {
+      fmt::print(stderr, "checking the finding with a control run {} {}{}\n",
+                 control == ControlKind::without_instruments ? "without" : "with", instruments_,
+                 control == ControlKind::without_faults ? " and no faults" : "");
+    }
+    try {
+      Trial made = controls_.runner_.run({.seed = trial_.request.seed,
+                                          .plan = control_plan(trial_, control),
+                                          .is_stored = is_stored,
+                                          .control_of = trial_.folder},
+                                         controls_.cancellation_);
+      if (made.was_cancelled) ignore_goals(made.result);
+      if (!is_stored) made.result.ignore(limits_verdict);
+      if (!ran_to_its_end(made)) error_ = made.result.reason();
+      return made;
+    } catch (const std::exception& error) {
+      error_ = error.what();
+      return {.request = {}, .was_cancelled = true};
+    }
+  }
+
+  const ControlRuns& controls_;
+  const Trial& trial_;
+  std::string instruments_;
+  std::map<ControlKind, std::vector<Trial>> runs_;
+  std::string error_;  // why the latest incomplete run is so
+};
+
+std::vector<Trial> ControlRuns::review(Trial& trial) {
+  if (trial.result.validity != Validity::invalid || runner_.traits().is_deterministic) return {};
+  if (!instruments_of(trial.run.record.plan).any()) {
+    const std::lock_guard lock(mutex_);
+    for (const Finding& finding : trial.result.findings) {
+      if (!is_provisional(finding, trial.run.record.plan)) confirm(finding);
+    }
+    return {};
+  }
+  std::vector<Case> cases = claim_cases(trial);
+  Examination examination(*this, trial);
+  for (Case& one : cases) examination.decide(one);
+  std::vector<Trial> runs = examination.take_runs();
+  std::erase_if(runs, [](const Trial& run) { return !run.request.plan; });  // never started
+
+  const std::lock_guard lock(mutex_);
+  close_cases(cases, runs, trial);
+  set_aside_unconfirmed(trial);
+  for (Trial& run : runs) {
+    set_aside_unconfirmed(run);
+    for (const Finding& finding : run.unconfirmed) {
+      const std::string hint = fmt::format("a control run also showed `{}`, which is unconfirmed",
+                                           shown(finding.name()));
+      std::vector<std::string>& hints = trial.run.record.hints;
+      if (!shows_failure(trial.unconfirmed, identity_of(finding)) &&
+          std::ranges::count(hints, hint) == 0) {
+        hints.push_back(hint);
+      }
+    }
+  }
+  return runs;
+}
+
+// Waits while another thread reviews one of the findings, since its decision will serve.
+std::vector<ControlRuns::Case> ControlRuns::claim_cases(const Trial& trial) {
+  const std::vector<Finding>& findings = trial.result.findings;
+  const RunPlan& plan = trial.run.record.plan;
+  std::unique_lock lock(mutex_);
+  case_closed_.wait(lock, [&] {
+    return std::ranges::none_of(findings, [&](const Finding& finding) {
+      return under_review_.contains(identity_of(finding).name());
+    });
+  });
+  std::vector<Case> cases;
+  for (const Finding& finding : findings) {
+    const std::string name = identity_of(finding).name();
+    if (confirmed_.contains(name) || is_provisional(finding, plan)) continue;
+    const auto doubt = doubts_.find(name);
+    const bool was_suspected =
+        doubt != doubts_.end() && doubt->second.suspected == instruments_of(plan);
+    if (was_suspected && doubt->second.reviews >= max_reviews) continue;
+    if (under_review_.insert(name).second) cases.push_back({finding, was_suspected});
+  }
+  return cases;
+}
+
+void ControlRuns::close_cases(const std::vector<Case>& cases, const std::vector<Trial>& runs,
+                              Trial& trial) {
+  for (const Case& one : cases) {
+    const std::string name = identity_of(one.finding).name();
+    under_review_.erase(name);
+    if (one.is_confirmed) {
+      confirm(one.finding);
+      trial.run.record.hints.push_back(
+          fmt::format("control runs confirmed `{}`: {}", shown(one.finding.name()), one.reason));
+    } else if (one.was_suspected && doubts_.contains(name)) {
+      ++doubts_.at(name).reviews;
+    } else if (!confirmed_.contains(name)) {  // as another thread's run may have done meanwhile
+      Doubt& doubt = doubts_[name];
+      doubt.finding.reason = one.reason;
+      doubt.suspected = one.is_complete ? instruments_of(trial.run.record.plan) : Instruments();
+      doubt.reviews = 1;
+    }
+  }
+  for (const Trial& run : runs) {
+    if (instruments_of(run.run.record.plan).any()) continue;
+    for (const Finding& finding : run.result.findings) confirm(finding);
+  }
+  case_closed_.notify_all();
+}
+
+void ControlRuns::confirm(const Finding& finding) {
+  const std::string name = identity_of(finding).name();
+  confirmed_.insert(name);
+  doubts_.erase(name);
+}
+
+void ControlRuns::set_aside_unconfirmed(Trial& trial) {
+  RunResult& result = trial.result;
+  std::map<std::string, std::string> reasons_by_check;
+  std::vector<std::string> reasons;
+  for (Finding& finding : std::exchange(result.findings, {})) {
+    const std::string name = identity_of(finding).name();
+    if (confirmed_.contains(name) || is_provisional(finding, trial.run.record.plan)) {
+      result.findings.push_back(std::move(finding));
+      continue;
+    }
+    UnconfirmedFinding& listed = doubts_[name].finding;
+    if (listed.reason.empty()) listed.reason = "it appeared only in a control run";
+    if (listed.runs++ == 0) {
+      listed.name = finding.name();
+      listed.folder = trial.request.is_stored ? trial.folder : runner_.keep(trial).folder;
+    }
+    const std::string reason = fmt::format("`{}` is unconfirmed and may be caused by faultrig: {}",
+                                           shown(finding.name()), listed.reason);
+    reasons_by_check.try_emplace(finding.check, reason);
+    reasons.push_back(reason);
+    trial.unconfirmed.push_back(std::move(finding));
+  }
+  if (trial.unconfirmed.empty()) return;
+  doubt_checks(result.verdicts, result.findings, reasons_by_check);
+  doubt_checks(trial.run.judgement.verdicts, result.findings, reasons_by_check);
+  if (!result.findings.empty()) {  // the report is about those, so it needs a note
+    std::ranges::move(reasons, std::back_inserter(trial.run.record.hints));
+    return;
+  }
+  result.validity = trial.run.judgement.validity = Validity::unknown;
+  result.exit_code = exit_code_of(Validity::unknown, trial.run.record);
+}
+
+std::vector<UnconfirmedFinding> ControlRuns::unconfirmed() const {
+  const std::lock_guard lock(mutex_);
+  std::vector<UnconfirmedFinding> all;
+  all.reserve(doubts_.size());
+  for (const auto& [name, doubt] : doubts_) all.push_back(doubt.finding);
+  return all;
+}
+
+}  // namespace faultrig
