@@ -162,6 +162,9 @@ class CampaignLoop {
 
   // The run is counted even if the strategy throws.
   void record(std::size_t index, Trial trial, std::vector<Trial> controls) {
+    // A run that the strategy chooses because of this one must not be counted before it.
+    std::unique_lock turn(live_record_mutex_, std::defer_lock);
+    if (!keeps_order_) turn.lock();
     FinishedRun run{RunRole::probe, trial.result,
                     trial.request.is_stored ? trial.folder.string() : ""};
     guarded(
@@ -235,7 +238,8 @@ class CampaignLoop {
   std::vector<RunRequest> batch_;
   std::atomic<std::size_t> end_ = 0;  // runs of the batch from this index on are not needed
   std::atomic<bool> is_cancelled_ = false;
-  std::mutex mutex_;  // guards the members below
+  std::mutex live_record_mutex_;  // is taken before mutex_
+  std::mutex mutex_;              // guards the members below
   Tally tally_;
   std::map<std::size_t, FinishedRun> finished_;  // by index
   std::size_t next_ = 0;                         // the index that is counted next

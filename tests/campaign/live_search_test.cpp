@@ -190,8 +190,9 @@ struct LiveSearchOfSystem : testing::Test {
 };
 
 TEST_F(LiveSearchOfSystem, goes_on_after_a_find_and_shrinks_each_distinct_finding) {
-  EXPECT_EQ(explore().runs(), 31u);  // with the smoke test
-  live_search.shrink_findings({3});
+  // Shrinking is a random search, which only one thread repeats exactly.
+  EXPECT_EQ(live_search.explore({1}).runs(), 31u);  // with the smoke test
+  live_search.shrink_findings({1});
   const LiveSearchReport report = live_search.finish();
   ASSERT_EQ(report.findings.size(), 2u);
   EXPECT_EQ(announced.size(), 2u);
@@ -205,6 +206,11 @@ TEST_F(LiveSearchOfSystem, goes_on_after_a_find_and_shrinks_each_distinct_findin
     EXPECT_TRUE(system.kept.contains(finding.folder));
   }
   EXPECT_EQ(system.kept.size(), 2u);
+}
+
+TEST_F(LiveSearchOfSystem, counts_neither_control_runs_nor_attempts_with_several_threads) {
+  EXPECT_EQ(explore().runs(), 31u);
+  EXPECT_EQ(announced.size(), 2u);
 }
 
 TEST_F(LiveSearchOfSystem, counts_a_run_that_was_cut_short_only_for_an_anomaly) {

@@ -1,4 +1,4 @@
-"""Compares two clocks if its mode says so. Only in the mode `wrong` is it faulty."""
+"""Compares two clocks if its mode says so. Only the modes `wrong` and `wrong-later` are bugs."""
 import os
 import sys
 import time
@@ -20,8 +20,9 @@ def first_time(name):
     return is_first
 
 
-if mode == "compares":
+if mode in ("compares", "wrong-later"):
     register_store.beside(compare)
 if mode == "compares-after-restart" and not first_time("started") and first_time("restarted"):
     register_store.beside(compare).join()
-register_store.serve(wrong_reads=mode == "wrong")
+is_control = mode == "wrong-later" and first_time("started") and register_store.count_start() > 1
+register_store.serve(wrong_reads=mode == "wrong" or is_control)

@@ -16,6 +16,14 @@ expect_output 'unconfirmed'
 expect_exit 1 faultrig run "${fast[@]}" --faults none --set target.mode=wrong
 expect_output 'recurred without fast clocks'
 
+# What a control run finds counts too.
+expect_exit 1 faultrig run "${fast[@]}" --faults none --set target.mode=wrong-later --junit out.xml
+expect_output 'unconfirmed.*a control run found another anomaly.*INVALID: linearizable'
+grep -q '<failure' out.xml
+
+expect_exit 2 faultrig run "${fast[@]}" --faults none --set target.mode=compares --attempts 2 --threads 2
+expect_output '0 invalid, 2 unknown unconfirmed crashes'
+
 expect_exit 2 faultrig run "${fast[@]}" --faults none --set target.mode=compares --search --seeds 1..1 --runs 'runs#2' \
   --html page.html
 expect_output '1 unconfirmed.*Unconfirmed: crashes'
