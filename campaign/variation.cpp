@@ -8,6 +8,7 @@
 #include "experiment/promises.hpp"
 #include "harness/faults/fault_catalog.hpp"
 #include "harness/plan/clock_speed.hpp"
+#include "harness/plan/manifest_services.hpp"
 #include "harness/plan/secret.hpp"
 #include "harness/random.hpp"
 #include "nemesis/fault.hpp"
@@ -227,7 +228,22 @@ RunPlan PlanVariation::with_other_faults(std::uint64_t seed) {
   return resolved(std::move(plan));
 }
 
+// Now and then an application gets a run that is long enough for nemesis/long_faults.hpp.
+std::optional<RunPlan> PlanVariation::with_long_faults(std::uint64_t seed) {
+  constexpr milliseconds full_run{120'000}, short_run{24'000};
+  if (!is_application(default_.manifest) || !is_open(&RunPlan::duration) || is_scripted(asked_) ||
+      max_duration_ * 2 < short_run || application_plans_++ % 16 != 1) {
+    return std::nullopt;
+  }
+  RunPlan plan = seeded(seed);
+  plan.duration = max_duration_ * 2 >= full_run ? full_run : short_run;
+  if (varies_faults_) plan.faults = {"link", "kill-one", "pause-one"};
+  plan.has_given_faults = true;
+  return resolved(std::move(plan));
+}
+
 RunPlan PlanVariation::with_everything_varied(std::uint64_t seed) {
+  if (std::optional<RunPlan> plan = with_long_faults(seed)) return *std::move(plan);
   const Random random = Random(seed).fork("variation");
   RunPlan plan = seeded(seed);
   vary_size(plan, random.fork("size"));

@@ -72,6 +72,7 @@ class PlanVariation {
   // Applies the change if the plan can still be run with it.
   void try_change(RunPlan& plan, const std::function<void(RunPlan&)>& change) const;
 
+  std::optional<RunPlan> with_long_faults(std::uint64_t seed);
   void find_groups();
   void find_workloads();
   std::vector<std::string> isolation_workloads() const;
@@ -94,6 +95,7 @@ class PlanVariation {
   std::set<std::string> unsupported_;
   int speed_ = 1;
   std::size_t plans_ = 0;
+  std::size_t application_plans_ = 0;
   std::size_t turn_ = 0;  // the group that comes first in the next plan
 };
 

@@ -8,10 +8,12 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "checkers/history/shown_text.hpp"
+#include "checkers/models/catalog.hpp"
 #include "cli/flag_definitions.hpp"
 #include "cli/resolve/merge.hpp"
 #include "experiment/role_proposals.hpp"
@@ -20,6 +22,7 @@
 #include "harness/generators/combinators.hpp"
 #include "harness/plan/plan.hpp"
 #include "harness/run/service.hpp"
+#include "harness/run/setup_check.hpp"
 #include "live/clients/client_run.hpp"
 #include "reports/words.hpp"
 #include "runner/live_runner.hpp"
@@ -75,28 +78,6 @@ std::string advice_on_value(const Value& expected, const Value& read, bool is_ht
          "stale read.";
 }
 
-std::string advice_on_error(const std::string& error, const std::string& operation, bool is_http) {
-  const auto says = [&](std::string_view words) { return error.find(words) != std::string::npos; };
-  if (says("expected field")) {
-    return "Set `client.answer` to the field that holds the value, or remove it if the whole body "
-           "is the value. A key that does not exist must give null in that field, or status 404.";
-  }
-  if (says("redirected to")) {
-    return "If a redirected request has no effect, add its status to `client.refusals`.";
-  }
-  if (error_word(error) == "not-supported") {
-    return fmt::format("Add `unsupported = [\"{}\"]` at the top of the manifest.", operation);
-  }
-  if (transport_failure_of(error) == TransportFailure::timed_out) {
-    return "Check `client.protocol` and the port, or allow more time with --timeout.";
-  }
-  if (is_http && says("status ")) {
-    return fmt::format("Check the method, the path, the headers and the body of `client.{}`.",
-                       operation);
-  }
-  return "Check `client.protocol`, the port and the node's log.";
-}
-
 constexpr std::chrono::seconds try_warm_up{10};  // as for an election
 constexpr std::chrono::milliseconds try_pause{100};
 constexpr std::chrono::milliseconds try_time_per_node{500};  // until a request has succeeded
@@ -117,17 +98,37 @@ std::vector<TryStep> with_other_nodes(const RunPlan& plan) {
   return steps;
 }
 
+// Sends one request at a time, so that each response is printed with its own request.
+class OneAtATime final : public Generator {
+ public:
+  explicit OneAtATime(GeneratorPtr inner) : inner_(std::move(inner)) {}
+  Offer offer(const GeneratorContext& context) override {
+    return is_busy_ ? Offer(Pending{}) : inner_.offer(context);
+  }
+  void take() override { inner_.take(); }
+  void update(const GeneratorContext& context, const GeneratorEvent& event) override {
+    is_busy_ = event.event.type == EventType::invoke;
+    inner_.update(context, event);
+  }
+  std::unique_ptr<Generator> clone() const override { return std::make_unique<OneAtATime>(*this); }
+
+ private:
+  GeneratorPtr inner_;
+  bool is_busy_ = false;
+};
+
 // Decides which request comes next, and prints each with its outcome.
 class Tryout final : public RunObserver {
  public:
   explicit Tryout(const Experiment& experiment)
       : manifest_(experiment.manifest),
         steps_(with_other_nodes(experiment.plan)),
-        workers_(std::min(experiment.plan.nodes, experiment.plan.clients)) {
+        workers_(std::min(experiment.plan.nodes, experiment.plan.clients)),
+        is_script_(is_script_name(experiment.plan.workload)) {
     const Options client =
         live::merged_client_options(experiment.manifest.client, experiment.plan.client_options);
     is_http_ = client.text("protocol", "") == "http" && !client.has("command");
-    if (!is_http_ || steps_.empty()) return;
+    if (!is_http_ || is_script_) return;
     clients_->on_http = [this](bool is_request, std::string_view bytes) {
       if (wire_.empty() || is_request || wire_.back().is_request) wire_.push_back({is_request, ""});
       wire_.back().text += bytes;
@@ -145,15 +146,26 @@ class Tryout final : public RunObserver {
 
   void follow(RunParts& parts, RunCallbacks& callbacks) override {
     if (!steps_.empty()) parts.main = faultrig::clients(from_load(Load{this}));
+    if (steps_.empty() && clients_->on_http) parts.main = std::make_unique<OneAtATime>(parts.main);
     parts.final = nullptr;
+    setup_ = parts.setup;
     parts.on_event.join([this](const Event& event) { see(event); });
     callbacks.has_seen_enough.join([this] { return std::string(is_done_ ? "it was a try" : ""); });
+  }
+
+  void note_in(RunRecord& record) override {
+    if (setup_ == nullptr || !problem_.empty()) return;
+    if (setup_->error()) {
+      problem_ = capital(setup_->error()->object);
+    } else if (steps_.empty() && has_success_ && record.environment_error.empty()) {
+      problem_ = setup_->what_is_missing();
+    }
   }
 
   ExitCode conclude(const RunRecord& record, const std::string& next_command) const {
     std::fflush(stdout);
     if (record.stopped_by == StopCause::signal) return ExitCode::interrupted;
-    if (!record.environment_error.empty()) {
+    if (!record.environment_error.empty() && problem_.empty()) {
       fmt::print(stderr, "error: {}\n", visible(record.environment_error));
       for (const std::string& line : record.last_lines.value_or(LastLines()).lines) {
         fmt::print(stderr, "  | {}\n", shown_safely(line));
@@ -207,6 +219,7 @@ class Tryout final : public RunObserver {
     const bool is_mistake = word.starts_with("malformed") || word == "not-supported";
     has_success_ = has_success_ || event.type == EventType::ok;
     not_before_ = event.time + (event.type == EventType::ok ? Duration() : try_pause);
+    if (steps_.empty() && setup_ != nullptr) return see_checked(event, wire, is_mistake);
     const bool is_starting = !has_success_ && event.time < *began_ + try_warm_up;
     if (is_starting && !is_mistake && word != cut_off_word) {
       // Only the leader may serve, and the others need not name it.
@@ -215,7 +228,7 @@ class Tryout final : public RunObserver {
       moved_ = event.time;
       return;
     }
-    print(event, clients_->on_http ? wire : decoded_[event.process]);
+    print(event, wire.empty() ? decoded_[event.process] : wire);
     if (steps_.empty()) {
       if (is_mistake) problem_ = problem_with({}, event, is_http_);
       is_done_ = is_mistake || printed_ == try_requests;
@@ -235,6 +248,18 @@ class Tryout final : public RunObserver {
     // A wrong value in the first read is better explained once a value has been written.
     const bool goes_on = problem.empty() || (step_ == 0 && event.type == EventType::ok);
     is_done_ = !goes_on || ++step_ == steps_.size();
+  }
+
+  // The workload's own requests, until the check of the setup that every run makes has decided.
+  // Each kind is printed once with each outcome, and so is the request that completes the check.
+  void see_checked(const Event& event, const std::vector<TriedExchange>& wire, bool is_mistake) {
+    const std::string_view word = event.error ? error_word(*event.error) : "";
+    if (word == cut_off_word) return;
+    if (is_mistake) problem_ = problem_with({}, event, is_http_);
+    is_done_ = is_mistake || setup_->has_passed();
+    if (printed_outcomes_.emplace(event.f, word).second || is_done_) {
+      print(event, wire.empty() ? decoded_[event.process] : wire);
+    }
   }
 
   std::string shown_safely(const std::string& line) const {
@@ -269,6 +294,9 @@ class Tryout final : public RunObserver {
   const TargetManifest& manifest_;
   const std::vector<TryStep> steps_;
   const int workers_;  // each has a node of its own
+  const bool is_script_;
+  const SetupCheck* setup_ = nullptr;  // valid while the run lasts; may be null
+  std::set<std::pair<std::string, std::string>> printed_outcomes_;
   int first_worker_ = 0;
   Time moved_{};  // to that worker
   bool is_http_ = false;

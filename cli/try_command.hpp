@@ -1,6 +1,7 @@
 // `faultrig try TARGET`: starts the nodes without faults, sends a few requests in order, and prints
-// each with its response and its outcome. It finds mistakes in a manifest before a run would blame
-// them on the system. It checks no history and gives no verdict.
+// each with its response and its outcome. It applies the check of the setup with which every live
+// run begins (harness/run/setup_check.hpp), and for some workloads also compares the values that
+// are read. It checks no history and gives no verdict.
 #pragma once
 
 #include <functional>

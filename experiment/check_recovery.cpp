@@ -148,6 +148,11 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
            "the system may have lost its quorum, after which its manifest says that it needs an "
            "operator");
   }
+  const bool is_only_unserved = recovery.failed_starts.empty() && recovery.not_listening.empty();
+  if (is_only_unserved && !recovery.setup_doubt.empty()) {
+    excuse(verdict, {UnknownCause::no_recovery}, recovery.setup_doubt);
+    std::rotate(verdict.reasons.begin(), verdict.reasons.end() - 1, verdict.reasons.end());
+  }
   excuse_starvation(verdict, record);
   if (is_slow) {
     excuse(verdict, {UnknownCause::no_recovery},

@@ -14,6 +14,8 @@
 
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/json.hpp"
+#include "checkers/invariants/activity.hpp"
+#include "checkers/models/catalog.hpp"
 #include "experiment/log_watch.hpp"
 #include "experiment/progress_watch.hpp"
 #include "experiment/promises.hpp"
@@ -26,10 +28,12 @@
 #include "harness/plan/manifest.hpp"
 #include "harness/run/message_log.hpp"
 #include "harness/run/run_observer.hpp"
+#include "harness/run/setup_check.hpp"
 #include "harness/run/supervisor.hpp"
 #include "harness/stored_files.hpp"
 #include "nemesis/nemesis.hpp"
 #include "nemesis/waits.hpp"
+#include "workloads/existing_rows.hpp"
 #include "workloads/lua/named_script.hpp"
 #include "workloads/stop_on_anomaly.hpp"
 
@@ -107,6 +111,21 @@ std::chrono::milliseconds length_of(const std::vector<ScriptedFault>& script) {
   std::chrono::milliseconds length{};
   for (const ScriptedFault& fault : script) length = std::max(length, fault.at + fault.length);
   return length;
+}
+
+// Request templates address the application's own data. The other clients make their own set.
+bool adds_to_own_table(const RunPlan& plan, const TargetManifest& manifest) {
+  return plan.workload == "set" && plan.workload_script.empty() &&
+         (manifest.client.has("add") || plan.client_options.has("add"));
+}
+
+// The kinds of request that must succeed for a run to be valid.
+std::vector<std::string> required_kinds_of(const Workload& workload) {
+  for (const auto& checker : workload.checkers) {
+    const auto* const activity = dynamic_cast<const ActivityChecker*>(checker.get());
+    if (activity != nullptr) return activity->required();
+  }
+  return {};
 }
 
 void note_unmet_wait(const UnmetWait& unmet, const RunParts& parts, RunRecord& record) {
@@ -259,6 +278,9 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
   GeneratorPtr faults =
       context.faults_ahead ? context.faults_ahead(nemesis.schedule) : nemesis.schedule;
   Workload& workload = script.workload;
+  if (!is_simulated && adds_to_own_table(plan, manifest)) {
+    ignore_existing_rows(workload, max_setup_wait(plan));
+  }
   GeneratorPtr load = workload.main;
   std::optional<ScriptClock> clock;
   if (has_waits(plan)) {
@@ -283,6 +305,13 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
     parts.on_event.join([&](const Event& event) { clock->observe(event); });
   }
   parts.probe = workload.probe;
+  parts.final_wait = workload.final_wait;
+  // A script may well expect some of its requests to be rejected.
+  std::optional<SetupCheck> setup;
+  if (!is_simulated && has_user_setup(plan, manifest) && !is_script_name(plan.workload)) {
+    parts.setup =
+        &setup.emplace(plan, manifest, required_kinds_of(workload), cluster, context.folder);
+  }
   parts.liars = byzantine_nodes_among(plan, manifest);
   parts.chance = context.chance;
   parts.supervisor = &cluster;

@@ -169,6 +169,7 @@ NodeLife life_of(const TargetManifest& manifest, const NodePlace& place, const F
   NodeLife life;
   life.mark = mark_of(place);
   life.folder = place.data();
+  life.directory = fill_in(manifest.directory);
   for (const NodeFile& file : manifest.files) {
     life.files.emplace_back(fill_in(file.path), fill_in(file.text));
   }
@@ -253,6 +254,7 @@ void live_through_runner(NodeProgram& program, const NodeLife& life, const fs::p
   mention(life.leader);
   mention(life.position);
   mention(life.status);
+  if (!life.directory.empty()) mention({life.directory});
   program.command = {(fs::absolute(programs) / runner_program).string(), "live", to_text(life)};
 }
 
@@ -417,7 +419,7 @@ bool has_life(const TargetManifest& manifest) {
   return !manifest.processes.empty() || !manifest.files.empty() || !manifest.setup.empty() ||
          manifest.user != 0 || !manifest.ready_command.empty() || !manifest.bootstrap.empty() ||
          !manifest.leader_command.empty() || !manifest.catch_up.command.empty() ||
-         manifest.status.query.is_given() ||
+         manifest.status.query.is_given() || !manifest.directory.empty() ||
          std::ranges::any_of(manifest.services, has_life, &Service::node);
 }
 

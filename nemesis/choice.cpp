@@ -7,6 +7,7 @@
 
 #include "checkers/strings.hpp"
 #include "harness/backend_traits.hpp"
+#include "nemesis/long_faults.hpp"
 #include "nemesis/orders.hpp"
 #include "nemesis/script.hpp"
 #include "nemesis/service_links.hpp"
@@ -336,6 +337,7 @@ FaultChoice read_faults(const RunPlan& plan, const FaultScene& scene) {
   FaultChoice choice;
   choice.place = place_of_faults(plan);
   choice.triggers = read_triggers(plan, scene);
+  choice.spared = scene.spared;
   choice.is_scripted = is_scripted(plan);
   if (choice.is_scripted) {
     for (const std::string& word : plan.faults) {
@@ -346,6 +348,7 @@ FaultChoice read_faults(const RunPlan& plan, const FaultScene& scene) {
     choice.swarm = read_swarm_options(plan, scene);
   } else if (!plan.faults.empty()) {
     choice.streams = read_families(plan, scene);
+    choice.long_faults = plan_long_faults(plan, scene, choice.streams);
   }
   return choice;
 }

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -32,6 +33,8 @@ struct FaultChoice {
   std::vector<ScriptedFault> script;
   bool is_scripted = false;                      // the script may still be empty
   std::map<std::string, Trigger> triggers = {};  // of a random schedule, by family; "": of all
+  std::vector<ScriptedFault> long_faults = {};   // that end a run with `streams` (long_faults.hpp)
+  std::set<NodeName> spared = {};                // no role such as "random" selects them
 };
 
 // Throws UsageError, with its place in the file, for an unknown fault or option, for a fault that

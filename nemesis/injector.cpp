@@ -53,8 +53,9 @@ std::string count_words(std::uint64_t count, std::string_view noun, std::string_
 }
 
 ClusterInjector::ClusterInjector(Cluster& cluster, const Roles& roles, Random random,
-                                 RecordSink sink, const NodeName& newcomer)
-    : cluster_(cluster), aim_(cluster, roles, random), sink_(std::move(sink)) {
+                                 RecordSink sink, const NodeName& newcomer,
+                                 std::set<NodeName> spared)
+    : cluster_(cluster), aim_(cluster, roles, random, std::move(spared)), sink_(std::move(sink)) {
   for (const FaultSubject subject : fault_subjects) {
     struck_[subject] = make_subject(subject, cluster, aim_, presence_);
   }

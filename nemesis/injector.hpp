@@ -28,7 +28,7 @@ class ClusterInjector : public FaultInjector {
   // `cluster` and `roles` must outlive the injector.
   // `newcomer` leaves the system when faults may begin, so that it can join; empty: nobody does.
   ClusterInjector(Cluster& cluster, const Roles& roles, Random random, RecordSink sink,
-                  const NodeName& newcomer = "");
+                  const NodeName& newcomer = "", std::set<NodeName> spared = {});
 
   // What the machine refuses is undone, recorded and completed as info; it never throws for that.
   Completion apply(const Invocation& operation, Time now) override;

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "nemesis/injector.hpp"
+#include "nemesis/long_faults.hpp"
 #include "nemesis/members.hpp"
 #include "nemesis/orders.hpp"
 #include "nemesis/script.hpp"
@@ -66,7 +67,14 @@ GeneratorPtr schedule_of(const FaultChoice& faults, const Cluster& cluster, cons
     if (trigger != faults.triggers.end()) stream.trigger = trigger->second;
     triggers->watch(stream.trigger);
   }
-  return random_schedule(streams, random, triggers);
+  std::vector<TimedOrders> long_faults;
+  for (ScriptedFault fault : faults.long_faults) {
+    fault.order.slot = "long";
+    long_faults.push_back(occurrence(fault.order, find_fault(fault.order.kind)->family_name(),
+                                     fault.at, fault.length, 1));
+  }
+  return random_schedule(streams, random, triggers, long_faults,
+                         quiet_period_for(faults.long_faults));
 }
 
 }  // namespace
@@ -79,7 +87,8 @@ Nemesis make_nemesis(const FaultChoice& faults, std::uint64_t seed, Cluster& clu
   const auto triggers = std::make_shared<TriggerLog>();
   return {schedule_of(faults, cluster, random, triggers),
           std::make_unique<ClusterInjector>(cluster, roles, random.fork("targets"),
-                                            std::move(on_record), newcomer_of(faults, cluster)),
+                                            std::move(on_record), newcomer_of(faults, cluster),
+                                            faults.spared),
           triggers};
 }
 

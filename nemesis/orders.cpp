@@ -26,11 +26,15 @@ std::vector<std::string> read_targets(const FaultDescription& fault, const Optio
                                  : fault.family == FaultFamily::partition ? "random"
                                                                           : "all";
   for (const std::string& target : options.texts("targets", {})) {
+    const std::vector<std::string> replicas = replicas_among(scene.nodes, target);
+    if (!replicas.empty() && scene.spared.contains(replicas.front())) {
+      throw options.error("targets", fmt::format("`{}` is spared from faults", target),
+                          "remove `faults = false` from its service, or choose another target");
+    }
     if (strings::is_among(target, known)) {
       targets.push_back(target);
       continue;
     }
-    const std::vector<std::string> replicas = replicas_among(scene.nodes, target);
     if (replicas.empty()) {
       for (const std::string& node : scene.nodes) {
         if (node.ends_with("-1")) known.push_back(node.substr(0, node.size() - 2));  // its service

@@ -61,6 +61,7 @@ class OrderStream {
     return options_ != nullptr && options_->waits && next_ == 0 &&
            (state_ == TriggerState::idle || state_ == TriggerState::ignored);
   }
+  bool is_at_random_start() const { return options_ != nullptr && next_ == 0; }
   // What is in front comes so much later, and with it all that follows.
   void put_off(Duration more) { late_ += more; }
   void pop() {
@@ -218,8 +219,8 @@ std::optional<std::size_t> soonest(const Streams& streams) {
 class Schedule : public Generator {
  public:
   // Begins when it is first asked.
-  Schedule(Streams streams, std::shared_ptr<TriggerLog> triggers)
-      : streams_(std::move(streams)), stream_(soonest(streams_)) {
+  Schedule(Streams streams, std::shared_ptr<TriggerLog> triggers, QuietPeriod quiet = {})
+      : streams_(std::move(streams)), quiet_(quiet), stream_(soonest(streams_)) {
     if (triggers == nullptr) return;
     bool has_trigger = false;
     for (OrderStream& stream : streams_) has_trigger = stream.use_trigger() || has_trigger;
@@ -233,6 +234,8 @@ class Schedule : public Generator {
       return OfferedOperation{nemesis_worker, context.now, std::string(begin_faults), {}, Value()};
     }
     if (!stream_) return Exhausted{};
+    if (waits_for_setup(context)) return Pending{context.now + between_looks};
+    if (quiet_.to > quiet_.from) skip_quiet_period(context.now - *base_);
     const ServiceSoFar* service =
         context.facts != nullptr && context.facts->service ? &*context.facts->service : nullptr;
     if (triggers_ != nullptr) poll_triggers(service, context.now);
@@ -259,6 +262,31 @@ class Schedule : public Generator {
 
  private:
   Time due(const OrderStream& stream) const { return *base_ + stream.due(); }
+
+  // All random streams are put off together, so that they do not start at once afterwards.
+  bool waits_for_setup(const GeneratorContext& context) {
+    const bool is_checking = context.facts != nullptr && context.facts->is_checking_setup &&
+                             context.facts->faults_started == 0 &&
+                             streams_[*stream_].is_at_random_start();
+    if (!is_checking) return false;
+    const Duration late = context.now - due(streams_[*stream_]);
+    if (late <= Duration{}) return true;
+    for (OrderStream& stream : streams_) {
+      if (stream.is_at_random_start()) stream.put_off(late);
+    }
+    stream_ = soonest(streams_);
+    return true;
+  }
+
+  // `now` counts from begin-faults.
+  void skip_quiet_period(Time now) {
+    for (OrderStream& stream : streams_) {
+      if (!stream.is_at_random_start()) continue;
+      const Time start = std::max(now, stream.due());
+      if (start >= quiet_.from && start < quiet_.to) stream.put_off(quiet_.to - stream.due());
+    }
+    stream_ = soonest(streams_);
+  }
 
   Offer offer_front(std::size_t place, Time now) {
     offered_ = place;
@@ -309,6 +337,7 @@ class Schedule : public Generator {
   }
 
   Streams streams_;
+  QuietPeriod quiet_;
   std::shared_ptr<TriggerLog> triggers_;  // null unless a stream has a trigger
   std::optional<Time> base_;
   std::optional<std::size_t> stream_;  // whose order is the next by its time
@@ -350,13 +379,15 @@ TimedOrders occurrence(const FaultOrder& order, const std::string& family, milli
 }
 
 GeneratorPtr random_schedule(const std::vector<FaultStreamOptions>& streams, const Random& random,
-                             std::shared_ptr<TriggerLog> triggers) {
+                             std::shared_ptr<TriggerLog> triggers,
+                             const std::vector<TimedOrders>& fixed, QuietPeriod quiet) {
   Streams all;
   for (const FaultStreamOptions& options : streams) {
     all.emplace_back(std::make_shared<FaultStreamOptions>(options),
                      random.fork(options.slot.empty() ? options.family : options.slot));
   }
-  return std::make_unique<Schedule>(std::move(all), std::move(triggers));
+  for (const TimedOrders& orders : fixed) all.emplace_back(orders);
+  return std::make_unique<Schedule>(std::move(all), std::move(triggers), quiet);
 }
 
 GeneratorPtr scripted_schedule(const std::vector<TimedOrders>& occurrences,

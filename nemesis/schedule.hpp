@@ -67,10 +67,17 @@ using TimedOrders = std::vector<TimedOrder>;  // ascending
 // Occurrences at one instant have an order: what ends, what goes on, what starts, and within each
 // the one that started first. So a script of what a random schedule did does it in the same order.
 
-// Endless. Requires at least one stream.
+// A time after begin-faults in which no random fault starts.
+struct QuietPeriod {
+  Time from{}, to{};
+};
+
+// Endless. Requires at least one stream. No stream starts while the run checks its setup. The
+// occurrences in `fixed` keep their times.
 // Both schedules ignore triggers if `triggers` is null.
 GeneratorPtr random_schedule(const std::vector<FaultStreamOptions>& streams, const Random& random,
-                             std::shared_ptr<TriggerLog> triggers = nullptr);
+                             std::shared_ptr<TriggerLog> triggers = nullptr,
+                             const std::vector<TimedOrders>& fixed = {}, QuietPeriod quiet = {});
 // An occurrence that starts at the first firing of its trigger after its own time.
 struct TriggeredOrders {
   TimedOrders orders;

@@ -112,8 +112,16 @@ std::vector<std::string> Aim::words_of(const FaultOrder& order) {
   return {choices[random_.below(may_be_all ? 3 : 2)]};
 }
 
+std::vector<NodeName> Aim::candidates() const {
+  std::vector<NodeName> nodes = cluster_.nodes();
+  std::erase_if(nodes, [&](const NodeName& node) { return spared_.contains(node); });
+  return nodes;
+}
+
 ResolvedTargets Aim::resolve(const std::vector<std::string>& words) {
-  return resolve_targets(words, cluster_.nodes(), leadership(), random_);
+  const std::vector<NodeName> nodes = candidates();
+  if (nodes.empty()) return {};
+  return resolve_targets(words, nodes, leadership(), random_);
 }
 
 std::string Aim::detail_of(const std::vector<std::string>& words,
@@ -138,7 +146,7 @@ Leadership Aim::leadership() {
     }
     found.why_unknown =
         fmt::format("{}, the last known leader, is {}", *roles_.leader(), to_string(state));
-    for (const std::string& node : cluster_.nodes()) {
+    for (const std::string& node : candidates()) {
       if (cluster_.status(node).state == NodeState::running) found.stand_ins.push_back(node);
     }
   } catch (const EnvironmentError&) {
@@ -156,7 +164,7 @@ void Aim::prefer_alive(const std::vector<std::string>& words, ResolvedTargets& c
   try {
     if (std::ranges::any_of(chosen.nodes, is_alive)) return;
     std::vector<std::string> alive;
-    std::ranges::copy_if(cluster_.nodes(), std::back_inserter(alive), is_alive);
+    std::ranges::copy_if(candidates(), std::back_inserter(alive), is_alive);
     while (alive.size() > chosen.nodes.size()) {
       alive.erase(alive.begin() + static_cast<std::ptrdiff_t>(random_.below(alive.size())));
     }
@@ -191,6 +199,10 @@ FaultScene with_manifest(FaultScene scene, const TargetManifest& manifest) {
   }
   scene.service_links = service_links(manifest);
   scene.is_application = is_application(manifest);
+  for (const Service& service : manifest.services) {
+    if (!service.is_spared) continue;
+    for (std::string& node : replica_names(service)) scene.spared.insert(std::move(node));
+  }
   scene.knows_leader = !manifest.leader_event.empty();
   if (!scene.knows_leader) {
     missing[Capability::removal_at_leader] =

@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -53,8 +54,8 @@ ResolvedTargets resolve_targets(const std::vector<std::string>& words,
 class Aim {
  public:
   // `cluster` and `roles` must outlive this.
-  Aim(Cluster& cluster, const Roles& roles, Random random)
-      : cluster_(cluster), roles_(roles), random_(random) {}
+  Aim(Cluster& cluster, const Roles& roles, Random random, std::set<NodeName> spared = {})
+      : cluster_(cluster), roles_(roles), random_(random), spared_(std::move(spared)) {}
 
   Random& random() { return random_; }
   // The targets as ordered, else as the kind chooses.
@@ -68,9 +69,12 @@ class Aim {
   void prefer_alive(const std::vector<std::string>& words, ResolvedTargets& chosen);
 
  private:
+  std::vector<NodeName> candidates() const;
+
   Cluster& cluster_;
   const Roles& roles_;
   Random random_;
+  std::set<NodeName> spared_;  // never chosen
 };
 
 // Where faults can be injected, as far as it is known before anything runs: so that a plan's faults
@@ -86,7 +90,8 @@ struct FaultScene {
   bool knows_leader = true;               // the manifest says how to identify the leader
   // Who calls whom, as in "api -> db". Nothing if the scene was made without the manifest.
   std::optional<std::vector<std::string>> service_links = {};
-  bool is_application = false;  // so there is no majority to keep
+  bool is_application = false;     // so there is no majority to keep
+  std::set<NodeName> spared = {};  // the replicas of services with `faults = false`
 };
 
 // The scene of a cluster that is not there yet. Where clients have one machine or many is the

@@ -1,13 +1,13 @@
 #include "workloads/applications.hpp"
 
 #include <algorithm>
-#include <map>
-#include <set>
 
 #include "checkers/history/whole.hpp"
 #include "checkers/invariants/activity.hpp"
 #include "checkers/invariants/applications.hpp"
 #include "harness/generators/basics.hpp"
+#include "harness/run/setup_check.hpp"
+#include "workloads/effect_load.hpp"
 #include "workloads/final_operations.hpp"
 #include "workloads/parts.hpp"
 #include "workloads/register.hpp"
@@ -17,7 +17,6 @@ namespace faultrig {
 namespace {
 
 using std::chrono::milliseconds;
-using AcceptedRequests = std::set<Value>;
 
 // Many applications keep keys and amounts as strings, such as "17", "17.00" or "order-17".
 Value as_number_if_possible(const Value& value) {
@@ -36,108 +35,55 @@ Value as_number_if_possible(const Value& value) {
 
 class EffectCodec final : public SetCodec {
  public:
-  explicit EffectCodec(std::shared_ptr<AcceptedRequests> accepted)
-      : accepted_(std::move(accepted)) {}
+  explicit EffectCodec(std::shared_ptr<RequestLedger> ledger) : ledger_(std::move(ledger)) {}
+  Value request(const Invocation& invocation) const override {
+    ledger_->note_request(invocation);
+    return SetCodec::request(invocation);
+  }
   Completion reply(const Invocation& invocation, const Value& body) const override {
     Completion completion = SetCodec::reply(invocation, body);
     if (completion.outcome != Outcome::ok) return completion;
     if (invocation.f == "add") {
-      accepted_->insert(invocation.value);
+      ledger_->note_accepted(invocation.value);
       return completion;
     }
     Value::List elements = completion.value.as_list();
     for (Value& element : elements) element = as_number_if_possible(element);
+    ledger_->note_read(invocation.process, elements);
     completion.value = std::move(elements);
     return completion;
   }
 
  private:
-  std::shared_ptr<AcceptedRequests> accepted_;
-};
-
-// Any client may send the retry, so it can reach another replica, as behind a load balancer.
-struct RetryingLoad {
-  std::vector<KindWeight> kinds;
-  std::int64_t max_retries = 0;
-  std::int64_t next_element = 1;
-  std::map<Value, std::int64_t> retries = {};  // so far, of requests that are still being tried
-  std::vector<Value> due = {};
-
-  Offer next(const GeneratorContext& context) {
-    if (context.free.empty()) return Pending{};
-    if (!due.empty()) {
-      const Value element = due.front();
-      due.erase(due.begin());
-      return offer_now({"add", element}, context);
-    }
-    if (draw_kind(kinds, *context.random) == "read") return offer_now({"read"}, context);
-    return offer_now({"add", next_element++}, context);
-  }
-  void see(const GeneratorEvent& happened) {
-    const Event& event = happened.event;
-    if (event.f != "add") return;
-    if (event.type == EventType::invoke) {
-      sent[happened.worker] = event.value;
-      return;
-    }
-    const Value element = sent[happened.worker];
-    if (event.type != EventType::ok && retries[element]++ < max_retries) {
-      due.push_back(element);
-    } else {
-      retries.erase(element);
-    }
-  }
-
-  std::map<WorkerId, Value> sent = {};  // the last element of each client
-};
-
-// One read at a time. A late duplicate gets a second to show, even if nothing is missing.
-struct ReadsUntilComplete {
-  std::shared_ptr<const AcceptedRequests> accepted;
-  Duration within;
-  std::optional<Time> first = {};  // when the first successful read began
-  Time began{}, not_before{};
-  bool is_reading = false, is_done = false;
-
-  Offer next(const GeneratorContext& context) {
-    const Workers free = context.free.clients();
-    if (is_done) return Exhausted{};
-    if (is_reading || free.empty()) return Pending{};
-    return OfferedOperation{context.random->pick(free), std::max(context.now, not_before), "read",
-                            std::nullopt, "final"};
-  }
-  void see(const GeneratorEvent& happened) {
-    const Event& event = happened.event;
-    is_reading = event.type == EventType::invoke;
-    if (is_reading) began = event.time;
-    not_before = event.time + milliseconds(500);
-    if (event.type != EventType::ok) return;
-    if (!first) first = began;
-    const AcceptedRequests shown(event.value.as_list().begin(), event.value.as_list().end());
-    const bool is_complete = std::ranges::includes(shown, *accepted);
-    is_done = began - *first >= (is_complete ? Duration(milliseconds(1'000)) : within);
-  }
+  std::shared_ptr<RequestLedger> ledger_;
 };
 
 WorkloadMaker read_effect_workload(const RunPlan& plan, bool at_least_once) {
   const Options& options = plan.workload_options;
   expect_workload_options(options,
                           {"retries", "within_ms", "add_weight", "read_weight", "final_reads"});
-  const RetryingLoad load{read_weights(options, {{"add", 99}, {"read", 1}}),
-                          options.integer("retries", at_least_once ? 0 : 3, 0, 100)};
-  const EffectRules rules{at_least_once,
-                          options.milliseconds("within_ms", milliseconds(10'000), milliseconds(0),
-                                               milliseconds(600'000))};
-  return [load, rules, has_final_reads = read_final_reads(options),
+  EffectLoad load{.kinds = read_weights(options, {{"add", 99}, {"read", 1}}),
+                  .max_retries = options.integer("retries", at_least_once ? 0 : 3, 0, 100),
+                  .rules = {.at_least_once = at_least_once},
+                  .first_read_timeout = max_setup_wait(plan),
+                  .settle = plan.settle,
+                  .is_scripted = !plan.workload_script.empty()};
+  load.rules.needs_copies = !at_least_once && load.max_retries > 0 && !load.is_scripted;
+  if (options.has("within_ms")) {
+    load.rules.within =
+        options.milliseconds("within_ms", {}, milliseconds(0), milliseconds(600'000));
+  }
+  return [load, has_final_reads = read_final_reads(options),
           settings = read_workload_settings(plan, {"add", "read"})] {
-    const auto accepted = std::make_shared<AcceptedRequests>();
+    const auto ledger = std::make_shared<RequestLedger>();
     Workload workload;
     workload.is_hard_to_order = true;
-    workload.codec = std::make_unique<EffectCodec>(accepted);
-    workload.main = main_phase(settings, from_load(load));
+    workload.codec = std::make_unique<EffectCodec>(ledger);
+    workload.main = main_phase(settings, effect_requests(load, ledger));
     workload.probe = probe_with({"read"});
-    if (has_final_reads) workload.final = from_load(ReadsUntilComplete{accepted, rules.within});
-    workload.checkers.push_back(make_exactly_once_checker(rules));
+    if (has_final_reads) workload.final = effect_final_phase(load, ledger);
+    workload.final_wait = max_final_wait(load);
+    workload.checkers.push_back(make_exactly_once_checker(load.rules));
     workload.checkers.push_back(
         std::make_unique<ActivityChecker>(required_kinds(settings, load.kinds)));
     return workload;

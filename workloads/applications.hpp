@@ -2,8 +2,8 @@
 //
 // `exactly_once` adds numbered elements, whose number is the idempotency key, and sends an element
 // again if an attempt does not succeed. Each attempt is an operation of its own. `delivery` is the
-// same without retries, and allows duplicates. Both read all elements now and then, and after
-// healing until none is missing or `within_ms` has passed.
+// same without retries, and allows duplicates. Both read all elements now and then, and again after
+// healing (effect_load.hpp).
 //
 // `cache` writes its keys in turn, so slowly that a value can outlive `max_stale_ms` before the
 // next write repairs it, and reads them at random.

@@ -41,6 +41,8 @@ struct Workload {
   // What a target must promise for these verdicts to mean anything, but for what the history is
   // checked against as a whole; in words that manifests use. Filled in by the catalogue.
   std::vector<std::string> needs;
+  // How long `final` may wait for background work, beyond the time for the system to settle.
+  Duration final_wait{};
 };
 
 // Holds what a plan says of its workload, every word of it understood.

@@ -19,6 +19,7 @@ class ActivityChecker final : public Checker {
   explicit ActivityChecker(std::vector<std::string> required = {});
   std::string name() const override { return verdict_name; }
   Verdict check(const History& history, const CheckBudget& budget) const override;
+  const std::vector<std::string>& required() const { return required_; }
 
  private:
   std::vector<std::string> required_;

@@ -4,12 +4,19 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
+#include <tuple>
 #include <vector>
 
 #include "checkers/invariants/findings.hpp"
 
 namespace faultrig {
 namespace {
+
+// Fewer requests that are missing at the end may have been lost one by one.
+constexpr std::ptrdiff_t min_stalled_requests = 3;
+// A backlog is still draining if something arrived this recently.
+constexpr Duration recent_arrival = std::chrono::seconds(3);
 
 struct RequestFate {
   std::vector<const Operation*> attempts;
@@ -18,11 +25,23 @@ struct RequestFate {
   const Operation* double_read = nullptr;   // the first that shows it twice
   const Operation* last_read = nullptr;     // that shows it
 
+  // With the attempts that the read may have seen.
   Told told(std::string words, const Operation& read) const {
     Told told{std::move(words), {}};
-    for (const Operation* attempt : attempts) told.operations.push_back(*attempt);
+    for (const Operation* attempt : attempts) {
+      if (attempt->invoked_at < read.completed_at) told.operations.push_back(*attempt);
+    }
     told.operations.push_back(projected_on(read, attempts.front()->input));
     return told;
+  }
+
+  std::ptrdiff_t attempts_before_duplicate() const {
+    return std::ranges::count_if(attempts, [&](const Operation* attempt) {
+      return attempt->invoked_at < double_read->completed_at;
+    });
+  }
+  bool has_concurrent_attempts() const {
+    return attempts.size() > 1 && attempts[1]->invoke_time < attempts[0]->complete_time;
   }
 };
 using RequestFates = std::map<Value, RequestFate>;
@@ -41,12 +60,74 @@ RequestFates fates_of_requests(const History& history) {
       const auto found = requests.find(element);
       if (found == requests.end()) continue;
       RequestFate& request = found->second;
+      if (read.completed_at < request.attempts.front()->invoked_at) {
+        requests.erase(found);  // a row of the application's own
+        continue;
+      }
       if (request.first_read == nullptr) request.first_read = &read;
       if (request.last_read == &read && request.double_read == nullptr) request.double_read = &read;
       request.last_read = &read;
     }
   }
   return requests;
+}
+
+struct FinalReads {
+  const Operation* first = nullptr;  // both are null if none succeeded
+  const Operation* last = nullptr;
+  std::string last_error = {};  // of any read; a mistake in a query may show nowhere else
+
+  Duration length() const { return last->invoke_time - first->invoke_time; }
+  bool shows(const RequestFate& request) const {
+    return request.last_read != nullptr && request.last_read->invoked_at >= last->invoked_at;
+  }
+};
+
+FinalReads final_reads_in(const History& history) {
+  FinalReads reads;
+  for (const Operation& read : history.operations()) {
+    if (read.f == "read" && read.error) reads.last_error = Value(*read.error).to_string();
+    if (!is_final_read(read) || !read.output.is_list()) continue;
+    if (reads.first == nullptr) reads.first = &read;
+    reads.last = &read;
+  }
+  return reads;
+}
+
+// Whether the reads look like one page of a longer list: none is longer than the last, and either
+// new elements have pushed old ones out at that length, or it is a usual page size.
+bool is_one_page(const History& history, const Operation& last) {
+  constexpr std::size_t page_sizes[] = {10,  15,  16,   20,   25,   30,   32,   40,
+                                        50,  64,  100,  101,  128,  200,  250,  256,
+                                        500, 512, 1000, 1001, 1024, 2000, 5000, 10'000};
+  const Value::List& page = last.output.as_list();
+  const std::set<Value> shown(page.begin(), page.end());
+  bool was_full = false, has_moved = false;
+  for (const Operation& read : history.operations()) {
+    if (read.f != "read" || !read.output.is_list() || &read == &last) continue;
+    const Value::List& elements = read.output.as_list();
+    if (elements.size() > page.size()) return false;
+    // A page that is full stays so. A list that shrinks has lost its elements.
+    if (was_full && elements.size() < page.size() && read.node == last.node) return false;
+    if (elements.size() < page.size()) continue;
+    was_full = true;
+    has_moved = has_moved || std::ranges::any_of(
+                                 elements, [&](const Value& one) { return !shown.contains(one); });
+  }
+  return has_moved || std::ranges::count(page_sizes, page.size()) > 0;
+}
+
+// A request that is sent again tests the application only if it gets there.
+std::size_t count_answered_copies(const RequestFate& request) {
+  const auto has_arrived = [](const Operation* attempt) {
+    return !attempt->error || !attempt->error->starts_with("not-sent");
+  };
+  const auto is_answered = [&](const Operation* attempt) {
+    return attempt->outcome != Outcome::info && has_arrived(attempt);
+  };
+  const auto first = std::ranges::find_if(request.attempts, has_arrived);
+  if (first == request.attempts.end()) return 0;
+  return static_cast<std::size_t>(std::count_if(first + 1, request.attempts.end(), is_answered));
 }
 
 class ExactlyOnceChecker final : public Checker {
@@ -58,15 +139,17 @@ class ExactlyOnceChecker final : public Checker {
 
   Verdict check(const History& history, const CheckBudget&) const override {
     const RequestFates requests = fates_of_requests(history);
+    const FinalReads final_reads = final_reads_in(history);
     PropertyFindings findings;
     findings.reads_are_projected();
     if (!rules_.at_least_once) find_duplicates(requests, findings);
-    find_losses(history, requests, findings);
-    std::size_t acknowledged = 0, retried = 0;
+    find_losses(history, final_reads, requests, findings);
+    std::size_t acknowledged = 0, retried = 0, copies = 0;
     for (const auto& entry : requests) {
       const RequestFate& request = entry.second;
       acknowledged += request.acknowledged != nullptr ? 1 : 0;
       retried += request.attempts.size() > 1 ? 1 : 0;
+      copies += count_answered_copies(request);
       const auto has_failed = [](const Operation* one) { return one->outcome == Outcome::fail; };
       if (request.first_read == nullptr || !std::ranges::all_of(request.attempts, has_failed)) {
         continue;
@@ -77,22 +160,36 @@ class ExactlyOnceChecker final : public Checker {
                             *request.first_read);
       });
     }
-    return std::move(findings).verdict(
-        name(), "counting the effects of each request",
-        {{"acknowledged", std::to_string(acknowledged)}, {"retried", std::to_string(retried)}});
+    if (rules_.needs_copies && copies == 0) {
+      findings.leave_open("no repeated request was answered, so idempotency was not tested");
+    }
+    std::vector<std::pair<std::string, std::string>> statistics = {
+        {"acknowledged", std::to_string(acknowledged)}, {"retried", std::to_string(retried)}};
+    if (!rules_.at_least_once && final_reads.last != nullptr) {
+      statistics.emplace_back("copies answered", std::to_string(copies));
+      statistics.emplace_back(
+          watched_for_duplicates,
+          fmt::format("{:.0f} s", std::chrono::duration<double>(final_reads.length()).count()));
+    }
+    return std::move(findings).verdict(name(), "counting the effects of each request",
+                                       std::move(statistics));
   }
 
  private:
-  // The shortest histories come first, since they are the easiest to follow.
+  // Retries come before deliberate copies, and short histories before long ones.
   static void find_duplicates(const RequestFates& requests, PropertyFindings& findings) {
     std::vector<const RequestFate*> duplicated;
     for (const auto& entry : requests) {
       if (entry.second.double_read != nullptr) duplicated.push_back(&entry.second);
     }
-    std::ranges::stable_sort(duplicated, {},
-                             [](const RequestFate* one) { return one->attempts.size(); });
+    std::ranges::stable_sort(duplicated, {}, [](const RequestFate* one) {
+      const std::ptrdiff_t attempts = one->attempts_before_duplicate();
+      const bool is_copy = attempts > 1 && one->acknowledged == one->attempts.front();
+      return std::tuple(one->has_concurrent_attempts(), is_copy, attempts);
+    });
     for (const RequestFate* request : duplicated) {
-      findings.add("duplicated", std::nullopt, [&] {
+      const bool is_concurrent = request->has_concurrent_attempts();
+      findings.add(is_concurrent ? concurrent_duplicate : "duplicated", std::nullopt, [&] {
         const Value& element = request->attempts.front()->input;
         const auto count = std::ranges::count(request->double_read->output.as_list(), element);
         return request->told(fmt::format("request {} took effect {}", element.to_string(),
@@ -102,45 +199,89 @@ class ExactlyOnceChecker final : public Checker {
     }
   }
 
-  void find_losses(const History& history, const RequestFates& requests,
+  void find_losses(const History& history, const FinalReads& reads, const RequestFates& requests,
                    PropertyFindings& findings) const {
-    const Operation *first = nullptr, *last = nullptr;
-    std::string error;  // a mistake in the manifest's query shows nowhere else
-    for (const Operation& read : history.operations()) {
-      if (read.f == "read" && read.error) {
-        error = "; the last error was " + Value(*read.error).to_string();
-      }
-      if (!is_final_read(read) || !read.output.is_list()) continue;
-      if (first == nullptr) first = &read;
-      last = &read;
-    }
-    if (last == nullptr) return findings.leave_open("no final read succeeded" + error);
-    if (std::ranges::all_of(requests, [](const auto& one) { return !one.second.first_read; })) {
+    if (reads.last == nullptr) {
       return findings.leave_open(
-          "no read returned anything that a client had sent; check `client.read` and "
-          "`client.answer` with faultrig try");
+          "no final read succeeded" +
+          (reads.last_error.empty() ? "" : "; the last error was " + reads.last_error));
     }
-    for (const auto& entry : requests) {
-      const RequestFate& request = entry.second;
-      if (request.acknowledged == nullptr) continue;
-      if (request.last_read != nullptr && request.last_read->invoked_at >= last->invoked_at)
-        continue;
-      if (last->invoke_time - first->invoke_time < rules_.within ||
-          request.acknowledged->completed_at > last->invoked_at) {
-        return findings.leave_open(
-            fmt::format("request {} had not arrived yet, but the final reads ended before {}",
-                        entry.first.to_string(), short_time(rules_.within)));
+    std::vector<const RequestFate*> missing;
+    std::optional<Time> last_arrival;
+    for (const auto& [element, request] : requests) {
+      if (request.first_read != nullptr) {
+        last_arrival = std::max(last_arrival, std::optional(request.first_read->invoke_time));
       }
-      findings.add(
-          "lost", std::nullopt,
-          [&] {
-            return request.told(
-                fmt::format("request {} was acknowledged, but was still missing {} after healing",
-                            entry.first.to_string(),
-                            short_time(last->invoke_time - first->invoke_time)),
-                *last);
-          },
-          {"were acknowledged by", request.acknowledged});
+      if (request.acknowledged != nullptr && !reads.shows(request)) missing.push_back(&request);
+    }
+    if (!last_arrival) {
+      return findings.leave_open(
+          "no read returned anything that a client had sent; check `client.read`, "
+          "`client.answer` and the workers with faultrig try");
+    }
+    if (missing.empty()) return;
+    const Duration idle =
+        reads.last->invoke_time - std::max(*last_arrival, reads.first->invoke_time);
+    if (std::string doubt = why_not_missing(history, reads, missing, idle); !doubt.empty()) {
+      return findings.leave_open(std::move(doubt));
+    }
+    const bool is_draining = *last_arrival > reads.first->invoke_time && idle < recent_arrival;
+    report_missing(reads, requests, missing, is_draining, findings);
+  }
+
+  // Why these requests may have taken effect or may still do so; empty if they cannot.
+  std::string why_not_missing(const History& history, const FinalReads& reads,
+                              const std::vector<const RequestFate*>& missing, Duration idle) const {
+    const std::string count = count_of(missing.size(), "acknowledged request");
+    if (is_one_page(history, *reads.last)) {
+      return fmt::format(
+          "the last read lacks {}, but no read returned more than {}, so the list seems to have "
+          "pages; make `client.read` return the whole list",
+          count, count_of(reads.last->output.as_list().size(), "element"));
+    }
+    const bool is_too_early =
+        rules_.within ? reads.length() < *rules_.within : idle < max_redelivery_time;
+    const auto is_too_recent = [&](const RequestFate* request) {
+      return request->acknowledged->completed_at > reads.last->invoked_at;
+    };
+    if (!is_too_early && std::ranges::none_of(missing, is_too_recent)) return "";
+    return fmt::format("{} had not arrived yet when the final reads ended after {}; {}", count,
+                       short_time(reads.length()),
+                       rules_.within ? "the deadline is " + short_time(*rules_.within)
+                                     : "lower --rate, or state a deadline in `workload.within_ms`");
+  }
+
+  static void report_missing(const FinalReads& reads, const RequestFates& requests,
+                             const std::vector<const RequestFate*>& missing, bool is_draining,
+                             PropertyFindings& findings) {
+    std::int64_t newest_arrived = -1;
+    for (const auto& [element, request] : requests) {
+      if (request.first_read == nullptr) continue;
+      newest_arrived = std::max(newest_arrived, request.attempts.front()->invoked_at);
+    }
+    const auto is_newer = [&](const RequestFate* request) {
+      return request->attempts.front()->invoked_at > newest_arrived;
+    };
+    const bool has_backlog = std::ranges::count_if(missing, is_newer) >= min_stalled_requests;
+    const std::string waited = short_time(reads.length());
+    for (const RequestFate* request : missing) {
+      const bool is_lost = request->first_read != nullptr || !has_backlog;
+      const auto make = [&] {
+        const char* const why = is_lost       ? ""
+                                : is_draining ? ", behind a backlog that was still draining"
+                                              : ", and processing had stopped";
+        Told told = request->told(
+            fmt::format("request {} was acknowledged, but was still missing {} after healing{}",
+                        request->acknowledged->input.to_string(), waited, why),
+            *reads.last);
+        if (request->last_read != nullptr) {
+          told.operations.push_back(
+              projected_on(*request->last_read, request->acknowledged->input));
+        }
+        return told;
+      };
+      const char* const property = is_lost ? "lost" : is_draining ? "late" : "stalled";
+      findings.add(property, std::nullopt, make, {"were acknowledged by", request->acknowledged});
     }
   }
 
@@ -155,6 +296,11 @@ class WritesOfKey {
       has_repeats_ = !by_value_.emplace(write->input, write).second || has_repeats_;
       if (write->outcome == Outcome::ok) acknowledged_.push_back(write);
     }
+    for (const Operation* read : object.operations) {
+      if (read->f != "read" || read->outcome != Outcome::ok) continue;
+      std::int64_t& first = first_read_.try_emplace(read->output, read->completed_at).first->second;
+      first = std::min(first, read->completed_at);
+    }
     soonest_from_ = acknowledged_;
     for (std::size_t i = soonest_from_.size(); i-- > 1;) {
       if (soonest_from_[i]->completed_at < soonest_from_[i - 1]->completed_at) {
@@ -164,21 +310,35 @@ class WritesOfKey {
   }
 
   bool has_repeats() const { return has_repeats_; }
-  const Operation* write_of(const Value& value) const {
-    const auto found = by_value_.find(value);
-    return found == by_value_.end() ? nullptr : found->second;
+  // The write whose value the read returned; nullptr for the initial value. A later write may
+  // happen to have that value too.
+  const Operation* source_of(const Operation& read) const {
+    const auto found = by_value_.find(read.output);
+    if (found == by_value_.end() || found->second->invoked_at > read.completed_at) return nullptr;
+    const bool is_initial = found->second->outcome == Outcome::fail && was_initial(*found->second);
+    return is_initial ? nullptr : found->second;
   }
   // The write that was acknowledged first among those that began after `write`; nullptr stands for
   // the initial value, and for no such write.
   const Operation* replacement_of(const Operation* write) const {
     const auto later = std::ranges::upper_bound(
-        acknowledged_, write == nullptr ? -1 : write->completed_at, {}, &Operation::invoked_at);
+        acknowledged_, write == nullptr ? -1 : end_of(*write), {}, &Operation::invoked_at);
     if (later == acknowledged_.end()) return nullptr;
     return soonest_from_[static_cast<std::size_t>(later - acknowledged_.begin())];
   }
 
  private:
+  // These two require that the write's value was read.
+  bool was_initial(const Operation& write) const {
+    return first_read_.at(write.input) < write.invoked_at;
+  }
+  std::int64_t end_of(const Operation& write) const {
+    const bool is_ended_by_read = write.outcome == Outcome::info && !was_initial(write);
+    return is_ended_by_read ? first_read_.at(write.input) : write.completed_at;
+  }
+
   std::map<Value, const Operation*> by_value_;
+  std::map<Value, std::int64_t> first_read_;    // when a read first returned the value
   std::vector<const Operation*> acknowledged_;  // in order of invocation
   std::vector<const Operation*> soonest_from_;  // the first to complete from each of these on
   bool has_repeats_ = false;
@@ -203,7 +363,7 @@ class FreshnessChecker final : public Checker {
       for (const Operation* read : object.operations) {
         if (read->f != "read" || read->outcome != Outcome::ok) continue;
         tested += age_at(*read, writes.replacement_of(nullptr)) > limit_ ? 1 : 0;
-        has_read_a_write = has_read_a_write || writes.write_of(read->output) != nullptr;
+        has_read_a_write = has_read_a_write || writes.source_of(*read) != nullptr;
         worst = std::max(worst, check_read(*read, writes, findings));
       }
     }
@@ -229,12 +389,11 @@ class FreshnessChecker final : public Checker {
   // Returns for how long the value had been out of date.
   Duration check_read(const Operation& read, const WritesOfKey& writes,
                       PropertyFindings& findings) const {
-    const Operation* const write = writes.write_of(read.output);
+    const Operation* const write = writes.source_of(read);
     const std::string value = read.output.to_string();
-    if (write != nullptr &&
-        (write->outcome == Outcome::fail || write->invoked_at > read.completed_at)) {
+    if (write != nullptr && write->outcome == Outcome::fail) {
       findings.add("unexpected", read.key, [&] {
-        return Told{fmt::format("a read returned {}, whose write had failed or not begun", value),
+        return Told{fmt::format("a read returned {}, whose write had failed", value),
                     {*write, read}};
       });
       return {};

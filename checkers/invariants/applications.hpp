@@ -1,7 +1,9 @@
 // Checkers for what applications guarantee: exactly-once effects and bounded staleness.
 #pragma once
 
+#include <chrono>
 #include <memory>
+#include <optional>
 
 #include "checkers/checker.hpp"
 
@@ -13,17 +15,30 @@ namespace faultrig {
 // Operations: add of an element, where equal elements are attempts of one request; read -> a list
 // with an element for each effect.
 //   duplicated             a read shows an element twice
+//   concurrent-duplicate   the same, and its attempts were sent at the same time
 //   lost                   the last final read lacks an acknowledged element
+//   stalled                the same, and nothing that was sent after some point has arrived
+//   late                   the same at a stated deadline, while elements were still arriving
 //   applied-but-rejected   a read shows an element although every attempt failed definitely
-// Elements that no client sent are ignored, since an application may have data of its own.
+// Elements that a read shows before any client sent them are ignored, since an application may have
+// data of its own. Nothing counts as missing if the reads look like one page of a longer list.
 // Cost: linear in the sizes of the reads, times a logarithm.
 
 inline constexpr const char* exactly_once_check = "exactly-once";
 inline constexpr const char* delivery_check = "delivery";
+inline constexpr const char* concurrent_duplicate = "concurrent-duplicate";
+// The statistic that says for how long the final reads looked for late duplicates.
+inline constexpr const char* watched_for_duplicates = "watched after healing";
+
+// Job queues commonly redeliver an interrupted job after a lease of 30 or 60 s.
+inline constexpr Duration max_redelivery_time = std::chrono::seconds(75);
 
 struct EffectRules {
   bool at_least_once = false;  // the check is then called `delivery`
-  Duration within{};           // from the first final read on; before that, nothing counts as lost
+  // The deadline, from the first final read on. Without one, an element is missing only when no
+  // element has arrived for `max_redelivery_time`.
+  std::optional<Duration> within = {};
+  bool needs_copies = false;  // the verdict is unknown unless a repeated request was answered
 };
 
 std::unique_ptr<Checker> make_exactly_once_checker(EffectRules rules);
@@ -34,9 +49,9 @@ std::unique_ptr<Checker> make_exactly_once_checker(EffectRules rules);
 // Operations, on each key: write of a value that no other write has; read -> a value, or nil.
 //   stale        the value's write had completed before another began, and that one had been
 //                acknowledged for longer than the limit when the read began
-//   unexpected   only a write that failed, or a later one, has the value
-// A write whose outcome is unknown may take effect at any time, so its value is never stale. Any
-// other value is what the key had at first. Cost: O(n log n).
+//   unexpected   only a write that failed has the value
+// A write whose outcome is unknown may take effect at any time until its value is first read. A
+// value that no write has begun to write is what the key had at first. Cost: O(n log n).
 
 inline constexpr const char* freshness_check = "freshness";
 

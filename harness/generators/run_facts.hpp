@@ -52,6 +52,7 @@ struct RunFacts {
   std::optional<Duration> request_gap = std::nullopt;
   bool has_silences = false;  // the load comes in bursts
   std::size_t faults_started = 0;
+  bool is_checking_setup = false;  // random faults wait until that is over
 };
 
 // What the plan leaves to be found out. A simulated run has its times from the seed alone.

@@ -162,6 +162,7 @@ struct TargetManifest {
   std::vector<std::string> lacks;    // operations that clients do not ask for
   std::vector<std::string> command;  // program and arguments, with placeholders
   std::map<std::string, std::string> environment;
+  std::string directory;  // of a service's commands, with placeholders; empty: the data folder
   std::vector<NodeCommand> processes;  // instead of `command`, which then is that of the first
   // Units of systemd, as "etcd.service". The node runs already, and `command` only follows its
   // journal.
@@ -217,7 +218,8 @@ struct Service {
   bool gets_clients = false;
   std::string recipe;  // the bundled target that it runs; may be empty
   SourcePlace place;
-  TargetManifest node;  // how to run a replica; empty for a compose file
+  TargetManifest node;     // how to run a replica; empty for a compose file
+  bool is_spared = false;  // no fault targets its replicas, though its links may be disturbed
 };
 
 // Throw UsageError with file, line, column and the nearest known key.

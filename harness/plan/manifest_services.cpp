@@ -59,7 +59,8 @@ TomlTable table_with_keys(const TomlTable& whole_table, const ServiceNames& keys
 
 void read_recipe_service(const TomlTable& table, Service& service) {
   table.expect_only_tables({"options", "client"});
-  table.options.expect_only({"recipe", "replicas", "depends_on", "options", "client", "schema"});
+  table.options.expect_only(
+      {"recipe", "replicas", "depends_on", "faults", "options", "client", "schema"});
   service.recipe = required_text(table.options, "recipe", "the name of a bundled database");
   service.place = table.options.place("recipe");
   service.node.options = table.table("options").plain();
@@ -75,11 +76,32 @@ void read_recipe_service(const TomlTable& table, Service& service) {
   }
 }
 
+// A path without placeholders is relative to the manifest, and must exist.
+std::string read_directory(const Options& table, const TargetManifest& node) {
+  std::string directory = table.text("directory", "");
+  if (directory.empty()) return directory;
+  check_placeholders(table, "directory", directory, known_placeholders(node));
+  constexpr std::string_view beside_manifest = "{manifest}/";
+  if (!directory.starts_with('/') && !directory.starts_with('{')) {
+    directory.insert(0, beside_manifest);
+  }
+  const std::string path =
+      directory.substr(directory.starts_with(beside_manifest) ? beside_manifest.size() : 0);
+  std::error_code ignored;
+  if (path.find('{') == std::string::npos &&
+      !std::filesystem::is_directory(std::filesystem::path(node.file).parent_path() / path,
+                                     ignored)) {
+    throw table.error("directory", fmt::format("`{}` is not a directory", path),
+                      "a relative path starts at the manifest's folder");
+  }
+  return directory;
+}
+
 void read_command_service(const TomlTable& table, const NodeReader& read_node,
                           const TargetManifest& manifest, Service& service) {
   const ServiceNames of_node = {"command", "port", "environment", "user", "processes", "files"};
   const ServiceNames of_root = {"setup", "bootstrap", "ready", "client", "packages", "programs"};
-  ServiceNames known = {"recipe", "replicas", "depends_on"};
+  ServiceNames known = {"recipe", "replicas", "depends_on", "faults", "directory"};
   known.insert(known.end(), of_node.begin(), of_node.end());
   known.insert(known.end(), of_root.begin(), of_root.end());
   table.options.expect_only(known);
@@ -102,6 +124,7 @@ void read_command_service(const TomlTable& table, const NodeReader& read_node,
   TomlTable root = table_with_keys(table, of_root);
   root.tables.emplace("node", table_with_keys(table, of_node));
   read_node(root, node);
+  node.directory = read_directory(table.options, node);
   if (!table.options.has("port")) node.ready_when_port_accepts = false;
 }
 
@@ -263,6 +286,7 @@ void read_services(const TomlTable& root, const NodeReader& read_node, TargetMan
     service.replicas = static_cast<int>(
         table.options.integer("replicas", has_recipe ? 0 : 1, 1, max_replicas_in_all));
     service.depends_on = table.options.texts("depends_on", {});
+    service.is_spared = !table.options.boolean("faults", true);
     if (has_recipe) {
       read_recipe_service(table, service);
     } else {

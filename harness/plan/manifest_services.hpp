@@ -4,7 +4,8 @@
 //   ask = ["api"]   (who gets clients; by default the one service that nothing depends on)
 //   [services.db]   recipe = "postgres"   schema = "schema.sql"   options = { fsync = "on" }
 //   [services.api]  replicas = 2   depends_on = ["db"]   and the keys of [node]; setup, bootstrap,
-//                   ready, client, packages and programs as at the top of a manifest
+//                   ready, client, packages and programs as at the top of a manifest;
+//                   directory = "backend" (where its commands run); faults = false (spares it)
 //   [invariants]    NAME = "SELECT ...", or NAME = { sql = "...", service, eventually = true }
 //
 // {db.url}, {db.address} and {db.port} stand for the first replica of a service, and

@@ -223,6 +223,12 @@ void Interpreter::tell(RunFacts facts, const ClientCodec& codec) {
   if (options_.follows_leader) routing_.emplace();
 }
 
+void Interpreter::hold_faults(bool is_checking_setup) {
+  if (std::exchange(facts_->is_checking_setup, is_checking_setup) != is_checking_setup) {
+    is_kept_ = false;
+  }
+}
+
 void Interpreter::note_service(const Event& event) {
   if (!facts_ || !facts_->service || event.type != EventType::ok) return;
   Invocation done;

@@ -19,6 +19,7 @@
 #include "harness/run/responsiveness.hpp"
 #include "harness/run/run_watch.hpp"
 #include "harness/run/service.hpp"
+#include "harness/run/setup_check.hpp"
 #include "harness/run/supervisor.hpp"
 
 namespace faultrig {
@@ -141,6 +142,7 @@ class RunInProgress {
   }
 
   void note(const Event& event) {
+    if (parts_.setup != nullptr) parts_.setup->see(event, !injector_.records().empty());
     history_->write(event);
     if (progress_) progress_->see(event);
     if (!parts_.is_simulated) responsiveness_.see(event);
@@ -166,6 +168,14 @@ class RunInProgress {
     });
   }
 
+  void check_setup() {
+    if (parts_.setup == nullptr || !watch_.stopped().empty()) return;
+    SetupCheck& setup = *parts_.setup;
+    setup.poll(now(), !injector_.records().empty());
+    interpreter_->hold_faults(setup.holds_faults(now()));
+    if (setup.error()) watch_.note(*setup.error());
+  }
+
   using Look = std::string (RunWatch::*)(const HistoryRecorder*);
   void drive(GeneratorPtr generator, Look look = &RunWatch::look) {
     const CheckedCodec codec(parts_.codec);
@@ -174,6 +184,7 @@ class RunInProgress {
       std::set<NodeName> unasked = injector_.outside();
       unasked.insert(parts_.liars.begin(), parts_.liars.end());
       interpreter_->leave_out(unasked);
+      attempt([&] { check_setup(); });
       return (watch_.*look)(&*history_);
     };
     const auto cut_off = [&](std::string_view why) {
@@ -367,8 +378,9 @@ class RunInProgress {
     watch_.begin_phase(RunPhase::final_reads, now() + length);
     interpreter_->route(Routing::final_reads);
     history_->expect_ok();
-    const Duration more = plan_.settle * most_settles + facts_.unrest;
-    const auto goes_on = [this] { return facts_.unrest > Duration{} && history_->first_ok(); };
+    const Duration longer = facts_.unrest + parts_.final_wait;
+    const Duration more = plan_.settle * most_settles + longer;
+    const auto goes_on = [this, longer] { return longer > Duration{} && history_->first_ok(); };
     attempt([&] { drive(time_limit(length, parts_.final, more, goes_on)); });
     record_.recovered = history_->first_ok();
     record_.final_reads = last_word_.record();
@@ -496,6 +508,10 @@ class RunInProgress {
     if (record_.ready) watch_.look_at_trace();
     record_.ended = now();
     if (parts_.supervisor != nullptr) parts_.supervisor->note_in(record_);
+    if (parts_.setup != nullptr && record_.main_ended && record_.interrupted.empty()) {
+      parts_.setup->conclude(record_);
+      if (parts_.setup->error()) watch_.note(*parts_.setup->error());
+    }
     record_.faults = parts_.injector.records();
     record_.crash_sites = parts_.injector.crash_sites();
     if (parts_.folder != nullptr) attempt([&] { store_record(); });

@@ -67,6 +67,7 @@ class Joined<Result(Arguments...)> {
   std::vector<Callback> all_;
 };
 
+class SetupCheck;
 class Supervisor;
 
 // A node that the run waits for, and what it lacks: "n2", "did not log \"ready\"".
@@ -109,6 +110,8 @@ struct RunParts {
   bool follows_leader = false;  // clients may leave a node that refuses them (leader_routing.hpp)
   // Asked just before the nodes are stopped: those that an observer has found to be stuck.
   Joined<std::vector<NodeName>()> stuck_nodes = {};
+  SetupCheck* setup = nullptr;  // nullptr if the setup is not the user's to get wrong
+  Duration final_wait{};        // how much longer `final` may take once the system serves
 };
 
 enum class RunPhase {

@@ -48,6 +48,8 @@ struct RecoveryRecord {
   std::vector<std::string> revived = {};
   // Nodes at which every request timed out for the whole timeout, while others responded.
   std::vector<std::string> unresponsive = {};
+  // Why the setup may be to blame if no request is served (setup_check.hpp); usually empty.
+  std::string setup_doubt = {};
 };
 
 struct CatchUpRecord {

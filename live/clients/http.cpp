@@ -5,10 +5,13 @@
 #include <algorithm>
 #include <boost/system/system_error.hpp>
 #include <map>
+#include <set>
 
 #include "checkers/history/json.hpp"
+#include "checkers/invariants/findings.hpp"
 #include "live/clients/client_settings.hpp"
 #include "live/clients/conversation.hpp"
+#include "live/clients/http_pages.hpp"
 #include "live/clients/http_template.hpp"
 #include "live/clients/node_lookup.hpp"
 #include "live/clients/outcomes.hpp"
@@ -29,6 +32,7 @@ struct HttpTemplates {
   std::map<std::string, std::string> answers;    // for each type, the path to what it returns
   Outcomes outcomes;
   bool lists_202 = false;  // the manifest says what that status means
+  std::shared_ptr<PageJoiner> pages = std::make_shared<PageJoiner>();  // of all clients
 };
 
 HttpTemplates templates_of(const ClientSettings& settings) {
@@ -95,6 +99,7 @@ class HttpConversation final : public Conversation {
         wire_(place, settings_) {}
 
   asio::awaitable<Value> ask(const std::string& node, const Value& body) override {
+    pages_read_ = 0;
     if (settings_.sends_raw_requests) co_return co_await ask_raw(node, body);
     const std::string type = body.string_or("type", "");
     const auto found = templates_->requests.find(type);
@@ -117,6 +122,7 @@ class HttpConversation final : public Conversation {
     const HttpRequest request = found->second.request(body, current.etag);
     co_await wire_.connect(address);
     leaves();
+    if (type == "read" && reads_whole_list()) co_return co_await read_pages(node, address, request);
     HttpAnswer answer;
     if (returns_value(type)) {
       answer = co_await fetch_value(node, request);
@@ -131,8 +137,43 @@ class HttpConversation final : public Conversation {
     co_return answer_of(type, answer);
   }
   void hang_up() override { wire_.close(); }
+  std::string timeout_hint() const override {
+    return pages_read_ == 0 ? ""
+                            : fmt::format(", after {} of the list; ask for larger pages",
+                                          count_of(pages_read_, "page"));
+  }
 
  private:
+  bool reads_whole_list() const {
+    const std::string& workload = settings_.workload;
+    return workload == "set" || workload == "exactly_once" || workload == "delivery";
+  }
+
+  // All pages are one operation, with one timeout.
+  asio::awaitable<Value> read_pages(const std::string& node, const NodeAddress& address,
+                                    const HttpRequest& first) {
+    HttpRequest request = first;
+    std::vector<Value::List> pages;
+    std::set<std::string> visited;
+    while (true) {
+      const HttpAnswer answer = co_await fetch_value(node, request);
+      const Value body = answer_of("read", answer);
+      const Value* const page = body.find("value");
+      if (page == nullptr || !page->is_list()) co_return body;
+      visited.insert(request.target);
+      request.target = next_page_of(answer, request.target);
+      const bool is_last =
+          page->as_list().empty() || request.target.empty() || visited.contains(request.target);
+      if (is_last && pages.empty()) co_return body;
+      pages.push_back(page->as_list());
+      if (is_last) break;
+      pages_read_ = pages.size();
+      co_await wire_.connect(address);
+    }
+    const Value elements = templates_->pages->join(std::move(pages));
+    co_return workload_answer(settings_.workload, "read", elements);
+  }
+
   asio::awaitable<Value> ask_raw(const std::string& node, const Value& body) {
     HttpRequest request;
     std::string mistake;
@@ -258,6 +299,7 @@ class HttpConversation final : public Conversation {
   ClientSettings settings_;
   std::shared_ptr<const HttpTemplates> templates_;
   Wire wire_;
+  std::size_t pages_read_ = 0;  // of the request in flight
 };
 
 // The operations of each workload, with the placeholders that their requests have.

@@ -75,6 +75,7 @@ boost::asio::awaitable<HttpAnswer> exchange(Wire& wire, const HttpRequest& reque
   }
   HttpAnswer told{answer.status(), answer.body(), answer.header("Location"), answer.header("ETag"),
                   has_no_length};
+  told.link = answer.list_header("Link");
   if (wire.tls() == nullptr && asks_for_https(told)) {
     run.has_response = had_response;  // this one does not count
     wire.refuse_missing_tls();

@@ -30,6 +30,7 @@ struct HttpAnswer {
   std::string etag = {};
   // Only the end of the connection ended the body, so it may be incomplete (RFC 9112, section 6.3).
   bool has_no_length = false;
+  std::string link = {};  // the values of all Link headers, separated by commas
 };
 
 // Requires a wire that is connected. Throws boost::system::system_error; StrangeAnswer for what is

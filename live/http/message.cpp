@@ -95,6 +95,13 @@ std::string HttpAnswerReader::header(std::string_view name) const {
   const auto value = parser_->get()[{name.data(), name.size()}];
   return {value.data(), value.size()};
 }
+std::string HttpAnswerReader::list_header(std::string_view name) const {
+  std::string values;
+  for (auto [at, end] = parser_->get().equal_range({name.data(), name.size()}); at != end; ++at) {
+    values.append(values.empty() ? "" : ", ").append(at->value().data(), at->value().size());
+  }
+  return values;
+}
 bool HttpAnswerReader::keeps_connection() const { return parser_->get().keep_alive(); }
 const std::string& HttpAnswerReader::body() const { return parser_->get().body(); }
 

@@ -62,6 +62,8 @@ class HttpAnswerReader {
   int status() const;
   // Empty when there is none.
   std::string header(std::string_view name) const;
+  // All fields of that name, joined with commas (RFC 9110, 5.3).
+  std::string list_header(std::string_view name) const;
   bool keeps_connection() const;
   const std::string& body() const;
   // What came and was not read.

@@ -194,7 +194,7 @@ class Life {
     }
     const bool has_several = life_.processes.size() > 1;
     for (const NodeLife::Process& process : life_.processes) {
-      children_.push_back(start(process.name, process.command, life_.folder, has_several));
+      children_.push_back(start(process.name, process.command, directory(), has_several));
     }
     // After SIGTERM every program gets the time to shut down.
     while (!exit_code_ || (is_stopping_ && !children_.empty()))
@@ -203,6 +203,10 @@ class Life {
   }
 
  private:
+  const std::string& directory() const {
+    return life_.directory.empty() ? life_.folder : life_.directory;
+  }
+
   // Unlike the mark of the setup, it stays when the node is wiped to rejoin the cluster.
   fs::path bootstrap_mark() const { return fs::path(life_.mark).parent_path() / "bootstrapped"; }
 
@@ -223,7 +227,7 @@ class Life {
   void set_up() {
     if (life_.setup.empty()) return;
     say(begins_setup);
-    children_.push_back(start("setup", life_.setup, life_.folder, true));
+    children_.push_back(start("setup", life_.setup, directory(), true));
     const auto deadline = steady_clock::now() + life_.setup_within;
     while (!exit_code_ && steady_clock::now() < deadline) turn(deadline);
     if (!exit_code_) {
@@ -368,21 +372,21 @@ class Life {
         ++listening_;
       }
       if (listening_ == life_.awaited.size()) {
-        bootstrap_ = start("bootstrap", life_.bootstrap, life_.folder, true);
+        bootstrap_ = start("bootstrap", life_.bootstrap, directory(), true);
       }
     }
     if (!life_.ready.empty() && !must_bootstrap_ && !is_ready_ && ready_.pid < 0) {
-      ready_ = start("ready", life_.ready, life_.folder, true);
+      ready_ = start("ready", life_.ready, directory(), true);
     }
     if (!life_.leader.empty() && leader_.pid < 0) {
-      leader_ = start("leader", life_.leader, life_.folder, true);
+      leader_ = start("leader", life_.leader, directory(), true);
     }
     if (!life_.status.empty() && status_.pid < 0) {
-      status_ = start("status", life_.status, life_.folder, true);
+      status_ = start("status", life_.status, directory(), true);
     }
     if (!life_.position.empty() && position_.pid < 0 && now >= next_position_) {
       next_position_ = now + between_positions;
-      position_ = start("position", life_.position, life_.folder, true);
+      position_ = start("position", life_.position, directory(), true);
     }
   }
 

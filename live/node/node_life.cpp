@@ -27,6 +27,7 @@ std::string to_text(const NodeLife& life) {
   }
   return Value::map({{"mark", life.mark},
                      {"folder", life.folder},
+                     {"directory", life.directory},
                      {"files", Value(std::move(files))},
                      {"setup", words_as_value(life.setup)},
                      {"setup_ms", life.setup_within.count()},
@@ -46,6 +47,7 @@ NodeLife node_life_from(std::string_view text) {
   NodeLife life;
   life.mark = value.string_or("mark", "");
   life.folder = value.string_or("folder", "/");
+  life.directory = value.string_or("directory", "");
   if (const Value* files = value.find("files")) {
     for (const Value& file : files->as_list()) {
       life.files.emplace_back(file.as_list().at(0).as_string(), file.as_list().at(1).as_string());

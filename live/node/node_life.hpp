@@ -40,6 +40,7 @@ struct NodeLife {
   std::vector<std::string> bootstrap = {};  // only on the first node
   std::vector<std::string> awaited = {};    // each ADDRESS:PORT that must listen before that runs
   std::vector<std::string> status = {};
+  std::string directory = {};  // where the programs start instead of `folder`; may be empty
 
   friend bool operator==(const NodeLife&, const NodeLife&) = default;
 };

@@ -74,6 +74,8 @@ std::vector<std::string> remarks_on_valid(const Report& report) {
   std::vector<std::string> remarks = report.record->hints;
   std::string unanswered = unanswered_in_peace(report);
   if (!unanswered.empty()) remarks.insert(remarks.begin(), std::move(unanswered));
+  std::string untested = missing_long_faults(*report.record);
+  if (!untested.empty()) remarks.push_back(std::move(untested));
   return remarks;
 }
 

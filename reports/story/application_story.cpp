@@ -3,7 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
+#include <set>
+#include <utility>
 
 #include "checkers/history/shown_text.hpp"
 #include "checkers/invariants/applications.hpp"
@@ -49,16 +50,31 @@ std::string outcome_of_attempt(const Operation& attempt) {
                      shown(error, 100));
 }
 
-void explain_attempts(const RunRecord& record, const BrokenProperties::Finding& finding,
-                      Chapter& chapter) {
-  const std::span attempts = std::span(finding.operations).first(finding.operations.size() - 1);
-  const std::string element = value_words(attempts.front().input);
-  std::vector<Sentence>& steps = chapter.steps = {};
-  for (const Operation& attempt : attempts) {
-    const bool is_first = &attempt == &attempts.front();
-    std::string sent =
-        fmt::format("At {}, a client {} request {} {} {}", seconds(attempt.invoke_time),
-                    is_first ? "sent" : "retried", element, is_first ? "to" : "on", attempt.node);
+// The attempts of one request, and the reads that show what became of it.
+struct RequestHistory {
+  explicit RequestHistory(const BrokenProperties::Finding& finding) {
+    for (const Operation& operation : finding.operations) {
+      (operation.f == "read" ? reads : attempts).push_back(operation);
+    }
+  }
+  std::size_t effects() const { return reads.back().output.as_list().size(); }
+
+  std::vector<Operation> attempts, reads;  // neither is empty
+};
+
+// Returns whether a reply was lost during an attempt.
+bool add_attempts(const RunRecord& record, const RequestHistory& request,
+                  std::vector<Sentence>& steps) {
+  const std::string element = value_words(request.attempts.front().input);
+  bool has_lost_reply = false, is_copy = false;
+  for (const Operation& attempt : request.attempts) {
+    const bool is_first = &attempt == &request.attempts.front();
+    is_copy = is_copy || (!is_first && attempt.invoke_time < ended_at(request.attempts.front()));
+    const char* const verb = is_first ? "sent" : is_copy ? "sent a copy of" : "retried";
+    const std::string sent =
+        fmt::format("At {}, a client {} request {} {} {}", seconds(attempt.invoke_time), verb,
+                    element, is_first || is_copy ? "to" : "on", attempt.node);
+    is_copy = is_copy || attempt.outcome == Outcome::ok;
     std::vector<Sentence> lost;
     add_lost_replies(record, attempt, lost);
     if (lost.empty()) {
@@ -66,54 +82,168 @@ void explain_attempts(const RunRecord& record, const BrokenProperties::Finding& 
           {fmt::format("{}, and {}.", sent, outcome_of_attempt(attempt)), {attempt.invoked_at}});
       continue;
     }
+    has_lost_reply = true;
     steps.push_back({sent + ".", {attempt.invoked_at}});
     steps.insert(steps.end(), lost.begin(), lost.end());
     std::string outcome = outcome_of_attempt(attempt);
     if (attempt.outcome != Outcome::ok) outcome = capital(std::move(outcome));
     steps.push_back({outcome + ".", {attempt.invoked_at}});
   }
-  const Operation& read = finding.operations.back();
-  const std::size_t count = read.output.as_list().size();
-  steps.push_back({fmt::format("At {}, a read from {} {}.", seconds(read.invoke_time), read.node,
-                               count == 0   ? fmt::format("still did not show {}", element)
-                               : count == 1 ? fmt::format("showed {}", element)
-                               : count == 2 ? fmt::format("showed {} twice", element)
-                                            : fmt::format("showed {} {} times", element, count)),
-                   {read.invoked_at}});
-  chapter.when = "at " + seconds(attempts.front().invoke_time);
-  // A lost request may have waited for a while in the application.
-  const Time end = ended_at(attempts.back()) + std::chrono::seconds(count == 0 ? 2 : 0);
-  Operation period = attempts.front();
-  period.complete_time = end;
-  chapter.in_force = active_faults(record, std::span(&period, 1));
-  if (finding.property != "duplicated") return;
-  chapter.pitfall =
-      attempts.size() < count
-          ? "The application retried a write whose reply was lost. Such a write may have taken "
-            "effect, so it must be idempotent."
-          : "An attempt took effect although it did not succeed, and the retry was not recognized. "
-            "Store the idempotency key in the same transaction as the effect.";
+  return has_lost_reply;
 }
 
-std::string application_pitfall(const Verdict& verdict, const std::string& property) {
-  if (property == "lost") {
-    return "This often comes from work that is marked as done before its effect is confirmed, such "
-           "as an outbox row that is deleted before it is published.";
+Sentence read_step(const Operation& read, const std::string& element, bool was_shown) {
+  const std::size_t count = read.output.as_list().size();
+  const char* const missing = was_shown ? "no longer showed" : "still did not show";
+  return {fmt::format("At {}, a read from {} {}.", seconds(read.invoke_time), read.node,
+                      count == 0   ? fmt::format("{} {}", missing, element)
+                      : count == 1 ? fmt::format("showed {}", element)
+                      : count == 2 ? fmt::format("showed {} twice", element)
+                                   : fmt::format("showed {} {} times", element, count)),
+          {read.invoked_at}};
+}
+
+// The first fault of the family that took effect and was active at some time in the period.
+const FaultRecord* fault_during(const RunRecord& record, std::string_view family,
+                                SuspectPeriod period) {
+  const auto found = std::ranges::find_if(record.faults, [&](const FaultRecord& fault) {
+    return fault.took_effect && fault.family == family && fault.started <= period.to &&
+           fault.ended.value_or(Time::max()) >= period.from;
+  });
+  return found == record.faults.end() ? nullptr : &*found;
+}
+
+std::string cause_of_duplicate(const RunRecord& record, const RequestHistory& request,
+                               const std::string& property, bool has_lost_reply) {
+  const std::vector<Operation>& attempts = request.attempts;
+  const auto may_have_effect = [](const Operation& one) { return one.outcome != Outcome::fail; };
+  if (std::cmp_less(std::ranges::count_if(attempts, may_have_effect), request.effects())) {
+    if (!has_lost_reply) return "";
+    return "The application retried a write whose reply was lost. Such a write may have taken "
+           "effect, so it must be idempotent.";
   }
-  if (property == "applied-but-rejected") {
-    return "A status such as 400 or 409 promises that nothing happened. After a timeout, the "
-           "outcome is unknown.";
+  if (property == concurrent_duplicate) {
+    return "Copies that arrived at the same time were not recognized. Check and store the "
+           "idempotency key in one atomic step, such as an insert into a unique column.";
   }
-  if (verdict.checker == "unique-ids" || verdict.checker == "fencing") {
-    return "This often comes from a lock that expired while its holder was paused or waiting. The "
-           "database must reject the late write, for example by a fencing token.";
+  if (std::ranges::find_if(attempts, may_have_effect)->outcome != Outcome::ok) {
+    return "An attempt took effect although it did not succeed, and the retry was not recognized. "
+           "Store the idempotency key in the same transaction as the effect.";
   }
-  if (verdict.checker == freshness_check || verdict.checker == "linearizable") {
-    return "Stale values often come from a cache invalidation that failed, or that raced with a "
-           "read. A write that timed out may also arrive after a later one.";
+  const FaultRecord* const kill =
+      fault_during(record, "kill", {ended_at(attempts.front()), ended_at(attempts.back())});
+  return fmt::format("A copy of an accepted request was not recognized.{}",
+                     kill == nullptr ? "" : " Between the two, " + fault_clause(*kill) + ".");
+}
+
+// The first read after `shown` that lacks the element. The finding only has the last one.
+const Operation& first_read_without(const Report& report, const RequestHistory& request) {
+  const Operation& shown = request.reads.front();
+  const auto found = std::ranges::find_if(report.operations, [&](const Operation& one) {
+    return one.f == "read" && one.outcome == Outcome::ok && one.invoked_at > shown.completed_at;
+  });
+  return found == report.operations.end() ? request.reads.back() : *found;
+}
+
+// The newest request that the last read shows, after which processing has stopped; may be null.
+const Operation* last_processed(const Report& report, const Operation& projected_read) {
+  const auto read =
+      std::ranges::find(report.operations, projected_read.invoked_at, &Operation::invoked_at);
+  if (read == report.operations.end() || !read->output.is_list()) return nullptr;
+  std::set<Value> shown(read->output.as_list().begin(), read->output.as_list().end());
+  const Operation* newest = nullptr;
+  for (const Operation& operation : report.operations) {
+    if (operation.f == "add" && shown.erase(operation.input) > 0) newest = &operation;
   }
-  if (property == "duplicated" || verdict.checker == "counter") {
-    return "This often comes from a write that is retried after its reply was lost.";
+  return newest;
+}
+
+// Returns the period in which the request must have gone missing.
+SuspectPeriod explain_missing(const Report& report, const RequestHistory& request,
+                              const std::string& property, Chapter& chapter) {
+  const RunRecord& record = *report.record;
+  const Operation& last = request.reads.back();
+  const std::string element = value_words(request.attempts.front().input);
+  SuspectPeriod period{request.attempts.front().invoke_time, ended_at(last)};
+  const bool was_shown = request.reads.size() > 1;
+  if (was_shown) {
+    const Operation& shown = request.reads.front();
+    period = {shown.invoke_time, ended_at(first_read_without(report, request))};
+    chapter.steps.push_back(read_step(shown, element, false));
+    if (const FaultRecord* const kill = fault_during(record, "kill", period)) {
+      chapter.steps.push_back({fmt::format("Then {} (fault #{}).", fault_clause(*kill), kill->id)});
+      chapter.pitfall = fmt::format(
+          "The request had taken effect, and was gone after {} restarted. Check that it is stored "
+          "durably. If that service is only a fake, spare it with `faults = false`.",
+          listed(kill->targets));
+    }
+  }
+  chapter.steps.push_back(read_step(last, element, was_shown));
+  const Operation* const newest = property == "stalled" ? last_processed(report, last) : nullptr;
+  if (newest != nullptr) {
+    period.from = newest->invoke_time;
+    chapter.steps.push_back(
+        {fmt::format("Nothing that was first sent after {} has arrived.", seconds(period.from))});
+  }
+  if (!was_shown) {
+    const bool has_deadline = record.plan.workload_options.has("within_ms");
+    chapter.helps.emplace_back(fmt::format("If this work may take longer, {} `workload.within_ms`.",
+                                           has_deadline ? "raise" : "state its deadline in"));
+  }
+  return period;
+}
+
+void explain_request(const Report& report, const BrokenProperties::Finding& finding,
+                     Chapter& chapter) {
+  const RunRecord& record = *report.record;
+  const RequestHistory request(finding);
+  const Operation& first = request.attempts.front();
+  chapter.steps.clear();
+  chapter.when = "at " + seconds(first.invoke_time);
+  // These clients retry on purpose.
+  std::erase_if(chapter.doubts,
+                [](const FalseAlarm& doubt) { return doubt.topic == "Client retries"; });
+  const bool has_lost_reply = add_attempts(record, request, chapter.steps);
+  SuspectPeriod period{first.invoke_time, ended_at(request.attempts.back())};
+  if (request.effects() == 0) {
+    period = explain_missing(report, request, finding.property, chapter);
+  } else {
+    chapter.steps.push_back(read_step(request.reads.back(), value_words(first.input), false));
+  }
+  if (finding.property == "applied-but-rejected") {
+    chapter.pitfall =
+        "A status such as 400 or 409 promises that nothing happened. After a timeout, the outcome "
+        "is unknown.";
+  } else if (request.effects() > 1) {
+    chapter.pitfall = cause_of_duplicate(record, request, finding.property, has_lost_reply);
+    // The second effect may have come at any time before the read.
+    if (chapter.pitfall.empty()) period.to = ended_at(request.reads.back());
+  }
+  if (record.faults.empty()) return;
+  const std::span<const Operation> cited =
+      request.reads.size() > 1 ? std::span(request.reads).first(1) : std::span(&first, 1);
+  chapter.in_force = active_faults(record, cited, period);
+}
+
+// A usual cause is named only if the fault that it needs was active during the cited operations.
+std::string supported_cause(const RunRecord& record, const Verdict& verdict,
+                            std::span<const Operation> cited) {
+  if (cited.empty()) return "";
+  const SuspectPeriod period{cited.front().invoke_time, ended_at(cited.back())};
+  const auto was_active = [&](std::string_view family) {
+    return fault_during(record, family, period) != nullptr;
+  };
+  if ((verdict.checker == "unique-ids" || verdict.checker == "fencing") &&
+      (was_active("pause") || was_active("link"))) {
+    return "A service was paused or waiting at that time, so a lock may have expired while it was "
+           "held. The database must reject the late write, for example by a fencing token.";
+  }
+  if (verdict.checker == freshness_check && cited.size() > 1) {
+    const Operation& newer = cited[cited.size() - 2];
+    if (!active_faults(record, std::span(&newer, 1)).empty()) {
+      return "The newer write was acknowledged during a fault, so its cache invalidation may have "
+             "failed.";
+    }
   }
   return "";
 }
@@ -125,6 +255,32 @@ bool is_application(const RunRecord& record) {
                              [](const NodeRecord& one) { return !one.service.empty(); });
 }
 
+std::string missing_long_faults(const RunRecord& record) {
+  constexpr Duration long_outage = std::chrono::seconds(14), long_pause = std::chrono::seconds(30);
+  if (!is_application(record) || record.faults.empty()) return "";
+  Duration outage{}, pause{};
+  for (const FaultRecord& fault : record.faults) {
+    const Duration length = fault.ended.value_or(fault.started) - fault.started;
+    if (!fault.took_effect) continue;
+    if (fault.family == "kill" || fault.kind == "link-cut") outage = std::max(outage, length);
+    if (fault.family == "pause" && fault.kind != "stall") pause = std::max(pause, length);
+  }
+  std::vector<std::string> missing;
+  const auto note = [&](const char* what, Duration longest) {
+    const auto whole_seconds = std::chrono::ceil<std::chrono::seconds>(longest).count();
+    missing.push_back(whole_seconds == 0
+                          ? fmt::format("no {}", what)
+                          : fmt::format("no {} longer than {} s", what, whole_seconds));
+  };
+  if (outage < long_outage) note("outage", outage);
+  if (pause < long_pause) note("pause", pause);
+  if (missing.empty()) return "";
+  return fmt::format(
+      "this run had {}; with the default faults, --duration 2m adds long outages and pauses that "
+      "outlast a lease",
+      listed(missing));
+}
+
 void explain_for_application(const Report& report, const Verdict& verdict, Chapter& chapter) {
   if (report.record == nullptr || verdict.validity != Validity::invalid) return;
   const RunRecord& record = *report.record;
@@ -134,14 +290,15 @@ void explain_for_application(const Report& report, const Verdict& verdict, Chapt
   const bool has_attempts =
       verdict.checker == exactly_once_check || verdict.checker == delivery_check;
   if (!has_attempts && verdict.checker != freshness_check && !is_application(record)) return;
-  chapter.pitfall = application_pitfall(verdict, finding != nullptr ? finding->property : "");
+  chapter.pitfall = supported_cause(record, verdict,
+                                    finding != nullptr ? finding->operations : chapter.operations);
   if (finding != nullptr && (has_attempts || verdict.checker == freshness_check)) {
     const std::uint64_t count = broken->counts.front().second;
     // What all such findings have in common follows a semicolon.
     chapter.headline = capital(shown(finding->words.substr(0, finding->words.find("; ")), 200));
     if (finding->key) chapter.headline += " on key " + value_words(*finding->key);
     if (count > 1) chapter.headline += fmt::format(", one of {} such cases", count);
-    if (has_attempts) return explain_attempts(record, *finding, chapter);
+    if (has_attempts) return explain_request(report, *finding, chapter);
     chapter.steps.clear();
     for (const Operation& one : finding->operations) chapter.steps.push_back(fate_of(one));
     const auto from_newer = std::span(finding->operations).last(2);

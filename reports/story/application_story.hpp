@@ -10,6 +10,9 @@ namespace faultrig {
 // Whether the run's nodes are the replicas of such services.
 bool is_application(const RunRecord& record);
 
+// A remark on a valid run of an application that had no long outage or no long pause; else empty.
+std::string missing_long_faults(const RunRecord& record);
+
 // Rewrites the parts of a finished chapter that concern applications, if there are any.
 void explain_for_application(const Report& report, const Verdict& verdict, Chapter& chapter);
 

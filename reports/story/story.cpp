@@ -9,6 +9,7 @@
 
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/shown_text.hpp"
+#include "checkers/invariants/applications.hpp"
 #include "harness/run/service.hpp"
 #include "reports/json.hpp"
 #include "reports/story/advice.hpp"
@@ -469,6 +470,7 @@ std::string clean_words(const Report& report) {
                                  counted(static_cast<std::uint64_t>(count), "answered operation"));
   for (const Verdict& verdict : report.verdicts) {
     for (const auto& [name, figure] : verdict.statistics) {
+      if (name == watched_for_duplicates) text += "; watched for late duplicates for " + figure;
       if (name == seconds_with_update) text += fmt::format("; updates succeeded in {} s", figure);
       if (name == seconds_with_answer) text += fmt::format("; some succeeded in {} s", figure);
     }

@@ -47,6 +47,54 @@ TEST(ExactlyOnce, counts_the_effects_of_retried_requests) {
   EXPECT_EQ(verdict(false, 6, Value::list({"order-1"})), "unknown");
 }
 
+// Requests 1 to 5 are acknowledged, and three final reads follow.
+std::string verdict_on_backlog(std::optional<Duration> within, const Value& second_shown,
+                               int last_read, const Value& last_shown) {
+  std::vector<ApplicationStep> steps;
+  for (int element = 1; element <= 5; ++element) steps.push_back({0, "add", element});
+  steps.push_back({1, "read", "final", Value::list({1})});
+  steps.push_back({2, "read", "final", second_shown});
+  steps.push_back({last_read, "read", "final", last_shown});
+  return application_verdict(*make_exactly_once_checker({true, within}), steps);
+}
+
+TEST(ExactlyOnce, tells_late_stalled_and_lost_work_apart) {
+  const std::chrono::seconds deadline(9);
+  const Value one = Value::list({1}), two = Value::list({1, 2}), most = Value::list({1, 3, 4, 5});
+  EXPECT_EQ(verdict_on_backlog(deadline, one, 10, two), "late");
+  EXPECT_EQ(verdict_on_backlog(deadline, two, 10, two), "stalled");
+  EXPECT_EQ(verdict_on_backlog(deadline, most, 10, most), "lost");
+  EXPECT_EQ(verdict_on_backlog({}, one, 100, two), "unknown");
+  EXPECT_EQ(verdict_on_backlog({}, two, 70, two), "unknown");
+  EXPECT_EQ(verdict_on_backlog({}, two, 100, two), "stalled");
+  EXPECT_EQ(verdict_on_backlog({}, most, 100, most), "lost");
+}
+
+TEST(ExactlyOnce, a_page_that_moves_on_has_lost_nothing) {
+  EXPECT_EQ(verdict_on_backlog(Duration(), Value::list({2, 3}), 10, Value::list({4, 5})),
+            "unknown");
+}
+
+TEST(ExactlyOnce, ignores_rows_that_were_there_before) {
+  EXPECT_EQ(application_verdict(*make_exactly_once_checker({}),
+                                {{0, "read", {}, Value::list({1})},
+                                 {1, "add", 1},
+                                 {1, "add", 2},
+                                 {2, "read", "final", Value::list({1, 1, 2})}}),
+            "valid");
+}
+
+TEST(ExactlyOnce, is_unknown_unless_a_copy_was_answered) {
+  const auto verdict = [](EventType copy) {
+    return application_verdict(
+        *make_exactly_once_checker({.needs_copies = true}),
+        {{0, "add", 1}, {1, "add", 1, {}, copy}, {2, "read", "final", Value::list({1})}});
+  };
+  EXPECT_EQ(verdict(EventType::ok), "valid");
+  EXPECT_EQ(verdict(EventType::fail), "valid");
+  EXPECT_EQ(verdict(EventType::info), "unknown");
+}
+
 TEST(ExactlyOnce, says_why_no_final_read_succeeded) {
   HistoryBuilder history;
   history.add({0, Time(), 0, EventType::invoke, "read", {}, "final", {}, "db"}, 1);
@@ -67,6 +115,25 @@ TEST(Freshness, a_replaced_value_may_be_read_until_the_limit) {
   EXPECT_EQ(verdict(EventType::info, 8, 1), "valid");
   EXPECT_EQ(verdict(EventType::fail, 8, 1), "unexpected");
   EXPECT_EQ(verdict(EventType::fail, 6, 2), "unknown");
+}
+
+TEST(Freshness, a_write_has_taken_effect_once_its_value_was_read) {
+  EXPECT_EQ(application_verdict(*make_freshness_checker(std::chrono::seconds(2)),
+                                {{0, "write", 1, {}, EventType::info},
+                                 {1, "read", {}, 1},
+                                 {5, "write", 2},
+                                 {8, "read", {}, 1}}),
+            "stale");
+}
+
+TEST(Freshness, an_initial_value_may_equal_a_later_write) {
+  const auto verdict = [](int read_at) {
+    return application_verdict(
+        *make_freshness_checker(std::chrono::seconds(2)),
+        {{0, "write", 1}, {read_at, "read", {}, 2}, {5, "write", 2}, {8, "read", {}, 2}});
+  };
+  EXPECT_EQ(verdict(1), "valid");
+  EXPECT_EQ(verdict(4), "stale");
 }
 
 }  // namespace

@@ -1,0 +1,315 @@
+#include "harness/run/setup_check.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "checkers/history/whole.hpp"
+#include "checkers/invariants/shown.hpp"
+#include "harness/client.hpp"
+#include "harness/node/message.hpp"
+#include "harness/plan/clock_speed.hpp"
+#include "harness/plan/manifest_services.hpp"
+#include "harness/plan/wrapped_commands.hpp"
+#include "harness/run/service.hpp"
+
+namespace faultrig {
+namespace {
+
+constexpr Duration setup_poll_interval = std::chrono::milliseconds(50);
+constexpr Duration evident_mistake_timeout = std::chrono::seconds(5);
+constexpr int min_rejections = 3;
+// By then a node that would accept the request has very probably been asked.
+constexpr int rejections_of_any_node = 30;
+constexpr std::size_t worker_log_lines = 5;
+
+enum class FailureKind {
+  declined,     // a regular answer, such as a compare-and-set that met another value
+  unavailable,  // no response, or one that asks the client to try again
+  rejected,     // any other error; a system that is still starting may respond so
+  refused,      // the system says that the request itself is wrong
+  unreadable,   // the response is not what the client expects
+};
+
+// The status in an error of the HTTP client, or 0.
+int http_status_in(std::string_view error) {
+  constexpr std::string_view prefix = ": status ";
+  error.remove_prefix(error_word(error).size());
+  return error.starts_with(prefix) ? whole<int>(error.substr(prefix.size(), 3)).value_or(0) : 0;
+}
+
+bool has_error_code(std::string_view error, std::initializer_list<ErrorCode> codes) {
+  return std::ranges::any_of(codes, [&](ErrorCode code) {
+    return error_word(error) == error_name(static_cast<std::int64_t>(code));
+  });
+}
+
+FailureKind kind_of_failure(const Event& event) {
+  using enum ErrorCode;
+  const std::string error = event.error.value_or("");
+  const int status = http_status_in(error);
+  const bool needs_no_key = event.f == "read" || event.f == "write" || event.f == "add" ||
+                            event.f == "enqueue" || event.f == "generate";
+  if (has_error_code(error, {precondition_failed, txn_conflict, key_already_exists}) ||
+      (has_error_code(error, {key_does_not_exist}) && !needs_no_key)) {
+    return FailureKind::declined;
+  }
+  if (transport_failure_of(error) || has_error_code(error, {timeout, temporarily_unavailable}) ||
+      status == 408 || status == 429 || (status >= 502 && status <= 504)) {
+    return FailureKind::unavailable;
+  }
+  if (status / 100 == 4 || has_error_code(error, {not_supported, malformed_request})) {
+    return FailureKind::refused;
+  }
+  const bool is_unreadable =
+      error.starts_with("malformed") || error.find(": expected field `") != error.npos;
+  return is_unreadable ? FailureKind::unreadable : FailureKind::rejected;
+}
+
+bool is_clear_mistake(const Event& event) { return kind_of_failure(event) >= FailureKind::refused; }
+
+}  // namespace
+
+bool has_user_setup(const RunPlan& plan, const TargetManifest& manifest) {
+  if (!behind_stdio(manifest.command).empty()) return false;
+  return plan.has_own_manifest() || !manifest.services.empty() ||
+         !plan.client_options.entries().empty();
+}
+
+std::string advice_on_error(const std::string& error, const std::string& operation, bool is_http) {
+  const auto says = [&](std::string_view words) { return error.find(words) != std::string::npos; };
+  if (says("expected field") && !says("malformed")) {
+    return fmt::format("Set `client.{}_answer` to the field that holds the value.", operation);
+  }
+  if (says("expected field")) {
+    return "Set `client.answer` to the field that holds the value, or remove it if the whole body "
+           "is the value. A key that does not exist must give null in that field, or status 404.";
+  }
+  if (is_http && error_word(error) == "malformed reply") {
+    return "Set `client.answer` to the part of the response that the workload expects, such as "
+           "\"orders.*.id\" for a list.";
+  }
+  if (says("redirected to")) {
+    return "If a redirected request has no effect, add its status to `client.refusals`.";
+  }
+  if (error_word(error) == "not-supported") {
+    return fmt::format("Add `unsupported = [\"{}\"]` at the top of the manifest.", operation);
+  }
+  if (transport_failure_of(error) == TransportFailure::timed_out) {
+    return "Check `client.protocol` and the port, or allow more time with --timeout.";
+  }
+  if (http_status_in(error) == 202) {
+    return "If this status means that the request has taken effect, add it to `client.done`.";
+  }
+  if (is_http && says("status ")) {
+    return fmt::format("Check the method, the path, the headers and the body of `client.{}`.",
+                       operation);
+  }
+  if (is_http && !transport_failure_of(error)) {
+    return fmt::format("Check `client.{}` and the node's log.", operation);
+  }
+  return "Check `client.protocol`, the port and the node's log.";
+}
+
+Duration max_setup_wait(const RunPlan& plan) {
+  return std::min<Duration>(std::chrono::seconds(10), plan.duration / 3);
+}
+
+SetupCheck::SetupCheck(const RunPlan& plan, const TargetManifest& manifest,
+                       const std::vector<std::string>& kinds, Cluster& cluster,
+                       const RunFolder* folder)
+    : cluster_(cluster),
+      folder_(folder),
+      client_(manifest.client),
+      max_wait_(max_setup_wait(plan)),
+      short_timeout_(evident_mistake_timeout * clock_speed(plan)),
+      long_timeout_(std::max(plan.settle, plan.ready) * clock_speed(plan)) {
+  client_.take(plan.client_options);
+  for (const std::string& kind : kinds) kinds_[kind];
+  for (const Service& service : manifest.services) {
+    if (service.node.ready_when_port_accepts || !service.recipe.empty()) continue;
+    for (NodeName& name : replica_names(service)) workers_.push_back({std::move(name)});
+  }
+}
+
+void SetupCheck::see(const Event& event, bool has_faults) {
+  if (!began_) began_ = event.time;
+  if (event.type == EventType::invoke) {
+    asked_nodes_.insert(event.node);
+    in_flight_[event.process] = event;
+    if (!has_read_back_ && role_of(event.f).changes) written_.insert(event.value);
+    return;
+  }
+  const auto request = in_flight_.extract(event.process);
+  if (request.empty() || error_word(event.error.value_or("")) == cut_off_word) return;
+  if (event.type == EventType::ok || kind_of_failure(event) == FailureKind::declined) {
+    note_success(event, request.mapped());
+  } else {
+    note_failure(event, request.mapped(), has_faults);
+  }
+}
+
+void SetupCheck::note_success(const Event& event, const Event& request) {
+  if (!first_success_) first_success_ = event.time;
+  Kind& kind = kinds_[request.f];
+  kind.has_succeeded = true;
+  for (auto& [name, other] : kinds_) {
+    other.is_suspect = other.is_suspect || (other.has_failed && !other.has_succeeded);
+  }
+  has_update_ = has_update_ || (event.type == EventType::ok && role_of(event.f).changes);
+  const Value& value = event.value;
+  const bool is_empty = value.is_nil() || (value.is_list() && value.as_list().empty());
+  kind.has_worked = kind.has_worked || event.f != "read" || !is_empty;
+  if (kind.rejections.count > 0 &&
+      kind_of_failure(kind.rejections.last) != FailureKind::unreadable) {
+    kind.rejections = {};
+  }
+  if (event.f != "read" || is_empty || has_read_back_) return;
+  has_read_back_ = !value.is_list() || std::ranges::any_of(value.as_list(), [&](const Value& one) {
+    return written_.contains(one);
+  });
+  if (has_read_back_) written_.clear();
+}
+
+void SetupCheck::note_failure(const Event& event, const Event& request, bool has_faults) {
+  Kind& kind = kinds_[request.f];
+  kind.has_failed = true;
+  last_failed_kind_ = request.f;
+  const FailureKind failure = kind_of_failure(event);
+  if (kind.has_worked || failure == FailureKind::unavailable) return;
+  kind.is_suspect = true;
+  if (failure == FailureKind::unreadable) kind.has_succeeded = false;
+  if (has_faults) return;
+  Rejections& rejections = kind.rejections;
+  if (rejections.count++ == 0) rejections.first = event.time;
+  rejections.nodes.insert(request.node);
+  rejections.last = event;
+  if (!is_always_rejected(kind)) return;
+  const bool has_timed_out =
+      event.time - rejections.first >= long_timeout_ ||
+      (is_evident(kind) &&
+       event.time - std::max(rejections.first, first_success_.value_or(event.time)) >=
+           short_timeout_);
+  if (has_timed_out) reject_request(rejections);
+}
+
+// In many systems only the leader accepts a request.
+bool SetupCheck::is_always_rejected(const Kind& kind) const {
+  const Rejections& rejections = kind.rejections;
+  return !kind.has_worked && rejections.count >= min_rejections &&
+         (rejections.nodes == asked_nodes_ || rejections.count >= rejections_of_any_node);
+}
+
+// Whether a slow start cannot explain the rejections. A system that accepts updates has started.
+bool SetupCheck::is_evident(const Kind& kind) const {
+  const Event& last = kind.rejections.last;
+  return is_clear_mistake(last) || (has_update_ && last.f == "read");
+}
+
+void SetupCheck::poll(Time now, bool has_faults) {
+  if (has_faults || now < next_poll_) return;
+  next_poll_ = now + setup_poll_interval;
+  for (Worker& worker : workers_) {
+    const NodeStatus status = cluster_.status(worker.name);
+    if (status.state != NodeState::exited || status.how == "exit 0") continue;
+    worker.first_exit = worker.first_exit.value_or(now);
+    worker.how = status.how;
+    if (awaits_read_back() && now >= *worker.first_exit + short_timeout_) reject_worker(worker);
+  }
+}
+
+bool SetupCheck::has_passed() const {
+  return first_success_ && !awaits_read_back() &&
+         std::ranges::all_of(kinds_, [](const auto& kind) { return kind.second.has_worked; });
+}
+
+std::string SetupCheck::what_is_missing() const {
+  for (const auto& [name, kind] : kinds_) {
+    if (kind.has_succeeded) continue;
+    return fmt::format("No `{}` request succeeded. Check the request and the logs.", name);
+  }
+  if (!awaits_read_back()) return "";
+  return "No read returned anything that was written. Check that `client.read` and "
+         "`client.answer` lead to the same data as the update, and that every worker runs.";
+}
+
+bool SetupCheck::holds_faults(Time now) const {
+  if (has_passed()) return false;
+  // A suspicion is confirmed or dropped within these times.
+  const auto is_rejected = [&](const auto& entry) {
+    const Kind& kind = entry.second;
+    return !kind.has_worked && kind.rejections.count > 0 &&
+           now < kind.rejections.first + long_timeout_;
+  };
+  const auto has_exited = [&](const Worker& worker) {
+    return awaits_read_back() && worker.first_exit && now < *worker.first_exit + 2 * short_timeout_;
+  };
+  return now < began_.value_or(now) + max_wait_ || std::ranges::any_of(kinds_, is_rejected) ||
+         std::ranges::any_of(workers_, has_exited);
+}
+
+void SetupCheck::conclude(RunRecord& record) {
+  for (const auto& [name, kind] : kinds_) {
+    if (is_always_rejected(kind) && is_evident(kind)) reject_request(kind.rejections);
+    if (record.recovery && name == last_failed_kind_ && kind.is_suspect && !kind.has_succeeded) {
+      record.recovery->setup_doubt = fmt::format(
+          "no `{}` request has worked in this run, so the setup may be wrong; check it with "
+          "faultrig try",
+          name);
+    }
+  }
+  for (Worker& worker : workers_) {
+    const bool never_worked = worker.first_exit && awaits_read_back();
+    if (never_worked && record.crashes) {
+      std::erase_if(record.crashes->distinct,
+                    [&](const Crash& crash) { return crash.node == worker.name; });
+    }
+    bool never_starts = false;
+    if (record.recovery && (worker.first_exit || awaits_read_back())) {
+      std::vector<FailedStart>& failed = record.recovery->failed_starts;
+      const auto start = std::ranges::find(failed, worker.name, &FailedStart::node);
+      never_starts = start != failed.end();
+      if (never_starts) worker.how = start->exit;
+      if (never_starts) failed.erase(start);
+    }
+    if (never_worked || never_starts) reject_worker(worker);
+  }
+}
+
+void SetupCheck::reject_request(const Rejections& rejections) {
+  if (error_) return;
+  const Event& last = rejections.last;
+  const std::string error = last.error.value_or("");
+  const bool is_http = client_.text("protocol", "") == "http" && !client_.has("command");
+  const std::string text = is_http ? client_.text(last.f, "") : "";
+  std::string advice = advice_on_error(error, last.f, is_http);
+  if (!is_evident(kinds_.at(last.f))) {
+    advice += " If the system was still starting, raise --ready.";
+  }
+  error_.emplace(
+      "setup error:",
+      fmt::format("the `{}` request{} failed {} times before any fault, and never worked. The last "
+                  "attempt, on {}, ended with: {}. {}",
+                  last.f, text.empty() ? "" : fmt::format(" ({})", printable(text)),
+                  rejections.count, last.node, error, advice),
+      0);
+}
+
+void SetupCheck::reject_worker(const Worker& worker) {
+  if (error_) return;
+  const std::string log = fmt::format("nodes/{}/log.txt", worker.name);
+  std::vector<std::string> lines;
+  if (folder_ != nullptr) lines = last_lines(folder_->file(log), worker_log_lines);
+  lines.erase(std::unique(lines.begin(), lines.end()), lines.end());
+  for (std::string& line : lines) line = printable(line);
+  error_.emplace(
+      "setup error:",
+      fmt::format("{} ended with {}{}, and was never seen to work. Check its `command`, "
+                  "`directory` and `environment`. Its log {} {}{}",
+                  worker.name, worker.how, worker.first_exit ? " before any fault" : "", log,
+                  lines.empty() ? "is empty" : "ends with: ", fmt::join(lines, " | ")),
+      0);
+}
+
+}  // namespace faultrig

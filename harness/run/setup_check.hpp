@@ -1,0 +1,105 @@
+// Rules out the user's setup before a live run injects its first fault.
+//
+// It watches the workload's own requests and sends none, so scripted plans keep their operations.
+// Random faults wait until each kind of request has worked and a read has returned something that
+// was written. A kind that is always rejected, or a worker that keeps exiting before it has done
+// any work, ends the run with a setup error. A system that is only unavailable, or that gives a
+// well-formed wrong answer, is left to the checkers.
+//
+// Cost: a map lookup for each event, and a pass over each read until one shows a write.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "checkers/history/event.hpp"
+#include "harness/cluster.hpp"
+#include "harness/plan/manifest.hpp"
+#include "harness/plan/plan.hpp"
+#include "harness/run/run_record.hpp"
+#include "harness/store.hpp"
+
+namespace faultrig {
+
+// Whether the user wrote how the system is started or spoken to. False for bundled systems, and for
+// programs on standard input and output, such as a lab's submissions: their protocol is fixed.
+bool has_user_setup(const RunPlan& plan, const TargetManifest& manifest);
+
+// What to change in the manifest if every request of this kind ends with that error.
+std::string advice_on_error(const std::string& error, const std::string& operation, bool is_http);
+
+// How long random faults wait for a setup that has neither passed nor failed.
+Duration max_setup_wait(const RunPlan& plan);
+
+class SetupCheck {
+ public:
+  // `kinds` are the operations that the workload will send. The cluster and the folder, which may
+  // be null, must outlive the check.
+  SetupCheck(const RunPlan& plan, const TargetManifest& manifest,
+             const std::vector<std::string>& kinds, Cluster& cluster, const RunFolder* folder);
+
+  // `has_faults`: a fault has been injected, so failures no longer count against the setup.
+  void see(const Event& event, bool has_faults);
+  // To be called a few times a second. Throws EnvironmentError if the backend does.
+  void poll(Time now, bool has_faults);
+  // After the last request. Withdraws the findings about workers that never ran.
+  void conclude(RunRecord& record);
+
+  // Whether each kind of request has worked, and a write was read back if the workload has reads.
+  bool has_passed() const;
+  // Why it has not passed, and what to do; empty if it has.
+  std::string what_is_missing() const;
+  bool holds_faults(Time now) const;
+  // Set once the setup is known to be wrong.
+  const std::optional<EnvironmentError>& error() const { return error_; }
+
+ private:
+  // Consecutive rejections of one kind of request, all before the first fault.
+  struct Rejections {
+    int count = 0;
+    Time first{};
+    Event last;
+    std::set<NodeName> nodes;
+  };
+  struct Kind {
+    bool has_succeeded = false;
+    bool has_worked = false;  // an empty list does not show that its elements can be read
+    bool is_suspect = false;  // it was rejected, or failed while another kind succeeded
+    bool has_failed = false;
+    Rejections rejections;
+  };
+  // A replica of a service without a port. Only its work shows that it has started.
+  struct Worker {
+    NodeName name;
+    std::optional<Time> first_exit = {};  // with an error, before the first fault
+    std::string how = {};
+  };
+
+  void note_success(const Event& event, const Event& request);
+  void note_failure(const Event& event, const Event& request, bool has_faults);
+  bool is_always_rejected(const Kind& kind) const;
+  bool is_evident(const Kind& kind) const;
+  bool awaits_read_back() const { return kinds_.contains("read") && !has_read_back_; }
+  void reject_request(const Rejections& rejections);
+  void reject_worker(const Worker& worker);
+
+  Cluster& cluster_;
+  const RunFolder* folder_;
+  Options client_;
+  Duration max_wait_, short_timeout_, long_timeout_;
+  std::map<std::string, Kind> kinds_;
+  std::vector<Worker> workers_;
+  std::map<ProcessId, Event> in_flight_;
+  std::set<NodeName> asked_nodes_;
+  std::set<Value> written_;  // until one of them has been read back
+  std::optional<Time> began_, first_success_;
+  Time next_poll_{};
+  std::string last_failed_kind_;
+  bool has_update_ = false, has_read_back_ = false;
+  std::optional<EnvironmentError> error_;
+};
+
+}  // namespace faultrig

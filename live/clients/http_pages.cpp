@@ -1,0 +1,91 @@
+#include "live/clients/http_pages.hpp"
+
+#include <algorithm>
+#include <set>
+#include <string_view>
+
+#include "checkers/history/json.hpp"
+#include "checkers/strings.hpp"
+#include "live/clients/http_template.hpp"
+
+namespace faultrig::live {
+namespace {
+
+bool has_next_relation(std::string_view parameters) {
+  std::string text = strings::lower_case(std::string(parameters));
+  std::erase(text, '"');
+  std::size_t start = text.find("rel=");
+  if (start == text.npos) return false;
+  start += 4;
+  const std::string relations = text.substr(start, text.find_first_of(";,", start) - start);
+  return (" " + relations + " ").find(" next ") != std::string::npos;
+}
+
+// <URL>; rel="prev", <URL>; rel="next"
+std::string next_in_link_header(std::string_view header) {
+  for (std::size_t open = header.find('<'); open != header.npos;) {
+    const std::size_t close = header.find('>', open);
+    if (close == header.npos) break;
+    const std::size_t next = header.find('<', close);
+    if (has_next_relation(header.substr(close, next - close))) {
+      return std::string(header.substr(open + 1, close - open - 1));
+    }
+    open = next;
+  }
+  return "";
+}
+
+bool is_absolute_url(std::string_view text) {
+  return text.starts_with("http://") || text.starts_with("https://");
+}
+
+// Django REST framework, JSON:API, HAL, Laravel and OData. A cursor in such a field is not a URL.
+std::string next_in_body(const std::string& text) {
+  if (text.find("next") == text.npos) return "";
+  try {
+    const Value body = parse_json(text);
+    for (const char* path : {"next", "links.next", "links.next.href", "_links.next.href",
+                             "next_page_url", "paging.next", "pagination.next", "nextLink"}) {
+      const Value url = pick(body, path).value_or(body.field_or_nil("@odata.nextLink"));
+      if (!url.is_string()) continue;
+      const std::string& found = url.as_string();
+      if (is_absolute_url(found) || found.starts_with('/') || found.starts_with('?')) return found;
+    }
+  } catch (const JsonError&) {
+    return "";
+  }
+  return "";
+}
+
+}  // namespace
+
+std::string next_page_of(const HttpAnswer& answer, const std::string& target) {
+  std::string url = next_in_link_header(answer.link);
+  if (url.empty()) url = next_in_body(answer.body);
+  url.erase(std::min(url.find('#'), url.size()));
+  const auto is_unsafe = [](unsigned char c) { return c <= ' '; };
+  if (url.empty() || std::ranges::any_of(url, is_unsafe)) return "";
+  if (is_absolute_url(url) || url.starts_with("//")) {
+    url.erase(0, std::min(url.find_first_of("/?", url.find("//") + 2), url.size()));
+    return url.starts_with('/') ? url : "/" + url;
+  }
+  if (url.starts_with('/')) return url;
+  const std::string path = target.substr(0, target.find('?'));
+  return url.starts_with('?') ? path + url : path.substr(0, path.rfind('/') + 1) + url;
+}
+
+Value::List PageJoiner::join(std::vector<Value::List> pages) {
+  const bool is_stable = pages == previous_;
+  Value::List elements;
+  std::set<Value> on_earlier_pages;
+  for (const Value::List& page : pages) {
+    for (const Value& element : page) {
+      if (is_stable || !on_earlier_pages.contains(element)) elements.push_back(element);
+    }
+    if (!is_stable) on_earlier_pages.insert(page.begin(), page.end());
+  }
+  previous_ = std::move(pages);
+  return elements;
+}
+
+}  // namespace faultrig::live

@@ -1,0 +1,34 @@
+#include "live/clients/http_pages.hpp"
+
+#include <gtest/gtest.h>
+
+namespace faultrig::live {
+namespace {
+
+std::string page_after(const std::string& link, const std::string& body = "[]") {
+  HttpAnswer answer{200, body, ""};
+  answer.link = link;
+  return next_page_of(answer, "/v1/orders?page=1");
+}
+
+TEST(HttpPages, the_next_page_is_on_the_same_node) {
+  EXPECT_EQ(page_after(R"(</a>; rel="prev", <https://host:1/b?p=2>; rel="next last")"), "/b?p=2");
+  EXPECT_EQ(page_after("<?page=2>; REL=next"), "/v1/orders?page=2");
+  EXPECT_EQ(page_after("<more#top>; rel=next"), "/v1/more");
+  EXPECT_EQ(page_after(R"(</next>; rel="last")"), "");
+  EXPECT_EQ(page_after("", R"({"next": "http://host/v1/orders?page=2"})"), "/v1/orders?page=2");
+  EXPECT_EQ(page_after("", R"({"_links": {"next": {"href": "/b"}}})"), "/b");
+  EXPECT_EQ(page_after("", R"({"@odata.nextLink": "/b"})"), "/b");
+  EXPECT_EQ(page_after("", R"({"next": null})"), "");
+  EXPECT_EQ(page_after("", R"({"next": "a-cursor"})"), "");
+  EXPECT_EQ(page_after("", R"({"next": "/b\r\nHeader: 1"})"), "");
+}
+
+TEST(HttpPages, a_repeat_on_two_pages_counts_once_the_list_is_stable) {
+  PageJoiner joiner;
+  EXPECT_EQ(joiner.join({{3, 3, 2}, {2, 1}}), (Value::List{3, 3, 2, 1}));
+  EXPECT_EQ(joiner.join({{3, 3, 2}, {2, 1}}), (Value::List{3, 3, 2, 2, 1}));
+}
+
+}  // namespace
+}  // namespace faultrig::live

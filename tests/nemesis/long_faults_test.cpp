@@ -1,0 +1,84 @@
+// The long faults of an application, and random faults that wait for the check of the setup.
+#include "nemesis/long_faults.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <gtest/gtest.h>
+
+#include "harness/generators/run_facts.hpp"
+
+namespace faultrig {
+namespace {
+
+using std::chrono::milliseconds;
+using std::chrono::seconds;
+using FaultLines = std::vector<std::string>;
+
+FaultLines long_faults_of(int duration_s, const std::string& nemesis = "",
+                          std::set<NodeName> spared = {}) {
+  RunPlan plan = read_plan(
+      "run.target = 'a'\n[nemesis]\nfaults = ['kill-one', 'pause-one']\n" + nemesis, "plan.toml");
+  plan.duration = seconds(duration_s);
+  FaultScene scene{
+      "local", {"db", "cache", "api-1", "api-2"}, {"c1"}, [](Capability) { return std::string(); }};
+  scene.service_links = FaultLines{"clients -> api", "api -> db", "api -> cache"};
+  scene.is_application = true;
+  scene.spared = std::move(spared);
+  FaultLines lines;
+  for (const ScriptedFault& fault : read_faults(plan, scene).long_faults) {
+    lines.push_back(fmt::format("{}-{} {} {}", fault.at / seconds(1),
+                                (fault.at + fault.length) / seconds(1), fault.order.kind,
+                                fmt::join(fault.order.targets, ", ")));
+  }
+  return lines;
+}
+
+TEST(LongFaults, fill_the_end_of_a_run_that_has_time_for_them) {
+  EXPECT_EQ(long_faults_of(20), FaultLines{});
+  EXPECT_EQ(long_faults_of(30), FaultLines{"22-30 kill-one cache, db"});
+  EXPECT_EQ(long_faults_of(120),
+            (FaultLines{"31-66 pause-one random of api", "68-103 pause-one cache, db",
+                        "105-120 kill-one cache, db"}));
+  EXPECT_EQ(long_faults_of(180),
+            (FaultLines{"74-109 pause-one random of api", "111-146 pause-one cache, db",
+                        "148-163 kill-one cache", "165-180 kill-one db"}));
+}
+
+TEST(LongFaults, leave_out_what_the_plan_or_the_manifest_controls) {
+  EXPECT_EQ(long_faults_of(30, "kill.duration_ms = 100"), FaultLines{});
+  EXPECT_EQ(long_faults_of(30, "", {"cache"}), FaultLines{"22-30 kill-one db"});
+}
+
+// When the faults of a minute start, if the check of the setup takes that long.
+std::vector<Time> starts_after_setup(Time setup_ends, QuietPeriod quiet) {
+  FaultStreamOptions stream;
+  stream.family = "kill";
+  stream.choices = {{"", "kill-one", {}, {}}};
+  GeneratorPtr schedule = random_schedule({stream}, Random(1), nullptr, {}, quiet);
+  Random rng(1);
+  RunFacts facts;
+  GeneratorContext context{{}, {nemesis_worker}, {nemesis_worker}, &rng, &facts};
+  std::vector<Time> starts;
+  for (; context.now < seconds(60); context.now += milliseconds(10)) {
+    facts.is_checking_setup = context.now < setup_ends;
+    const Offer offer = schedule.offer(context);
+    const auto* const offered = std::get_if<OfferedOperation>(&offer);
+    if (offered == nullptr || offered->time > context.now) continue;
+    if (offered->f.starts_with("start-")) starts.push_back(context.now);
+    schedule.take();
+  }
+  return starts;
+}
+
+TEST(RandomFaults, wait_for_the_setup_only_if_it_is_late) {
+  EXPECT_EQ(starts_after_setup(milliseconds(200), {}), starts_after_setup({}, {}));
+  EXPECT_EQ(starts_after_setup(seconds(7), {}).front(), seconds(7));
+}
+
+TEST(RandomFaults, do_not_start_in_a_quiet_period) {
+  const std::vector<Time> starts = starts_after_setup({}, {seconds(20), seconds(40)});
+  EXPECT_EQ(*std::ranges::lower_bound(starts, Time(seconds(20))), seconds(40));
+}
+
+}  // namespace
+}  // namespace faultrig

@@ -1,0 +1,81 @@
+"""A job queue: `jobs.py broker LEASE`, `jobs.py api` or `jobs.py worker MODE`.
+
+A job that is taken and not acknowledged is offered again after its lease.
+"""
+import json
+import sys
+import threading
+import time
+from urllib.request import urlopen
+
+from web import serve
+
+known, due, done, lock = set(), {}, [], threading.Lock()
+
+
+def call(path):
+    try:
+        with urlopen("http://broker:8080" + path, b"", timeout=1) as response:
+            return json.load(response)
+    except Exception as error:
+        raise OSError(error) from None
+
+
+def apply(verb, job):
+    if verb == "add" and job not in known:
+        known.add(job)
+        due[job] = 0
+    elif verb == "effect":
+        done.append(job)
+    elif verb == "ack":
+        due.pop(job, None)
+
+
+def broker(_, path):
+    with lock:
+        if path == "/done":
+            return 200, list(done)
+        if path == "/take":
+            jobs = [job for job in due if due[job] <= time.monotonic()][:1]
+            due.update({job: time.monotonic() + float(sys.argv[2]) for job in jobs})
+            return 200, jobs
+        _, verb, job = path.split("/")
+        print(verb, job, file=journal)
+        apply(verb, int(job))
+        return 200, {}
+
+
+def work(mode):
+    reached, count = time.monotonic(), 0
+    while True:
+        try:
+            jobs = call("/take")
+            reached = time.monotonic()
+            for job in jobs:
+                count += 1
+                if count == 3 and mode == "interrupted-before-effect":
+                    continue
+                if count != 3 or mode != "drops-a-job":
+                    call(f"/effect/{job}")
+                if count != 3 or mode != "interrupted-after-effect":
+                    call(f"/ack/{job}")
+            if not jobs or mode == "slow":
+                time.sleep(0.2)
+        except OSError:
+            if mode == "gives-up" and time.monotonic() - reached > 6:
+                threading.Event().wait()
+            time.sleep(0.1)
+
+
+if sys.argv[1] == "worker":
+    if sys.argv[2] == "misconfigured":
+        time.sleep(2)
+        raise ImportError("no module named tasks")
+    work(sys.argv[2])
+if sys.argv[1] == "api":
+    serve(lambda _, path: (200, call(path)))
+journal = open("journal", "a+", buffering=1)
+journal.seek(0)
+for line in journal.readlines():
+    apply(line.split()[0], int(line.split()[1]))
+serve(broker)

@@ -1,0 +1,50 @@
+"""An API that stores each order once, unless its mode says otherwise."""
+import os
+import sys
+import threading
+import time
+from contextlib import nullcontext
+
+from web import serve
+
+mode, started, lock = sys.argv[1], time.monotonic(), threading.Lock()
+journal = open(os.devnull if mode == "orders-in-memory" else "journal", "a+", buffering=1)
+journal.seek(0)
+orders = journal.read().split() + (["admin1", "2"] if mode == "own-rows" else [])
+keys = set() if mode == "keys-in-memory" else set(orders)
+
+
+def add(order):
+    with nullcontext() if mode == "check-then-insert" else lock:
+        if order in keys and not mode.startswith("no-keys"):
+            return
+        if mode == "check-then-insert":
+            time.sleep(0.1)
+        keys.add(order)
+        print(order, file=journal)
+        orders.append(order)
+
+
+def page(start):
+    newest_first = orders[::-1]
+    link = f'<http://orders.invalid/orders?from={start + 7}>; rel="next"'
+    more = [("Link", link)] if newest_first[start + 7:] else []
+    return 200, {"orders": [{"id": order} for order in newest_first[start:start + 7]]}, *more
+
+
+def route(method, path):
+    if mode == "slow-start" and time.monotonic() < started + 6:
+        return 404, "not deployed yet"
+    if not path.startswith("/orders"):
+        return (500, "no handler") if path == "/broken" else (404, "no such route")
+    if method == "POST":
+        add(path.split("/")[2])
+        return 201, {}
+    if mode.endswith("pages"):
+        return page(int(path.partition("from=")[2] or 0))
+    shown = {"newest-17": orders[-17:], "oldest-20": orders[:20]}.get(mode, list(orders))
+    numbers = [int(order) if order.isdigit() else order for order in shown]
+    return 200, {"orders": [{"id": order} for order in numbers]}
+
+
+serve(route)

@@ -1,0 +1,7 @@
+# shellcheck shell=bash
+# The rows "admin1" and "2" were there before, so they are not effects of requests 1 and 2.
+# shellcheck source=/dev/null
+. applications/functions.sh
+orders 0 own-rows --set workload.within_ms=1000
+expect_output 'watched for late duplicates for 1 s'
+orders 0 own-rows -w set --set 'client.add=POST /orders/{element}'

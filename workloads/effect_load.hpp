@@ -1,0 +1,68 @@
+// What the clients of `exactly_once` and `delivery` send.
+//
+// A run begins with a read, so that rows which were there before are not mistaken for requests.
+// Requests that do not succeed are retried with a backoff, and a few accepted ones are sent again.
+// After healing the clients retry what is still unresolved, send more copies, and finally send new
+// requests from several clients at once. These come last because an application that fails them
+// often mishandles retries too, which is the more useful finding. The final reads then wait for
+// background work, by the rules of checkers/invariants/applications.hpp.
+//
+// Cost: a set entry for each request, and sorting each read.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <set>
+#include <vector>
+
+#include "checkers/invariants/applications.hpp"
+#include "harness/generators/generator.hpp"
+#include "workloads/parts.hpp"
+
+namespace faultrig {
+
+// What the clients of one run have sent and seen. The codec writes it, and the generators read it.
+class RequestLedger {
+ public:
+  void note_request(const Invocation& invocation);
+  void note_accepted(const Value& element);
+  void note_read(ProcessId process, const Value::List& elements);
+
+  // The next number above `last` that no request and no row has.
+  std::int64_t unused_after(std::int64_t last) const;
+  // Requests that were sent and never acknowledged.
+  std::vector<Value> unresolved() const;
+  const std::vector<Value>& accepted() const { return accepted_; }  // in that order
+
+  std::size_t arrived() const { return arrived_.size(); }  // requests that some read has shown
+  bool is_complete() const { return is_complete_; }  // the last read showed all accepted requests
+  bool has_duplicate() const { return has_duplicate_; }
+  // Whether some read lacked a request that had been accepted before it began.
+  bool has_lag() const { return has_lag_; }
+
+ private:
+  std::map<Value, bool> sent_;  // true if acknowledged
+  std::vector<Value> accepted_;
+  std::set<Value> arrived_;
+  std::set<Value> existing_;  // shown before any client sent them
+  std::map<ProcessId, std::size_t> accepted_before_read_;
+  bool is_complete_ = false, has_duplicate_ = false, has_lag_ = false;
+};
+
+struct EffectLoad {
+  std::vector<KindWeight> kinds;
+  std::int64_t max_retries = 0;
+  EffectRules rules;
+  Duration first_read_timeout{};  // requests begin after that, even if no read has succeeded
+  Duration settle{};              // for the system to serve a request after healing
+  bool is_scripted = false;       // the final phase then only reads
+};
+
+GeneratorPtr effect_requests(const EffectLoad& load, std::shared_ptr<const RequestLedger> ledger);
+GeneratorPtr effect_final_phase(const EffectLoad& load,
+                                std::shared_ptr<const RequestLedger> ledger);
+// The longest time that the final phase takes once the system serves.
+Duration max_final_wait(const EffectLoad& load);
+
+}  // namespace faultrig
