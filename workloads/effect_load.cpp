@@ -22,6 +22,8 @@ constexpr Ratio copy_odds{1, 50};
 constexpr std::size_t recent_requests = 10;
 
 constexpr std::size_t final_copies = 20, requests_after_healing = 3;
+// Retrying everything from a long outage at once would make a backlog that the load never had.
+constexpr std::size_t max_final_retries = 50;
 constexpr int final_attempts = 3;
 constexpr std::size_t concurrent_rounds = 10, concurrent_copies = 3;
 constexpr Duration min_read_gap = milliseconds(500), max_read_gap = seconds(5);
@@ -205,7 +207,9 @@ class EffectFinalPhase final : public Generator {
   void queue_retries_and_copies() {
     const int retries = load_.max_retries > 0 ? final_attempts - 1 : 0;
     if (retries > 0) {
-      for (const Value& element : ledger_->unresolved()) queue_.push_back({element, {}, retries});
+      for (const Value& element : ledger_->unresolved(max_final_retries)) {
+        queue_.push_back({element, {}, retries});
+      }
     }
     const std::vector<Value>& accepted = ledger_->accepted();
     const std::size_t copies =
@@ -304,11 +308,13 @@ std::int64_t RequestLedger::unused_after(std::int64_t last) const {
   return next;
 }
 
-std::vector<Value> RequestLedger::unresolved() const {
-  std::vector<Value> elements;
+std::vector<Value> RequestLedger::unresolved(std::size_t max_others) const {
+  std::vector<Value> elements, others;
   for (const auto& [element, is_accepted] : sent_) {
-    if (!is_accepted) elements.push_back(element);
+    if (!is_accepted) (arrived_.contains(element) ? elements : others).push_back(element);
   }
+  const auto count = static_cast<std::ptrdiff_t>(std::min(max_others, others.size()));
+  elements.insert(elements.end(), others.end() - count, others.end());
   return elements;
 }
 

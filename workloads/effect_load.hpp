@@ -31,8 +31,8 @@ class RequestLedger {
 
   // The next number above `last` that no request and no row has.
   std::int64_t unused_after(std::int64_t last) const;
-  // Requests that were sent and never acknowledged.
-  std::vector<Value> unresolved() const;
+  // Requests that were never acknowledged: all that a read has shown, and the newest of the others.
+  std::vector<Value> unresolved(std::size_t max_others) const;
   const std::vector<Value>& accepted() const { return accepted_; }  // in that order
 
   std::size_t arrived() const { return arrived_.size(); }  // requests that some read has shown

@@ -94,9 +94,29 @@ FinalReads final_reads_in(const History& history) {
   return reads;
 }
 
+// Whether the list stopped growing just when the application had a long outage.
+bool stopped_at_outage(const History& history, const std::vector<const RequestFate*>& missing) {
+  constexpr Duration long_outage = std::chrono::seconds(5);
+  constexpr std::ptrdiff_t max_interrupted = 4;  // requests that were under way when it began
+  std::optional<Time> last_accepted, outage_ended;
+  for (const Operation& add : history.operations()) {
+    if (add.f != "add" || add.outcome != Outcome::ok) continue;
+    if (last_accepted && add.invoke_time - *last_accepted >= long_outage) {
+      outage_ended = add.invoke_time;
+    }
+    last_accepted = add.invoke_time;
+  }
+  const auto later = std::ranges::count_if(missing, [&](const RequestFate* request) {
+    return outage_ended && request->acknowledged->invoke_time >= *outage_ended;
+  });
+  return later >= min_stalled_requests && std::ssize(missing) - later <= max_interrupted;
+}
+
 // Whether the reads look like one page of a longer list: none is longer than the last, and either
-// new elements have pushed old ones out at that length, or it is a usual page size.
-bool is_one_page(const History& history, const Operation& last) {
+// new elements have pushed old ones out at that length, or it is a usual page size and no outage
+// explains it.
+bool is_one_page(const History& history, const Operation& last,
+                 const std::vector<const RequestFate*>& missing) {
   constexpr std::size_t page_sizes[] = {10,  15,  16,   20,   25,   30,   32,   40,
                                         50,  64,  100,  101,  128,  200,  250,  256,
                                         500, 512, 1000, 1001, 1024, 2000, 5000, 10'000};
@@ -114,7 +134,8 @@ bool is_one_page(const History& history, const Operation& last) {
     has_moved = has_moved || std::ranges::any_of(
                                  elements, [&](const Value& one) { return !shown.contains(one); });
   }
-  return has_moved || std::ranges::count(page_sizes, page.size()) > 0;
+  return has_moved ||
+         (std::ranges::count(page_sizes, page.size()) > 0 && !stopped_at_outage(history, missing));
 }
 
 // A request that is sent again tests the application only if it gets there.
@@ -233,7 +254,7 @@ class ExactlyOnceChecker final : public Checker {
   std::string why_not_missing(const History& history, const FinalReads& reads,
                               const std::vector<const RequestFate*>& missing, Duration idle) const {
     const std::string count = count_of(missing.size(), "acknowledged request");
-    if (is_one_page(history, *reads.last)) {
+    if (is_one_page(history, *reads.last, missing)) {
       return fmt::format(
           "the last read lacks {}, but no read returned more than {}, so the list seems to have "
           "pages; make `client.read` return the whole list",

@@ -75,6 +75,21 @@ TEST(ExactlyOnce, a_page_that_moves_on_has_lost_nothing) {
             "unknown");
 }
 
+TEST(ExactlyOnce, a_list_of_a_usual_size_is_a_page_unless_it_stopped_at_an_outage) {
+  const auto verdict = [](int later) {
+    std::vector<ApplicationStep> steps;
+    Value::List shown;
+    for (int element = 1; element <= 25; ++element) {
+      steps.push_back({element <= 20 ? 0 : later, "add", element});
+      if (element <= 20) shown.emplace_back(element);
+    }
+    steps.push_back({10, "read", "final", shown});
+    return application_verdict(*make_exactly_once_checker({true, Duration()}), steps);
+  };
+  EXPECT_EQ(verdict(1), "unknown");
+  EXPECT_EQ(verdict(8), "stalled");
+}
+
 TEST(ExactlyOnce, ignores_rows_that_were_there_before) {
   EXPECT_EQ(application_verdict(*make_exactly_once_checker({}),
                                 {{0, "read", {}, Value::list({1})},
