@@ -131,9 +131,23 @@ std::uint64_t seconds_with_changes(std::span<const Operation> operations) {
   return all.size();
 }
 
+// An application cannot serve during the long faults that end its run (nemesis/long_faults.hpp).
+std::uint64_t seconds_of_long_faults(const RunRecord& record) {
+  if (!is_application(record) || is_scripted(record.plan)) return 0;
+  Duration total{};
+  for (const FaultRecord& fault : record.faults) {
+    const Duration length = fault.ended.value_or(fault.started) - fault.started;
+    const bool stops_nodes = fault.kind == "kill-one" || fault.kind == "pause-one";
+    if (stops_nodes && length >= std::chrono::seconds(7)) total += length;
+  }
+  return static_cast<std::uint64_t>(std::min<Duration>(total, record.plan.duration * 4 / 5) /
+                                    std::chrono::seconds(1));
+}
+
 // Why what was shown is too little, and what would show more; empty where it is enough.
 std::string why_too_little(const ServiceRecord& service, std::span<const Operation> operations,
-                           const RunPlan& plan) {
+                           const RunRecord& record) {
+  const RunPlan& plan = record.plan;
   std::uint64_t tried = 0, done = 0;
   for (const Operation& operation : operations) {
     if (!role_of(operation.f).changes) continue;
@@ -151,7 +165,8 @@ std::string why_too_little(const ServiceRecord& service, std::span<const Operati
   const std::uint64_t asked =
       has_bursts(plan) ? std::min<std::uint64_t>(service.seconds, seconds_with_changes(operations))
                        : service.seconds;
-  const std::string seldom = why_too_seldom(service.served_seconds, asked);
+  const std::string seldom = why_too_seldom(
+      service.served_seconds, asked - std::min(asked, seconds_of_long_faults(record)));
   return seldom.empty() ? "" : fmt::format("{}: {}", seldom, remedy);
 }
 
@@ -311,7 +326,7 @@ std::optional<ServiceRecord> check_evidence(const History& history, const Client
     got = measure_service(history.operations(), record.faults, whole_since(record),
                           *record.main_ended, codec);
     Verdict service = check_service(*got, record, history.operations());
-    const std::string little = why_too_little(*got, history.operations(), record.plan);
+    const std::string little = why_too_little(*got, history.operations(), record);
     if (service.validity == Validity::valid && !little.empty()) {
       add_doubt(service, {UnknownCause::too_few_changes}, little);
     }

@@ -8,6 +8,7 @@
 #include <cstring>
 #include <exception>
 #include <stdexcept>
+#include <utility>
 
 #include "harness/generators/combinators.hpp"
 #include "harness/generators/run_facts.hpp"
@@ -380,7 +381,14 @@ class RunInProgress {
     history_->expect_ok();
     const Duration longer = facts_.unrest + parts_.final_wait;
     const Duration more = plan_.settle * most_settles + longer;
-    const auto goes_on = [this, longer] { return longer > Duration{} && history_->first_ok(); };
+    bool is_extended = false;
+    const auto goes_on = [&] {
+      if (longer == Duration{} || !history_->first_ok()) return false;
+      if (parts_.final_wait > Duration{} && !std::exchange(is_extended, true)) {
+        watch_.begin_phase(RunPhase::final_reads, Time{});  // its end is not known
+      }
+      return true;
+    };
     attempt([&] { drive(time_limit(length, parts_.final, more, goes_on)); });
     record_.recovered = history_->first_ok();
     record_.final_reads = last_word_.record();

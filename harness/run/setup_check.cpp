@@ -6,7 +6,6 @@
 #include <algorithm>
 
 #include "checkers/history/whole.hpp"
-#include "checkers/invariants/shown.hpp"
 #include "harness/client.hpp"
 #include "harness/node/message.hpp"
 #include "harness/plan/clock_speed.hpp"
@@ -138,7 +137,7 @@ void SetupCheck::see(const Event& event, bool has_faults) {
   if (event.type == EventType::invoke) {
     asked_nodes_.insert(event.node);
     in_flight_[event.process] = event;
-    if (!has_read_back_ && role_of(event.f).changes) written_.insert(event.value);
+    if (!has_read_back_ && event.f != "read") written_.insert(event.value);
     return;
   }
   const auto request = in_flight_.extract(event.process);
@@ -157,7 +156,7 @@ void SetupCheck::note_success(const Event& event, const Event& request) {
   for (auto& [name, other] : kinds_) {
     other.is_suspect = other.is_suspect || (other.has_failed && !other.has_succeeded);
   }
-  has_update_ = has_update_ || (event.type == EventType::ok && role_of(event.f).changes);
+  has_update_ = has_update_ || (event.type == EventType::ok && event.f != "read");
   const Value& value = event.value;
   const bool is_empty = value.is_nil() || (value.is_list() && value.as_list().empty());
   kind.has_worked = kind.has_worked || event.f != "read" || !is_empty;

@@ -8,7 +8,6 @@
 #include <set>
 
 #include "checkers/history/json.hpp"
-#include "checkers/invariants/findings.hpp"
 #include "live/clients/client_settings.hpp"
 #include "live/clients/conversation.hpp"
 #include "live/clients/http_pages.hpp"
@@ -138,9 +137,9 @@ class HttpConversation final : public Conversation {
   }
   void hang_up() override { wire_.close(); }
   std::string timeout_hint() const override {
-    return pages_read_ == 0 ? ""
-                            : fmt::format(", after {} of the list; ask for larger pages",
-                                          count_of(pages_read_, "page"));
+    return pages_read_ == 0
+               ? ""
+               : fmt::format(", at page {} of the list; ask for larger pages", pages_read_ + 1);
   }
 
  private:
