@@ -185,6 +185,12 @@ SuspectPeriod explain_missing(const Report& report, const RequestHistory& reques
     chapter.steps.push_back(
         {fmt::format("Nothing that was first sent after {} has arrived.", seconds(period.from))});
   }
+  if (!was_shown && property == "lost") {
+    // Work is mostly lost while it is processed, so later faults count only if there was none then.
+    const SuspectPeriod soon{period.from,
+                             ended_at(request.attempts.back()) + std::chrono::seconds(2)};
+    if (!active_faults(record, std::span(request.attempts).first(1), soon).empty()) period = soon;
+  }
   if (!was_shown) {
     const bool has_deadline = record.plan.workload_options.has("within_ms");
     chapter.helps.emplace_back(fmt::format("If this work may take longer, {} `workload.within_ms`.",
