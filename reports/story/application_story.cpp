@@ -136,6 +136,17 @@ std::string cause_of_duplicate(const RunRecord& record, const RequestHistory& re
                      kill == nullptr ? "" : " Between the two, " + fault_clause(*kill) + ".");
 }
 
+// Whether a read well after the last attempt still showed one effect. The second one may then come
+// from a redelivery, whatever the client sent.
+bool has_late_second_effect(const Report& report, const RequestHistory& request) {
+  const Time settled = ended_at(request.attempts.back()) + std::chrono::seconds(1);
+  return std::ranges::any_of(report.operations, [&](const Operation& read) {
+    return read.f == "read" && read.output.is_list() && read.invoke_time > settled &&
+           read.invoked_at < request.reads.back().invoked_at &&
+           std::ranges::count(read.output.as_list(), request.attempts.front().input) == 1;
+  });
+}
+
 // The first read after `shown` that lacks the element. The finding only has the last one.
 const Operation& first_read_without(const Report& report, const RequestHistory& request) {
   const Operation& shown = request.reads.front();
@@ -221,7 +232,9 @@ void explain_request(const Report& report, const BrokenProperties::Finding& find
         "A status such as 400 or 409 promises that nothing happened. After a timeout, the outcome "
         "is unknown.";
   } else if (request.effects() > 1) {
-    chapter.pitfall = cause_of_duplicate(record, request, finding.property, has_lost_reply);
+    if (!has_late_second_effect(report, request)) {
+      chapter.pitfall = cause_of_duplicate(record, request, finding.property, has_lost_reply);
+    }
     // The second effect may have come at any time before the read.
     if (chapter.pitfall.empty()) period.to = ended_at(request.reads.back());
   }
