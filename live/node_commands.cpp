@@ -172,7 +172,7 @@ NodeLife life_of(const TargetManifest& manifest, const NodePlace& place, const F
   NodeLife life;
   life.mark = mark_of(place);
   life.folder = place.data();
-  life.directory = fill_in(manifest.directory);
+  life.directory = fill_in.argument(manifest.directory);
   for (const NodeFile& file : manifest.files) {
     life.files.emplace_back(fill_in.argument(file.path), fill_in.text(file.text));
   }

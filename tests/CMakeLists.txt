@@ -102,7 +102,7 @@ if(FAULTRIG_HIREDIS)
   target_compile_definitions(clients_tests PRIVATE FAULTRIG_HAS_HIREDIS)
 endif()
 if(FAULTRIG_LUA)
-  faultrig_tests(lua lua DEPENDS faultrig_lua faultrig_experiment)
+  faultrig_tests(lua lua DEPENDS faultrig_lua faultrig_experiment INTEGRATION BundledSystems.*)
 endif()
 # The tests of the other reference systems are compiled only if all systems are.
 set(unbuilt_systems "")
@@ -112,15 +112,15 @@ if(FAULTRIG_SYSTEMS)
   set_property(SOURCE targets/bundled_support.cpp PROPERTY COMPILE_DEFINITIONS FAULTRIG_THREE_SYSTEMS)
 endif()
 faultrig_tests(targets targets DEPENDS faultrig_bundled faultrig_host EXCLUDE ${unbuilt_systems}
-               INTEGRATION BundledTargets.* BundledSystems.*)
+               INTEGRATION BundledTargets.* CausalProcess.*)
 faultrig_tests(workloads workloads DEPENDS faultrig_workloads)
 faultrig_tests(nemesis nemesis DEPENDS faultrig_nemesis)
 faultrig_tests(reports reports DEPENDS faultrig_reports)
 faultrig_tests(experiment experiment DEPENDS faultrig_experiment
-               INTEGRATION BundledSystems.* CausalKvRun.* MvccKvRun.* PaxosRun.* Promises.what_is_judged_*
-                           TargetOptions.values_that_contradict_* Workloads/Sifting.*/doubled_values WorkloadBugs.*/bcast_*
-                           WorkloadBugs.*/causal_*)
-faultrig_tests(campaign campaign DEPENDS faultrig_campaign INTEGRATION All/WorkloadHunt.*/session_*)
+               INTEGRATION TargetOptions.values_that_contradict_* Workloads/Sifting.*/doubled_values)
+faultrig_tests(campaign campaign DEPENDS faultrig_campaign
+               INTEGRATION CausalKvRun.* MvccKvRun.* PaxosRun.* Promises.what_is_judged_* All/WorkloadHunt.*/session_*
+                           WorkloadBugs.*/bcast_* WorkloadBugs.*/causal_*)
 # Suites of runs: their decisions, and the built program as a user starts it.
 faultrig_tests(suite suite DEPENDS faultrig_test_support faultrig_commands
                PROPERTIES RESOURCE_GROUPS runs:1)

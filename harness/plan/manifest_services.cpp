@@ -102,10 +102,9 @@ void read_command_service(const TomlTable& table, const NodeReader& read_node,
                           const TargetManifest& manifest, Service& service) {
   const ServiceNames of_node = {"command", "port", "environment", "user", "processes", "files"};
   const ServiceNames of_root = {"setup", "bootstrap", "ready", "client", "packages", "programs"};
-  ServiceNames known = {"recipe", "replicas", "depends_on", "faults", "directory"};
+  ServiceNames known = {"recipe", "replicas", "depends_on", "faults", "directory", "restart"};
   known.insert(known.end(), of_node.begin(), of_node.end());
   known.insert(known.end(), of_root.begin(), of_root.end());
-  known.emplace_back("restart");
   table.options.expect_only(known);
   table.expect_only_tables(known);
   if (table.options.texts("command", {}).empty() && !table.lists.contains("processes")) {

@@ -479,7 +479,10 @@ TEST_F(LiveSearchOfSystem, stops_if_the_system_does_not_start_without_faults) {
 }
 
 TEST_F(LiveSearchOfSystem, spares_a_system_that_never_syncs_from_power_failures_and_says_so) {
-  if (!variation.sync_test(1)) GTEST_SKIP() << "NOT TESTED, this host has no disk faults";
+  if (!backend_cannot("local", Capability::power).empty()) {
+    GTEST_SKIP() << "NOT TESTED, this host has no disk faults";
+  }
+  ASSERT_TRUE(variation.sync_test(1));
   system.syncs = false;
   explore();
   const LiveSearchReport report = live_search.finish();
