@@ -111,9 +111,14 @@ TEST_F(FailingServer, a_traceback_of_a_running_process_is_a_warning) {
 TEST_F(FailingServer, a_deadlocked_follower_is_reported_with_its_stacks_and_not_as_a_crash) {
   run_server("deadlock", "recovery.within = '3s'", "timeout_ms = 500\n[nemesis]\nfaults = []", 3);
   expect_outcome(1, "n3 was running, but responded to none of");
-  expect_outcome(1, "at answer (failing_server.py:");
-  EXPECT_NE(file("runs/latest/report.html").find("at answer (failing_server.py:"),
-            std::string::npos);
+  // Python 3.13 no longer exports the function that prints its stacks, so it shows native frames.
+  const bool is_new_python =
+      run({"python3", "-c", "import sys; sys.exit(sys.version_info < (3, 13))"}, "/").exit_code ==
+      0;
+  const std::string frame =
+      is_new_python ? "at _PyEval_EvalFrameDefault" : "at answer (failing_server.py:";
+  expect_outcome(1, frame);
+  EXPECT_NE(file("runs/latest/report.html").find(frame), std::string::npos);
   EXPECT_EQ(validity_of_check("crashes"), "valid");
   EXPECT_EQ(file("runs/latest/nodes/n3/log.txt").find("Thread 0x"), std::string::npos);
 }

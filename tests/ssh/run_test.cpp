@@ -222,7 +222,13 @@ TEST(ssh_run, a_connection_that_is_reset_ends_the_run_and_not_the_program) {
     std::istringstream sessions(hosts.sessions());
     pid_t first = 0;
     ASSERT_TRUE(sessions >> first);
-    ::kill(first, SIGKILL);  // of the daemon's children, the one that holds the socket
+    // The daemon's child holds the socket. In OpenSSH 10, a child of that one does too.
+    std::istringstream below(read_file(fmt::format("/proc/{0}/task/{0}/children", first)));
+    for (pid_t child = 0; below >> child;) {
+      if (read_file(fmt::format("/proc/{}/comm", child)).starts_with("sshd"))
+        ::kill(child, SIGKILL);
+    }
+    ::kill(first, SIGKILL);
     const ProgramEnd end = hosts.wait(run, "output");
     EXPECT_EQ(end.exit_code, 3) << end.output;
     EXPECT_TRUE(says(end, "on host 10.77.1.1 (node n1)") ||
