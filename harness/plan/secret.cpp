@@ -28,8 +28,10 @@ std::string snake_case_name(std::string_view name) {
   return result;
 }
 
-// Only the end of a name counts, because `password_file` and `token_ttl` are not secret. A number
-// called `token` is a credential only for clients; elsewhere it is a count or a switch.
+constexpr std::size_t min_secret_digits = 8;
+
+// Only the end of a name counts, because `password_file` and `token_ttl` are not secret. A short
+// number called `token` is a credential only for clients; elsewhere it is a count or a switch.
 bool is_secret_name(std::string_view name, bool is_number) {
   constexpr std::string_view passwords[] = {"password", "passwd", "passphrase", "requirepass",
                                             "masterauth"};
@@ -84,7 +86,8 @@ std::optional<SecretSpan> value_after_name(std::string_view text, std::size_t at
     ends = text.substr(start - 1, 1);
   }
   const std::size_t end = std::min(text.find_first_of(ends, begin), text.size());
-  const bool is_number = text.find_first_not_of("0123456789", begin) >= end;
+  const bool is_number =
+      text.find_first_not_of("0123456789", begin) >= end && end - begin < min_secret_digits;
   if (!is_secret_name(name, is_number)) return std::nullopt;
   return SecretSpan{begin, end};
 }
@@ -170,7 +173,8 @@ Value replace_secrets(std::string_view key, const Value& value, const SecretRepl
   if (value.is_nil() || value.kind() == Value::Kind::boolean) return value;
   const std::string text = value.is_string() ? value.as_string() : value.to_string();
   const bool is_literal = key.starts_with("client.") || !is_placeholder(text);
-  if (is_secret_name(key, !value.is_string()) && !text.empty() && is_literal) {
+  if (is_secret_name(key, !value.is_string() && text.size() < min_secret_digits) && !text.empty() &&
+      is_literal) {
     return Value(replace(Secret(text)));
   }
   return value.is_string() ? Value(replace_secrets(text, replace)) : value;

@@ -23,6 +23,7 @@ TEST(Secrets, are_found_by_their_key_or_their_place_in_a_text) {
   const std::pair<const char*, const char*> cases[] = {
       {"client.password=a b", "client.password=***"},
       {"client.token=17", "client.token=***"},
+      {"target.api_token=55512345", "target.api_token=***"},
       {"target.root_password=17", "target.root_password=***"},
       {"target.api_key=\"k\"", "target.api_key=***"},
       {"target.db=pg://me:p@ss@host:5432/a:b@c", "target.db=pg://me:***@host:5432/a:b@c"},
