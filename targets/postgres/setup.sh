@@ -48,18 +48,29 @@ prepare_script() {
     pg_restore --list "$schema" # says why it cannot read the archive
     exit 1
   fi
-  # pg_dump has written these two commands since August 2025.
-  if grep -q '^\\restrict ' "$script" && ! sql -c '\restrict key' 2>/dev/null; then
-    mkdir "$work/older"
-    sed -E 's/^\\(un)?restrict [[:alnum:]]+\r?$//' "$script" >"$work/older/${schema##*/}"
-    script=$work/older/${schema##*/}
+  # Lines are emptied, so that errors keep their numbers.
+  local edits=()
+  if head -n 10 "$script" | grep -aq '^-- PostgreSQL database dump' && grep -aq '^-- Name: ' "$script"; then
+    # The new database has nothing for --clean to drop.
+    edits+=(-e '1,/^-- Name: /{/^DROP SCHEMA public;/!s/^(DROP |ALTER .* DROP |SELECT pg_catalog.lo_unlink).*//}')
+    edits+=(-e 's/^CREATE DATABASE postgres WITH .*//')
   fi
+  # pg_dump has written these two commands since August 2025.
+  if grep -aq '^\\restrict ' "$script" && ! sql -c '\restrict key' 2>/dev/null; then
+    edits+=(-e 's/^\\(un)?restrict [[:alnum:]]+\r?$//')
+  fi
+  [ ${#edits[@]} -gt 0 ] || return 0
+  mkdir "$work/edited"
+  LC_ALL=C sed -E "${edits[@]}" "$script" >"$work/edited/${schema##*/}" || exit
+  script=$work/edited/${schema##*/}
 }
 
+# A dump may create objects as their owners, before it grants them the right to.
 load_schema() {
   local role
-  for role in "${roles[@]}"; do sql --set role="$role" <<<'CREATE ROLE :"role" LOGIN' || return; done
-  sql "${transaction[@]}" --file "$script"
+  for role in "${roles[@]}"; do sql --set role="$role" <<<'CREATE ROLE :"role" LOGIN SUPERUSER' || return; done
+  sql "${transaction[@]}" --file "$script" || return
+  for role in "${roles[@]}"; do sql --set role="$role" <<<'ALTER ROLE :"role" NOSUPERUSER' || return; done
 }
 
 command -v psql >/dev/null || { echo "error: a schema needs psql, beside $server or on PATH" && exit 1; }

@@ -1,12 +1,19 @@
 # shellcheck shell=bash
-# A dump has a byte order mark, commands of psql, owners that it does not create, and more data than fits on a command
-# line. An SQL error in it is the headline.
+# A dump has a byte order mark, commands of psql, a DROP from --clean, owners that it does not create, and more data
+# than fits on a command line. An SQL error in it is the headline.
 require apt-get
 {
   printf '\xef\xbb\xbf'
   cat <<'END'
+--
+-- PostgreSQL database dump
+--
 \restrict k1
+DROP TABLE public.t;
+SET SESSION AUTHORIZATION 'app';
+-- Name: t; Type: TABLE; Schema: public; Owner: app
 CREATE TABLE public.t (id integer);
+RESET SESSION AUTHORIZATION;
 CREATE TABLE public.notes (title text, body text DEFAULT 'a
 
 b');
