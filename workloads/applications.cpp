@@ -60,15 +60,16 @@ class EffectCodec final : public SetCodec {
 
 WorkloadMaker read_effect_workload(const RunPlan& plan, bool at_least_once) {
   const Options& options = plan.workload_options;
-  expect_workload_options(options,
-                          {"retries", "within_ms", "add_weight", "read_weight", "final_reads"});
+  expect_workload_options(
+      options, {"retries", "copies", "within_ms", "add_weight", "read_weight", "final_reads"});
   EffectLoad load{.kinds = read_weights(options, {{"add", 99}, {"read", 1}}),
                   .max_retries = options.integer("retries", at_least_once ? 0 : 3, 0, 100),
                   .rules = {.at_least_once = at_least_once},
                   .first_read_timeout = max_setup_wait(plan),
                   .settle = plan.settle,
                   .is_scripted = !plan.workload_script.empty()};
-  load.rules.needs_copies = !at_least_once && load.max_retries > 0 && !load.is_scripted;
+  load.rules.needs_copies = options.boolean("copies", true) && !at_least_once &&
+                            load.max_retries > 0 && !load.is_scripted;
   if (options.has("within_ms")) {
     load.rules.within =
         options.milliseconds("within_ms", {}, milliseconds(0), milliseconds(600'000));
