@@ -19,6 +19,7 @@
 #include "live/machine/work_folder.hpp"
 #include "live/node_commands.hpp"
 #include "runner/machine/machine_replay.hpp"
+#include "runner/output.hpp"
 #include "runner/packages.hpp"
 #include "runner/stored_run.hpp"
 
@@ -120,7 +121,7 @@ ExitCode pack(const BundleFlags& flags) {
 
   const std::string shown_file = visible_line(file.string());
   fmt::print("{}: {} MB; unpack it on another computer with: faultrig bundle {}\n", shown_file,
-             (fs::file_size(file) + (1 << 20) - 1) >> 20, shown_file);
+             (fs::file_size(file) + (1 << 20) - 1) >> 20, shell_word(shown_file));
   if (!files.empty()) {
     fmt::print("it includes the target and its folder: {}\n", visible_line(stored.manifest.file));
   }
@@ -164,7 +165,7 @@ ExitCode open_bundle(const BundleFlags& flags) {
   }
   const RunFolder folder = RunFolder::create(flags.runs_folder, plan.name);
   work.keep_as(folder.path());
-  fmt::print("{}: faultrig replay {}\n", name, folder.path().string());
+  fmt::print("{}: faultrig replay {}\n", name, shell_word(folder.path().string()));
   if (fs::exists(folder.path() / bundled_target_folder)) {
     fmt::print("note that replay executes the programs in this bundle\n");
   }

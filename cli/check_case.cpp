@@ -36,6 +36,7 @@
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
 #include "runner/memory_limit.hpp"
+#include "runner/output.hpp"
 #include "workloads/workload.hpp"
 
 namespace faultrig {
@@ -546,9 +547,9 @@ CheckCase load_folder(const fs::path& source, const CheckFlags& flags) {
     if (!clients.empty()) return load_merged_case(clients, flags);
     const std::vector<std::string> below = folders_with_history(source);
     if (!below.empty()) {
-      throw EnvironmentError(
-          "cannot find a history in", source.string(), 0,
-          fmt::format("its subfolders contain histories; try faultrig check {}", below.back()));
+      throw EnvironmentError("cannot find a history in", source.string(), 0,
+                             fmt::format("its subfolders contain histories; try faultrig check {}",
+                                         shell_word(below.back())));
     }
     if (!is_run_folder(source)) {
       throw EnvironmentError(

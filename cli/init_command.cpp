@@ -390,10 +390,11 @@ ExitCode init_command(const InitFlags& flags) {
     write_unless_there(folder / name, text);
   }
   fmt::print("\nNext:\n");
-  if (folder != ".") fmt::print("  cd {}\n", folder.string());
+  if (folder != ".") fmt::print("  cd {}\n", shell_word(folder.string()));
   if (!flags.lab.empty()) {
     const bool is_folder = fs::exists(fs::path(flags.lab) / "lab.toml");
-    fmt::print("  faultrig grade {} .\n", is_folder ? fs::absolute(flags.lab).string() : flags.lab);
+    fmt::print("  faultrig grade {} .\n",
+               shell_word(is_folder ? fs::absolute(flags.lab).string() : flags.lab));
     return ExitCode::valid;
   }
   if (const std::string build = build_command(kit / "target.toml"); !build.empty()) {

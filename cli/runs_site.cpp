@@ -20,6 +20,7 @@
 #include "harness/store.hpp"
 #include "live/http/message.hpp"
 #include "reports/html.hpp"
+#include "runner/output.hpp"
 #include "runner/read_logs.hpp"
 
 namespace faultrig {
@@ -237,7 +238,7 @@ live::WebAnswer page_of(const fs::path& run, bool is_running) {
         message_page(run.filename().string(),
                      fmt::format("This run has no report because it was cut short. To check what "
                                  "it recorded, run `faultrig check --html report.html {}`.",
-                                 run.string())));
+                                 shell_word(run.string()))));
   }
   live::WebAnswer answer = html(read_file(run / "report.html"));
   answer.policy = policy_of(answer.body);

@@ -14,6 +14,7 @@
 #include "harness/store.hpp"
 #include "reports/story/transaction_story.hpp"
 #include "runner/interruption.hpp"
+#include "runner/output.hpp"
 #include "runner/sql_replay.hpp"
 #include "runner/stored_reports.hpp"
 #include "runner/transcript_writer.hpp"
@@ -83,8 +84,8 @@ struct SqlRunToShrink {
       return ExitCode::unknown;
     }
     add_to_reports(folder, {});
-    fmt::print("The report now includes the script: {} show {}\n", flags.program,
-               visible_line(fs::proximate(folder).string()));
+    fmt::print("The report now includes the script: {} show {}\n", shell_word(flags.program),
+               visible_line(shell_word(fs::proximate(folder).string())));
     if (!flags.quiet) fmt::print("\n{}", visible(first_script));
     std::fflush(stdout);
     return ExitCode::anomaly;

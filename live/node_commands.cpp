@@ -233,7 +233,7 @@ std::vector<NodeProgram> programs_by(const RunPlan& plan, const TargetManifest& 
     const FillIn fill_in(values, formed, runs_on_this_host);
     make(program, place, fill_in);
     for (const auto& [key, value] : manifest.environment)
-      program.environment.push_back(key + "=" + fill_in.argument(value));
+      program.environment.push_back(key + "=" + fill_in.variable(value));
     const std::string libraries = library_path(manifest.packages_folder);
     if (!libraries.empty() && !manifest.environment.contains("LD_LIBRARY_PATH")) {
       program.environment.push_back("LD_LIBRARY_PATH=" + libraries);

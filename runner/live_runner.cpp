@@ -210,7 +210,8 @@ class LiveRunner final : public InProcessRunner {
         fmt::format("the control process was killed by signal {}; all that remains of the run is",
                     code - killed),
         fmt::format("what it recorded in {}", output_.runs_folder), 0,
-        fmt::format("check it with `{} check {}/latest`", output_.program, output_.runs_folder));
+        fmt::format("check it with `{} check {}`", shell_word(output_.program),
+                    shell_word(output_.runs_folder + "/latest")));
   }
 
   RunRecord run_unchecked(const LiveTap& tap, const Cancellation& cancellation) {

@@ -77,15 +77,18 @@ bool has_sql_anomaly(const Report& report) {
 std::vector<NextStep> next_steps(const Report& report, const std::string& program) {
   const RunRecord& record = *report.record;
   std::vector<NextStep> steps;
-  steps.push_back({"report", fmt::format("{} show {}", program, record.folder)});
+  steps.push_back(
+      {"report", fmt::format("{} show {}", shell_word(program), shell_word(record.folder))});
   const WayOn again = way_to_repeat(report);
   if (report.validity == Validity::invalid && (again.is_exact || has_sql_anomaly(report))) {
-    steps.push_back({"minimize", fmt::format("{} shrink {}", program, record.folder)});
+    steps.push_back(
+        {"minimize", fmt::format("{} shrink {}", shell_word(program), shell_word(record.folder))});
   }
   if (record.repeat_with.empty()) return steps;
   if (live::repeated_from_outside()) {
     // A seed gives another run once the VM image changes, and replay keeps to the stored image.
-    steps.push_back({"reproduce", fmt::format("{} replay {}", program, record.folder)});
+    steps.push_back(
+        {"reproduce", fmt::format("{} replay {}", shell_word(program), shell_word(record.folder))});
   } else {
     steps.push_back({again.is_exact ? "reproduce" : "retry", again.command, again.remark});
   }

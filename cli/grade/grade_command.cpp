@@ -123,8 +123,8 @@ ExitCode show_simulation(ReadySimulation simulation, const Lab& lab, const LabIt
                          const GradeFlags& flags) {
   Experiment experiment = experiment_of(std::move(simulation));
   experiment.plan.name = lab.name;
-  experiment.command =
-      fmt::format("faultrig grade {} {} --item {}", flags.lab, flags.work[0], flags.items[0]);
+  experiment.command = fmt::format("faultrig grade {} {} --item {}", shell_word(flags.lab),
+                                   shell_word(flags.work[0]), flags.items[0]);
   const auto runner = make_simulation_runner(std::move(experiment), {.quiet = flags.quiet});
   const Interruption interruption;
   const RunRequest request{.seed = seed_of(*flags.seed), .is_stored = true};

@@ -147,6 +147,14 @@ std::string PlaceholderFiller::argument(const std::string& pattern) const {
   return is_text ? text(pattern) : substitute(pattern, values_, formed_);
 }
 
+std::string PlaceholderFiller::variable(const std::string& pattern) const {
+  const bool would_split = std::ranges::any_of(values_, [&](const auto& entry) {
+    return entry.second.starts_with('/') && entry.second.find(':') != std::string::npos &&
+           pattern.find("{" + entry.first + "}") != std::string::npos;
+  });
+  return would_split ? text(pattern) : argument(pattern);
+}
+
 std::vector<std::string> PlaceholderFiller::command(
     const std::vector<std::string>& patterns) const {
   std::vector<std::string> filled;

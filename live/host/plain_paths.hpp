@@ -49,7 +49,9 @@ class PlaceholderFiller {
 
   // All throw UsageError for an unknown placeholder.
   std::string text(const std::string& pattern) const;
-  std::string argument(const std::string& pattern) const;  // or the value of a variable
+  std::string argument(const std::string& pattern) const;
+  // As an argument, but a path with a colon gets its alias too, since the value may be a list.
+  std::string variable(const std::string& pattern) const;
   std::vector<std::string> command(const std::vector<std::string>& patterns) const;
 
  private:

@@ -182,7 +182,7 @@ class Life {
     must_bootstrap_ = !life_.bootstrap.empty() && !fs::exists(bootstrap_mark());
     if (is_new) {
       for (const auto& [path, text] : life_.files) {
-        fs::create_directories(fs::path(path).parent_path());
+        fs::create_directories(fs::absolute(path).parent_path());
         write_file(path, text);
       }
     }

@@ -42,6 +42,7 @@ bool enter(const NodeProgram& program) {
   ::dup2(program.log, 1);
   ::dup2(program.log, 2);
   if (::chdir(program.folder.c_str()) != 0) return false;
+  ::unsetenv("TMPDIR");  // the node has a /tmp of its own
   for (const std::string& entry : program.environment) {
     const std::size_t equals = entry.find('=');
     ::setenv(entry.substr(0, equals).c_str(), entry.substr(equals + 1).c_str(), 1);

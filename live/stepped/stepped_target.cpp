@@ -83,7 +83,7 @@ class SteppedTarget {
     ProgramEnvironment environment;
     for (const auto& [name, text] : environment_) {
       try {
-        environment.emplace(name, PlaceholderFiller(values).argument(text));
+        environment.emplace(name, PlaceholderFiller(values).variable(text));
       } catch (const UsageError&) {
         continue;  // the manifest's reader has rejected the placeholders that no backend knows
       }

@@ -34,6 +34,7 @@ TEST_F(PlainPaths, only_scripts_and_texts_get_the_alias) {
             (Command{"bash", "-ec", "--", alias + "/run", odd_}));
   EXPECT_EQ(filler.command({"java", "-cp", "{manifest}/my app.jar", "--then=cd {manifest}"}),
             (Command{"java", "-cp", odd_ + "/my app.jar", "--then=cd " + alias}));
+  EXPECT_EQ(filler.variable("{manifest}:/usr/lib"), alias + ":/usr/lib");
   EXPECT_EQ(filler.text("{manifest} {args}"), alias + " /etc/hosts -x");
   EXPECT_EQ(PlaceholderFiller(values_, {}, false).text("cd {manifest}"), "cd " + odd_);
 }

@@ -7,8 +7,13 @@ mkdir "$odd"
 mv target.toml server.py client.py "$odd"
 touch notes "notes app"
 cd "$odd" || exit
-expect_exit 0 faultrig run ./target.toml --faults none --duration 1s --rate 30 --clients 2 --seed 1
-[ -e ../notes ] && [ -e "../notes app" ] || fail "a file beside the folder was deleted"
+mkdir temporary
+TMPDIR=$PWD/temporary expect_exit 0 faultrig run ./target.toml --faults none --duration 1s --rate 30 --clients 2 --seed 1 \
+  --runs "my runs"
+expect_output "faultrig show 'my runs/0001-odd'"
+rmdir temporary || fail "a node used the host's TMPDIR"
+mv "my runs" runs
+[[ -e ../notes && -e "../notes app" ]] || fail "a file beside the folder was deleted"
 data=$(cat runs/latest/nodes/n1/data/paths)
 [[ $data =~ ^[A-Za-z0-9/._+-]+$ ]] || fail "the node's working directory needs quoting: $data"
 [ ! -e "$data" ] || fail "the alias $data was left behind"
