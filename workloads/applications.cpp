@@ -68,7 +68,8 @@ WorkloadMaker read_effect_workload(const RunPlan& plan, bool at_least_once) {
                   .first_read_timeout = max_setup_wait(plan),
                   .settle = plan.settle,
                   .is_scripted = !plan.workload_script.empty()};
-  load.rules.needs_copies = options.boolean("copies", true) && !at_least_once &&
+  // resolve_plan sets `copies`. A stored run without it sent none, and is checked as it was.
+  load.rules.needs_copies = options.boolean("copies", false) && !at_least_once &&
                             load.max_retries > 0 && !load.is_scripted;
   if (options.has("within_ms")) {
     load.rules.within =

@@ -127,16 +127,16 @@ void retire_rows_early(const TargetManifest& manifest, RunPlan& plan) {
 }
 
 // Copies test an API's idempotency. A database that runs a statement twice does as it was told.
-void send_no_copies_to_a_database(const TargetManifest& manifest, RunPlan& plan) {
+void decide_on_copies(const TargetManifest& manifest, RunPlan& plan) {
   if (plan.workload != "exactly_once" || plan.workload_options.has("copies")) return;
   const Options& client = plan.client_options.has("add") ? plan.client_options : manifest.client;
   const auto add = client.entries().find("add");
-  if (add == client.entries().end() || !add->second.value.is_string()) return;
-  const auto service = std::ranges::find(
-      manifest.services, live::service_of_template(add->second.value.as_string()), &Service::name);
-  if (service != manifest.services.end() && protocol_of(*service) != "http") {
-    plan.workload_options.set("copies", false);
-  }
+  const bool has_template = add != client.entries().end() && add->second.value.is_string();
+  const std::string name =
+      has_template ? live::service_of_template(add->second.value.as_string()) : "";
+  const auto service = std::ranges::find(manifest.services, name, &Service::name);
+  plan.workload_options.set("copies",
+                            service == manifest.services.end() || protocol_of(*service) == "http");
 }
 
 // The name of a system with - for what a run folder may not be called.
@@ -227,7 +227,7 @@ void fill_in(Experiment& experiment, PlanSource source, std::uint64_t fresh_seed
   leave_out_missing(manifest.lacks, plan);
   leave_out_missing(live::operations_without_template(manifest, plan), plan);
   retire_rows_early(manifest, plan);
-  send_no_copies_to_a_database(manifest, plan);
+  decide_on_copies(manifest, plan);
   if (!plan.seed) plan.seed = fresh_seed;
   refuse_unknown_backend(plan.backend, place_of(plan, "run.backend"));  // it has defaults, too
   check_backend_options(plan);

@@ -25,6 +25,8 @@ END
 } >schema.sql
 run=(faultrig run ./target.toml --clients 2 --rate 40 --duration 1s --faults none --seed 1)
 PGPORT=1 PGOPTIONS='-c default_transaction_read_only=on' expect_exit 0 "${run[@]}"
+sed -i '/^copies = /d' runs/latest/plan.toml # as earlier releases stored it
+expect_exit 0 faultrig check runs/latest
 
 printf 'CREATE TABLE t (id integer);\nCREATE TABEL notes (title text);\n' >schema.sql
 expect_exit 3 "${run[@]}"
