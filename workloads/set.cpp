@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "checkers/invariants/activity.hpp"
+#include "checkers/invariants/capped_list.hpp"
 #include "harness/generators/basics.hpp"
 #include "harness/generators/combinators.hpp"
 #include "workloads/final_operations.hpp"
@@ -18,6 +19,7 @@ struct SetOptions {
   Promise promise = Promise::eventual;
   Duration quiet{};
   bool has_final_reads = true;
+  bool whole_reads = true;
   bool may_lag = false;           // nothing says how soon the nodes agree
   std::vector<KindWeight> kinds;  // the word for adding, and "read"
   const std::string& add() const { return kinds.front().f; }
@@ -25,7 +27,7 @@ struct SetOptions {
 
 SetOptions read_set_options(const Options& options) {
   expect_workload_options(options, {"bodies", "consistency", "promise", "add_weight", "read_weight",
-                                    "quiet_ms", "final_reads"});
+                                    "quiet_ms", "final_reads", "whole_reads"});
   SetOptions set;
   const std::string bodies = options.text("bodies", "g-set");
   if (bodies != "g-set" && bodies != "broadcast") {
@@ -36,6 +38,7 @@ SetOptions read_set_options(const Options& options) {
   set.promise = read_promise(options, Promise::eventual);
   set.quiet = read_quiet(options);
   set.has_final_reads = read_final_reads(options);
+  set.whole_reads = options.boolean("whole_reads", true);
   set.may_lag = set.promise == Promise::eventual && !options.has("quiet_ms");
   set.kinds = read_weights(options, {{"add", 19}, {"read", 1}});
   if (set.is_broadcast) set.kinds.front().f = "broadcast";
@@ -126,7 +129,9 @@ WorkloadMaker read_set_workload(const RunPlan& plan) {
     workload.probe = probe_with({"read"});
     if (set.has_final_reads) workload.final = final_reads(settings, set.quiet, known);
     workload.sieve = set_sieve();
-    workload.checkers.push_back(make_invariant_checker("set-full", set.promise));
+    std::unique_ptr<Checker> checker = make_invariant_checker("set-full", set.promise);
+    if (!set.whole_reads) checker = allowing_for_pages(std::move(checker));
+    workload.checkers.push_back(std::move(checker));
     judge_agreement(settings, workload);
     workload.checkers.push_back(
         std::make_unique<ActivityChecker>(required_kinds(settings, set.kinds)));

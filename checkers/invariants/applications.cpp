@@ -4,10 +4,10 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 #include <tuple>
 #include <vector>
 
+#include "checkers/invariants/capped_list.hpp"
 #include "checkers/invariants/findings.hpp"
 
 namespace faultrig {
@@ -92,50 +92,6 @@ FinalReads final_reads_in(const History& history) {
     reads.last = &read;
   }
   return reads;
-}
-
-// Whether the list stopped growing just when the application had a long outage.
-bool stopped_at_outage(const History& history, const std::vector<const RequestFate*>& missing) {
-  constexpr Duration long_outage = std::chrono::seconds(5);
-  constexpr std::ptrdiff_t max_interrupted = 4;  // requests that were under way when it began
-  std::optional<Time> last_accepted, outage_ended;
-  for (const Operation& add : history.operations()) {
-    if (add.f != "add" || add.outcome != Outcome::ok) continue;
-    if (last_accepted && add.invoke_time - *last_accepted >= long_outage) {
-      outage_ended = add.invoke_time;
-    }
-    last_accepted = add.invoke_time;
-  }
-  const auto later = std::ranges::count_if(missing, [&](const RequestFate* request) {
-    return outage_ended && request->acknowledged->invoke_time >= *outage_ended;
-  });
-  return later >= min_stalled_requests && std::ssize(missing) - later <= max_interrupted;
-}
-
-// Whether the reads look like one page of a longer list: none is longer than the last, and either
-// new elements have pushed old ones out at that length, or it is a usual page size and no outage
-// explains it.
-bool is_one_page(const History& history, const Operation& last,
-                 const std::vector<const RequestFate*>& missing) {
-  constexpr std::size_t page_sizes[] = {10,  15,  16,   20,   25,   30,   32,   40,
-                                        50,  64,  100,  101,  128,  200,  250,  256,
-                                        500, 512, 1000, 1001, 1024, 2000, 5000, 10'000};
-  const Value::List& page = last.output.as_list();
-  const std::set<Value> shown(page.begin(), page.end());
-  bool was_full = false, has_moved = false;
-  for (const Operation& read : history.operations()) {
-    if (read.f != "read" || !read.output.is_list() || &read == &last) continue;
-    const Value::List& elements = read.output.as_list();
-    if (elements.size() > page.size()) return false;
-    // A page that is full stays so. A list that shrinks has lost its elements.
-    if (was_full && elements.size() < page.size() && read.node == last.node) return false;
-    if (elements.size() < page.size()) continue;
-    was_full = true;
-    has_moved = has_moved || std::ranges::any_of(
-                                 elements, [&](const Value& one) { return !shown.contains(one); });
-  }
-  return has_moved ||
-         (std::ranges::count(page_sizes, page.size()) > 0 && !stopped_at_outage(history, missing));
 }
 
 // A request that is sent again tests the application only if it gets there.
@@ -243,23 +199,18 @@ class ExactlyOnceChecker final : public Checker {
     if (missing.empty()) return;
     const Duration idle =
         reads.last->invoke_time - std::max(*last_arrival, reads.first->invoke_time);
-    if (std::string doubt = why_not_missing(history, reads, missing, idle); !doubt.empty()) {
-      return findings.leave_open(std::move(doubt));
-    }
     const bool is_draining = *last_arrival > reads.first->invoke_time && idle < recent_arrival;
+    std::string doubt =
+        rules_.whole_reads ? "" : why_list_seems_capped(history, *reads.last, is_draining);
+    if (doubt.empty()) doubt = why_too_early(reads, missing, idle);
+    if (!doubt.empty()) return findings.leave_open(std::move(doubt));
     report_missing(reads, requests, missing, is_draining, findings);
   }
 
-  // Why these requests may have taken effect or may still do so; empty if they cannot.
-  std::string why_not_missing(const History& history, const FinalReads& reads,
-                              const std::vector<const RequestFate*>& missing, Duration idle) const {
+  // Why these requests may still take effect; empty if they cannot.
+  std::string why_too_early(const FinalReads& reads, const std::vector<const RequestFate*>& missing,
+                            Duration idle) const {
     const std::string count = count_of(missing.size(), "acknowledged request");
-    if (is_one_page(history, *reads.last, missing)) {
-      return fmt::format(
-          "the last read lacks {}, but no read returned more than {}, so the list seems to have "
-          "pages; make `client.read` return the whole list",
-          count, count_of(reads.last->output.as_list().size(), "element"));
-    }
     const bool is_too_early =
         rules_.within ? reads.length() < *rules_.within : idle < max_redelivery_time;
     const auto is_too_recent = [&](const RequestFate* request) {
@@ -292,8 +243,11 @@ class ExactlyOnceChecker final : public Checker {
                                 : is_draining ? ", behind a backlog that was still draining"
                                               : ", and processing had stopped";
         Told told = request->told(
-            fmt::format("request {} was acknowledged, but was still missing {} after healing{}",
-                        request->acknowledged->input.to_string(), waited, why),
+            fmt::format("request {} {} {} after healing{}",
+                        request->acknowledged->input.to_string(),
+                        request->last_read != nullptr ? "had taken effect, but was missing"
+                                                      : "was acknowledged, but was still missing",
+                        waited, why),
             *reads.last);
         if (request->last_read != nullptr) {
           told.operations.push_back(

@@ -39,6 +39,7 @@ struct EffectRules {
   // element has arrived for `max_redelivery_time`.
   std::optional<Duration> within = {};
   bool needs_copies = false;  // the verdict is unknown unless a repeated request was answered
+  bool whole_reads = false;   // reads are known to return the whole list
 };
 
 std::unique_ptr<Checker> make_exactly_once_checker(EffectRules rules);

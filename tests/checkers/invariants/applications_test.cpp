@@ -90,6 +90,29 @@ TEST(ExactlyOnce, a_list_of_a_usual_size_is_a_page_unless_it_stopped_at_an_outag
   EXPECT_EQ(verdict(8), "stalled");
 }
 
+TEST(ExactlyOnce, a_backlog_that_is_passing_a_page_size_at_the_deadline_is_late) {
+  std::vector<ApplicationStep> steps;
+  for (int element = 1; element <= 25; ++element) steps.push_back({0, "add", element});
+  Value::List shown;
+  for (int element = 1; element <= 20; ++element) {
+    shown.emplace_back(element);
+    if (element % 10 == 0) steps.push_back({element / 10, "read", "final", shown});
+  }
+  EXPECT_EQ(application_verdict(*make_exactly_once_checker({true, Duration()}), steps), "late");
+}
+
+TEST(ExactlyOnce, a_list_that_is_known_to_be_whole_has_no_pages) {
+  std::vector<ApplicationStep> steps;
+  for (int element = 1; element <= 8; ++element) steps.push_back({0, "add", element});
+  steps.push_back({1, "read", "final", Value::list({1, 2, 3, 4, 5})});
+  const auto verdict = [&](bool whole_reads) {
+    return application_verdict(
+        *make_exactly_once_checker({.within = Duration(), .whole_reads = whole_reads}), steps);
+  };
+  EXPECT_EQ(verdict(false), "unknown");
+  EXPECT_EQ(verdict(true), "stalled");
+}
+
 TEST(ExactlyOnce, ignores_rows_that_were_there_before) {
   EXPECT_EQ(application_verdict(*make_exactly_once_checker({}),
                                 {{0, "read", {}, Value::list({1})},

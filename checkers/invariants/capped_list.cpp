@@ -1,0 +1,138 @@
+#include "checkers/invariants/capped_list.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <optional>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "checkers/invariants/findings.hpp"
+
+namespace faultrig {
+namespace {
+
+constexpr std::size_t usual_page_sizes[] = {
+    5,   10,  12,  15,  16,  20,  24,  25,  30,  32,  36,  40,   48,   50,   60,   64,   75,
+    100, 101, 120, 128, 150, 200, 250, 256, 300, 500, 512, 1000, 1001, 1024, 2000, 5000, 10'000};
+
+bool is_list_read(const Operation& operation) {
+  return operation.f == "read" && operation.output.is_list();
+}
+
+// The first acknowledged add of each element that the read should have shown.
+std::vector<const Operation*> adds_missing_from(const History& history, const Operation& read) {
+  std::set<Value> seen(read.output.as_list().begin(), read.output.as_list().end());
+  std::vector<const Operation*> missing;
+  for (const Operation& add : history.operations()) {
+    const bool is_due =
+        add.f == "add" && add.outcome == Outcome::ok && add.completed_at < read.invoked_at;
+    if (is_due && seen.insert(add.input).second) missing.push_back(&add);
+  }
+  return missing;
+}
+
+// Whether the list stopped growing just when the application had a long outage.
+bool stopped_at_outage(const History& history, const std::vector<const Operation*>& missing) {
+  constexpr Duration long_outage = std::chrono::seconds(5);
+  constexpr std::ptrdiff_t min_later = 3;
+  constexpr std::ptrdiff_t max_interrupted = 4;  // requests that were under way when it began
+  std::optional<Time> last_accepted, outage_ended;
+  for (const Operation& add : history.operations()) {
+    if (add.f != "add" || add.outcome != Outcome::ok) continue;
+    if (last_accepted && add.invoke_time - *last_accepted >= long_outage) {
+      outage_ended = add.invoke_time;
+    }
+    last_accepted = add.invoke_time;
+  }
+  const auto later = std::ranges::count_if(missing, [&](const Operation* add) {
+    return outage_ended && add->invoke_time >= *outage_ended;
+  });
+  return later >= min_later && std::ssize(missing) - later <= max_interrupted;
+}
+
+enum class ListShape {
+  uncapped,  // some read was longer than the last, or the list shrank
+  sliding,   // new elements have pushed old ones out at that length
+  fixed,
+};
+
+ListShape shape_of_list(const History& history, const Operation& last) {
+  const Value::List& page = last.output.as_list();
+  const std::set<Value> shown(page.begin(), page.end());
+  const auto is_gone = [&](const Value& element) { return !shown.contains(element); };
+  bool was_full = false, has_moved = false;
+  for (const Operation& read : history.operations()) {
+    if (!is_list_read(read) || &read == &last) continue;
+    const Value::List& elements = read.output.as_list();
+    if (elements.size() > page.size()) return ListShape::uncapped;
+    if (read.node != last.node) continue;  // replicas may differ for other reasons
+    if (was_full && elements.size() < page.size()) return ListShape::uncapped;
+    if (elements.size() < page.size()) continue;
+    was_full = true;
+    has_moved = has_moved || std::ranges::any_of(elements, is_gone);
+  }
+  return has_moved ? ListShape::sliding : ListShape::fixed;
+}
+
+// Replicas that show different numbers of elements at the end have not all reached one cap.
+bool have_equal_lengths(const std::map<std::string, const Operation*>& reads) {
+  const std::size_t length = reads.begin()->second->output.as_list().size();
+  return std::ranges::all_of(
+      reads, [&](const auto& entry) { return entry.second->output.as_list().size() == length; });
+}
+
+class PageAwareChecker final : public Checker {
+ public:
+  explicit PageAwareChecker(std::unique_ptr<Checker> inner) : inner_(std::move(inner)) {}
+  std::string name() const override { return inner_->name(); }
+
+  Verdict check(const History& history, const CheckBudget& budget) const override {
+    Verdict verdict = inner_->check(history, budget);
+    const auto* const broken = std::get_if<BrokenProperties>(&verdict.evidence);
+    const auto is_about_absence = [](const auto& count) {
+      return count.first != "duplicated" && count.first != "unexpected";
+    };
+    if (broken == nullptr || !std::ranges::all_of(broken->counts, is_about_absence)) return verdict;
+    std::map<std::string, const Operation*> final_reads;
+    for (const Operation& read : history.operations()) {
+      if (is_list_read(read) && is_final_read(read)) final_reads[read.node] = &read;
+    }
+    if (final_reads.empty() || !have_equal_lengths(final_reads)) return verdict;
+    std::string doubt = why_list_seems_capped(history, *final_reads.begin()->second, false);
+    if (doubt.empty()) return verdict;
+    PropertyFindings findings;
+    findings.leave_open(std::move(doubt));
+    return std::move(findings).verdict(name(), verdict.procedure, verdict.statistics);
+  }
+
+ private:
+  std::unique_ptr<Checker> inner_;
+};
+
+}  // namespace
+
+std::string why_list_seems_capped(const History& history, const Operation& last_read,
+                                  bool is_growing) {
+  const std::vector<const Operation*> missing = adds_missing_from(history, last_read);
+  const std::size_t length = last_read.output.as_list().size();
+  const ListShape shape = missing.empty() ? ListShape::uncapped : shape_of_list(history, last_read);
+  const bool has_stopped_at_page_size = shape == ListShape::fixed && !is_growing &&
+                                        std::ranges::count(usual_page_sizes, length) > 0 &&
+                                        !stopped_at_outage(history, missing);
+  if (shape != ListShape::sliding && !has_stopped_at_page_size) return "";
+  return fmt::format(
+      "the last read lacks {}, but no read returned more than {}, so the list seems to have "
+      "pages; make `client.read` return the whole list, or set `workload.whole_reads = true` if it "
+      "does",
+      count_of(missing.size(), "acknowledged request"), count_of(length, "element"));
+}
+
+std::unique_ptr<Checker> allowing_for_pages(std::unique_ptr<Checker> set_checker) {
+  return std::make_unique<PageAwareChecker>(std::move(set_checker));
+}
+
+}  // namespace faultrig
