@@ -385,7 +385,12 @@ void PlanVariation::vary_timing(RunPlan& plan, Random random) const {
       set_unless_given(family_options(plan, family), name, length);
     }
   }
-  if (families.empty() || !random.chance({1, 3})) return;
+  if (families.empty()) return;
+  // Otherwise a slow system may never serve a client, and the run would show nothing.
+  if (!plan.nemesis_options.has("interval_ms")) {
+    set_unless_given(plan.nemesis_options, "keep_service", true);
+  }
+  if (!random.chance({1, 3})) return;
   try_change(plan, [](RunPlan& changed) {
     set_unless_given(changed.nemesis_options, "trigger", "leader");
   });

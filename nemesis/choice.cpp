@@ -75,7 +75,8 @@ std::vector<std::string> read_allowed(const RunPlan& plan, const FaultScene& sce
 // values are nobody's business, and released plans hold wrong ones.
 void check_tables(const RunPlan& plan) {
   plan.nemesis_options.expect_only({"first_ms", "interval_ms", "duration_ms", "keep_majority",
-                                    "require_all", "scripted", "trigger", "trigger_timeout_ms"});
+                                    "require_all", "keep_service", "scripted", "trigger",
+                                    "trigger_timeout_ms"});
   std::vector<std::string> tables = fault_families();
   tables.emplace_back(swarm);
   for (const Options& options : plan.fault_options) {
@@ -156,6 +157,7 @@ FaultStreamOptions read_family(const RunPlan& plan, const FaultScene& scene,
   stream.nodes = static_cast<int>(scene.nodes.size());
   // How often is then a matter of the plan, whatever it does to the system.
   stream.waits = !own.has("interval_ms") && !plan.nemesis_options.has("interval_ms");
+  stream.waits_if_starved = !stream.waits && plan.nemesis_options.boolean("keep_service", false);
   stream.opening = opening_of(plan, stream);
   return stream;
 }
@@ -178,7 +180,7 @@ FaultStreamOptions read_stalls(const RunPlan& plan, const FaultScene& scene) {
   if (has_own_times(plan, stream.family)) return stream;
   stream.interval = milliseconds(50);
   stream.duration = longest;
-  stream.waits = false;
+  stream.waits = stream.waits_if_starved = false;
   return stream;
 }
 
@@ -187,7 +189,7 @@ FaultStreamOptions read_stalls(const RunPlan& plan, const FaultScene& scene) {
 FaultStreamOptions read_lost_replies(const RunPlan& plan, const FaultScene& scene) {
   FaultStreamOptions stream = read_family(plan, scene, "link", {lost_reply_kind});
   stream.slot = lost_reply_kind;
-  stream.waits = false;
+  stream.waits = stream.waits_if_starved = false;
   return stream;
 }
 

@@ -58,8 +58,12 @@ class OrderStream {
   Time due() const { return front()->at + late_; }
   // Whether it is a strike that waits for service.
   bool waits() const {
-    return options_ != nullptr && options_->waits && next_ == 0 &&
+    return options_ != nullptr && (options_->waits || options_->waits_if_starved) && next_ == 0 &&
            (state_ == TriggerState::idle || state_ == TriggerState::ignored);
+  }
+  // Requires that it waits.
+  bool has_enough_service(const ServiceSoFar& service, Time now) const {
+    return options_->waits ? service.can_bear_a_fault(now) : !service.is_starved(now);
   }
   bool is_at_random_start() const { return options_ != nullptr && next_ == 0; }
   // What is in front comes so much later, and with it all that follows.
@@ -298,7 +302,7 @@ class Schedule : public Generator {
   void poll_triggers(const ServiceSoFar* service, Time now) {
     for (OrderStream& stream : streams_) {
       const bool is_served =
-          service == nullptr || !stream.waits() || service->can_bear_a_fault(now);
+          service == nullptr || !stream.waits() || stream.has_enough_service(*service, now);
       stream.poll_trigger(*triggers_, now - *base_, is_served);
     }
   }
@@ -317,7 +321,7 @@ class Schedule : public Generator {
       if (stream.is_listening()) wake_at(now + trigger_poll_interval);
       const bool waits = service != nullptr && stream.waits();
       if (stream.is_held() ||
-          (waits && (due(stream) > now || !may_strike(*service, due(stream), now)))) {
+          (waits && (due(stream) > now || !may_strike(*service, stream, now)))) {
         wake_at(due(stream) > now ? due(stream) : now + between_looks);
       } else if (!next || stream.is_before(streams_[*next])) {
         next = i;
@@ -330,10 +334,10 @@ class Schedule : public Generator {
     return offer_front(*next, now);
   }
 
-  bool may_strike(const ServiceSoFar& service, Time due, Time now) const {
-    const bool is_late = now - due >= between_looks;
+  bool may_strike(const ServiceSoFar& service, const OrderStream& stream, Time now) const {
+    const bool is_late = now - due(stream) >= between_looks;
     if (is_late && last_late_ && now - *last_late_ < between_late_strikes) return false;
-    return service.can_bear_a_fault(now);
+    return stream.has_enough_service(service, now);
   }
 
   Streams streams_;

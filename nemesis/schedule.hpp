@@ -49,7 +49,8 @@ struct FaultStreamOptions {
   int nodes = 1;                              // a rolling restart takes as many steps; 1 or more
   std::string slot = {};                      // its own among the streams; empty: the family
   Tides tides = {};
-  bool waits = false;  // until clients are served, where the run watches that
+  bool waits = false;             // until clients are served, where the run watches that
+  bool waits_if_starved = false;  // otherwise, only while they have been served too little
   std::optional<OpeningFault> opening = {};
   Trigger trigger = {};
   friend bool operator==(const FaultStreamOptions&, const FaultStreamOptions&) = default;

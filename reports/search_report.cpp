@@ -311,6 +311,11 @@ std::string search_json(const LiveSearchReport& report) {
                                      {"programming_error", traceback.is_programming_error},
                                      {"folder", traceback.folder}}));
   }
+  Value::List unknowns;
+  for (const SearchNote& note : report.unknowns) {
+    unknowns.push_back(
+        Value::map({{"reason", note.text}, {"runs", note.runs}, {"folder", note.folder}}));
+  }
   Value::Map not_exercised;
   for (const auto* by_reason : {&report.not_exercised, &report.unsupported}) {
     for (const auto& [reason, names] : *by_reason) {
@@ -326,6 +331,7 @@ std::string search_json(const LiveSearchReport& report) {
                              {"clocks", report.clocks},
                              {"findings", Value(std::move(findings))},
                              {"unconfirmed", Value(std::move(unconfirmed))},
+                             {"unknown_causes", Value(std::move(unknowns))},
                              {"tracebacks", Value(std::move(tracebacks))},
                              {"not_exercised", Value(std::move(not_exercised))}})) +
          "\n";

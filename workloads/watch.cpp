@@ -155,8 +155,11 @@ WorkloadMaker read_watch_workload(const RunPlan& plan) {
     last.patience = settings.settle;
     if (watch.has_final_reads) workload.final = final_operations(std::move(last));
     workload.checkers.push_back(make_revisioned_kv_checker());
+    // Compactions only disturb the watches, and a short run may have none.
+    std::vector<KindWeight> checked = watch.kinds;
+    std::erase_if(checked, [](const KindWeight& kind) { return kind.f == "compact"; });
     workload.checkers.push_back(
-        std::make_unique<ActivityChecker>(required_kinds(settings, watch.kinds)));
+        std::make_unique<ActivityChecker>(required_kinds(settings, checked)));
     return workload;
   };
 }

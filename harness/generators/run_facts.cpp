@@ -75,4 +75,11 @@ bool ServiceSoFar::can_bear_a_fault(Time now) const {
   return served_ >= (silent_ + silent_ / outages_) * 5 / 4;
 }
 
+bool ServiceSoFar::is_starved(Time now) const {
+  const Duration silence = now - last_.value_or(now);
+  if (silence > max_timeout) return false;
+  const Duration outage = silence > max_normal_silence_ ? silence : Duration{};
+  return served_ * 3 < silent_ + outage;
+}
+
 }  // namespace faultrig

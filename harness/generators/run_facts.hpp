@@ -32,6 +32,9 @@ class ServiceSoFar {
   void disturb() { is_disturbed_ = true; }
   // Whether a fault may strike: see above. A system that stays silent is not waited for for ever.
   bool can_bear_a_fault(Time now) const;
+  // A weaker test, which lets faults follow each other within an outage: whether clients have been
+  // served for less than a quarter of the time. It too gives up on a system that stays silent.
+  bool is_starved(Time now) const;
 
  private:
   Duration max_normal_silence_;  // a longer silence is an outage
