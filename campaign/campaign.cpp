@@ -139,7 +139,11 @@ class CampaignLoop {
     std::optional<Trial> trial;
     std::vector<Trial> controls;
     const auto review = [&](Trial& made) {
-      if (options_.makes_controls) controls = controls_.review(made);
+      if (options_.makes_controls) {
+        controls = controls_.review(made);
+      } else {
+        note_pending_controls(made);
+      }
     };
     if (request.is_stored || !cancellation.is_requested()) {
       strategy_.prepare(request);

@@ -106,6 +106,16 @@ Instruments instruments_of(const RunPlan& plan) {
   return {clock_speed(plan) > 1, std::ranges::count(fault_words(plan), "stall") > 0};
 }
 
+void note_pending_controls(Trial& trial) {
+  RunRecord& record = trial.run.record;
+  const Instruments instruments = instruments_of(record.plan);
+  if (trial.result.validity != Validity::invalid || !instruments.any()) return;
+  record.warnings.push_back(
+      fmt::format("this run had {}, so its findings count only if control runs confirm them; the "
+                  "summary of all runs lists those that they do not",
+                  describe_instruments(instruments)));
+}
+
 // One finding under review.
 struct ControlRuns::Case {
   Finding finding;

@@ -32,6 +32,9 @@ struct Instruments {
 };
 Instruments instruments_of(const RunPlan& plan);
 
+// For a run whose control runs another process makes: warns that its findings may be unconfirmed.
+void note_pending_controls(Trial& trial);
+
 struct UnconfirmedFinding {
   std::string name;              // Finding::name
   std::string reason;            // what the control runs showed, as a clause

@@ -37,7 +37,8 @@ std::string describe_settings(const RunPlan& plan, const TargetManifest& manifes
                   plan.nodes == 1 ? "" : "s", plan.duration.count() / 1'000, plan.rate);
   if (clock_speed(plan) > 1) text += fmt::format(", clocks x{}", clock_speed(plan));
   for (const auto& [name, option] : plan.workload_options.entries()) {
-    if (name.ends_with("_weight")) continue;  // from the manifest's list of unsupported operations
+    // These follow from the manifest's unsupported operations and its requests.
+    if (name.ends_with("_weight") || name == "whole_reads") continue;
     text += fmt::format(", {} = {}", name, option.value.to_string());
   }
   const auto& defaults = manifest.options.entries();

@@ -47,24 +47,7 @@ std::string problem_with(const TryStep& step, const Event& outcome, bool is_http
 
 namespace {
 
-// The fields that lead to `wanted`, as `client.answer` has them; empty if it is in none.
-std::string field_path_to(const Value& wanted, const Value& within) {
-  if (!within.is_map()) return "";
-  for (const auto& [name, value] : within.as_map()) {
-    if (value == wanted) return name;
-    const std::string rest = field_path_to(wanted, value);
-    if (!rest.empty()) return fmt::format("{}.{}", name, rest);
-  }
-  return "";
-}
-
 std::string advice_on_value(const Value& expected, const Value& read, bool is_http) {
-  if (const std::string path = field_path_to(expected, read); is_http && !path.empty()) {
-    return fmt::format(
-        "The value is in a field of the response, so set `answer = \"{}\"` in [client]. If "
-        "`answer` is already set, add this field to it after a dot.",
-        path);
-  }
   if (read == Value(expected.to_string())) {
     return "The number came back as a string. Remove any quotes around the placeholder, and have "
            "the system return the JSON value that it was given.";

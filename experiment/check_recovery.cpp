@@ -133,6 +133,21 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
         fmt::format("{} was running, but responded to none of {} in the {}, while other nodes did",
                     node, counted(unserved.size(), "request"), waited));
   }
+  for (const std::string& node : recovery.without_updates) {
+    if (recovery.unserved_since || std::ranges::count(recovery.unresponsive, node) > 0) continue;
+    std::vector<Operation> before, unserved;
+    for (const Operation& operation : operations) {
+      if (operation.invoke_time < record.connected) {
+        before.push_back(operation);
+      } else if (operation.node == node && operation.f != "read") {
+        unserved.push_back(operation);
+      }
+    }
+    is_slow = is_slow || unserved.empty() || may_be_too_slow(before, unserved, record.plan.timeout);
+    verdict.reasons.push_back(
+        fmt::format("{} had served updates earlier, but served none of {} in the {}: {}", node,
+                    unserved.size(), waited, fmt::join(frequent_errors(unserved), "; ")));
+  }
   if (verdict.reasons.empty()) {
     const bool is_whole = std::ranges::all_of(
         record.nodes, [](const NodeRecord& node) { return node.down_at_end.empty(); });

@@ -26,6 +26,7 @@
 #include "harness/faults/roles.hpp"
 #include "harness/generators/combinators.hpp"
 #include "harness/plan/manifest.hpp"
+#include "harness/plan/manifest_services.hpp"
 #include "harness/run/message_log.hpp"
 #include "harness/run/run_observer.hpp"
 #include "harness/run/setup_check.hpp"
@@ -33,7 +34,7 @@
 #include "harness/stored_files.hpp"
 #include "nemesis/nemesis.hpp"
 #include "nemesis/waits.hpp"
-#include "workloads/existing_rows.hpp"
+#include "workloads/existing_data.hpp"
 #include "workloads/lua/named_script.hpp"
 #include "workloads/stop_on_anomaly.hpp"
 
@@ -113,10 +114,21 @@ std::chrono::milliseconds length_of(const std::vector<ScriptedFault>& script) {
   return length;
 }
 
-// Request templates address the application's own data. The other clients make their own set.
-bool adds_to_own_table(const RunPlan& plan, const TargetManifest& manifest) {
-  return plan.workload == "set" && plan.workload_script.empty() &&
-         (manifest.client.has("add") || plan.client_options.has("add"));
+// Request templates address the application's own data. The other clients make their own.
+bool uses_own_data(const RunPlan& plan, const TargetManifest& manifest) {
+  return plan.workload_script.empty() && has_user_setup(plan, manifest) &&
+         (manifest.client.has("read") || plan.client_options.has("read"));
+}
+
+// In a replicated store, an update after healing may repair the very divergence that the final
+// reads look for. Locks and scripts have steps that cannot stop at any point.
+bool checks_updates_after_healing(const RunPlan& plan, const TargetManifest& manifest) {
+  const bool has_effects = plan.workload == "exactly_once" || plan.workload == "delivery";
+  const bool is_plain = has_effects || plan.workload == "register" || plan.workload == "set" ||
+                        plan.workload == "cache" || plan.workload == "counter" ||
+                        plan.workload == "bank" || plan.workload == "queue";
+  return is_plain && plan.workload_script.empty() && has_user_setup(plan, manifest) &&
+         (has_effects || is_application(manifest) || plan.nodes == 1);
 }
 
 // The kinds of request that must succeed for a run to be valid.
@@ -278,9 +290,12 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
   GeneratorPtr faults =
       context.faults_ahead ? context.faults_ahead(nemesis.schedule) : nemesis.schedule;
   Workload& workload = script.workload;
-  if (!is_simulated && adds_to_own_table(plan, manifest)) {
-    ignore_existing_rows(workload, max_setup_wait(plan));
-  }
+  const auto existing_data =
+      !is_simulated && uses_own_data(plan, manifest)
+          ? avoid_existing_data(plan.workload, workload, max_setup_wait(plan))
+          : nullptr;
+  const bool resumes_load = !is_simulated && checks_updates_after_healing(plan, manifest);
+  if (resumes_load) workload.main = resumable(std::move(workload.main));
   GeneratorPtr load = workload.main;
   std::optional<ScriptClock> clock;
   if (has_waits(plan)) {
@@ -305,6 +320,7 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
     parts.on_event.join([&](const Event& event) { clock->observe(event); });
   }
   parts.probe = workload.probe;
+  if (resumes_load) parts.resumed_load = workload.main;
   parts.final_wait = workload.final_wait;
   // A script may well expect some of its requests to be rejected.
   std::optional<SetupCheck> setup;
@@ -371,6 +387,9 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
   catch_up.note_in(record);
   if (record.catch_up) record.catch_up->missed_lines = logs.has_fallen_behind();
   record.target_summary = manifest.summary;
+  if (std::string text = existing_data ? describe_avoidance(*existing_data) : ""; !text.empty()) {
+    record.warnings.push_back(std::move(text));
+  }
   note_varied_options(manifest, record);
   for (NodeRecord& node : record.nodes) {
     node.version = cluster.version(node.name);

@@ -106,7 +106,8 @@ std::vector<Finding> findings_of(const JudgedRun& run) {
       detail = !recovery.failed_starts.empty()   ? "a node cannot start"
                : !recovery.not_listening.empty() ? "a node refuses connections"
                : !recovery.unresponsive.empty()  ? "a node does not respond"
-                                                 : "no request is served";
+               : recovery.unserved_since         ? "no request is served"
+                                                 : "a node serves no updates";
     }
     // That nodes do not agree has one name, whether seen inside them or in final reads.
     const auto* broken = std::get_if<BrokenProperties>(&verdict.evidence);

@@ -151,9 +151,14 @@ void judge_nodes(const RunRecord& record, Verdict& verdict) {
           verdict, {UnknownCause::node_down, node.name},
           fmt::format("node {} was not running at the end ({})", node.name, node.down_at_end));
     } else {
+      const bool was_revived =
+          record.recovery && std::ranges::count(record.recovery->revived, node.name) > 0;
       add_doubt(verdict, {UnknownCause::node_down, node.name},
-                fmt::format("node {} exited unexpectedly ({}) and was not running at the end",
-                            node.name, node.deaths.back()));
+                fmt::format("node {} exited unexpectedly ({}) and was not running at the end{}",
+                            node.name, node.deaths.back(),
+                            was_revived ? "; allow the exit with `crashes.allow_status` if it is "
+                                          "deliberate"
+                                        : ""));
     }
   }
 }

@@ -36,6 +36,10 @@ Verdict judge_invariants(const RunRecord& record) {
   verdict.validity = record.broken_invariants.empty() ? Validity::valid : Validity::invalid;
   if (record.rules) {
     verdict.statistics.emplace_back("rules", std::to_string(record.rules->names.size()));
+    if (record.rules->queries > 0) {
+      verdict.procedure = "SQL queries, and rules over the traces of all nodes";
+      verdict.statistics.emplace_back("query results", std::to_string(record.rules->queries));
+    }
     if (verdict.validity == Validity::valid && !record.rules->not_judged.empty()) {
       verdict.validity = Validity::unknown;  // nobody passes by staying silent
       verdict.reasons = record.rules->not_judged;

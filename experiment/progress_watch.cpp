@@ -47,12 +47,26 @@ void ProgressWatch::follow(RunParts& parts, RunCallbacks& callbacks) {
   injector_ = &parts.injector;
   supervisor_ = parts.supervisor;
   parts.on_event.join([this](const Event& event) { see(event); });
-  parts.stuck_nodes.join(
-      [this] { return violation_ && ends_run_ ? violation_->core : std::vector<NodeName>(); });
+  parts.stuck_nodes.join([this] {
+    std::vector<NodeName> stuck;
+    if (violation_ && ends_run_) stuck = violation_->core;
+    std::erase_if(stuck, [this](const NodeName& node) { return unasked_.contains(node); });
+    return stuck;
+  });
   callbacks.has_seen_enough.join([this, &driver = parts.driver] {
     const Time now = driver.now();
     if (!violation_ && now >= last_look_ + between_progress_looks) look(now);
     return std::string(violation_ && ends_run_ ? "a healthy majority served no client" : "");
+  });
+  // The last fault may end with the main phase, so the wait that follows it counts too.
+  if (parts.resumed_load == nullptr) return;
+  callbacks.progress.join([this](const RunProgress& progress) {
+    is_resumed_ = progress.phase == RunPhase::recovery && !has_served_since_resuming_;
+  });
+  callbacks.should_stop.join([this, &driver = parts.driver] {
+    const Time now = driver.now();
+    if (is_resumed_ && !violation_ && now >= last_look_ + between_progress_looks) look(now);
+    return std::string();
   });
 }
 
@@ -68,6 +82,7 @@ void ProgressWatch::see(const Event& event) {
   if (invoked.empty() || unasked_.contains(event.node)) return;
   if (event.type == EventType::ok) latencies_[event.f] = event.time - invoked.mapped();
   if (is_service(event)) {
+    has_served_since_resuming_ = has_served_since_resuming_ || std::exchange(is_resumed_, false);
     const bool is_longest =
         !longest_wait_ || event.time - began_ > *longest_wait_->reached - longest_wait_->begun;
     if (!majority_.empty() && event.time >= began_ && is_longest) {

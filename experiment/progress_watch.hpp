@@ -55,6 +55,7 @@ class ProgressWatch final : public RunObserver {
   bool has_services_;
   bool is_script_;
   bool has_byzantine_nodes_ = false;
+  bool is_resumed_ = false, has_served_since_resuming_ = false;  // the load, after healing
   std::set<NodeName> unasked_;
   Cluster* cluster_ = nullptr;
   const FaultInjector* injector_ = nullptr;

@@ -129,7 +129,8 @@ void RuleWatch::follow(RunParts& parts, RunCallbacks& callbacks) {
 // What has to follow gets its time before the nodes are stopped.
 void RuleWatch::wait_after_healing(RunParts& parts) const {
   const Duration needed = longest_wait_ + (is_live_ ? 2 * play : play);
-  const Duration minimum = asks_for_healing_ ? std::max(parts.rest, needed) : parts.rest;
+  const Duration fixed_rest = parts.has_settled ? Duration() : parts.rest;
+  const Duration minimum = asks_for_healing_ ? std::max(fixed_rest, needed) : fixed_rest;
   parts.rest = std::max(parts.rest, needed);
   parts.at_rest.join([] {});
   parts.has_settled = [this, minimum, has_settled = parts.has_settled,
@@ -216,6 +217,7 @@ void RuleWatch::note_in(RunRecord& record) {
   const RulesRecord others = record.rules.value_or(RulesRecord());  // SQL invariants
   record.rules =
       RulesRecord{names_, checker_.not_judged(), checker_.not_judged(RuleJudge::Lack::events)};
+  record.rules->queries = others.queries;
   std::ranges::copy(others.names, std::back_inserter(record.rules->names));
   std::ranges::copy(others.not_judged, std::back_inserter(record.rules->not_judged));
 }

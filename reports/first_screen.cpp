@@ -180,11 +180,11 @@ void print_run(const Report& report, std::string_view lead, ScreenText& text) {
 std::string first_screen(const Report& report, const Story& told, const Screen& screen) {
   ScreenText text(screen.width);
   const std::string verdict = painted(report.validity, screen.colour);
-  const bool has_not_started = report.validity == Validity::unknown && report.operations.empty() &&
-                               report.record != nullptr &&
-                               !report.record->environment_error.empty();
-  if (has_not_started) {  // every checker would only say that the history is empty
-    text.line(verdict + ": the run could not start");
+  const bool has_error = report.validity == Validity::unknown && report.record != nullptr &&
+                         !report.record->environment_error.empty();
+  if (has_error) {  // every checker would only say that the history is incomplete
+    text.line(verdict + ": the run could not " +
+              (report.operations.empty() ? "start" : "be completed"));
     text.paragraph(told.lead, 0);
     text.line("");
   } else if (report.validity == Validity::valid || told.chapters.empty()) {

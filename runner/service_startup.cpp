@@ -77,6 +77,17 @@ bool ServiceStartup::may_be_job(const Replica& replica) const {
   if (service.node.ready_when_port_accepts) return false;
   if (!service.node.failures.restarts) return true;
   if (injector_ != nullptr && !injector_->records().empty()) return false;
+  return has_dependents(service);
+}
+
+// Others start when it has finished, or else when its time to get ready is up: it may be no job.
+bool ServiceStartup::is_awaited_job(const Replica& replica) const {
+  const TargetManifest& node = replica.service->node;
+  return !node.ready_when_port_accepts && !node.failures.restarts && node.ready_log.empty() &&
+         node.ready_command.empty() && has_dependents(*replica.service);
+}
+
+bool ServiceStartup::has_dependents(const Service& service) const {
   return std::ranges::any_of(replicas_, [&](const Replica& other) {
     return std::ranges::count(other.service->depends_on, service.name) > 0;
   });
@@ -127,6 +138,10 @@ void ServiceStartup::check_readiness(Replica& replica, const Connectivity& measu
   replica.is_ready = own.broken.empty() && !replica.awaited_line && !replica.awaits_bootstrap &&
                      (replica.service->node.setup.empty() ||
                       std::filesystem::exists(folder_.node(replica.name) / "set-up"));
+  if (replica.is_ready && is_awaited_job(replica) && now < replica.deadline) {
+    status(replica.name);
+    replica.is_ready = replica.is_finished_job;
+  }
   if (replica.is_ready || now < replica.deadline) return;
   if (!own.broken.empty()) refuse_unready(*this, own, timeout_of(replica), &folder_);
   refuse_silent_node(

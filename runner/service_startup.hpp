@@ -53,6 +53,8 @@ class ServiceStartup final : public ForwardingCluster, public RunObserver {
   bool may_start(const Replica& replica) const;
   void launch(Replica& replica);
   bool may_be_job(const Replica& replica) const;
+  bool is_awaited_job(const Replica& replica) const;
+  bool has_dependents(const Service& service) const;
 
   const RunFolder& folder_;
   std::optional<std::chrono::milliseconds> timeout_;

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "checkers/history/whole.hpp"
 #include "checkers/invariants/activity.hpp"
 #include "checkers/invariants/applications.hpp"
 #include "harness/generators/basics.hpp"
 #include "harness/run/setup_check.hpp"
+#include "workloads/application_replies.hpp"
 #include "workloads/effect_load.hpp"
 #include "workloads/final_operations.hpp"
 #include "workloads/parts.hpp"
@@ -17,21 +17,6 @@ namespace faultrig {
 namespace {
 
 using std::chrono::milliseconds;
-
-// Many applications keep keys and amounts as strings, such as "17", "17.00" or "order-17".
-Value as_number_if_possible(const Value& value) {
-  if (!value.is_string()) return value;
-  constexpr const char* digits = "0123456789";
-  std::string_view text = value.as_string();
-  if (const auto number = whole<std::int64_t>(text)) return *number;
-  text.remove_prefix(std::min(text.find_first_of(digits), text.size()));
-  const std::size_t length = std::min(text.find_first_not_of(digits), text.size());
-  std::string_view rest = text.substr(length);
-  if (rest.starts_with('.'))
-    rest.remove_prefix(std::min(rest.find_first_not_of('0', 1), rest.size()));
-  const auto number = whole<std::int64_t>(text.substr(0, length));
-  return number && rest.find_first_of(digits) == rest.npos ? Value(*number) : value;
-}
 
 class EffectCodec final : public SetCodec {
  public:
@@ -49,6 +34,10 @@ class EffectCodec final : public SetCodec {
     }
     Value::List elements = completion.value.as_list();
     for (Value& element : elements) element = as_number_if_possible(element);
+    if (const auto skipped = ledger_->skipped();
+        skipped && shows_row_ids(completion.value, *skipped)) {
+      return row_ids_mistake(*skipped);
+    }
     ledger_->note_read(invocation.process, elements);
     completion.value = std::move(elements);
     return completion;
@@ -60,8 +49,8 @@ class EffectCodec final : public SetCodec {
 
 WorkloadMaker read_effect_workload(const RunPlan& plan, bool at_least_once) {
   const Options& options = plan.workload_options;
-  expect_workload_options(
-      options, {"retries", "copies", "within_ms", "add_weight", "read_weight", "final_reads"});
+  expect_workload_options(options, {"retries", "copies", "within_ms", "whole_reads", "add_weight",
+                                    "read_weight", "final_reads"});
   EffectLoad load{.kinds = read_weights(options, {{"add", 99}, {"read", 1}}),
                   .max_retries = options.integer("retries", at_least_once ? 0 : 3, 0, 100),
                   .rules = {.at_least_once = at_least_once},
@@ -71,6 +60,7 @@ WorkloadMaker read_effect_workload(const RunPlan& plan, bool at_least_once) {
   // resolve_plan sets `copies`. A stored run without it sent none, and is checked as it was.
   load.rules.needs_copies = options.boolean("copies", false) && !at_least_once &&
                             load.max_retries > 0 && !load.is_scripted;
+  load.rules.whole_reads = options.boolean("whole_reads", false);
   if (options.has("within_ms")) {
     load.rules.within =
         options.milliseconds("within_ms", {}, milliseconds(0), milliseconds(600'000));

@@ -6,7 +6,7 @@
 
 #include "harness/generators/basics.hpp"
 #include "harness/generators/run_facts.hpp"
-#include "workloads/existing_rows.hpp"
+#include "workloads/existing_data.hpp"
 
 namespace faultrig {
 namespace {
@@ -296,6 +296,7 @@ void RequestLedger::note_read(ProcessId process, const Value::List& elements) {
     arrived_.insert(element);
     has_duplicate_ = has_duplicate_ || is_repeat;
   }
+  if (sent_.empty() && !skipped_) skipped_ = unused_after(0);
   const auto missing =
       std::ranges::find_if(accepted_, [&](const Value& one) { return !shown.contains(one); });
   is_complete_ = missing == accepted_.end();
@@ -304,7 +305,7 @@ void RequestLedger::note_read(ProcessId process, const Value::List& elements) {
 
 std::int64_t RequestLedger::unused_after(std::int64_t last) const {
   std::int64_t next = last + 1;
-  while (existing_.contains(next) || sent_.contains(next)) ++next;
+  while (existing_.contains(next) || sent_.contains(next) || next == skipped_) ++next;
   return next;
 }
 

@@ -13,6 +13,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <vector>
 
@@ -31,6 +32,9 @@ class RequestLedger {
 
   // The next number above `last` that no request and no row has.
   std::int64_t unused_after(std::int64_t last) const;
+  // The number that requests leave out, to recognize row IDs (application_replies.hpp). There is
+  // one while nothing has arrived, if a read succeeded before the first request.
+  std::optional<std::int64_t> skipped() const { return arrived_.empty() ? skipped_ : std::nullopt; }
   // Requests that were never acknowledged: all that a read has shown, and the newest of the others.
   std::vector<Value> unresolved(std::size_t max_others) const;
   const std::vector<Value>& accepted() const { return accepted_; }  // in that order
@@ -46,6 +50,7 @@ class RequestLedger {
   std::vector<Value> accepted_;
   std::set<Value> arrived_;
   std::set<Value> existing_;  // shown before any client sent them
+  std::optional<std::int64_t> skipped_;
   std::map<ProcessId, std::size_t> accepted_before_read_;
   bool is_complete_ = false, has_duplicate_ = false, has_lag_ = false;
 };

@@ -51,6 +51,10 @@ GeneratorPtr until_ok(GeneratorPtr inner);
 // carry the new names.
 GeneratorPtr f_map(std::map<std::string, std::string> names, GeneratorPtr inner);
 
+// Its copies all continue the one `inner`, so a later phase can go on where an earlier one stopped.
+// Only for runs that never go back to an earlier state. Implemented in limits.cpp.
+GeneratorPtr resumable(GeneratorPtr inner);
+
 // Who does what: generators confined to some workers, or copied for each of them.
 // Implemented in workers.cpp.
 

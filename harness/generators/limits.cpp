@@ -57,7 +57,25 @@ class TimeLimit final : public Wrapper {
   std::function<bool()> is_missing_;
 };
 
+class Resumable final : public Generator {
+ public:
+  explicit Resumable(GeneratorPtr inner)
+      : inner_(std::make_shared<GeneratorPtr>(std::move(inner))) {}
+
+  Offer offer(const GeneratorContext& context) override { return inner_->offer(context); }
+  void take() override { inner_->take(); }
+  void update(const GeneratorContext& context, const GeneratorEvent& event) override {
+    inner_->update(context, event);
+  }
+  std::unique_ptr<Generator> clone() const override { return std::make_unique<Resumable>(*this); }
+
+ private:
+  std::shared_ptr<GeneratorPtr> inner_;
+};
+
 }  // namespace
+
+GeneratorPtr resumable(GeneratorPtr inner) { return std::make_unique<Resumable>(std::move(inner)); }
 
 GeneratorPtr time_limit(Duration limit, GeneratorPtr inner) {
   return time_limit(limit, std::move(inner), Duration::zero(), {});

@@ -34,6 +34,7 @@ void take_stacks_if_stuck(RunParts& parts, RunRecord& record) {
   if (const auto& recovery = record.recovery) {
     stuck.insert(stuck.end(), recovery->unresponsive.begin(), recovery->unresponsive.end());
     stuck.insert(stuck.end(), recovery->not_listening.begin(), recovery->not_listening.end());
+    stuck.insert(stuck.end(), recovery->without_updates.begin(), recovery->without_updates.end());
     serves_nobody = serves_nobody || recovery->unserved_since;
   }
   if (stuck.empty() && !serves_nobody) return;

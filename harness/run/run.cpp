@@ -22,6 +22,7 @@
 #include "harness/run/service.hpp"
 #include "harness/run/setup_check.hpp"
 #include "harness/run/supervisor.hpp"
+#include "harness/run/update_recovery.hpp"
 
 namespace faultrig {
 namespace {
@@ -147,6 +148,11 @@ class RunInProgress {
     history_->write(event);
     if (progress_) progress_->see(event);
     if (!parts_.is_simulated) responsiveness_.see(event);
+    if (parts_.resumed_load != nullptr) {
+      using enum UpdateRecovery::Period;
+      const auto earlier = injector_.records().empty() ? before_faults : under_faults;
+      updates_.see(event, record_.healed ? after_healing : earlier, parts_.codec);
+    }
     if (record_.healed) {
       if (parts_.folder != nullptr) last_word_.see(event);
       served_after_healing_ = served_after_healing_ || shows_service(event);
@@ -365,6 +371,7 @@ class RunInProgress {
 
   void final_phase() {
     if (parts_.final == nullptr) return;
+    await_updates();
     final_reads();
     if (!record_.recovered && should_serve()) await_service();
     if (record_.recovered || !watch_.stopped().empty()) return;
@@ -394,15 +401,39 @@ class RunInProgress {
     record_.final_reads = last_word_.record();
   }
 
+  // Continues the load until every node that should serve updates has done so, or the recovery
+  // timeout has passed.
+  void await_updates() {
+    if (parts_.resumed_load == nullptr || !is_able_to_serve()) return;
+    const Time deadline = *record_.connected + record_.recovery->timeout;
+    bool is_asking = true;
+    for (bool is_last = false; !is_last && is_asking && !updates_.awaited().empty();) {
+      const std::vector<NodeName> awaited = updates_.awaited();
+      watch_.begin_phase(RunPhase::recovery, deadline);
+      is_last = now() >= deadline;
+      const std::int64_t before = completed();
+      interpreter_->ask_in_turn(awaited);
+      const Duration more = std::max<Duration>(deadline - now(), plan_.timeout);
+      drive(time_limit(between_looks, parts_.resumed_load, more,
+                       [&] { return updates_.awaited() == awaited; }));
+      interpreter_->ask_in_turn({});
+      is_asking = completed() > before && is_able_to_serve();
+    }
+    if (is_asking) record_.recovery->without_updates = updates_.awaited();
+  }
+
+  std::int64_t completed() const { return history_->ok() + history_->fail() + history_->info(); }
+
   // Whether the cluster has served before, and nothing but its own state keeps it from serving now.
-  bool should_serve() {
+  bool should_serve() { return history_->ok() > 0 && !served_after_healing_ && is_able_to_serve(); }
+
+  bool is_able_to_serve() {
     if (!record_.recovery || !record_.connected || !watch_.stopped().empty()) return false;
     const bool has_failed_progress = record_.progress && !record_.progress->reached;
     const auto is_down = [&](const NodeName& node) {
       return !why_down(parts_.cluster, node).empty();
     };
-    return history_->ok() > 0 && !served_after_healing_ && !has_failed_progress &&
-           !parts_.supervisor->has_corrupted_data() &&
+    return !has_failed_progress && !parts_.supervisor->has_corrupted_data() &&
            std::ranges::none_of(parts_.cluster.nodes(), is_down);
   }
 
@@ -413,7 +444,6 @@ class RunInProgress {
     std::vector<NodeName> nodes = parts_.cluster.nodes();
     std::erase_if(nodes, [&](const NodeName& node) { return parts_.liars.contains(node); });
     interpreter_->ask_in_turn(nodes);
-    const auto completed = [this] { return history_->ok() + history_->fail() + history_->info(); };
     bool is_asking = true;  // a script may have nothing left to send
     // The last round starts after the deadline, so the verdict never rests on older requests alone.
     for (bool is_last = false; !is_last && is_asking && should_serve();) {
@@ -433,7 +463,6 @@ class RunInProgress {
     if (!record_.recovery || !record_.recovered || !record_.connected) return;
     if (parts_.supervisor->has_corrupted_data()) return;
     const auto silent = [this] { return responsiveness_.silent_since(*record_.connected); };
-    const auto completed = [this] { return history_->ok() + history_->fail() + history_->info(); };
     const Time deadline = *record_.connected + record_.recovery->timeout;
     bool is_asking = true;
     for (bool is_last = false; !is_last && is_asking && !silent().empty();) {
@@ -469,9 +498,9 @@ class RunInProgress {
   void retry_after_disk_errors() {
     if (parts_.supervisor == nullptr || !record_.healed || !watch_.stopped().empty()) return;
     RecoveryRecord* const recovery = record_.recovery ? &*record_.recovery : nullptr;
-    const bool has_failed =
-        recovery != nullptr && (recovery->unserved_since || !recovery->not_listening.empty() ||
-                                !recovery->unresponsive.empty());
+    const bool has_failed = recovery != nullptr &&
+                            (recovery->unserved_since || !recovery->not_listening.empty() ||
+                             !recovery->unresponsive.empty() || !recovery->without_updates.empty());
     if (!has_failed && parts_.stuck_nodes().empty()) return;
     if (!parts_.supervisor->restart_after_disk_errors()) return;
     if (recovery != nullptr) *recovery = {recovery->timeout, recovery->needs_operator};
@@ -565,6 +594,7 @@ class RunInProgress {
   CalmBefore calm_;
   LastWord last_word_;
   Responsiveness responsiveness_;
+  UpdateRecovery updates_;
   bool served_after_healing_ = false;
   std::optional<ProgressProbe> progress_;  // during the progress check
   std::string waited_for_;                 // beyond the time of the main phase

@@ -112,6 +112,8 @@ struct RunParts {
   Joined<std::vector<NodeName>()> stuck_nodes = {};
   SetupCheck* setup = nullptr;  // nullptr if the setup is not the user's to get wrong
   Duration final_wait{};        // how much longer `final` may take once the system serves
+  // Continues the clients' load after healing, until updates work again; may be nullptr.
+  GeneratorPtr resumed_load = nullptr;
 };
 
 enum class RunPhase {

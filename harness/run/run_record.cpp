@@ -160,6 +160,7 @@ static void list_fields(StoredFields& fields, RulesRecord& rules) {
   fields("names", rules.names);
   fields("not_judged", rules.not_judged);
   fields("lacking_events", rules.lacking_events);
+  fields("queries", rules.queries);
 }
 
 static void list_fields(StoredFields& fields, TraceRecord& traces) {

@@ -48,6 +48,9 @@ struct RecoveryRecord {
   std::vector<std::string> revived = {};
   // Nodes at which every request timed out for the whole timeout, while others responded.
   std::vector<std::string> unresponsive = {};
+  // Nodes that served no update for the whole timeout, though they had before
+  // (update_recovery.hpp).
+  std::vector<std::string> without_updates = {};
   // Why the setup may be to blame if no request is served (setup_check.hpp); usually empty.
   std::string setup_doubt = {};
 };
@@ -189,6 +192,7 @@ struct RulesRecord {
   std::vector<std::string> not_judged;  // why: "no node logged `voted`"
   // The part of these reasons that say: no node logged the events or their fields.
   std::vector<std::string> lacking_events = {};
+  std::uint64_t queries = 0;  // of SQL invariants, whose results were checked
 };
 
 // What the nodes reported about their terms, votes and states; violations are broken invariants.

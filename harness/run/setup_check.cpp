@@ -78,6 +78,11 @@ bool has_user_setup(const RunPlan& plan, const TargetManifest& manifest) {
 
 std::string advice_on_error(const std::string& error, const std::string& operation, bool is_http) {
   const auto says = [&](std::string_view words) { return error.find(words) != std::string::npos; };
+  if (says("expected a number")) return "Set `client.answer` to the field that holds the value.";
+  if (says("row IDs")) {
+    return "Have `client.read` and `client.answer` return the column or field that holds "
+           "{element}.";
+  }
   if (says("expected field") && !says("malformed")) {
     return fmt::format("Set `client.{}_answer` to the field that holds the value.", operation);
   }

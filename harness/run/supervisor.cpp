@@ -13,6 +13,7 @@
 #include "harness/plan/manifest_services.hpp"
 #include "harness/run/member_log.hpp"
 #include "harness/run/run.hpp"
+#include "harness/run/setup_check.hpp"
 
 namespace faultrig {
 namespace {
@@ -194,6 +195,7 @@ int Supervisor::begin_removal(const NodeName& name, const NodeName& other) {
 
 void Supervisor::follow(RunParts& parts) {
   injector_ = &parts.injector;
+  setup_ = parts.setup;
   if (std::ranges::any_of(nodes_, &Node::is_service)) {
     parts.on_event.join([this](const Event& event) { see(event); });
   }
@@ -251,6 +253,9 @@ void Supervisor::note_full_disk(const Node& node) {
 void Supervisor::count_early_exit(Node& node, const ProcessLog::Outcome& outcome) {
   if (node.has_worked || (node.early_exits == 0 && has_had_faults())) return;
   if (++node.early_exits < max_early_exits || has_had_faults() || error_) return;
+  // Work gets done, so this may be a worker that exits after each batch with a status of its own.
+  const bool has_run = clock_() - node.started >= max_worker_backoff;
+  if (node.is_worker && has_run && setup_ != nullptr && setup_->has_passed()) return;
   const std::vector<std::string> lines = node.log.last_lines(failed_start_lines);
   error_.emplace(
       "cannot run",
@@ -300,7 +305,9 @@ void Supervisor::poll() {
         !node.log_file || (had_exited && !has_output) || now >= node.exit->at + max_log_delay;
     if (is_log_complete) explain_exit(node);
     // A disk fault restarts the node itself when it ends, and so does a membership change.
-    const bool may_start = restarts_ && !error_ && !node.is_disk_failing && !node.faults.removed &&
+    // Nobody waits for a worker that keeps exiting, but it may do some work each time.
+    const bool restarts = restarts_ || (node.is_worker && policy_.restarts);
+    const bool may_start = restarts && !error_ && !node.is_disk_failing && !node.faults.removed &&
                            (recovery_began_ || !node.waits_for_healing);
     if (had_exited && node.restart_at && now >= *node.restart_at && may_start) start(node.name);
   }

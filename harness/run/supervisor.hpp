@@ -26,6 +26,8 @@
 
 namespace faultrig {
 
+class SetupCheck;
+
 struct RunParts;
 
 class Supervisor final : public ForwardingCluster, public DiskControl, public MemberControl {
@@ -150,6 +152,7 @@ class Supervisor final : public ForwardingCluster, public DiskControl, public Me
   Time ready_{};
   std::optional<Time> recovery_began_;
   const FaultInjector* injector_ = nullptr;
+  const SetupCheck* setup_ = nullptr;      // may stay null
   std::map<ProcessId, Time> invoked_;      // the requests in flight, if there are services
   bool has_filled_disk_ = false;           // by a fault
   std::optional<EnvironmentError> error_;  // the first one; poll() throws it

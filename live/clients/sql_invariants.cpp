@@ -7,10 +7,14 @@
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
 #include <deque>
+#include <limits>
 #include <optional>
 
+#include "checkers/invariants/applications.hpp"
+#include "checkers/strings.hpp"
 #include "harness/client.hpp"
 #include "harness/node/message.hpp"
+#include "harness/plan/log_expression.hpp"
 #include "harness/plan/manifest_services.hpp"
 #include "live/clients/raw_requests.hpp"
 #include "live/clients/service_requests.hpp"
@@ -21,6 +25,19 @@ namespace {
 constexpr std::chrono::milliseconds invariant_interval{500}, invariant_timeout{5'000};
 // An application may create its tables at the first request.
 constexpr int max_rejections = 4;
+constexpr Duration max_drain_time = std::chrono::minutes(10);
+
+bool states_deadline(const RunPlan& plan) {
+  return plan.workload_options.has("within_ms") || plan.settle != RunPlan().settle;
+}
+
+// Such as SELECT count(*) FROM orders, which returns a row whatever the table holds.
+bool is_aggregate(const std::string& sql) {
+  static const LogExpression aggregate(R"(^\s*select\s+(count|sum|min|max|avg)\s*\()");
+  static const LogExpression filter(R"(\b(group|having|over|except|intersect|offset)\b)");
+  const std::string text = strings::lower_case(sql);
+  return aggregate.is_in(text) && !filter.is_in(text);
+}
 
 std::string offending_rows(const Value::List& rows) {
   constexpr std::size_t max_shown = 5;
@@ -36,7 +53,7 @@ std::string offending_rows(const Value::List& rows) {
 class SqlInvariantWatch final : public RunObserver {
  public:
   SqlInvariantWatch(const TargetManifest& manifest, const RunPlan& plan, ClientNetwork& network)
-      : settle_(plan.settle) {
+      : settle_(plan.settle), has_deadline_(states_deadline(plan)) {
     const auto run = std::make_shared<ClientRun>();
     for (const SqlInvariant& invariant : manifest.invariants) {
       const Service& service = *find_service(manifest, invariant.service);
@@ -54,20 +71,34 @@ class SqlInvariantWatch final : public RunObserver {
       loop_.poll();
       return std::string();
     });
-    parts.at_rest.join([this] { check_after_healing(); });
+    const Duration other_rest = parts.at_rest ? parts.rest : Duration{};
+    parts.rest = std::max({other_rest, settle_, max_drain_time}) + invariant_timeout;
+    parts.has_settled = [this, other_rest, others = parts.has_settled] {
+      const bool is_done = check_after_healing();
+      return ((others && others()) || driver_->now() >= *final_since_ + other_rest) && is_done;
+    };
+    parts.at_rest.join([] {});  // the run rests only if somebody waits for the end of it
   }
 
   void note_in(RunRecord& record) override {
     RulesRecord& rules = record.rules ? *record.rules : record.rules.emplace();
+    rules.queries = results_;
     for (const Query& query : queries_) {
       rules.names.push_back(query.invariant.name);
-      if (query.violation) {
+      if (query.late_rejections > 0) {
+        record.warnings.push_back(fmt::format(
+            "{} rejected invariant `{}` in {} of its checks, first with: {}", query.node,
+            query.invariant.name, query.late_rejections, query.late_rejection));
+      }
+      const bool is_draining = query.violation && query.invariant.is_eventual && !is_overdue(query);
+      if (query.violation && !is_draining) {
         record.broken_invariants.push_back(*query.violation);
       } else if (!query.has_held_at_end) {
         const SourcePlace& place = query.invariant.place;
-        rules.not_judged.push_back(fmt::format(
-            "{}:{}: invariant `{}` could not be checked after healing{}{}", place.file, place.line,
-            query.invariant.name, query.error.empty() ? "" : ": ", query.error));
+        const std::string why = is_draining ? "its rows may still have been draining" : query.error;
+        rules.not_judged.push_back(
+            fmt::format("{}:{}: invariant `{}` could not be checked after healing{}{}", place.file,
+                        place.line, query.invariant.name, why.empty() ? "" : ": ", why));
       }
     }
   }
@@ -80,6 +111,11 @@ class SqlInvariantWatch final : public RunObserver {
     Time due{};
     bool is_in_flight = false, has_worked = false, has_held_at_end = false;
     int rejections = 0;
+    int late_rejections = 0;  // after it had worked
+    std::string late_rejection = {};
+    // Of an eventual one: the fewest rows after healing, and when they last became fewer.
+    std::size_t min_rows = std::numeric_limits<std::size_t>::max();
+    std::optional<Time> last_progress = {};
     std::string error = {};
     std::optional<BrokenInvariant> violation = {};
 
@@ -89,7 +125,7 @@ class SqlInvariantWatch final : public RunObserver {
   // An eventual invariant runs during the main phase only until its SQL has proved valid.
   void send_due_queries() {
     for (Query& query : queries_) {
-      const bool is_early = query.invariant.is_eventual && query.has_worked && !is_final_;
+      const bool is_early = query.invariant.is_eventual && query.has_worked && !final_since_;
       if (query.is_in_flight || query.is_decided() || is_early || driver_->now() < query.due) {
         continue;
       }
@@ -97,7 +133,7 @@ class SqlInvariantWatch final : public RunObserver {
       query.client->call(
           0, query.node,
           Value::map({{"type", "query"}, {"sql", query.invariant.sql}, {must_be_query, true}}),
-          [this, &query, is_final = is_final_](const RpcResult& result) {
+          [this, &query, is_final = final_since_.has_value()](const RpcResult& result) {
             query.is_in_flight = false;
             query.due = driver_->now() + invariant_interval;
             take_result(query, result, is_final);
@@ -109,11 +145,21 @@ class SqlInvariantWatch final : public RunObserver {
     const Value* const answer = std::get_if<Value>(&result);
     const Value* const rows = answer == nullptr ? nullptr : answer->find("rows");
     if (rows == nullptr) return take_error(query, result);
+    if (!query.has_worked && rows->as_list().size() == 1 && is_aggregate(query.invariant.sql)) {
+      throw query.invariant.place.error(
+          fmt::format("invariant `{}` always returns a row", query.invariant.name),
+          "an invariant must return no rows; select the offending rows, or add a HAVING clause");
+    }
     query.has_worked = true;
     if (query.invariant.is_eventual && !is_final) return;
+    ++results_;
     query.violation.reset();
     query.has_held_at_end = is_final && rows->as_list().empty();
     if (rows->as_list().empty()) return;
+    if (query.invariant.is_eventual && rows->as_list().size() < query.min_rows) {
+      query.min_rows = rows->as_list().size();
+      query.last_progress = driver_->now();
+    }
     query.violation =
         BrokenInvariant{query.invariant.name,
                         fmt::format("the query `{}` {} {}", query.invariant.name,
@@ -133,28 +179,42 @@ class SqlInvariantWatch final : public RunObserver {
     query.error = printable(text.substr(0, text.find('\n')));
     const auto code = static_cast<ErrorCode>(answer->integer_or("code", 0));
     const bool is_rejected = code == ErrorCode::abort || code == ErrorCode::malformed_request;
+    if (is_rejected && query.has_worked && query.late_rejections++ == 0) {
+      query.late_rejection = query.error;
+    }
     if (!is_rejected || query.has_worked || ++query.rejections < max_rejections) return;
     throw query.invariant.place.error(fmt::format("{} rejects invariant `{}`: {}", query.node,
                                                   query.invariant.name, query.error));
   }
 
-  void check_after_healing() {
-    is_final_ = true;
-    const Time deadline = driver_->now() + settle_;
-    while (!std::ranges::all_of(queries_, &Query::is_decided) && driver_->now() < deadline) {
-      send_due_queries();
-      loop_.run_one_for(std::chrono::milliseconds(20));
-    }
+  // Without a stated deadline, an eventual invariant waits for as long as a lost job would.
+  bool is_overdue(const Query& query) const {
+    if (has_deadline_ || !query.last_progress) return last_check_ >= *final_since_ + settle_;
+    return last_check_ >= *query.last_progress + max_redelivery_time;
+  }
+
+  // Returns whether there is nothing more to wait for.
+  bool check_after_healing() {
+    last_check_ = driver_->now();
+    if (!final_since_) final_since_ = last_check_;
+    send_due_queries();
+    loop_.run_one_for(std::chrono::milliseconds(20));
+    loop_.poll();
+    return std::ranges::all_of(
+        queries_, [&](const Query& query) { return query.is_decided() || is_overdue(query); });
   }
 
   boost::asio::io_context loop_{1};
   boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work_ =
       boost::asio::make_work_guard(loop_);
   std::deque<Query> queries_;
+  std::uint64_t results_ = 0;
   Duration settle_;
+  bool has_deadline_;  // the user has said how long an eventual invariant may take
   Driver* driver_ = nullptr;
   RunPhase phase_ = RunPhase::starting;
-  bool is_final_ = false;
+  std::optional<Time> final_since_;
+  Time last_check_{};  // after healing
 };
 
 }  // namespace

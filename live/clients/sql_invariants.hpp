@@ -1,8 +1,8 @@
 // Checks the [invariants] of a manifest: queries that must return no rows.
 //
 // Each runs twice a second from a client host, and once more after the final reads. One that holds
-// only eventually runs then, until it returns nothing or `--settle` has passed. The queries are no
-// part of the history, so they work with every workload.
+// only eventually runs then, until it returns nothing or its rows have stopped draining. The
+// queries are no part of the history, so they work with every workload.
 #pragma once
 
 #include <memory>

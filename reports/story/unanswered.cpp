@@ -1,6 +1,7 @@
 #include "reports/story/unanswered.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>
@@ -137,8 +138,10 @@ std::string dominant_failure(std::span<const Operation> operations) {
   for (const auto& [reason, count] : counts) {
     if (reason.empty() || 2 * count <= operations.size()) continue;
     const Operation& example = *std::ranges::find(operations, reason, reason_of);
-    return fmt::format("{} of {} requests failed for the same reason: {}", count, operations.size(),
-                       shown(*example.error, max_error_length));
+    const bool is_throttled = example.error->find(": status 429") != std::string::npos;
+    return fmt::format("{} of {} requests failed for the same reason: {}{}", count,
+                       operations.size(), shown(*example.error, max_error_length),
+                       is_throttled ? "; lower --rate to stay within the rate limit" : "");
   }
   return "";
 }
@@ -159,7 +162,7 @@ std::string nothing_succeeded(std::span<const Operation> operations) {
   if (!was_answered) return "No request was answered: " + counts_of(unanswered);
   const std::vector<std::string> errors = frequent_errors(operations);
   const std::string what = !errors.empty()
-                               ? listed(errors)
+                               ? fmt::format("{}", fmt::join(errors, "; "))
                                : fmt::format("{} failed, and the outcome of {} is unknown", failed,
                                              operations.size() - failed);
   return fmt::format("None of {} succeeded: {}", counted(operations.size(), "operation"), what);

@@ -10,6 +10,7 @@
 #include <optional>
 #include <utility>
 
+#include "checkers/invariants/applications.hpp"
 #include "checkers/models/catalog.hpp"
 #include "checkers/strings.hpp"
 #include "experiment/judge.hpp"
@@ -126,17 +127,74 @@ void retire_rows_early(const TargetManifest& manifest, RunPlan& plan) {
   }
 }
 
+// Empty if the operation has none.
+std::string request_template(const TargetManifest& manifest, const RunPlan& plan,
+                             const std::string& operation) {
+  const Options& client =
+      plan.client_options.has(operation) ? plan.client_options : manifest.client;
+  const auto found = client.entries().find(operation);
+  const bool is_text = found != client.entries().end() && found->second.value.is_string();
+  return is_text ? found->second.value.as_string() : "";
+}
+
+// Whether the template is an SQL or Redis statement, and not a request to an API.
+bool is_statement(const TargetManifest& manifest, const std::string& request) {
+  const auto service =
+      std::ranges::find(manifest.services, live::service_of_template(request), &Service::name);
+  return service != manifest.services.end() && protocol_of(*service) != "http";
+}
+
 // Copies test an API's idempotency. A database that runs a statement twice does as it was told.
 void decide_on_copies(const TargetManifest& manifest, RunPlan& plan) {
   if (plan.workload != "exactly_once" || plan.workload_options.has("copies")) return;
-  const Options& client = plan.client_options.has("add") ? plan.client_options : manifest.client;
-  const auto add = client.entries().find("add");
-  const bool has_template = add != client.entries().end() && add->second.value.is_string();
-  const std::string name =
-      has_template ? live::service_of_template(add->second.value.as_string()) : "";
-  const auto service = std::ranges::find(manifest.services, name, &Service::name);
   plan.workload_options.set("copies",
-                            service == manifest.services.end() || protocol_of(*service) == "http");
+                            !is_statement(manifest, request_template(manifest, plan, "add")));
+}
+
+bool reads_list(const RunPlan& plan) {
+  return plan.workload == "set" || plan.workload == "exactly_once" || plan.workload == "delivery";
+}
+
+// An API may return one page of a list unasked. A statement does so only if it says so.
+void decide_on_pages(const TargetManifest& manifest, RunPlan& plan) {
+  const std::string read = reads_list(plan) ? request_template(manifest, plan, "read") : "";
+  if (read.empty() || plan.workload_options.has("whole_reads")) return;
+  const std::string text = strings::lower_case(read);
+  const auto has = [&](const char* word) { return text.find(word) != text.npos; };
+  const bool has_bound =
+      has("limit") || has("fetch") || has("scan ") || (has("range ") && !has(" 0 -1"));
+  plan.workload_options.set("whole_reads", is_statement(manifest, read) && !has_bound);
+}
+
+// An application may add an element in the background. The final reads end once none is missing.
+void allow_for_background_work(const TargetManifest& manifest, RunPlan& plan) {
+  if (plan.workload == "set" && is_application(manifest) && !plan.is_given(&RunPlan::settle)) {
+    plan.settle = std::chrono::duration_cast<std::chrono::milliseconds>(max_redelivery_time);
+  }
+}
+
+// Without its key or value, a request would make a correct system look wrong.
+void refuse_incomplete_templates(const TargetManifest& manifest, const RunPlan& plan) {
+  if (!plan.workload_script.empty()) return;
+  const Options client = live::merged_client_options(manifest.client, plan.client_options);
+  const auto expect = [&](const std::string& operation, const std::string& field) {
+    if (request_template(manifest, plan, operation).empty()) return;
+    for (const std::string& name : {operation, operation + "_headers", std::string("headers")}) {
+      const auto found = client.entries().find(name);
+      if (found == client.entries().end()) continue;
+      if (found->second.value.to_string().find("{" + field + "}") != std::string::npos) return;
+    }
+    throw client.error(operation, fmt::format("`client.{}` does not use {{{}}}", operation, field),
+                       field == "key" ? "workload `" + plan.workload + "` uses several keys"
+                                      : "the checks rely on the values that the workload chooses");
+  };
+  if (reads_list(plan)) return expect("add", "element");
+  if (plan.workload == "queue") return expect("enqueue", "value");
+  if (plan.workload != "register" && plan.workload != "cache" && plan.workload != "delete") return;
+  expect("write", "value");
+  const Options& options = plan.workload_options;
+  if (options.has("keys") || options.has("hot_key")) return;  // the system may have only one
+  for (const char* operation : {"read", "write"}) expect(operation, "key");
 }
 
 // The name of a system with - for what a run folder may not be called.
@@ -228,6 +286,9 @@ void fill_in(Experiment& experiment, PlanSource source, std::uint64_t fresh_seed
   leave_out_missing(live::operations_without_template(manifest, plan), plan);
   retire_rows_early(manifest, plan);
   decide_on_copies(manifest, plan);
+  decide_on_pages(manifest, plan);
+  refuse_incomplete_templates(manifest, plan);
+  allow_for_background_work(manifest, plan);
   if (!plan.seed) plan.seed = fresh_seed;
   refuse_unknown_backend(plan.backend, place_of(plan, "run.backend"));  // it has defaults, too
   check_backend_options(plan);

@@ -46,8 +46,11 @@ def broker(_, path):
 
 
 def work(mode):
-    reached, count = time.monotonic(), 0
+    started = reached = time.monotonic()
+    count = 0
     while True:
+        if mode == "exits-after-a-second" and time.monotonic() > started + 1.2:
+            sys.exit(12)
         try:
             jobs = call("/take")
             reached = time.monotonic()

@@ -44,7 +44,7 @@ def route(method, path):
         return page(int(path.partition("from=")[2] or 0))
     shown = {"newest-17": orders[-17:], "oldest-20": orders[:20]}.get(mode, list(orders))
     numbers = [int(order) if order.isdigit() else order for order in shown]
-    return 200, {"orders": [{"id": order} for order in numbers]}
+    return 200, {"orders": [{"id": order, "row": row} for row, order in enumerate(numbers, 1)]}
 
 
 serve(route)

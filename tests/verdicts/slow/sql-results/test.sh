@@ -6,3 +6,6 @@ run 0 --workload ./types.lua
 printf '[invariants]\nno_rows = "-- SELECT k FROM kv"\n' >>target.toml
 run 254
 expect_output 'it is not a query'
+sed -i 's/^no_rows = .*/no_rows = "SELECT count(*) FROM kv WHERE k < 0"/' target.toml
+run 254
+expect_output 'always returns a row'

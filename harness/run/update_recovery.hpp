@@ -1,0 +1,33 @@
+// Finds an application, or one of its replicas, that accepts no more updates after healing. Final
+// reads cannot show that: they may come from a cache, another replica or the database itself.
+//
+// Cost: a set lookup for each completed update.
+#pragma once
+
+#include <set>
+#include <vector>
+
+#include "checkers/history/event.hpp"
+#include "harness/client.hpp"
+#include "harness/cluster.hpp"
+
+namespace faultrig {
+
+class UpdateRecovery {
+ public:
+  enum class Period { before_faults, under_faults, after_healing };
+
+  // `codec` tells updates from reads.
+  void see(const Event& event, Period period, const ClientCodec& codec);
+
+  // The nodes that should still serve an update. Until one has since healing, these are all that
+  // ever did. Then they are the others that did so before the first fault, if several did; a
+  // standby is not among them.
+  std::vector<NodeName> awaited() const;
+
+ private:
+  std::set<ProcessId> updating_;
+  std::set<NodeName> ever_served_, served_before_faults_, served_after_healing_;
+};
+
+}  // namespace faultrig

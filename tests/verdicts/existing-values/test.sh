@@ -1,0 +1,10 @@
+# shellcheck shell=bash
+# What was there before the run is not a value that nobody wrote, but a constant answer is still wrong.
+require python3
+run=(faultrig run ./target.toml --faults none --duration 1s --rate 100 --seed 1)
+expect_exit 0 "${run[@]}"
+expect_output 'a key had a value before any write'
+expect_exit 0 "${run[@]}" --set target.mode=zero-by-default
+expect_exit 1 "${run[@]}" --set target.mode=constant
+expect_exit 0 "${run[@]}" -w counter --set 'client.read=GET /count' --set 'client.add=PUT /count/{delta}'
+expect_output 'the counter began at 42'

@@ -1,0 +1,1 @@
+../../updates-after-healing/web.py

@@ -1,0 +1,8 @@
+# shellcheck shell=bash
+# Reads that work do not hide an API, or one replica, that accepts no more orders. A standby never had to.
+require python3
+expect_exit 1 faultrig run --plan plan.toml --set target.mode=gives-up
+expect_output 'INVALID: recovery api-1 had served updates earlier, but served none'
+expect_exit 1 faultrig run --plan plan.toml --set target.mode=api-2-gives-up -w set
+expect_output 'INVALID: recovery api-2 had served updates earlier'
+expect_exit 0 faultrig run --plan plan.toml --set target.mode=standby

@@ -1,0 +1,64 @@
+#include "workloads/application_replies.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+
+#include "checkers/history/whole.hpp"
+#include "workloads/parts.hpp"
+
+namespace faultrig {
+namespace {
+
+// The fields that lead to one of `wanted`, as `client.answer` has them; empty if there are none.
+std::string path_to_any(const std::set<Value>& wanted, const Value& within) {
+  if (!within.is_map()) return "";
+  for (const auto& [name, value] : within.as_map()) {
+    if (wanted.contains(value)) return name;
+    const std::string rest = path_to_any(wanted, value);
+    if (!rest.empty()) return fmt::format("{}.{}", name, rest);
+  }
+  return "";
+}
+
+}  // namespace
+
+Value as_number_if_possible(const Value& value) {
+  if (!value.is_string()) return value;
+  constexpr const char* digits = "0123456789";
+  std::string_view text = value.as_string();
+  if (const auto number = whole<std::int64_t>(text)) return *number;
+  text.remove_prefix(std::min(text.find_first_of(digits), text.size()));
+  const std::size_t length = std::min(text.find_first_not_of(digits), text.size());
+  std::string_view rest = text.substr(length);
+  if (rest.starts_with('.'))
+    rest.remove_prefix(std::min(rest.find_first_not_of('0', 1), rest.size()));
+  const auto number = whole<std::int64_t>(text.substr(0, length));
+  return number && rest.find_first_of(digits) == rest.npos ? Value(*number) : value;
+}
+
+bool shows_row_ids(const Value& list, std::int64_t skipped) {
+  return std::ranges::count(list.as_list(), Value(skipped)) > 0;
+}
+
+Completion row_ids_mistake(std::int64_t skipped) {
+  return {
+      Outcome::info, Value(),
+      fmt::format("malformed reply: the list has {}, which no client sent and which was not "
+                  "there before, so it seems to hold row IDs in place of the elements, or old rows "
+                  "that appeared late",
+                  skipped)};
+}
+
+Completion structure_mistake(const Value& read, const std::set<Value>& written) {
+  const std::string path = path_to_any(written, read);
+  Completion mistake = wrong_shape("a number", read);
+  if (path.empty()) return mistake;
+  mistake.error = fmt::format("{}; set `answer = \"{}\"`, or add that to `answer` after a dot",
+                              mistake.error.value_or(""), printable(path));
+  return mistake;
+}
+
+}  // namespace faultrig

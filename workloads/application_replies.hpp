@@ -1,0 +1,24 @@
+// Reads what an application returns for a request template, and recognizes responses that show a
+// mistake in the template. These become unreadable replies, which the check of the setup reports.
+#pragma once
+
+#include <cstdint>
+#include <set>
+
+#include "harness/client.hpp"
+
+namespace faultrig {
+
+// Many applications keep keys and amounts as strings, such as "17", "17.00" or "order-17".
+Value as_number_if_possible(const Value& value);
+
+// Row IDs count up as elements do, so a read of the wrong column would seem to work until a request
+// fails. Clients therefore skip the first unused number, which only such a read can return.
+bool shows_row_ids(const Value& list, std::int64_t skipped);
+Completion row_ids_mistake(std::int64_t skipped);
+
+// For a read of one key that returned a list or an object. Names the field that has one of the
+// written values, if there is one.
+Completion structure_mistake(const Value& read, const std::set<Value>& written);
+
+}  // namespace faultrig

@@ -1,0 +1,240 @@
+#include "workloads/existing_data.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "checkers/history/whole.hpp"
+#include "harness/generators/basics.hpp"
+#include "harness/generators/combinators.hpp"
+#include "harness/generators/run_facts.hpp"
+#include "harness/run/service.hpp"
+#include "workloads/application_replies.hpp"
+
+namespace faultrig {
+
+struct ExistingData {
+  enum class Kind { rows, count, keys };
+
+  Kind kind;
+  bool is_final = false;  // an update has been sent
+  std::set<Value> rows = {};
+  std::int64_t first_unused_element = 0;
+  std::optional<std::int64_t> skipped_element = {};  // until a read has shown a new one
+  bool has_read_number = false;
+  std::set<Value> written = {};  // until then
+  std::int64_t initial_count = 0;
+  bool has_values = false;  // some key had one before the first write
+};
+
+namespace {
+
+using DataKind = ExistingData::Kind;
+
+constexpr Duration first_read_gap = std::chrono::milliseconds(100);
+// Larger numbers, such as timestamps, are out of the reach of any run.
+constexpr std::int64_t max_reachable_row = 100'000'000;
+// No run writes this many values to one key.
+constexpr std::int64_t value_offset = 1'000'000;
+
+Value with_field(const Value& body, const std::string& name, Value value) {
+  Value::Map fields = body.as_map();
+  std::ranges::find(fields, name, &Value::Map::value_type::first)->second = std::move(value);
+  return {std::move(fields)};
+}
+
+class WithoutExistingData final : public ClientCodec {
+ public:
+  WithoutExistingData(std::unique_ptr<ClientCodec> inner, std::shared_ptr<ExistingData> data)
+      : inner_(std::move(inner)), data_(std::move(data)) {}
+
+  Value request(const Invocation& invocation) const override {
+    data_->is_final = data_->is_final || invocation.f != "read";
+    if (data_->skipped_element && invocation.value == Value(*data_->skipped_element)) {
+      data_->skipped_element.reset();  // `faultrig try` chooses its own elements
+    }
+    if (invocation.f == "write" && !data_->has_read_number) data_->written.insert(invocation.value);
+    Value body = inner_->request(invocation);
+    if (!data_->has_values) return body;
+    for (const char* field : {"value", "from", "to"}) {
+      if (!body.field_or_nil(field).is_integer()) continue;
+      body = with_field(body, field, body.integer_or(field, 0) + value_offset);
+    }
+    return body;
+  }
+  Completion reply(const Invocation& invocation, const Value& body) const override {
+    const Value* const value = invocation.f == "read" ? body.find("value") : nullptr;
+    if (value == nullptr) return inner_->reply(invocation, body);
+    if (data_->skipped_element && value->is_list() &&
+        shows_row_ids(*value, *data_->skipped_element)) {
+      return row_ids_mistake(*data_->skipped_element);
+    }
+    const bool is_structure = value->is_list() || value->is_map();
+    if (data_->kind == DataKind::keys && is_structure && !data_->has_read_number) {
+      return structure_mistake(*value, data_->written);
+    }
+    return inner_->reply(invocation, with_field(body, "value", new_part_of(*value)));
+  }
+  bool is_idempotent(const Invocation& invocation) const override {
+    return inner_->is_idempotent(invocation);
+  }
+
+ private:
+  Value new_part_of(const Value& value) const {
+    if (data_->kind == DataKind::rows && value.is_list()) return new_rows(value.as_list());
+    if (data_->kind == DataKind::count && value.is_integer()) return new_count(value.as_integer());
+    if (data_->kind == DataKind::keys && !value.is_nil()) return new_value(value);
+    return value;
+  }
+
+  Value new_rows(Value::List rows) const {
+    for (Value& row : rows) row = as_number_if_possible(row);
+    if (!data_->is_final) note_rows(rows);
+    std::erase_if(rows, [&](const Value& row) { return data_->rows.contains(row); });
+    if (!rows.empty()) data_->skipped_element.reset();
+    return {std::move(rows)};
+  }
+
+  void note_rows(const Value::List& rows) const {
+    std::int64_t highest = 0;
+    for (const Value& row : rows) {
+      data_->rows.insert(row);
+      if (row.is_integer() && row.as_integer() < max_reachable_row) {
+        highest = std::max(highest, row.as_integer());
+      }
+    }
+    data_->skipped_element = highest + 1;
+    data_->first_unused_element = highest + 2;
+  }
+
+  Value new_count(std::int64_t count) const {
+    if (!data_->is_final) data_->initial_count = count;
+    std::int64_t added = 0;
+    return __builtin_sub_overflow(count, data_->initial_count, &added) ? count : added;
+  }
+
+  Value new_value(const Value& read) const {
+    // A text column returns 17 as "17".
+    const auto parsed = read.is_string() ? whole<std::int64_t>(read.as_string()) : std::nullopt;
+    const Value value = parsed ? Value(*parsed) : read;
+    data_->has_read_number = data_->has_read_number || value.is_integer();
+    // `value_bytes` pads a number to a string, such as "42:kdhb".
+    const bool is_padded = value.is_string() && value.as_string().find_first_of("123456789") == 0;
+    if (value.is_list() || value.is_map() || is_padded) return value;
+    data_->has_values = data_->has_values || !data_->is_final;
+    if (!data_->has_values) return value;
+    const std::int64_t number = value.is_integer() ? value.as_integer() : 0;
+    const bool was_written = number > value_offset && number <= 2 * value_offset;
+    return was_written ? Value(number - value_offset) : Value();
+  }
+
+  std::unique_ptr<ClientCodec> inner_;
+  std::shared_ptr<ExistingData> data_;
+};
+
+// Makes the first reads one at a time, and then runs the load.
+class AfterFirstReads final : public Generator {
+ public:
+  AfterFirstReads(GeneratorPtr load, std::shared_ptr<const ExistingData> data, Duration timeout)
+      : load_(std::move(load)), data_(std::move(data)), timeout_(timeout) {
+    // Rows are numbered from 0 or from 1.
+    if (data_->kind == DataKind::keys) {
+      unread_ = {{"read", {}, Value(1)}, {"read", {}, Value(0)}};
+    }
+  }
+
+  Offer offer(const GeneratorContext& context) override {
+    if (!unread_.empty()) {
+      if (is_reading_) return Pending{};
+      if (context.now < next_read_) return Pending{next_read_};
+      return offer_now(unread_.back(), context);
+    }
+    Offer offer = load_.offer(context);
+    auto* const operation = std::get_if<OfferedOperation>(&offer);
+    if (operation != nullptr && operation->value.is_integer()) {
+      operation->value = operation->value.as_integer() + data_->first_unused_element;
+    }
+    return offer;
+  }
+  void take() override {
+    if (unread_.empty()) load_.take();
+  }
+  void update(const GeneratorContext& context, const GeneratorEvent& happened) override {
+    if (unread_.empty()) return load_.update(context, happened);
+    const Event& event = happened.event;
+    deadline_ = deadline_.value_or(event.time + timeout_);
+    is_reading_ = event.type == EventType::invoke;
+    if (is_reading_) return;
+    if (!should_repeat_first_read(event)) {
+      unread_.pop_back();
+    } else if (event.time >= deadline_ || is_held_up_by_faults(context)) {
+      unread_.clear();
+    } else {
+      next_read_ = event.time + first_read_gap;
+    }
+  }
+  std::unique_ptr<Generator> clone() const override {
+    return std::make_unique<AfterFirstReads>(*this);
+  }
+
+ private:
+  // A script's early faults need their load. Only a table is likely enough to have rows to wait
+  // for.
+  bool is_held_up_by_faults(const GeneratorContext& context) const {
+    return data_->kind != DataKind::rows && context.facts != nullptr &&
+           context.facts->faults_started > 0;
+  }
+
+  GeneratorPtr load_;
+  std::shared_ptr<const ExistingData> data_;
+  Duration timeout_;
+  std::vector<OperationSpec> unread_ = {{"read"}};  // the next one is last
+  bool is_reading_ = false;
+  std::optional<Time> deadline_;
+  Time next_read_{};
+};
+
+std::optional<DataKind> kind_of_data(const std::string& workload) {
+  if (workload == "set") return DataKind::rows;
+  if (workload == "counter") return DataKind::count;
+  const bool has_keys = workload == "register" || workload == "delete";
+  return has_keys ? std::optional(DataKind::keys) : std::nullopt;
+}
+
+}  // namespace
+
+std::shared_ptr<const ExistingData> avoid_existing_data(const std::string& name, Workload& workload,
+                                                        Duration first_read_timeout) {
+  const std::optional<DataKind> kind = kind_of_data(name);
+  if (!kind) return nullptr;
+  auto data = std::make_shared<ExistingData>(ExistingData{.kind = *kind});
+  workload.codec = std::make_unique<WithoutExistingData>(std::move(workload.codec), data);
+  workload.main = clients(
+      std::make_unique<AfterFirstReads>(std::move(workload.main), data, first_read_timeout));
+  return data;
+}
+
+std::string describe_avoidance(const ExistingData& data) {
+  if (data.initial_count != 0) {
+    return fmt::format("the counter began at {}, which the history subtracts from each read",
+                       data.initial_count);
+  }
+  if (!data.has_values) return "";
+  return fmt::format(
+      "a key had a value before any write, so clients added {} to the values that they wrote; the "
+      "history shows any other value as null",
+      value_offset);
+}
+
+bool should_repeat_first_read(const Event& completion) {
+  const std::string error = completion.error.value_or("");
+  const auto unavailable = static_cast<std::int64_t>(ErrorCode::temporarily_unavailable);
+  return transport_failure_of(error) || error_word(error) == error_name(unavailable) ||
+         error.find(": status 503") != error.npos;
+}
+
+}  // namespace faultrig

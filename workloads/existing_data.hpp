@@ -1,0 +1,32 @@
+// Lets a workload run against data that was there before, as an application's often is.
+//
+// The clients read before their first update, and the workload then avoids what they found:
+//   set        Existing rows are left out of every read, and new elements lie above their numbers.
+//   counter    The initial count is subtracted from every read.
+//   registers  If one of the first keys has a value, clients write much higher values, and any
+//              other value counts as that of an unwritten key.
+// Cost: a lookup for each element of a read.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "workloads/workload.hpp"
+
+namespace faultrig {
+
+struct ExistingData;
+
+// Requires an unscripted workload. Returns null, and changes nothing, for one that is not listed
+// above. The updates begin after `first_read_timeout`, even if no read has succeeded.
+std::shared_ptr<const ExistingData> avoid_existing_data(const std::string& name, Workload& workload,
+                                                        Duration first_read_timeout);
+
+// How the history differs from the requests and responses; empty if it does not.
+std::string describe_avoidance(const ExistingData& data);
+
+// Whether a first read that ended so is worth repeating. A list may not exist before its first
+// element, so only a system that is unavailable is asked again.
+bool should_repeat_first_read(const Event& completion);
+
+}  // namespace faultrig
