@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <set>
 
@@ -111,9 +112,14 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
     const auto first = std::ranges::find_if(operations, [&](const Operation& operation) {
       return operation.invoke_time >= *recovery.unserved_since;
     });
-    const std::span<const Operation> unserved(first, operations.end());
+    // Updates may have been served before the final reads began.
+    const auto last_ok = std::ranges::find(operations.rbegin(), std::make_reverse_iterator(first),
+                                           Outcome::ok, &Operation::outcome);
+    const bool has_updates = last_ok.base() != first;
+    const std::span<const Operation> unserved(last_ok.base(), operations.end());
     is_slow = may_be_too_slow({operations.begin(), first}, unserved, record.plan.timeout);
-    verdict.reasons.push_back(fmt::format("the cluster served no request in the {}", waited));
+    verdict.reasons.push_back(fmt::format("the cluster served no {} in the {}",
+                                          has_updates ? "final read" : "request", waited));
     verdict.reasons.push_back(
         fmt::format("all nodes were running and reachable from {} on, and {} failed: {}",
                     seconds(*recovery.unserved_since), counted(unserved.size(), "request"),

@@ -80,6 +80,8 @@ void ProgressWatch::see(const Event& event) {
   const auto invoked = invoked_.extract(event.process);
   // A request that went straight to the database says nothing about the application.
   if (invoked.empty() || unasked_.contains(event.node)) return;
+  // A server may listen long before it serves, and needs that time again after a restart.
+  if (event.type == EventType::ok && latencies_.empty() && ready_) ready_ = event.time;
   if (event.type == EventType::ok) latencies_[event.f] = event.time - invoked.mapped();
   if (is_service(event)) {
     has_served_since_resuming_ = has_served_since_resuming_ || std::exchange(is_resumed_, false);

@@ -18,6 +18,7 @@ struct SetOptions {
   bool is_broadcast = false;
   Promise promise = Promise::eventual;
   Duration quiet{};
+  Duration within{};  // for a missing element to appear
   bool has_final_reads = true;
   bool whole_reads = true;
   bool may_lag = false;           // nothing says how soon the nodes agree
@@ -27,7 +28,7 @@ struct SetOptions {
 
 SetOptions read_set_options(const Options& options) {
   expect_workload_options(options, {"bodies", "consistency", "promise", "add_weight", "read_weight",
-                                    "quiet_ms", "final_reads", "whole_reads"});
+                                    "quiet_ms", "final_reads", "whole_reads", "within_ms"});
   SetOptions set;
   const std::string bodies = options.text("bodies", "g-set");
   if (bodies != "g-set" && bodies != "broadcast") {
@@ -37,6 +38,7 @@ SetOptions read_set_options(const Options& options) {
   set.is_broadcast = bodies == "broadcast";
   set.promise = read_promise(options, Promise::eventual);
   set.quiet = read_quiet(options);
+  set.within = options.milliseconds("within_ms", {}, {}, std::chrono::minutes(10));
   set.has_final_reads = read_final_reads(options);
   set.whole_reads = options.boolean("whole_reads", true);
   set.may_lag = set.promise == Promise::eventual && !options.has("quiet_ms");
@@ -64,13 +66,14 @@ auto shows_all(std::shared_ptr<const KnownElements> known) {
 }
 
 // Where the nodes promise to agree, a first round shows that clients are served before the wait.
-GeneratorPtr final_reads(const WorkloadSettings& settings, Duration quiet,
+GeneratorPtr final_reads(const WorkloadSettings& settings, const SetOptions& set,
                          std::shared_ptr<const KnownElements> known) {
   FinalPhase last;
   last.steps = [](std::size_t, std::size_t) {
     return std::vector<OperationSpec>{{"read", Value("final")}};
   };
-  last.quiet = std::max(quiet, Duration(settings.convergence));
+  last.quiet = std::max(set.quiet, Duration(settings.convergence));
+  last.max_lag = set.within;
   last.patience = settings.settle;
   if (known != nullptr) last.nothing_is_missing = shows_all(std::move(known));
   if (settings.convergence.count() == 0) return final_operations(std::move(last));
@@ -127,7 +130,8 @@ WorkloadMaker read_set_workload(const RunPlan& plan) {
     workload.codec = std::make_unique<SetCodec>(set.is_broadcast ? "messages" : "value", known);
     workload.main = main_phase(settings, set_load(set));
     workload.probe = probe_with({"read"});
-    if (set.has_final_reads) workload.final = final_reads(settings, set.quiet, known);
+    if (set.has_final_reads) workload.final = final_reads(settings, set, known);
+    workload.final_wait = 3 * set.within;  // as long as the nodes may go on changing
     workload.sieve = set_sieve();
     std::unique_ptr<Checker> checker = make_invariant_checker("set-full", set.promise);
     if (!set.whole_reads) checker = allowing_for_pages(std::move(checker));

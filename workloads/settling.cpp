@@ -34,7 +34,7 @@ class Settling final : public Generator {
  public:
   Settling(std::shared_ptr<const FinalPhase> phase, const GeneratorContext& context)
       : phase_(std::move(phase)),
-        unrest_(context.facts->unrest),
+        unrest_(std::max(context.facts->unrest, phase_->max_lag)),
         earliest_(context.now + phase_->quiet),
         last_news_(context.now) {
     // What shows at the first look that nothing is missing need not be looked at before.
@@ -116,7 +116,7 @@ class Settling final : public Generator {
 
   // When the nodes are, or have to pass for being, at rest, if nothing else happens.
   Time rests_at() const {
-    const Time latest = earliest_ + phase_->patience * max_timeouts;
+    const Time latest = earliest_ + std::max(phase_->patience, phase_->max_lag) * max_timeouts;
     if (nothing_is_missing_) return earliest_;
     const Duration silence = all_have_answered() ? unrest_ : std::max(unrest_, phase_->patience);
     return std::clamp(last_news_ + silence, earliest_, latest);

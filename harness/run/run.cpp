@@ -420,6 +420,7 @@ class RunInProgress {
       is_asking = completed() > before && is_able_to_serve();
     }
     if (is_asking) record_.recovery->without_updates = updates_.awaited();
+    served_after_healing_ = false;  // reads have to show that they work too
   }
 
   std::int64_t completed() const { return history_->ok() + history_->fail() + history_->info(); }

@@ -27,6 +27,11 @@ constexpr std::chrono::milliseconds invariant_interval{500}, invariant_timeout{5
 constexpr int max_rejections = 4;
 constexpr Duration max_drain_time = std::chrono::minutes(10);
 
+Duration time_to_settle(const RunPlan& plan) {
+  return std::max(plan.settle, plan.workload_options.milliseconds("within_ms", {}, {},
+                                                                  std::chrono::minutes(10)));
+}
+
 bool states_deadline(const RunPlan& plan) {
   return plan.workload_options.has("within_ms") || plan.settle != RunPlan().settle;
 }
@@ -37,6 +42,12 @@ bool is_aggregate(const std::string& sql) {
   static const LogExpression filter(R"(\b(group|having|over|except|intersect|offset)\b)");
   const std::string text = strings::lower_case(sql);
   return aggregate.is_in(text) && !filter.is_in(text);
+}
+
+// Such as WITH gone AS (DELETE FROM orders RETURNING id) SELECT ..., which passes for a query.
+bool changes_rows(const std::string& sql) {
+  static const LogExpression change(R"(\bas\s*\(\s*(insert|update|delete|merge)\s)");
+  return change.is_in(strings::lower_case(sql));
 }
 
 std::string offending_rows(const Value::List& rows) {
@@ -53,9 +64,13 @@ std::string offending_rows(const Value::List& rows) {
 class SqlInvariantWatch final : public RunObserver {
  public:
   SqlInvariantWatch(const TargetManifest& manifest, const RunPlan& plan, ClientNetwork& network)
-      : settle_(plan.settle), has_deadline_(states_deadline(plan)) {
+      : settle_(time_to_settle(plan)), has_deadline_(states_deadline(plan)) {
     const auto run = std::make_shared<ClientRun>();
     for (const SqlInvariant& invariant : manifest.invariants) {
+      if (changes_rows(invariant.sql)) {
+        throw invariant.place.error(fmt::format("invariant `{}` changes rows", invariant.name),
+                                    "write a SELECT that returns the offending rows");
+      }
       const Service& service = *find_service(manifest, invariant.service);
       const ClientMaker make = raw_service_client(service, run, invariant.place);
       queries_.push_back({invariant, replica_names(service).front(),

@@ -157,6 +157,23 @@ std::string pitfall_of_causality() {
          "must wait for it.";
 }
 
+std::string pitfall_in_run(const std::string& pitfall, const RunRecord& record) {
+  const auto had = [&](std::string_view family) {
+    return std::ranges::any_of(record.faults, [&](const FaultRecord& fault) {
+      return fault.took_effect && fault.family == family;
+    });
+  };
+  const bool is_about_replicas = pitfall == lost_words ||
+                                 pitfall == pitfall_of(Shape::stale_read) ||
+                                 pitfall == pitfall_of(Shape::value_went_back);
+  if (record.nodes.size() != 1 || !is_about_replicas) {
+    return pitfall == lost_words && !record.nodes.empty() && record.faults.empty() ? "" : pitfall;
+  }
+  if (had("power")) return "A power failure loses writes that were acknowledged before an fsync.";
+  if (had("disk")) return "A write may have been acknowledged although storing it had failed.";
+  return had("kill") ? "A restart loses writes that were acknowledged while still in memory." : "";
+}
+
 std::string pitfall_of_totals() {
   return "Wrong totals often come from transfers that are seen half done, or of which only one "
          "half survived a failure.";

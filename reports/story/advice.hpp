@@ -42,5 +42,7 @@ std::string pitfall_of(const BrokenProperties& evidence, std::string_view checke
 std::string pitfall_of(const BrokenInvariant& broken);
 std::string pitfall_of_causality();
 std::string pitfall_of_totals();
+// One of these, or what takes its place if the run lacks the replicas or faults that it speaks of.
+std::string pitfall_in_run(const std::string& pitfall, const RunRecord& record);
 
 }  // namespace faultrig

@@ -246,6 +246,7 @@ Chapter chapter_of(const Report& report, const Verdict& verdict) {
   if (chapter.doubts.empty() && !chapter.operations.empty()) {
     chapter.doubts = doubts_about(report, std::nullopt);
   }
+  if (report.record != nullptr) chapter.pitfall = pitfall_in_run(chapter.pitfall, *report.record);
   explain_for_application(report, verdict, chapter);
   // For the verdict that too little succeeded.
   if (verdict.checker == checks::activity && verdict.validity == Validity::unknown) {

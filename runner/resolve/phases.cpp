@@ -168,9 +168,11 @@ void decide_on_pages(const TargetManifest& manifest, RunPlan& plan) {
 
 // An application may add an element in the background. The final reads end once none is missing.
 void allow_for_background_work(const TargetManifest& manifest, RunPlan& plan) {
-  if (plan.workload == "set" && is_application(manifest) && !plan.is_given(&RunPlan::settle)) {
-    plan.settle = std::chrono::duration_cast<std::chrono::milliseconds>(max_redelivery_time);
-  }
+  Options& options = plan.workload_options;
+  const bool is_stated =
+      options.has("within_ms") || options.has("quiet_ms") || plan.is_given(&RunPlan::settle);
+  if (plan.workload != "set" || !is_application(manifest) || is_stated) return;
+  options.set("within_ms", max_redelivery_time / std::chrono::milliseconds(1));
 }
 
 // Without its key or value, a request would make a correct system look wrong.

@@ -1,1 +1,1 @@
-../../updates-after-healing/shop.py
+../updates-after-healing/shop.py

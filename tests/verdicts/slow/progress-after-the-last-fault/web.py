@@ -1,1 +1,1 @@
-../../updates-after-healing/web.py
+../updates-after-healing/web.py

@@ -9,3 +9,6 @@ expect_output 'it is not a query'
 sed -i 's/^no_rows = .*/no_rows = "SELECT count(*) FROM kv WHERE k < 0"/' target.toml
 run 254
 expect_output 'always returns a row'
+sed -i 's/^no_rows = .*/no_rows = "WITH d AS (DELETE FROM kv RETURNING k) SELECT k FROM d WHERE k < 0"/' target.toml
+run 254
+expect_output 'changes rows'

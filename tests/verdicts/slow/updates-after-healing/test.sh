@@ -6,3 +6,5 @@ expect_output 'INVALID: recovery api-1 had served updates earlier, but served no
 expect_exit 1 faultrig run --plan plan.toml --set target.mode=api-2-gives-up -w set
 expect_output 'INVALID: recovery api-2 had served updates earlier'
 expect_exit 0 faultrig run --plan plan.toml --set target.mode=standby
+expect_exit 1 faultrig run --plan plan.toml --set target.mode=loses-its-index --settle 1s
+expect_output 'INVALID: recovery The cluster served no final read'

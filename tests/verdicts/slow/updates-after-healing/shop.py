@@ -21,6 +21,8 @@ def is_refusing(method):
     mode, node = sys.argv[2:]
     if mode == "backs-off":
         return time.monotonic() < failed_at + 11
+    if mode == "loses-its-index":
+        return method == "GET"
     return method == "POST" and mode in ("gives-up", f"{node}-gives-up")
 
 
