@@ -34,6 +34,7 @@
 #include "harness/stored_files.hpp"
 #include "nemesis/nemesis.hpp"
 #include "nemesis/waits.hpp"
+#include "workloads/application_replies.hpp"
 #include "workloads/existing_data.hpp"
 #include "workloads/lua/named_script.hpp"
 #include "workloads/stop_on_anomaly.hpp"
@@ -118,6 +119,12 @@ std::chrono::milliseconds length_of(const std::vector<ScriptedFault>& script) {
 bool uses_own_data(const RunPlan& plan, const TargetManifest& manifest) {
   return plan.workload_script.empty() && has_user_setup(plan, manifest) &&
          (manifest.client.has("read") || plan.client_options.has("read"));
+}
+
+TemplateFacts facts_of_templates(const RunPlan& plan, const TargetManifest& manifest) {
+  Options client = manifest.client;
+  client.take(plan.client_options);
+  return {max_setup_wait(plan), has_other_path(client.text("read", ""), client.text("write", ""))};
 }
 
 // In a replicated store, an update after healing may repair the very divergence that the final
@@ -292,7 +299,7 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
   Workload& workload = script.workload;
   const auto existing_data =
       !is_simulated && uses_own_data(plan, manifest)
-          ? avoid_existing_data(plan.workload, workload, max_setup_wait(plan))
+          ? avoid_existing_data(plan.workload, workload, facts_of_templates(plan, manifest))
           : nullptr;
   const bool resumes_load = !is_simulated && checks_updates_after_healing(plan, manifest);
   if (resumes_load) workload.main = resumable(std::move(workload.main));

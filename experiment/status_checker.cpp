@@ -83,6 +83,7 @@ void StatusChecker::take(const NodeName& name, const std::string& line, Time now
   if (is_query) take_query(report);
   const auto leader = leader_ && !is_query ? leader_->fields_in(line) : std::nullopt;
   const auto led_term = leader ? term_in(*leader_, *leader, line) : std::nullopt;
+  has_leader_line_ = has_leader_line_ || leader;
   if (leader) take_term(Source::leader, *leader, led_term, report);
   if (role_change_ && !is_query) take_inferred(report, led_term.has_value());
   if (const auto fields = term_ ? term_->fields_in(line) : std::nullopt) {
@@ -201,7 +202,9 @@ void StatusChecker::take_vote(const Value& fields, Report report) {
 void StatusChecker::take_state(const Value& fields, Report report) {
   const auto index = integer_field(fields, "index");
   const Value* const hash = fields.find("hash");
-  if (!index || hash == nullptr || hash->is_nil()) return;
+  if (hash == nullptr || hash->is_nil()) return;
+  has_hash_without_index_ = has_hash_without_index_ || !index;
+  if (!index) return;
   nodes_[report.node].index = index;
   report.value = integer_field(fields, "hash") ? Value(*integer_field(fields, "hash")) : *hash;
   const auto [entry, is_new] = states_.try_emplace({*index, group_in(fields)}, report);
@@ -293,6 +296,9 @@ void StatusChecker::note_in(RunRecord& record) const {
     record.warnings.push_back(fmt::format(
         "the term of {} fell to 0, which was taken for a restart within its process", node));
   }
+  if (record.ready && leader_ && !has_leader_line_) {
+    record.warnings.emplace_back("leaders were not checked: no line matched `roles.leader_log`");
+  }
   if (!record.ready || !(term_ || vote_ || state_ || has_query_)) return;
   std::vector<std::string>& not_checked = record.status.emplace(counts_).not_checked;
   if (term_ && !has_term_line_) not_checked.emplace_back("no line matched `roles.term_log`");
@@ -303,6 +309,10 @@ void StatusChecker::note_in(RunRecord& record) const {
   // A run may well pass without a vote, or without two reports of one index.
   if (vote_ && !has_vote_line_) {
     record.warnings.emplace_back("votes were not checked: no line matched `roles.vote_log`");
+  }
+  if (states_.empty() && has_hash_without_index_) {
+    record.warnings.emplace_back(
+        "states were not compared: `hash` came without an integer `index`");
   }
   if (!states_.empty() && counts_.states == 0) {
     record.warnings.emplace_back("states were not compared: no index was reported twice");

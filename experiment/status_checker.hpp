@@ -105,6 +105,7 @@ class StatusChecker {
   std::optional<BrokenInvariant> inferred_violation_;
   bool knows_role_changes_ = false;  // one was also a line of `leader_log`
   bool has_term_line_ = false, has_vote_line_ = false, has_state_line_ = false;
+  bool has_leader_line_ = false, has_hash_without_index_ = false;
   bool has_query_result_ = false;
   bool has_sole_voter_ = false;
   std::set<NodeName> restarted_within_;  // their terms fell to 0

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "checkers/history/whole.hpp"
+#include "checkers/strings.hpp"
 #include "workloads/parts.hpp"
 
 namespace faultrig {
@@ -21,6 +22,14 @@ std::string path_to_any(const std::set<Value>& wanted, const Value& within) {
     if (!rest.empty()) return fmt::format("{}.{}", name, rest);
   }
   return "";
+}
+
+// What lies between the method and {key}; empty if the path has no key.
+std::string path_before_key(const std::string& request) {
+  const std::size_t begin = request.find(" /"), key = request.find("{key}");
+  const bool is_in_path =
+      begin < key && key != request.npos && request.find_first_of(" ?", begin + 1) > key;
+  return is_in_path ? strings::lower_case(request.substr(begin + 1, key - begin - 1)) : "";
 }
 
 }  // namespace
@@ -59,6 +68,22 @@ Completion structure_mistake(const Value& read, const std::set<Value>& written) 
   mistake.error = fmt::format("{}; set `answer = \"{}\"`, or add that to `answer` after a dot",
                               mistake.error.value_or(""), printable(path));
   return mistake;
+}
+
+bool has_other_path(const std::string& read, const std::string& write) {
+  const std::string from = path_before_key(read), to = path_before_key(write);
+  const auto names = [](const std::string& path, std::initializer_list<const char*> verbs) {
+    return std::ranges::any_of(
+        verbs, [&](const char* verb) { return path.find(fmt::format("/{}/", verb)) != path.npos; });
+  };
+  return !from.empty() && !to.empty() && from != to && !names(from, {"get", "read"}) &&
+         !names(to, {"put", "set", "write"});
+}
+
+Completion read_path_mistake() {
+  return {Outcome::info, Value(),
+          "malformed reply: status 404 although writes succeed, from another path than that of "
+          "`client.write`"};
 }
 
 }  // namespace faultrig

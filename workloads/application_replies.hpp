@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <set>
+#include <string>
 
 #include "harness/client.hpp"
 
@@ -20,5 +21,12 @@ Completion row_ids_mistake(std::int64_t skipped);
 // For a read of one key that returned a list or an object. Names the field that has one of the
 // written values, if there is one.
 Completion structure_mistake(const Value& read, const std::set<Value>& written);
+
+// Whether two HTTP templates, such as "GET /item/{key}" and "PUT /items/{key} {value}", seem meant
+// to name one resource and do not. Paths that name an operation, such as /get/{key}, differ on
+// purpose.
+bool has_other_path(const std::string& read, const std::string& write);
+// For status 404 from such a read, until one has returned a value.
+Completion read_path_mistake();
 
 }  // namespace faultrig

@@ -21,7 +21,9 @@ struct ExistingData {
   enum class Kind { rows, count, keys };
 
   Kind kind;
-  bool is_final = false;  // an update has been sent
+  bool doubts_read_path;
+  bool has_written = false;  // a write has succeeded
+  bool is_final = false;     // an update has been sent
   std::set<Value> rows = {};
   std::int64_t first_unused_element = 0;
   std::optional<std::int64_t> skipped_element = {};  // until a read has shown a new one
@@ -68,6 +70,8 @@ class WithoutExistingData final : public ClientCodec {
   }
   Completion reply(const Invocation& invocation, const Value& body) const override {
     const Value* const value = invocation.f == "read" ? body.find("value") : nullptr;
+    data_->has_written = data_->has_written || body.string_or("type", "") == "write_ok";
+    if (invocation.f == "read" && is_wrong_path(body)) return read_path_mistake();
     if (value == nullptr) return inner_->reply(invocation, body);
     if (data_->skipped_element && value->is_list() &&
         shows_row_ids(*value, *data_->skipped_element)) {
@@ -84,6 +88,11 @@ class WithoutExistingData final : public ClientCodec {
   }
 
  private:
+  bool is_wrong_path(const Value& body) const {
+    return data_->doubts_read_path && data_->has_written && !data_->has_read_number &&
+           body.integer_or("code", 0) == static_cast<std::int64_t>(ErrorCode::key_does_not_exist);
+  }
+
   Value new_part_of(const Value& value) const {
     if (data_->kind == DataKind::rows && value.is_list()) return new_rows(value.as_list());
     if (data_->kind == DataKind::count && value.is_integer()) return new_count(value.as_integer());
@@ -208,13 +217,14 @@ std::optional<DataKind> kind_of_data(const std::string& workload) {
 }  // namespace
 
 std::shared_ptr<const ExistingData> avoid_existing_data(const std::string& name, Workload& workload,
-                                                        Duration first_read_timeout) {
+                                                        const TemplateFacts& facts) {
   const std::optional<DataKind> kind = kind_of_data(name);
   if (!kind) return nullptr;
-  auto data = std::make_shared<ExistingData>(ExistingData{.kind = *kind});
+  auto data = std::make_shared<ExistingData>(
+      ExistingData{*kind, facts.reads_other_path && name == "register"});
   workload.codec = std::make_unique<WithoutExistingData>(std::move(workload.codec), data);
   workload.main = clients(
-      std::make_unique<AfterFirstReads>(std::move(workload.main), data, first_read_timeout));
+      std::make_unique<AfterFirstReads>(std::move(workload.main), data, facts.first_read_timeout));
   return data;
 }
 

@@ -17,10 +17,15 @@ namespace faultrig {
 
 struct ExistingData;
 
+struct TemplateFacts {
+  Duration first_read_timeout{};  // updates begin after it, even if no read has succeeded
+  bool reads_other_path = false;  // see has_other_path in application_replies.hpp
+};
+
 // Requires an unscripted workload. Returns null, and changes nothing, for one that is not listed
-// above. The updates begin after `first_read_timeout`, even if no read has succeeded.
+// above.
 std::shared_ptr<const ExistingData> avoid_existing_data(const std::string& name, Workload& workload,
-                                                        Duration first_read_timeout);
+                                                        const TemplateFacts& facts);
 
 // How the history differs from the requests and responses; empty if it does not.
 std::string describe_avoidance(const ExistingData& data);

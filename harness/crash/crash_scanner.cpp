@@ -214,7 +214,10 @@ bool mentions_disk_error(std::string_view text) {
   return contains_any(
       text, {"o space left", "nput/output error", "ENOSPC", "EIO", "enospc", ",eio", ", eio",
              ":eio", "I/O error", "i/o error", "disk is full", "signal SIGBUS",
-             "unsafe memory access", "SyncFailedException", "iostream error"});
+             "unsafe memory access", "SyncFailedException", "iostream error",
+             // Storage libraries have their own words for it.
+             "unable to open database file", "SQLITE_CANTOPEN", "SQLITE_FULL", "SQLITE_IOERR",
+             "IO error", "IOError", "StorageFull", "DiskFull", "isk full", "Writing to file"});
 }
 
 bool mentions_full_disk(std::string_view text) {

@@ -4,6 +4,8 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cerrno>
+#include <cstring>
 
 #include "checkers/history/whole.hpp"
 #include "harness/client.hpp"
@@ -58,7 +60,8 @@ FailureKind kind_of_failure(const Event& event) {
       status == 408 || status == 429 || (status >= 502 && status <= 504)) {
     return FailureKind::unavailable;
   }
-  if (status / 100 == 4 || has_error_code(error, {not_supported, malformed_request})) {
+  if (status / 100 == 4 || status == 501 ||
+      has_error_code(error, {not_supported, malformed_request})) {
     return FailureKind::refused;
   }
   const bool is_unreadable =
@@ -79,6 +82,7 @@ bool has_user_setup(const RunPlan& plan, const TargetManifest& manifest) {
 std::string advice_on_error(const std::string& error, const std::string& operation, bool is_http) {
   const auto says = [&](std::string_view words) { return error.find(words) != std::string::npos; };
   if (says("expected a number")) return "Set `client.answer` to the field that holds the value.";
+  if (says("from another path")) return "Check the path of `client.read`.";
   if (says("row IDs")) {
     return "Have `client.read` and `client.answer` return the column or field that holds "
            "{element}.";
@@ -100,6 +104,7 @@ std::string advice_on_error(const std::string& error, const std::string& operati
   if (error_word(error) == "not-supported") {
     return fmt::format("Add `unsupported = [\"{}\"]` at the top of the manifest.", operation);
   }
+  if (says(std::strerror(ECONNREFUSED))) return "Check the port that the clients use.";
   if (transport_failure_of(error) == TransportFailure::timed_out) {
     return "Check `client.protocol` and the port, or allow more time with --timeout.";
   }
@@ -147,6 +152,12 @@ void SetupCheck::see(const Event& event, bool has_faults) {
   }
   const auto request = in_flight_.extract(event.process);
   if (request.empty() || error_word(event.error.value_or("")) == cut_off_word) return;
+  if (event.error.value_or("").ends_with(std::strerror(ECONNREFUSED))) {
+    refusals_.count += has_faults ? 0 : 1;
+    refusals_.last = event;
+  } else {
+    has_connected_ = true;
+  }
   if (event.type == EventType::ok || kind_of_failure(event) == FailureKind::declined) {
     note_success(event, request.mapped());
   } else {
@@ -254,8 +265,11 @@ bool SetupCheck::holds_faults(Time now) const {
 }
 
 void SetupCheck::conclude(RunRecord& record) {
+  if (!has_connected_ && refusals_.count >= min_rejections) reject_request(refusals_);
   for (const auto& [name, kind] : kinds_) {
-    if (is_always_rejected(kind) && is_evident(kind)) reject_request(kind.rejections);
+    const Rejections& rejections = kind.rejections;
+    const bool has_lasted = rejections.last.time - rejections.first >= short_timeout_;
+    if (is_always_rejected(kind) && (is_evident(kind) || has_lasted)) reject_request(rejections);
     if (record.recovery && name == last_failed_kind_ && kind.is_suspect && !kind.has_succeeded) {
       record.recovery->setup_doubt = fmt::format(
           "no `{}` request has worked in this run, so the setup may be wrong; check it with "

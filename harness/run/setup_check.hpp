@@ -98,7 +98,8 @@ class SetupCheck {
   std::optional<Time> began_, first_success_;
   Time next_poll_{};
   std::string last_failed_kind_;
-  bool has_update_ = false, has_read_back_ = false;
+  Rejections refusals_;  // of connections, for all kinds; they count only if there is nothing else
+  bool has_connected_ = false, has_update_ = false, has_read_back_ = false;
   std::optional<EnvironmentError> error_;
 };
 

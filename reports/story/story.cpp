@@ -74,6 +74,12 @@ void explain_violation(const BrokenInvariant& broken, const RunRecord& record, C
   chapter.steps = std::move(steps);
   chapter.when = "at " + seconds(broken.at);
   chapter.pitfall = pitfall_of(broken);
+  const bool is_calm = record.faults.empty() || record.faults.front().started > broken.at;
+  if (broken.property == "election-safety" && is_calm && !record.simulation) {
+    chapter.pitfall =
+        "No fault had been injected yet. Check that only a leader logs what `[roles]` looks for, "
+        "and that an election needs a majority.";
+  }
 }
 
 void explain_broken_rule(const Report& report, Chapter& chapter) {

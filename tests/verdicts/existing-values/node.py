@@ -12,6 +12,8 @@ count = 42
 def route(method, path):
     global count
     _, key, *argument = path.split("/")
+    if key == "old":
+        return 404, "no such route"
     with lock:
         if key == "count":
             count += int(argument[0]) if argument else 0
