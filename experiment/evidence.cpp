@@ -57,6 +57,11 @@ Duration longest_with_majority(std::span<const FaultRecord> faults, const Names&
       if (fault.started > from || fault.ended.value_or(Time::max()) <= from) continue;
       is_any = true;
       damage.add(damage_of(fault, nodes));
+      // A single node has links only to its clients.
+      const FaultDescription* const known = find_fault(fault.kind);
+      if (nodes.size() == 1 && known != nullptr && known->subject == FaultSubject::links) {
+        damage.held.insert(nodes.front());
+      }
     }
     const bool has_majority = is_any && nodes_lost(damage) <= minority;
     now = has_majority ? now + (to - from) : Duration{};
