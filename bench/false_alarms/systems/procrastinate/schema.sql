@@ -1,0 +1,1 @@
+CREATE TABLE shipped (id bigserial PRIMARY KEY, number bigint NOT NULL);
