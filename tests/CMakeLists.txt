@@ -350,3 +350,5 @@ add_test(NAME dev.says_what_a_machine_lacks COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/
 set_tests_properties(dev.says_what_a_machine_lacks PROPERTIES LABELS quick)
 add_test(NAME bench.real_bugs_are_matched COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/bench/real_bugs_test.py)
 set_tests_properties(bench.real_bugs_are_matched PROPERTIES ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/bench/real_bugs)
+add_test(NAME bench.false_alarms_are_counted COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/bench/false_alarms_test.py)
+set_tests_properties(bench.false_alarms_are_counted PROPERTIES LABELS quick TIMEOUT 120)
