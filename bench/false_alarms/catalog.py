@@ -71,16 +71,22 @@ def digest(text: str, paths: Iterable[Path]) -> str:
     return result.hexdigest()[:12]
 
 
+def programs_of(faultrig: Path) -> list[Path]:
+    """An installed faultrig is a small launcher for the program in libexec."""
+    return [faultrig, faultrig.parent.parent / "libexec/faultrig/faultrig"]
+
+
+def build_times(faultrig: Path) -> list[int]:
+    return [path.stat().st_mtime_ns for path in programs_of(faultrig) if path.exists()]
+
+
 def fingerprint(system: System, faultrig: Path) -> str:
     """Results may be added up only if they have the same fingerprint."""
-    prefix = faultrig.parent.parent
-    recipes = prefix / "share/faultrig/targets"
+    recipes = faultrig.parent.parent / "share/faultrig/targets"
     if not recipes.is_dir():
         recipes = SOURCES.parent.parent / "targets"
-    # An installed faultrig is a small launcher for the program in libexec.
-    programs = [faultrig, prefix / "libexec/faultrig/faultrig"]
     used = [recipes / name for name in [system.name, *SERVICE_RECIPES]]
-    return digest(system.source_digest(), programs + used)
+    return digest(system.source_digest(), programs_of(faultrig) + used)
 
 
 def build(system: System, output: Path) -> str:

@@ -17,7 +17,8 @@ import time
 from dataclasses import dataclass
 from pathlib import Path
 
-from catalog import SOURCES, BuildError, System, build, fingerprint, read_known_bugs, read_systems
+from catalog import SOURCES, BuildError, System, build, build_times, fingerprint
+from catalog import read_known_bugs, read_systems
 from outcomes import Journal, Outcome, delete_valid_runs, read_outcome
 from summary import has_alarm, summary
 
@@ -25,6 +26,10 @@ RUNS_PER_ROUND = 36  # For each system. A search needs this many to try most fam
 RUNS_PER_SINGLE_RUN = 6
 MAX_ERRORS_IN_A_ROW = 3
 POLL_SECONDS = 0.05
+
+
+class ProgramChanged(Exception):
+    """faultrig was rebuilt during the measurement."""
 
 
 @dataclass(frozen=True)
@@ -39,6 +44,7 @@ class Step:
 class Measurement:
     def __init__(self, systems: list[System], options: argparse.Namespace, journal: Journal):
         self.systems, self.options, self.journal = systems, options, journal
+        self.build_times = build_times(options.faultrig)
         self.fingerprints = {one.name: fingerprint(one, options.faultrig) for one in systems}
         self.targets: dict[str, str] = {}
         self.broken: dict[str, str] = {}  # Why a system was given up.
@@ -93,6 +99,8 @@ class Measurement:
         while sum(step.system.weight for step in self.steps) > max(limit, 0):
             time.sleep(POLL_SECONDS)
             for step in [step for step in self.steps if step.process.poll() is not None]:
+                if build_times(self.options.faultrig) != self.build_times:
+                    raise ProgramChanged(f"{self.options.faultrig} has changed")
                 self.steps.remove(step)
                 self.record(step)
 
@@ -192,6 +200,8 @@ def main() -> int:
     except KeyboardInterrupt:
         was_stopped = True
         print("\nStopping. The same command will resume.", file=sys.stderr)
+    except ProgramChanged as error:
+        measurement.broken["all"] = str(error)
     finally:
         measurement.stop()
     results = {system.name: measurement.outcomes(system) for system in systems}

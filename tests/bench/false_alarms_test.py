@@ -36,7 +36,9 @@ word, _, text = (script[number - 1] if number <= len(script) else "valid").parti
 if word == "signal":
     os.kill(os.getppid(), int(text))
     signal.pause()
-if word == "error":
+if word == "rebuild":
+    os.utime(__file__, (0, 0))
+if word in ("error", "rebuild"):
     sys.exit(3)
 runs = Path(flag("--runs"))
 if "--search" not in sys.argv:
@@ -177,6 +179,11 @@ class Driver(unittest.TestCase):
         self.fake.write_text(FAKE + "# another build")
         self.assertEqual(self.measure("--report"), 0)
         self.assertEqual(self.row("total")[0], 0)
+
+    def test_a_rebuild_of_faultrig_ends_the_measurement(self) -> None:
+        self.script("valid", "rebuild")
+        self.assertEqual(self.measure(), 3)
+        self.assertEqual(self.row("total"), [1, 0, 1, 0, 0, 0])
 
     def test_a_system_that_cannot_be_built_is_an_error(self) -> None:
         self.write_catalog("echo no compiler; false")
