@@ -95,14 +95,14 @@ class Measurement:
         result = outcome.error or f"{counts}, {outcome.invalid} invalid"
         print(f"{done:>5} of {self.options.runs}  {outcome.folder}: {result}", file=sys.stderr)
 
-    def wait_until_weight_is(self, limit: int) -> None:
-        while sum(step.system.weight for step in self.steps) > max(limit, 0):
+    def wait_for_a_step(self) -> None:
+        while not (ended := [step for step in self.steps if step.process.poll() is not None]):
             time.sleep(POLL_SECONDS)
-            for step in [step for step in self.steps if step.process.poll() is not None]:
-                if build_times(self.options.faultrig) != self.build_times:
-                    raise ProgramChanged(f"{self.options.faultrig} has changed")
-                self.steps.remove(step)
-                self.record(step)
+        if build_times(self.options.faultrig) != self.build_times:
+            raise ProgramChanged(f"{self.options.faultrig} has changed")
+        for step in ended:
+            self.steps.remove(step)
+            self.record(step)
 
     def stop(self) -> None:
         for step in self.steps:
@@ -111,27 +111,35 @@ class Measurement:
             step.process.wait()
             shutil.rmtree(self.options.output / step.outcome.folder, ignore_errors=True)
 
-    def run_round(self, goal: int) -> None:
-        """Brings every system to `goal` runs."""
-        singles = math.ceil(goal / RUNS_PER_SINGLE_RUN)
-        missing = {one.name: singles - self.runs(one, is_search=False) for one in self.systems}
-        # The systems take turns, and those that an interruption left behind come first.
-        for level in range(singles, 0, -1):
-            for system in self.systems:
-                if missing[system.name] >= level:
-                    self.wait_until_weight_is(self.options.jobs - system.weight)
-                    if system.name not in self.broken:
-                        self.start(system)
-        self.wait_until_weight_is(0)
-        # A search uses the whole host. Its budget may end it early, and then another one follows.
-        while due := [
-            (system, left)
-            for system in self.systems
-            if system.name not in self.broken
-            and (left := goal - singles - self.runs(system, is_search=True)) > 0
-        ]:
-            self.start(*max(due, key=lambda pair: pair[1]))
-            self.wait_until_weight_is(0)
+    def make_single_runs(self, goal: int) -> None:
+        """The systems take turns, and those that an interruption left behind come first."""
+        missing = {one.name: goal - self.runs(one, is_search=False) for one in self.systems}
+        for level in range(goal, 0, -1):
+            for system in [one for one in self.systems if missing[one.name] >= level]:
+                room = max(self.options.jobs - system.weight, 0)
+                while sum(step.system.weight for step in self.steps) > room:
+                    self.wait_for_a_step()
+                if system.name not in self.broken:
+                    self.start(system)
+        while self.steps:
+            self.wait_for_a_step()
+
+    def make_searches(self, goal: int) -> None:
+        """A search adds runs only while the host has room, so a second one just fills its waits."""
+        while True:
+            excluded = {*self.broken, *(step.system.name for step in self.steps)}
+            due = [
+                (system, left)
+                for system in self.systems
+                if system.name not in excluded
+                and (left := goal - self.runs(system, is_search=True)) > 0
+            ]
+            if due and len(self.steps) < self.options.searches:
+                self.start(*max(due, key=lambda pair: pair[1]))
+            elif self.steps:
+                self.wait_for_a_step()
+            else:
+                return
 
     def run(self) -> None:
         for system in self.systems:
@@ -143,7 +151,10 @@ class Measurement:
         share = math.ceil(self.options.runs / len(self.systems))
         rounds = math.ceil(share / RUNS_PER_ROUND)
         for number in range(1, rounds + 1):
-            self.run_round(share * number // rounds)
+            goal = share * number // rounds
+            singles = math.ceil(goal / RUNS_PER_SINGLE_RUN)
+            self.make_single_runs(singles)
+            self.make_searches(goal - singles)
 
 
 def positive(text: str) -> int:
@@ -166,6 +177,7 @@ def parse_options() -> tuple[argparse.Namespace, list[System]]:
     add("--runs", type=positive, default=1000, help="runs of all systems together, at least")
     add("--budget", metavar="TIME", default="6m", help="time limit for each search")
     add("--jobs", type=positive, default=3 * cores, help="small single runs at the same time")
+    add("--searches", type=positive, default=2, help="searches at the same time")
     add("--output", type=Path, default="build/false_alarms", help="folder for builds and results")
     add("--report", action="store_true", help="print the results so far, and run nothing")
     add("--catalog", type=Path, default=SOURCES, help="folder with systems.toml")

@@ -101,7 +101,8 @@ class Driver(unittest.TestCase):
 
     def measure(self, *flags: str) -> int:
         command = [sys.executable, "-B", str(SOURCES / "driver.py"), "--faultrig", str(self.fake)]
-        command += ["--catalog", ".", "--output", "out", "--jobs", "1", "--runs", "12", *flags]
+        command += ["--catalog", ".", "--output", "out", "--jobs", "1", "--searches", "1"]
+        command += ["--runs", "12", *flags]
         result = subprocess.run(
             command, cwd=self.folder, capture_output=True, text=True, timeout=60
         )
@@ -154,6 +155,10 @@ class Driver(unittest.TestCase):
         self.assertEqual(self.measure("--runs", "144"), 0)
         self.assertEqual(self.calls(), (["etcd", "shop"] * 6 + ["etcd search", "shop search"]) * 2)
         self.assertEqual(self.row("total")[0], 144)
+
+    def test_steps_side_by_side_make_no_surplus_runs(self) -> None:
+        self.assertEqual(self.measure("--runs", "36", "--jobs", "4", "--searches", "3"), 0)
+        self.assertEqual(self.row("total"), [36, 30, 36, 0, 0, 0])
 
     def test_it_resumes_after_a_signal(self) -> None:
         for number, code in [(signal.SIGINT, 130), (signal.SIGTERM, 130), (signal.SIGKILL, -9)]:
