@@ -204,7 +204,8 @@ def main() -> int:
         print(f"./dev false-alarms: another measurement uses {options.output}", file=sys.stderr)
         return 3
     measurement = Measurement(systems, options, journal)
-    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    for number in (signal.SIGINT, signal.SIGTERM):
+        signal.signal(number, signal.default_int_handler)
     was_stopped = False
     try:
         if not options.report:
