@@ -36,6 +36,7 @@ ProgressWatch::ProgressWatch(const TargetManifest& manifest, const RunPlan& plan
   RunPlan promised = plan;
   promise_progress(promised, manifest);
   within_ = promised.progress;
+  is_raised_ = manifest.progress.fixed.count() > 0 && manifest.progress.fixed < within_;
 }
 
 void ProgressWatch::follow(RunParts& parts, RunCallbacks& callbacks) {
@@ -84,6 +85,7 @@ void ProgressWatch::see(const Event& event) {
   if (event.type == EventType::ok && latencies_.empty() && ready_) ready_ = event.time;
   if (event.type == EventType::ok) latencies_[event.f] = event.time - invoked.mapped();
   if (is_service(event)) {
+    last_service_ = event.time;
     has_served_since_resuming_ = has_served_since_resuming_ || std::exchange(is_resumed_, false);
     const bool is_longest =
         !longest_wait_ || event.time - began_ > *longest_wait_->reached - longest_wait_->begun;
@@ -127,6 +129,12 @@ void ProgressWatch::look(Time now) {
   const std::vector<FaultRecord>& records = injector_->records();
   const auto active = std::ranges::count(records, std::optional<Time>(), &FaultRecord::ended);
   const std::pair faults(records.size(), static_cast<std::size_t>(active));
+  const auto is_active_stall = [](const FaultRecord& one) {
+    return one.kind == "stall" && !one.ended;
+  };
+  const bool is_unserved = last_service_ && now > *last_service_ + within_ && !unserved_.empty();
+  has_outage_under_stalls_ =
+      has_outage_under_stalls_ || (is_unserved && std::ranges::any_of(records, is_active_stall));
   const std::vector<NodeName> majority = healthy_majority(now);
   const bool has_changed = faults != faults_ || majority != majority_;
   faults_ = faults;
@@ -245,6 +253,10 @@ std::string ProgressWatch::why_unchecked() const {
         "--clients or a longer --timeout",
         within_.count(), untried_);
   }
+  if (has_outage_under_stalls_) {
+    return fmt::format("no client was served for {} ms, but thread stalls may explain that",
+                       within_.count());
+  }
   if (!longest_wait_) return "no client was served while a majority was healthy and connected";
   if (*longest_wait_->reached - longest_wait_->begun > within_) {
     return fmt::format("one wait took longer than {} ms, but too few requests were sent during it",
@@ -256,6 +268,10 @@ std::string ProgressWatch::why_unchecked() const {
 void ProgressWatch::note_in(RunRecord& record) {
   if (slowed_down_) record.slowed_down = slowed_down_;
   if (within_.count() == 0 || !record.main_ended) return;
+  if (is_raised_) {
+    record.warnings.push_back(
+        fmt::format("`progress.within` was raised to its minimum of {} ms", within_.count()));
+  }
   const std::string why = why_unchecked();
   if (violation_ || why.empty()) {
     record.progress = violation_ ? violation_ : longest_wait_;

@@ -83,6 +83,9 @@ class ProgressWatch final : public RunObserver {
   std::optional<ProgressRecord> longest_wait_;  // that ended with a client being served
   NodeName untried_;                            // it had too few requests while the time ran out
   std::string starvation_;
+  std::optional<Time> last_service_;
+  bool has_outage_under_stalls_ = false;  // for longer than `within_`
+  bool is_raised_ = false;                // the manifest states a limit below the minimum
 };
 
 }  // namespace faultrig

@@ -27,6 +27,8 @@ constexpr std::size_t max_final_retries = 50;
 constexpr int final_attempts = 3;
 constexpr std::size_t concurrent_rounds = 10, concurrent_copies = 3;
 constexpr Duration min_read_gap = milliseconds(500), max_read_gap = seconds(5);
+// A queue may look for expired leases only once a minute, and then retry after a delay.
+constexpr Duration max_interrupted_job_wait = std::chrono::minutes(3);
 constexpr Duration max_backlog_wait = std::chrono::minutes(10);
 // How long to watch for late duplicates, if effects appear at once and if they lag.
 constexpr Duration watch_of_direct_effects = seconds(3), watch_of_background_work = seconds(10);
@@ -254,11 +256,15 @@ class EffectFinalPhase final : public Generator {
     const bool is_complete = ledger_->is_complete();
     if (is_complete && rules.at_least_once) return first + seconds(1);
     if (rules.within) return first + *rules.within;
-    if (!is_complete)
-      return std::min(last_arrival_ + max_redelivery_time, first + max_backlog_wait);
-    if (!ledger_->has_lag()) return first + watch_of_direct_effects;
     // A fault may have interrupted a job, which runs again when its lease has expired.
     const bool had_faults = context.facts != nullptr && context.facts->faults_started > 0;
+    if (!is_complete) {
+      const Duration wait = had_faults && ledger_->has_overtaken_request()
+                                ? max_interrupted_job_wait
+                                : max_redelivery_time;
+      return std::min(last_arrival_ + wait, first + max_backlog_wait);
+    }
+    if (!ledger_->has_lag()) return first + watch_of_direct_effects;
     return had_faults ? first + max_redelivery_time : first + watch_of_background_work;
   }
 
@@ -301,6 +307,12 @@ void RequestLedger::note_read(ProcessId process, const Value::List& elements) {
       std::ranges::find_if(accepted_, [&](const Value& one) { return !shown.contains(one); });
   is_complete_ = missing == accepted_.end();
   has_lag_ = has_lag_ || std::cmp_less(missing - accepted_.begin(), accepted_before_read_[process]);
+}
+
+bool RequestLedger::has_overtaken_request() const {
+  const auto has_arrived = [&](const Value& element) { return arrived_.contains(element); };
+  return !accepted_.empty() && has_arrived(accepted_.back()) &&
+         !std::ranges::all_of(accepted_, has_arrived);
 }
 
 std::int64_t RequestLedger::unused_after(std::int64_t last) const {

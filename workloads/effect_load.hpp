@@ -41,6 +41,8 @@ class RequestLedger {
 
   std::size_t arrived() const { return arrived_.size(); }  // requests that some read has shown
   bool is_complete() const { return is_complete_; }  // the last read showed all accepted requests
+  // Whether an accepted request has never been seen, although the newest one has.
+  bool has_overtaken_request() const;
   bool has_duplicate() const { return has_duplicate_; }
   // Whether some read lacked a request that had been accepted before it began.
   bool has_lag() const { return has_lag_; }

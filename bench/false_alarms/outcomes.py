@@ -4,7 +4,6 @@ import dataclasses
 import fcntl
 import json
 import os
-import re
 import shutil
 from collections import Counter
 from dataclasses import dataclass, field
@@ -70,13 +69,12 @@ def read_run(outcome: Outcome, step: Path) -> None:
 
 
 def causes_in_search(search: Path, summary: dict[str, Any]) -> dict[str, int]:
-    """findings.json only counts the unknown runs. The page links an example of each cause."""
+    """The summary names an example of each cause."""
     causes: Counter[str] = Counter()
-    page = (search / "index.html").read_text()
-    section = page.partition("<h2>Runs without a verdict</h2>")[2].partition("<h2>")[0]
-    for runs, folder in re.findall(r"<b>(\d+) runs?</b>.*href='(.*)/report.html'", section):
-        if (search / folder / "verdict.json").exists():
-            causes[cause_of_unknown(read_json(search / folder / "verdict.json"))] += int(runs)
+    for entry in summary.get("unknown_causes", []):  # Older releases do not list them.
+        verdict = search / entry["folder"] / "verdict.json"
+        if verdict.exists():
+            causes[cause_of_unknown(read_json(verdict))] += entry["runs"]
     for finding in summary["unconfirmed"]:
         causes[f"unconfirmed: {finding['name']}"] += finding["runs"]
     causes["not stated"] += summary["unknown"]

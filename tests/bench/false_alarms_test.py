@@ -48,7 +48,7 @@ else:
     first, last = map(int, flag("--seeds").split(".."))
     summary = {"valid": last - first + 1, "invalid": 0, "unknown": 0, "attempts": 7,
                "findings": [], "unconfirmed": []}
-    search, page = runs / "searches/0001-search", ""
+    search = runs / "searches/0001-search"
     write_run(search / "1/0001-run", "valid")
     if word == "short":
         summary["valid"] = 1
@@ -61,10 +61,8 @@ else:
             {"check": "revisioned-kv", "reasons": [reason], "runs": 1, "folder": "2/0001-run"}
             for reason in text.split("|")]
     if word == "unknown":
-        page = ("<h2>Runs without a verdict</h2>\n<p><b>2 runs</b> like this: no read succeeded "
-                "<a href='2/0001-run/report.html'>Open the report</a></p>")
+        summary["unknown_causes"] = [{"reason": text, "runs": 2, "folder": "2/0001-run"}]
     (search / "findings.json").write_text(json.dumps(summary))
-    (search / "index.html").write_text(page)
     (runs / "searches/latest").symlink_to(search.name)
 sys.exit({"invalid": 1, "unknown": 2}.get(word, 0))
 '''
