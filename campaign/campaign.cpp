@@ -159,6 +159,8 @@ class CampaignLoop {
     if (is_cut_short) ignore_goals(trial->result);
     const bool has_finding = trial->result.validity == Validity::invalid;
     if (!request.is_stored) review(*trial);
+    // The interruption came during its control runs.
+    if (!trial->unconfirmed.empty() && options_.cancellation.is_by_signal()) is_cancelled_ = true;
     if (options_.observe) options_.observe(*trial);
     if (is_cut_short && !has_finding) return;
     record(index, std::move(*trial), std::move(controls));

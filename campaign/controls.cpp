@@ -149,7 +149,13 @@ class ControlRuns::Examination {
     }
     if (suspicion.empty() && one.is_complete) {
       one.is_confirmed = true;
-      one.reason = fmt::format("it needs the faults, and {} do not explain it", instruments_);
+      const bool fails_anyway =
+          std::ranges::any_of(runs_[ControlKind::without_faults],
+                              [](const Trial& run) { return !run.result.findings.empty(); });
+      one.reason =
+          fmt::format("{}, and {} do not explain it",
+                      fails_anyway ? "the system also fails without faults" : "it needs the faults",
+                      instruments_);
       return;
     }
     if (one.is_complete && recurs_without_instruments(one, plain_runs)) return;

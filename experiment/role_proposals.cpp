@@ -9,6 +9,7 @@
 #include <sstream>
 
 #include "checkers/history/shown_text.hpp"
+#include "checkers/strings.hpp"
 #include "experiment/status_checker.hpp"
 #include "harness/store.hpp"
 
@@ -124,6 +125,26 @@ bool shows_violation(const TargetManifest& manifest,
   return !checker.violations().empty();
 }
 
+// Each group of a node has terms of its own, so one term has two leaders, or one leader twice.
+// Patterns that ignore the group would then break invariants.
+bool has_several_groups(const std::map<std::string, std::string>& logs) {
+  TargetManifest leaders;
+  leaders.leader_log = proposal_for(leader_shapes(), logs).pattern;
+  if (!leaders.leader_log.empty() && shows_violation(leaders, logs)) return true;
+  const LogExpression role_change(role_change_pattern());
+  return std::ranges::any_of(logs, [&](const auto& log) {
+    std::istringstream lines(log.second);
+    std::set<Value> leaderships;
+    for (std::string line; std::getline(lines, line);) {
+      const std::optional<Value> fields = role_change.fields_in(line);
+      const bool is_leader =
+          fields && strings::lower_case(fields->string_or("role", "")) == "leader";
+      if (is_leader && !leaderships.insert(*fields).second) return true;
+    }
+    return false;
+  });
+}
+
 // [catch_up] needs a position that every node logs at every change. One that is logged only at the
 // start or at a snapshot makes a correct node look as if it had stayed behind.
 bool follows_every_change(const std::string& pattern,
@@ -158,7 +179,7 @@ std::vector<RoleProposal> propose_roles(const TargetManifest& manifest,
     proposals.push_back({"roles", key, std::move(proposal.pattern), std::move(proposal.example)});
   };
   const StatusSources& given = manifest.status;
-  if (!manifest.has_one_leader_per_term) return {};
+  if (!manifest.has_one_leader_per_term || has_several_groups(logs)) return {};
   if (manifest.leader_event.empty()) {
     propose(
         "leader_log", leader_shapes(), [](TargetManifest & it) -> auto& { return it.leader_log; });

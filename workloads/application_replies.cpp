@@ -49,7 +49,9 @@ Value as_number_if_possible(const Value& value) {
 }
 
 bool shows_row_ids(const Value& list, std::int64_t skipped) {
-  return std::ranges::count(list.as_list(), Value(skipped)) > 0;
+  const Value number = skipped, text = std::to_string(skipped);
+  return std::ranges::any_of(list.as_list(),
+                             [&](const Value& one) { return one == number || one == text; });
 }
 
 Completion row_ids_mistake(std::int64_t skipped) {

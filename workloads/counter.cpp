@@ -1,5 +1,9 @@
 #include "workloads/counter.hpp"
 
+#include <algorithm>
+#include <memory>
+#include <utility>
+
 #include "checkers/invariants/activity.hpp"
 #include "harness/generators/basics.hpp"
 #include "workloads/final_operations.hpp"
@@ -19,18 +23,21 @@ struct CounterOptions {
   Promise promise = Promise::eventual;
   Duration quiet{};
   bool has_final_reads = true;
+  Duration within{};  // for an acknowledged delta to appear
 };
 
 CounterOptions read_counter_options(const Options& options) {
-  expect_workload_options(options, {"max", "most", "negative", "consistency", "promise",
-                                    "add_weight", "read_weight", "quiet_ms", "final_reads"});
+  expect_workload_options(
+      options, {"max", "most", "negative", "consistency", "promise", "add_weight", "read_weight",
+                "quiet_ms", "final_reads", "within_ms"});
   const Deltas usual;
   return {read_weights(options, {{"add", 2}, {"read", 1}}),
           {options.integer(options.has("max") ? "max" : "most", usual.most, 1, 1'000'000'000),
            options.boolean("negative", usual.negative)},
           read_promise(options, Promise::eventual),
           read_quiet(options),
-          read_final_reads(options)};
+          read_final_reads(options),
+          options.milliseconds("within_ms", {}, {}, std::chrono::minutes(10))};
 }
 
 std::int64_t draw_delta(const Deltas& deltas, Random& random) {
@@ -46,6 +53,28 @@ GeneratorPtr counter_load(const std::vector<KindWeight>& kinds, const Deltas& de
         return OperationSpec{kind, Value(draw_delta(deltas, *context.random))};
       });
 }
+
+// Adds up the deltas that were acknowledged.
+class SummingCodec final : public ClientCodec {
+ public:
+  explicit SummingCodec(std::shared_ptr<std::int64_t> sum) : sum_(std::move(sum)) {}
+
+  Value request(const Invocation& invocation) const override { return inner_.request(invocation); }
+  Completion reply(const Invocation& invocation, const Value& body) const override {
+    Completion completion = inner_.reply(invocation, body);
+    if (invocation.f == "add" && completion.outcome == Outcome::ok) {
+      *sum_ += invocation.value.as_integer();
+    }
+    return completion;
+  }
+  bool is_idempotent(const Invocation& invocation) const override {
+    return inner_.is_idempotent(invocation);
+  }
+
+ private:
+  CounterCodec inner_;
+  std::shared_ptr<std::int64_t> sum_;
+};
 
 }  // namespace
 
@@ -82,6 +111,17 @@ WorkloadMaker read_counter_workload(const RunPlan& plan) {
     };
     last.quiet = counter.quiet;
     last.patience = settings.settle;
+    if (counter.within > Duration{} && settings.script.empty()) {
+      const auto sum = std::make_shared<std::int64_t>(0);
+      workload.codec = std::make_unique<SummingCodec>(sum);
+      workload.final_wait = 3 * counter.within;  // as long as the nodes may go on changing
+      last.max_lag = counter.within;
+      last.is_behind = [sum](const LastAnswers& answers) {
+        return std::ranges::any_of(answers, [&](const std::vector<Value>& of_node) {
+          return of_node.front().as_integer() < *sum;
+        });
+      };
+    }
     if (counter.has_final_reads) workload.final = final_operations(std::move(last));
     workload.checkers.push_back(make_invariant_checker("counter", counter.promise));
     workload.checkers.push_back(

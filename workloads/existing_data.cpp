@@ -95,7 +95,11 @@ class WithoutExistingData final : public ClientCodec {
 
   Value new_part_of(const Value& value) const {
     if (data_->kind == DataKind::rows && value.is_list()) return new_rows(value.as_list());
-    if (data_->kind == DataKind::count && value.is_integer()) return new_count(value.as_integer());
+    if (data_->kind == DataKind::count) {
+      // Drivers return a sum as a string, and as null if there are no rows.
+      const Value count = value.is_nil() ? Value(0) : as_number_if_possible(value);
+      if (count.is_integer()) return new_count(count.as_integer());
+    }
     if (data_->kind == DataKind::keys && !value.is_nil()) return new_value(value);
     return value;
   }

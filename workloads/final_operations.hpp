@@ -26,10 +26,12 @@ struct FinalPhase {
   std::function<bool(const Event&)> is_done = [](const Event&) { return true; };
   Duration quiet{};     // before the first operation, for replicas to agree
   Duration patience{};  // from then on
-  Duration max_lag{};   // how long the nodes may say nothing new before they count as at rest
   // Whether all nodes show all that clients know of, so that nothing can be on its way. Empty:
   // nobody can tell.
   std::function<bool(const LastAnswers&)> nothing_is_missing = {};
+  // How long the nodes may say nothing new, while `is_behind` says that they lack something.
+  Duration max_lag{};
+  std::function<bool(const LastAnswers&)> is_behind = [](const LastAnswers&) { return true; };
 };
 
 GeneratorPtr final_operations(FinalPhase phase);

@@ -34,7 +34,7 @@ class Settling final : public Generator {
  public:
   Settling(std::shared_ptr<const FinalPhase> phase, const GeneratorContext& context)
       : phase_(std::move(phase)),
-        unrest_(std::max(context.facts->unrest, phase_->max_lag)),
+        unrest_(context.facts->unrest),
         earliest_(context.now + phase_->quiet),
         last_news_(context.now) {
     // What shows at the first look that nothing is missing need not be looked at before.
@@ -98,27 +98,35 @@ class Settling final : public Generator {
     asker.next = 0;
     asker.not_before = event.time + between_rounds;
     if (!nothing_is_missing_) nothing_is_missing_ = sees_everything();
+    is_behind_ =
+        phase_->max_lag > unrest_ && all_have_answered() && phase_->is_behind(last_answers());
   }
 
   bool all_have_answered() const {
     return !askers_.empty() && std::ranges::all_of(askers_, &Asker::has_answered);
   }
 
-  bool sees_everything() const {
-    if (!phase_->nothing_is_missing || !all_have_answered()) return false;
+  // Requires that all have answered.
+  LastAnswers last_answers() const {
     LastAnswers all;
     for (const Asker& asker : askers_) {
       std::vector<Value>& own = all.emplace_back();
       for (const auto& answer : asker.answers) own.push_back(*answer);
     }
-    return phase_->nothing_is_missing(all);
+    return all;
+  }
+
+  bool sees_everything() const {
+    return phase_->nothing_is_missing && all_have_answered() &&
+           phase_->nothing_is_missing(last_answers());
   }
 
   // When the nodes are, or have to pass for being, at rest, if nothing else happens.
   Time rests_at() const {
     const Time latest = earliest_ + std::max(phase_->patience, phase_->max_lag) * max_timeouts;
     if (nothing_is_missing_) return earliest_;
-    const Duration silence = all_have_answered() ? unrest_ : std::max(unrest_, phase_->patience);
+    const Duration unrest = is_behind_ ? phase_->max_lag : unrest_;
+    const Duration silence = all_have_answered() ? unrest : std::max(unrest, phase_->patience);
     return std::clamp(last_news_ + silence, earliest_, latest);
   }
 
@@ -139,7 +147,7 @@ class Settling final : public Generator {
   Duration unrest_;
   Time earliest_;   // for the last word
   Time last_news_;  // when a node said something new
-  bool nothing_is_missing_ = false;
+  bool nothing_is_missing_ = false, is_behind_ = false;
   std::vector<Asker> askers_;
   GeneratorPtr last_word_;  // nullptr until the nodes are at rest
 };

@@ -1,4 +1,5 @@
 #include "harness/run/run.hpp"
+#include "harness/faults/fault_catalog.hpp"
 #include "harness/run/leader_routing.hpp"
 
 #include <fmt/format.h>
@@ -136,11 +137,18 @@ class RunInProgress {
     watch_.look_at_everything();
     record_.main_ended = now();
     if (waited_for_.empty()) return;
+    const bool was_in_vain =
+        std::ranges::none_of(injector_.records(),
+                             [&](const FaultRecord& one) {
+                               return one.took_effect &&
+                                      (one.kind == waited_for_ || one.family == waited_for_);
+                             }) &&
+        find_fault(waited_for_) != nullptr;
     const std::chrono::duration<double> more =
         *record_.main_ended - *record_.ready - plan_.duration;
-    record_.warnings.push_back(
-        fmt::format("the main phase continued for {:.1f} s, waiting for a {} fault to take effect",
-                    more.count(), waited_for_));
+    record_.warnings.push_back(fmt::format(
+        "the main phase continued for {:.1f} s, waiting for a {} fault to take effect{}",
+        more.count(), waited_for_, was_in_vain ? ", but none did" : ""));
   }
 
   void note(const Event& event) {

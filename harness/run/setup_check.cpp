@@ -82,7 +82,7 @@ bool has_user_setup(const RunPlan& plan, const TargetManifest& manifest) {
 std::string advice_on_error(const std::string& error, const std::string& operation, bool is_http) {
   const auto says = [&](std::string_view words) { return error.find(words) != std::string::npos; };
   if (says("expected a number")) return "Set `client.answer` to the field that holds the value.";
-  if (says("from another path")) return "Check the path of `client.read`.";
+  if (says("from another path")) return "Check that both requests address the same data.";
   if (says("row IDs")) {
     return "Have `client.read` and `client.answer` return the column or field that holds "
            "{element}.";

@@ -9,8 +9,8 @@
 #include <deque>
 #include <limits>
 #include <optional>
+#include <utility>
 
-#include "checkers/invariants/applications.hpp"
 #include "checkers/strings.hpp"
 #include "harness/client.hpp"
 #include "harness/node/message.hpp"
@@ -25,6 +25,8 @@ namespace {
 constexpr std::chrono::milliseconds invariant_interval{500}, invariant_timeout{5'000};
 // An application may create its tables at the first request.
 constexpr int max_rejections = 4;
+// An eventual invariant may wait for a lease of a minute to expire, and for a backlog to drain.
+constexpr Duration max_idle_time = std::chrono::seconds(75);
 constexpr Duration max_drain_time = std::chrono::minutes(10);
 
 Duration time_to_settle(const RunPlan& plan) {
@@ -42,6 +44,13 @@ bool is_aggregate(const std::string& sql) {
   static const LogExpression filter(R"(\b(group|having|over|except|intersect|offset)\b)");
   const std::string text = strings::lower_case(sql);
   return aggregate.is_in(text) && !filter.is_in(text);
+}
+
+// The single 0, null or boolean of a query that computes its verdict itself.
+bool is_verdict_row(const Value& row) {
+  if (row.as_list().size() != 1) return false;
+  const Value& field = row.as_list().front();
+  return field.is_nil() || field == Value(0) || field == Value(false) || field == Value(true);
 }
 
 // Such as WITH gone AS (DELETE FROM orders RETURNING id) SELECT ..., which passes for a query.
@@ -80,7 +89,11 @@ class SqlInvariantWatch final : public RunObserver {
 
   void follow(RunParts& parts, RunCallbacks& callbacks) override {
     driver_ = &parts.driver;
-    callbacks.progress.join([this](const RunProgress& progress) { phase_ = progress.phase; });
+    callbacks.progress.join([this](const RunProgress& progress) {
+      if (std::exchange(phase_, progress.phase) == RunPhase::starting && phase_ == RunPhase::main) {
+        check_before_load();
+      }
+    });
     callbacks.should_stop.join([this] {
       if (phase_ == RunPhase::main) send_due_queries();
       loop_.poll();
@@ -128,7 +141,7 @@ class SqlInvariantWatch final : public RunObserver {
     int rejections = 0;
     int late_rejections = 0;  // after it had worked
     std::string late_rejection = {};
-    // Of an eventual one: the fewest rows after healing, and when they last became fewer.
+    // The fewest rows that an eventual one has returned after healing, and when that was.
     std::size_t min_rows = std::numeric_limits<std::size_t>::max();
     std::optional<Time> last_progress = {};
     std::string error = {};
@@ -160,7 +173,9 @@ class SqlInvariantWatch final : public RunObserver {
     const Value* const answer = std::get_if<Value>(&result);
     const Value* const rows = answer == nullptr ? nullptr : answer->find("rows");
     if (rows == nullptr) return take_error(query, result);
-    if (!query.has_worked && rows->as_list().size() == 1 && is_aggregate(query.invariant.sql)) {
+    const bool is_one_row = !query.has_worked && rows->as_list().size() == 1;
+    if (is_one_row && (is_aggregate(query.invariant.sql) ||
+                       (is_before_load_ && is_verdict_row(rows->as_list().front())))) {
       throw query.invariant.place.error(
           fmt::format("invariant `{}` always returns a row", query.invariant.name),
           "an invariant must return no rows; select the offending rows, or add a HAVING clause");
@@ -175,14 +190,17 @@ class SqlInvariantWatch final : public RunObserver {
       query.min_rows = rows->as_list().size();
       query.last_progress = driver_->now();
     }
-    query.violation =
-        BrokenInvariant{query.invariant.name,
-                        fmt::format("the query `{}` {} {}", query.invariant.name,
-                                    query.invariant.is_eventual ? "still returned" : "returned",
-                                    offending_rows(rows->as_list())),
-                        {},
-                        driver_->now(),
-                        query.node};
+    query.violation = BrokenInvariant{
+        query.invariant.name,
+        fmt::format("the query `{}` {} {}{}", query.invariant.name,
+                    query.invariant.is_eventual ? "still returned" : "returned",
+                    offending_rows(rows->as_list()),
+                    is_before_load_
+                        ? " before the first request, so check the initial data and the query"
+                        : ""),
+        {},
+        driver_->now(),
+        query.node};
   }
 
   static void take_error(Query& query, const RpcResult& result) {
@@ -202,10 +220,19 @@ class SqlInvariantWatch final : public RunObserver {
                                                   query.invariant.name, query.error));
   }
 
-  // Without a stated deadline, an eventual invariant waits for as long as a lost job would.
   bool is_overdue(const Query& query) const {
     if (has_deadline_ || !query.last_progress) return last_check_ >= *final_since_ + settle_;
-    return last_check_ >= *query.last_progress + max_redelivery_time;
+    return last_check_ >= *query.last_progress + max_idle_time;
+  }
+
+  void check_before_load() {
+    is_before_load_ = true;
+    const Time deadline = driver_->now() + invariant_interval;
+    send_due_queries();
+    while (std::ranges::any_of(queries_, &Query::is_in_flight) && driver_->now() < deadline) {
+      loop_.run_one_for(std::chrono::milliseconds(20));
+    }
+    is_before_load_ = false;
   }
 
   // Returns whether there is nothing more to wait for.
@@ -228,6 +255,7 @@ class SqlInvariantWatch final : public RunObserver {
   bool has_deadline_;  // the user has said how long an eventual invariant may take
   Driver* driver_ = nullptr;
   RunPhase phase_ = RunPhase::starting;
+  bool is_before_load_ = false;
   std::optional<Time> final_since_;
   Time last_check_{};  // after healing
 };

@@ -1,7 +1,6 @@
 #include "reports/story/unanswered.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>
@@ -160,9 +159,13 @@ std::string nothing_succeeded(std::span<const Operation> operations) {
     ++unanswered[words];
   }
   if (!was_answered) return "No request was answered: " + counts_of(unanswered);
-  const std::vector<std::string> errors = frequent_errors(operations);
+  std::vector<std::string> errors = frequent_errors(operations);
+  constexpr std::string_view conjunction = "and ";  // `listed` adds its own
+  if (!errors.empty() && errors.back().starts_with(conjunction)) {
+    errors.back().erase(0, conjunction.size());
+  }
   const std::string what = !errors.empty()
-                               ? fmt::format("{}", fmt::join(errors, "; "))
+                               ? listed(errors)
                                : fmt::format("{} failed, and the outcome of {} is unknown", failed,
                                              operations.size() - failed);
   return fmt::format("None of {} succeeded: {}", counted(operations.size(), "operation"), what);

@@ -166,12 +166,13 @@ void decide_on_pages(const TargetManifest& manifest, RunPlan& plan) {
   plan.workload_options.set("whole_reads", is_statement(manifest, read) && !has_bound);
 }
 
-// An application may add an element in the background. The final reads end once none is missing.
+// An application may apply an update in the background. The wait ends once none is missing.
 void allow_for_background_work(const TargetManifest& manifest, RunPlan& plan) {
   Options& options = plan.workload_options;
   const bool is_stated =
       options.has("within_ms") || options.has("quiet_ms") || plan.is_given(&RunPlan::settle);
-  if (plan.workload != "set" || !is_application(manifest) || is_stated) return;
+  const bool may_lag = plan.workload == "set" || plan.workload == "counter";
+  if (!may_lag || !is_application(manifest) || is_stated) return;
   options.set("within_ms", max_redelivery_time / std::chrono::milliseconds(1));
 }
 

@@ -90,7 +90,7 @@ TEST_F(Manual, try_shows_requests_and_responses) {
 TEST_F(Manual, try_says_what_to_change) {
   expect_result(follow("faultrig try", {"--set", "client.answer=data"}), 1, "Set `client.answer`");
   expect_result(follow("faultrig try", {"--set", "client.write=PUT /other/{key} {value}"}), 1,
-                "returned null instead of 17");
+                "from another path than that of `client.write`");
   replace("target.toml", "answer = \"value\"", "");
   expect_result(follow("faultrig try"), 1, "set `answer = \"value\"`");
 }

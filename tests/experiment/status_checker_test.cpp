@@ -169,6 +169,17 @@ TEST(RoleProposals, leave_out_what_a_run_without_faults_violates) {
   EXPECT_TRUE(propose_roles(manifest_with_roles(""), {{"n1", log}, {"n2", log}}).empty());
 }
 
+TEST(RoleProposals, are_not_made_for_several_groups) {
+  const std::string leads = "[shard 1] became leader at term 1\n";
+  const std::string follows = "[shard 2] became follower at term 1\n";
+  const auto count = [](const std::string& first, const std::string& second) {
+    return propose_roles(manifest_with_roles(""), {{"n1", first}, {"n2", second}}).size();
+  };
+  EXPECT_EQ(count(leads, follows), 2U);
+  EXPECT_EQ(count(leads + follows, leads + follows), 0U);
+  EXPECT_EQ(count(leads + leads, follows + follows), 0U);
+}
+
 TEST(RoleProposals, a_position_must_follow_every_change_on_every_node) {
   const auto is_proposed = [](const std::string& second) {
     return !propose_roles(manifest_with_roles(""),

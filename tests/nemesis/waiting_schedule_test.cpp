@@ -88,6 +88,19 @@ TEST(WaitingSchedule, AGivenIntervalIsKeptWhateverItDoes) {
   EXPECT_LE(struck.served, seconds(15));
 }
 
+TEST(WaitingSchedule, FrequentFaultsOfASearchLeaveSomeService) {
+  FaultStreamOptions stream = waiting_stream("kill", "kill-one", false);
+  stream.interval = stream.duration = milliseconds(300);
+  for (std::uint64_t seed = 0; seed < 20; ++seed) {
+    stream.waits_if_starved = false;
+    EXPECT_LE(StruckSystem({stream}, seed, seconds(2)).served, seconds(2)) << seed;
+    stream.waits_if_starved = true;
+    const StruckSystem spared({stream}, seed, seconds(2));
+    EXPECT_GE(spared.served, seconds(12)) << seed;
+    EXPECT_GE(spared.count("start-kill"), 12) << seed;
+  }
+}
+
 TEST(WaitingSchedule, AFaultThatCameLateLastsAsLongAsItWasToLast) {
   for (std::uint64_t seed = 0; seed < 10; ++seed) {
     const StruckSystem struck({waiting_stream("kill", "kill-one")}, seed, seconds(2));

@@ -17,7 +17,7 @@ def route(method, path):
     with lock:
         if key == "count":
             count += int(argument[0]) if argument else 0
-            return 200, count
+            return 200, f"{count}.00" if mode == "text" else count
         if method == "PUT":
             items[key] = int(argument[0])
         if mode == "constant":

@@ -6,12 +6,12 @@ expect_exit 0 "${run[@]}"
 expect_output 'a key had a value before any write'
 expect_exit 0 "${run[@]}" --set target.mode=zero-by-default
 expect_exit 1 "${run[@]}" --set target.mode=constant
-expect_exit 0 "${run[@]}" -w counter --set 'client.read=GET /count' --set 'client.add=PUT /count/{delta}'
+expect_exit 0 "${run[@]}" -w counter --set target.mode=text --set workload.consistency=linearizable --set 'client.read=GET /count' --set 'client.add=PUT /count/{delta}'
 expect_output 'the counter began at 42'
 
 # Nor is a mistake in the manifest the system's fault.
 expect_exit 3 "${run[@]}" --set target.mode=strict --set 'client.read=GET /old/{key}'
-expect_output 'Check the path of .client.read'
+expect_output 'from another path'
 expect_exit 3 "${run[@]}" --set 'client.write=PATCH /{key}/{value}'
 expect_output 'status 501'
 expect_exit 3 "${run[@]}" --set client.port=8081 --settle 1s

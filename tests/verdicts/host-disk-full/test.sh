@@ -5,4 +5,4 @@ unshare --user --map-root-user --mount true || exit 77
 mkdir runs
 expect_exit 3 unshare --user --map-root-user --mount sh -c \
   'mount -t tmpfs -o size=40m none runs && faultrig run ./target.toml --faults none --duration 5s --rate 20'
-expect_output 'cannot store the data of n1: No space left on device'
+expect_output 'Cannot store the data of n1: No space left on device'

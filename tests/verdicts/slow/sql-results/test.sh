@@ -12,3 +12,9 @@ expect_output 'always returns a row'
 sed -i 's/^no_rows = .*/no_rows = "WITH d AS (DELETE FROM kv RETURNING k) SELECT k FROM d WHERE k < 0"/' target.toml
 run 254
 expect_output 'changes rows'
+sed -i 's/^no_rows = .*/no_rows = "SELECT EXISTS (SELECT FROM kv WHERE k < 0)"/' target.toml
+run 254
+expect_output 'always returns a row'
+sed -i 's/^no_rows = .*/no_rows = "SELECT 7"/' target.toml
+run 1
+expect_output 'before the first request'
