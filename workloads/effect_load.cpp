@@ -117,6 +117,7 @@ class RetryingLoad final : public Generator {
     has_first_read_ =
         !should_repeat_first_read(event) || event.time >= *began_ + load_.first_read_timeout;
     if (!has_first_read_) next_read_ = event.time + first_backoff;
+    if (has_first_read_ && should_repeat_first_read(event)) last_element_ = unlikely_number;
   }
 
   EffectLoad load_;
@@ -201,6 +202,10 @@ class EffectFinalPhase final : public Generator {
   bool has_violation() const { return !load_.rules.at_least_once && ledger_->has_duplicate(); }
 
   Value new_element() {
+    const std::vector<Value>& accepted = ledger_->accepted();
+    if (last_element_ == 0 && !load_.is_scripted && !accepted.empty()) {
+      last_element_ = accepted.back().as_integer();
+    }
     last_element_ = ledger_->unused_after(last_element_);
     return last_element_;
   }

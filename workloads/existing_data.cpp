@@ -23,6 +23,7 @@ struct ExistingData {
   Kind kind;
   bool doubts_read_path;
   bool has_written = false;  // a write has succeeded
+  bool is_unknown = false;   // the first read never succeeded
   bool is_final = false;     // an update has been sent
   std::set<Value> rows = {};
   std::int64_t first_unused_element = 0;
@@ -40,8 +41,13 @@ using DataKind = ExistingData::Kind;
 constexpr Duration first_read_gap = std::chrono::milliseconds(100);
 // Larger numbers, such as timestamps, are out of the reach of any run.
 constexpr std::int64_t max_reachable_row = 100'000'000;
-// No run writes this many values to one key.
-constexpr std::int64_t value_offset = 1'000'000;
+// A count cannot be avoided, so its first read gets at least this long.
+constexpr Duration min_count_timeout = std::chrono::seconds(10);
+
+bool is_above_old_data(const Value& value) {
+  return value.is_integer() && value.as_integer() > unlikely_number &&
+         value.as_integer() <= 2 * unlikely_number;
+}
 
 Value with_field(const Value& body, const std::string& name, Value value) {
   Value::Map fields = body.as_map();
@@ -64,7 +70,7 @@ class WithoutExistingData final : public ClientCodec {
     if (!data_->has_values) return body;
     for (const char* field : {"value", "from", "to"}) {
       if (!body.field_or_nil(field).is_integer()) continue;
-      body = with_field(body, field, body.integer_or(field, 0) + value_offset);
+      body = with_field(body, field, body.integer_or(field, 0) + unlikely_number);
     }
     return body;
   }
@@ -107,7 +113,9 @@ class WithoutExistingData final : public ClientCodec {
   Value new_rows(Value::List rows) const {
     for (Value& row : rows) row = as_number_if_possible(row);
     if (!data_->is_final) note_rows(rows);
-    std::erase_if(rows, [&](const Value& row) { return data_->rows.contains(row); });
+    std::erase_if(rows, [&](const Value& row) {
+      return data_->is_unknown ? !is_above_old_data(row) : data_->rows.contains(row);
+    });
     if (!rows.empty()) data_->skipped_element.reset();
     return {std::move(rows)};
   }
@@ -133,16 +141,14 @@ class WithoutExistingData final : public ClientCodec {
   Value new_value(const Value& read) const {
     // A text column returns 17 as "17".
     const auto parsed = read.is_string() ? whole<std::int64_t>(read.as_string()) : std::nullopt;
-    const Value value = parsed ? Value(*parsed) : read;
+    Value value = parsed ? Value(*parsed) : read;
     data_->has_read_number = data_->has_read_number || value.is_integer();
     // `value_bytes` pads a number to a string, such as "42:kdhb".
     const bool is_padded = value.is_string() && value.as_string().find_first_of("123456789") == 0;
     if (value.is_list() || value.is_map() || is_padded) return value;
     data_->has_values = data_->has_values || !data_->is_final;
     if (!data_->has_values) return value;
-    const std::int64_t number = value.is_integer() ? value.as_integer() : 0;
-    const bool was_written = number > value_offset && number <= 2 * value_offset;
-    return was_written ? Value(number - value_offset) : Value();
+    return is_above_old_data(value) ? Value(value.as_integer() - unlikely_number) : Value();
   }
 
   std::unique_ptr<ClientCodec> inner_;
@@ -152,8 +158,9 @@ class WithoutExistingData final : public ClientCodec {
 // Makes the first reads one at a time, and then runs the load.
 class AfterFirstReads final : public Generator {
  public:
-  AfterFirstReads(GeneratorPtr load, std::shared_ptr<const ExistingData> data, Duration timeout)
+  AfterFirstReads(GeneratorPtr load, std::shared_ptr<ExistingData> data, Duration timeout)
       : load_(std::move(load)), data_(std::move(data)), timeout_(timeout) {
+    if (data_->kind == DataKind::count) timeout_ = std::max(timeout_, min_count_timeout);
     // Rows are numbered from 0 or from 1.
     if (data_->kind == DataKind::keys) {
       unread_ = {{"read", {}, Value(1)}, {"read", {}, Value(0)}};
@@ -184,8 +191,10 @@ class AfterFirstReads final : public Generator {
     if (is_reading_) return;
     if (!should_repeat_first_read(event)) {
       unread_.pop_back();
-    } else if (event.time >= deadline_ || is_held_up_by_faults(context)) {
+    } else if (is_held_up_by_faults(context)) {
       unread_.clear();
+    } else if (event.time >= deadline_) {
+      give_up();
     } else {
       next_read_ = event.time + first_read_gap;
     }
@@ -195,6 +204,13 @@ class AfterFirstReads final : public Generator {
   }
 
  private:
+  void give_up() {
+    unread_.clear();
+    data_->is_unknown = data_->is_final = true;
+    data_->has_values = data_->kind == DataKind::keys;
+    if (data_->kind == DataKind::rows) data_->first_unused_element = unlikely_number + 1;
+  }
+
   // A script's early faults need their load. Only a table is likely enough to have rows to wait
   // for.
   bool is_held_up_by_faults(const GeneratorContext& context) const {
@@ -203,7 +219,7 @@ class AfterFirstReads final : public Generator {
   }
 
   GeneratorPtr load_;
-  std::shared_ptr<const ExistingData> data_;
+  std::shared_ptr<ExistingData> data_;
   Duration timeout_;
   std::vector<OperationSpec> unread_ = {{"read"}};  // the next one is last
   bool is_reading_ = false;
@@ -233,6 +249,14 @@ std::shared_ptr<const ExistingData> avoid_existing_data(const std::string& name,
 }
 
 std::string describe_avoidance(const ExistingData& data) {
+  if (data.is_unknown) {
+    return data.kind == DataKind::count
+               ? "the first read never succeeded, so the counter is assumed to begin at 0"
+               : fmt::format(
+                     "the first read never succeeded, so clients sent numbers above {}, and "
+                     "ignored any others",
+                     unlikely_number);
+  }
   if (data.initial_count != 0) {
     return fmt::format("the counter began at {}, which the history subtracts from each read",
                        data.initial_count);
@@ -241,7 +265,7 @@ std::string describe_avoidance(const ExistingData& data) {
   return fmt::format(
       "a key had a value before any write, so clients added {} to the values that they wrote; the "
       "history shows any other value as null",
-      value_offset);
+      unlikely_number);
 }
 
 bool should_repeat_first_read(const Event& completion) {

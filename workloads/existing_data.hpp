@@ -8,6 +8,7 @@
 // Cost: a lookup for each element of a read.
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <string>
 
@@ -16,6 +17,9 @@
 namespace faultrig {
 
 struct ExistingData;
+
+// If the first read never succeeds, clients use numbers above this one, which old data hardly has.
+inline constexpr std::int64_t unlikely_number = 1'000'000;
 
 struct TemplateFacts {
   Duration first_read_timeout{};  // updates begin after it, even if no read has succeeded

@@ -1,12 +1,13 @@
 """Registers and a counter that hold data from the start."""
 import sys
 import threading
+import time
 
 from web import serve
 
 mode, lock = sys.argv[1], threading.Lock()
-items = {"1": 3, "4": 2} if mode == "seeded" else {}
-count = 42
+items = {"1": 3, "4": 2} if mode in ("seeded", "warms-up") else {}
+count, started = 42, time.monotonic()
 
 
 def route(method, path):
@@ -14,6 +15,8 @@ def route(method, path):
     _, key, *argument = path.split("/")
     if key == "old":
         return 404, "no such route"
+    if mode == "warms-up" and method == "GET" and time.monotonic() < started + 1.5:
+        return 503, "loading"
     with lock:
         if key == "count":
             count += int(argument[0]) if argument else 0
