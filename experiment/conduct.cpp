@@ -35,6 +35,7 @@
 #include "nemesis/nemesis.hpp"
 #include "nemesis/waits.hpp"
 #include "workloads/application_replies.hpp"
+#include "workloads/applications.hpp"
 #include "workloads/existing_data.hpp"
 #include "workloads/lua/named_script.hpp"
 #include "workloads/stop_on_anomaly.hpp"
@@ -137,6 +138,16 @@ bool checks_updates_after_healing(const RunPlan& plan, const TargetManifest& man
                         plan.workload == "unique_ids";
   return is_plain && plan.workload_script.empty() && has_user_setup(plan, manifest) &&
          (has_effects || is_application(manifest) || plan.nodes == 1);
+}
+
+// A cache that the last fault has broken shows that only when a key is read, written and read
+// again. Requires a resumable load, which writes each key once in twice the allowed staleness.
+void exercise_cache_after_healing(const RunPlan& plan, Workload& workload) {
+  using std::chrono::seconds;
+  if (workload.final == nullptr || (plan.faults.empty() && plan.fault_script.empty())) return;
+  const Duration length = std::clamp<Duration>(5 * max_staleness_of(plan), seconds(2), seconds(60));
+  workload.final = phases({time_limit(length, workload.main), std::move(workload.final)});
+  workload.final_wait += length;
 }
 
 // The kinds of request that must succeed for a run to be valid.
@@ -304,6 +315,7 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
           : nullptr;
   const bool resumes_load = !is_simulated && checks_updates_after_healing(plan, manifest);
   if (resumes_load) workload.main = resumable(std::move(workload.main));
+  if (resumes_load && plan.workload == "cache") exercise_cache_after_healing(plan, workload);
   GeneratorPtr load = workload.main;
   std::optional<ScriptClock> clock;
   if (has_waits(plan)) {

@@ -118,12 +118,15 @@ WorkloadMaker read_delivery_workload(const RunPlan& plan) {
   return read_effect_workload(plan, true);
 }
 
+Duration max_staleness_of(const RunPlan& plan) {
+  return plan.workload_options.milliseconds("max_stale_ms", milliseconds(1'000), milliseconds(0),
+                                            milliseconds(600'000));
+}
+
 WorkloadMaker read_cache_workload(const RunPlan& plan) {
   const Options& options = plan.workload_options;
   expect_workload_options(options, {"keys", "max_stale_ms", "final_reads"});
-  return [keys = options.integer("keys", 20, 1, 10'000),
-          limit = options.milliseconds("max_stale_ms", milliseconds(1'000), milliseconds(0),
-                                       milliseconds(600'000)),
+  return [keys = options.integer("keys", 20, 1, 10'000), limit = max_staleness_of(plan),
           has_final_reads = read_final_reads(options),
           settings = read_workload_settings(plan, {"read", "write"})] {
     Workload workload;

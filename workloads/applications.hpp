@@ -24,5 +24,6 @@ inline constexpr const char* cache_summary =
 WorkloadMaker read_exactly_once_workload(const RunPlan& plan);
 WorkloadMaker read_delivery_workload(const RunPlan& plan);
 WorkloadMaker read_cache_workload(const RunPlan& plan);
+Duration max_staleness_of(const RunPlan& plan);  // of that workload
 
 }  // namespace faultrig

@@ -60,8 +60,7 @@ FailureKind kind_of_failure(const Event& event) {
       status == 408 || status == 429 || (status >= 502 && status <= 504)) {
     return FailureKind::unavailable;
   }
-  if (status / 100 == 4 || status == 501 ||
-      has_error_code(error, {not_supported, malformed_request})) {
+  if (status / 100 == 4 || has_error_code(error, {not_supported, malformed_request})) {
     return FailureKind::refused;
   }
   const bool is_unreadable =
@@ -133,7 +132,8 @@ SetupCheck::SetupCheck(const RunPlan& plan, const TargetManifest& manifest,
       client_(manifest.client),
       max_wait_(max_setup_wait(plan)),
       short_timeout_(evident_mistake_timeout * clock_speed(plan)),
-      long_timeout_(std::max(plan.settle, plan.ready) * clock_speed(plan)) {
+      long_timeout_(std::max(plan.settle, plan.ready) * clock_speed(plan)),
+      can_confirm_(plan.duration > short_timeout_) {
   client_.take(plan.client_options);
   for (const std::string& kind : kinds) kinds_[kind];
   for (const Service& service : manifest.services) {
@@ -201,9 +201,10 @@ void SetupCheck::note_failure(const Event& event, const Event& request, bool has
   rejections.nodes.insert(request.node);
   rejections.last = event;
   if (!is_always_rejected(kind)) return;
+  const bool is_unimplemented = http_status_in(event.error.value_or("")) == 501;
   const bool has_timed_out =
       event.time - rejections.first >= long_timeout_ ||
-      (is_evident(kind) &&
+      ((is_evident(kind) || is_unimplemented) &&
        event.time - std::max(rejections.first, first_success_.value_or(event.time)) >=
            short_timeout_);
   if (has_timed_out) reject_request(rejections);
@@ -260,7 +261,8 @@ bool SetupCheck::holds_faults(Time now) const {
   const auto has_exited = [&](const Worker& worker) {
     return awaits_read_back() && worker.first_exit && now < *worker.first_exit + 2 * short_timeout_;
   };
-  return now < began_.value_or(now) + max_wait_ || std::ranges::any_of(kinds_, is_rejected) ||
+  const Time began = first_success_.value_or(began_.value_or(now));
+  return now < began + max_wait_ || (can_confirm_ && std::ranges::any_of(kinds_, is_rejected)) ||
          std::ranges::any_of(workers_, has_exited);
 }
 

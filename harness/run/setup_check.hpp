@@ -90,6 +90,7 @@ class SetupCheck {
   const RunFolder* folder_;
   Options client_;
   Duration max_wait_, short_timeout_, long_timeout_;
+  bool can_confirm_;  // the run is long enough to tell a rejection from a slow start
   std::map<std::string, Kind> kinds_;
   std::vector<Worker> workers_;
   std::map<ProcessId, Event> in_flight_;

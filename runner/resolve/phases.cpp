@@ -176,28 +176,42 @@ void allow_for_background_work(const TargetManifest& manifest, RunPlan& plan) {
   options.set("within_ms", max_redelivery_time / std::chrono::milliseconds(1));
 }
 
-// Without its key or value, a request would make a correct system look wrong.
-void refuse_incomplete_templates(const TargetManifest& manifest, const RunPlan& plan) {
-  if (!plan.workload_script.empty()) return;
+// Whether the request or its headers have the placeholder. True if there is no such request.
+bool uses_field(const TargetManifest& manifest, const RunPlan& plan, const std::string& operation,
+                const std::string& field) {
+  if (request_template(manifest, plan, operation).empty()) return true;
   const Options client = live::merged_client_options(manifest.client, plan.client_options);
+  const std::string names[] = {operation, operation + "_headers", "headers"};
+  return std::ranges::any_of(names, [&](const std::string& name) {
+    const auto found = client.entries().find(name);
+    return found != client.entries().end() &&
+           found->second.value.to_string().find("{" + field + "}") != std::string::npos;
+  });
+}
+
+// Without its key or value, a request would make a correct system look wrong.
+void fit_to_templates(const TargetManifest& manifest, RunPlan& plan) {
+  if (!plan.workload_script.empty()) return;
   const auto expect = [&](const std::string& operation, const std::string& field) {
-    if (request_template(manifest, plan, operation).empty()) return;
-    for (const std::string& name : {operation, operation + "_headers", std::string("headers")}) {
-      const auto found = client.entries().find(name);
-      if (found == client.entries().end()) continue;
-      if (found->second.value.to_string().find("{" + field + "}") != std::string::npos) return;
-    }
-    throw client.error(operation, fmt::format("`client.{}` does not use {{{}}}", operation, field),
-                       field == "key" ? "workload `" + plan.workload + "` uses several keys"
-                                      : "the checks rely on the values that the workload chooses");
+    if (uses_field(manifest, plan, operation, field)) return;
+    throw live::merged_client_options(manifest.client, plan.client_options)
+        .error(operation, fmt::format("`client.{}` does not use {{{}}}", operation, field),
+               "the checks rely on the keys and values that the workload chooses");
   };
   if (reads_list(plan)) return expect("add", "element");
   if (plan.workload == "queue") return expect("enqueue", "value");
-  if (plan.workload != "register" && plan.workload != "cache" && plan.workload != "delete") return;
+  if (plan.workload != "register" && plan.workload != "cache") return;
   expect("write", "value");
-  const Options& options = plan.workload_options;
-  if (options.has("keys") || options.has("hot_key")) return;  // the system may have only one
-  for (const char* operation : {"read", "write"}) expect(operation, "key");
+  Options& options = plan.workload_options;
+  if (options.has("keys") || options.has("hot_key")) return;
+  if (uses_field(manifest, plan, "read", "key") || uses_field(manifest, plan, "write", "key")) {
+    for (const char* operation : {"read", "write"}) expect(operation, "key");
+    return;
+  }
+  options.set("keys", 1);  // the system has a single value
+  if (plan.workload == "register" && !options.has("operations_per_key")) {
+    options.set("operations_per_key", 1'000'000);
+  }
 }
 
 // The name of a system with - for what a run folder may not be called.
@@ -290,7 +304,7 @@ void fill_in(Experiment& experiment, PlanSource source, std::uint64_t fresh_seed
   retire_rows_early(manifest, plan);
   decide_on_copies(manifest, plan);
   decide_on_pages(manifest, plan);
-  refuse_incomplete_templates(manifest, plan);
+  fit_to_templates(manifest, plan);
   allow_for_background_work(manifest, plan);
   if (!plan.seed) plan.seed = fresh_seed;
   refuse_unknown_backend(plan.backend, place_of(plan, "run.backend"));  // it has defaults, too
