@@ -412,7 +412,8 @@ class RunInProgress {
   // Continues the load until every node that should serve updates has done so, or the recovery
   // timeout has passed.
   void await_updates() {
-    if (parts_.resumed_load == nullptr || !is_able_to_serve()) return;
+    if (parts_.resumed_load == nullptr || injector_.records().empty() || !is_able_to_serve())
+      return;
     const Time deadline = *record_.connected + record_.recovery->timeout;
     bool is_asking = true;
     for (bool is_last = false; !is_last && is_asking && !updates_.awaited().empty();) {

@@ -3,10 +3,23 @@
 #include <algorithm>
 #include <iterator>
 #include <string>
+#include <string_view>
 
+#include "checkers/strings.hpp"
 #include "harness/run/run_record.hpp"
 
 namespace faultrig {
+namespace {
+
+// A quota or a store that is full stays so for longer than any run, and no fault is to blame.
+bool is_out_of_capacity(const Event& event) {
+  const std::string error = strings::lower_case(event.error.value_or(""));
+  constexpr std::string_view signs[] = {": status 429",   ": status 507", "quota",
+                                        "space exceeded", "maxmemory",    "is full"};
+  return std::ranges::any_of(signs, [&](auto sign) { return error.find(sign) != error.npos; });
+}
+
+}  // namespace
 
 void UpdateRecovery::see(const Event& event, Period period, const ClientCodec& codec) {
   if (event.type == EventType::invoke) {
@@ -16,9 +29,7 @@ void UpdateRecovery::see(const Event& event, Period period, const ClientCodec& c
   }
   if (updating_.erase(event.process) == 0) return;
   if (period == Period::after_healing) {
-    // A quota may be used up for longer than any run.
-    const bool is_throttled = event.error.value_or("").find(": status 429") != std::string::npos;
-    if (shows_service(event) || is_throttled) served_after_healing_.insert(event.node);
+    if (shows_service(event) || is_out_of_capacity(event)) served_after_healing_.insert(event.node);
   } else if (event.type == EventType::ok) {
     ever_served_.insert(event.node);
     if (period == Period::before_faults) served_before_faults_.insert(event.node);

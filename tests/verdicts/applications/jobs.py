@@ -46,16 +46,16 @@ def broker(_, path):
 
 
 def work(mode):
-    started = reached = time.monotonic()
-    count = 0
+    reached, count, first_job = time.monotonic(), 0, None
     while True:
-        if mode == "exits-after-a-second" and time.monotonic() > started + 1.2:
+        if mode == "exits-after-a-second" and first_job and time.monotonic() > first_job + 1.2:
             sys.exit(12)
         try:
             jobs = call("/take")
             reached = time.monotonic()
             for job in jobs:
                 count += 1
+                first_job = first_job or reached
                 if count == 3 and mode == "interrupted-before-effect":
                     continue
                 if count != 3 or mode != "drops-a-job":

@@ -30,6 +30,8 @@ def api(method, path):
     global failed_at
     if failed_at is not None and is_refusing(method):
         return 503, "no connection"
+    if failed_at is not None and method == "POST" and sys.argv[2] == "fills-up":
+        return 507, "quota exceeded"
     if sys.argv[2] == "standby" and sys.argv[3] == "api-2":
         return 503, "standby"
     try:

@@ -8,3 +8,6 @@ expect_output 'INVALID: recovery api-2 had served updates earlier'
 expect_exit 0 faultrig run --plan plan.toml --set target.mode=standby
 expect_exit 1 faultrig run --plan plan.toml --set target.mode=loses-its-index --settle 1s
 expect_output 'INVALID: recovery The cluster served no final read'
+# A full store has recovered. The run is unknown unless an update completed just after the kill.
+faultrig run --plan plan.toml --set target.mode=fills-up >output.txt 2>&1 || [ $? = 2 ] || fail 'a full store is invalid'
+expect_no_output 'served none'
