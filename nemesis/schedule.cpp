@@ -20,6 +20,7 @@ constexpr Duration between_looks = milliseconds(50);
 constexpr Duration trigger_poll_interval = milliseconds(5);
 // What strikes late does so on its own, or all streams that waited would strike at once.
 constexpr Duration between_late_strikes = milliseconds(1'000);
+constexpr Duration max_wait_for_first_fault = milliseconds(10'000);
 
 milliseconds between(milliseconds low, milliseconds high, Random& random) {
   return milliseconds(random.between(low.count(), high.count()));
@@ -61,15 +62,18 @@ class OrderStream {
     return options_ != nullptr && (options_->waits || options_->waits_if_starved) && next_ == 0 &&
            (state_ == TriggerState::idle || state_ == TriggerState::ignored);
   }
-  // Requires that it waits.
-  bool has_enough_service(const ServiceSoFar& service, Time now) const {
-    return options_->waits ? service.can_bear_a_fault(now) : !service.is_starved(now);
+  // Requires that it waits. After a long outage a system may never catch up with its share, and a
+  // family must still get its first turn. `overdue` is how long that has been due.
+  bool has_enough_service(const ServiceSoFar& service, Time now, Duration overdue) const {
+    const bool is_urgent = !has_injected_ && overdue > max_wait_for_first_fault;
+    return options_->waits && !is_urgent ? service.can_bear_a_fault(now) : !service.is_starved(now);
   }
   bool is_at_random_start() const { return options_ != nullptr && next_ == 0; }
   // What is in front comes so much later, and with it all that follows.
   void put_off(Duration more) { late_ += more; }
   void pop() {
     ++next_;
+    has_injected_ = true;
     if (next_ < orders_->size() || options_ == nullptr) return;
     const Time ended = orders_->back().at;
     draw();
@@ -203,6 +207,7 @@ class OrderStream {
   Trigger trigger_;
   TriggerState state_ = TriggerState::ignored;
   Time armed_at_{};
+  bool has_injected_ = false;
   bool listens_early_ = false;  // the last fault timed out, so the next need not be due
   std::uint64_t seen_ = 0;      // firings before it was armed
   NodeName fired_on_;
@@ -301,8 +306,8 @@ class Schedule : public Generator {
 
   void poll_triggers(const ServiceSoFar* service, Time now) {
     for (OrderStream& stream : streams_) {
-      const bool is_served =
-          service == nullptr || !stream.waits() || stream.has_enough_service(*service, now);
+      const bool is_served = service == nullptr || !stream.waits() ||
+                             stream.has_enough_service(*service, now, now - due(stream));
       stream.poll_trigger(*triggers_, now - *base_, is_served);
     }
   }
@@ -337,7 +342,7 @@ class Schedule : public Generator {
   bool may_strike(const ServiceSoFar& service, const OrderStream& stream, Time now) const {
     const bool is_late = now - due(stream) >= between_looks;
     if (is_late && last_late_ && now - *last_late_ < between_late_strikes) return false;
-    return stream.has_enough_service(service, now);
+    return stream.has_enough_service(service, now, now - due(stream));
   }
 
   Streams streams_;

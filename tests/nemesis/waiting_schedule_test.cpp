@@ -82,6 +82,18 @@ TEST(WaitingSchedule, ASlowSystemServesForHalfOfTheTimeAndIsStruckByEveryFamily)
   }
 }
 
+TEST(WaitingSchedule, EveryFamilyGetsATurnAlthoughOutagesAreLong) {
+  const std::vector<FaultStreamOptions> streams = {waiting_stream("partition", "partition-one"),
+                                                   waiting_stream("kill", "kill-one"),
+                                                   waiting_stream("pause", "pause-one")};
+  for (std::uint64_t seed = 0; seed < 20; ++seed) {
+    const StruckSystem slow(streams, seed, seconds(12));
+    for (const char* f : {"start-partition", "start-kill", "start-pause"}) {
+      EXPECT_GE(slow.count(f), 1) << f << " with seed " << seed;
+    }
+  }
+}
+
 TEST(WaitingSchedule, AGivenIntervalIsKeptWhateverItDoes) {
   const StruckSystem struck({waiting_stream("kill", "kill-one", false)}, 3, seconds(3));
   EXPECT_GE(struck.count("start-kill"), 10);
