@@ -358,7 +358,10 @@ ProcessLog::Outcome ProcessLog::explain_exit(std::string_view how, Time at,
   if (may_be_deliberate && !is_bare_abort) {
     if (faults.removed) return outcome(ExitCause::removed);
     if (faults.data_corrupted) return outcome(ExitCause::corruption);
-    if (faults.disk_failed && (!report || report->mentions_disk_error)) {
+    // While a server shuts down after a disk error, its other threads log errors of their own.
+    const bool is_aftermath = report && report->severity == CrashReport::Severity::logged &&
+                              !has_aborted && was_logged(mentions_disk_error);
+    if (faults.disk_failed && (!report || report->mentions_disk_error || is_aftermath)) {
       return outcome(ExitCause::disk_fault);
     }
     if (was_logged(mentions_port_in_use)) return outcome(ExitCause::port_in_use);

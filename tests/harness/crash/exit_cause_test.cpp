@@ -310,6 +310,19 @@ TEST(ExitCause, a_disk_that_no_fault_has_filled_is_the_hosts) {
   EXPECT_EQ(ExitedProcess("").exit("signal 7", {.uses_host_disk = true}).cause, ExitCause::crash);
 }
 
+TEST(ExitCause, errors_that_are_logged_while_it_stops_for_a_disk_error_are_no_crash) {
+  const std::string full =
+      "ERROR exiting\njava.io.FileNotFoundException: snapshot (No space left on device)\n"
+      "\tat Store.save(Store.java:12)\n";
+  const std::string closed =
+      "WARN closing\njava.io.IOException: server not running\n\tat Session.read(Session.java:5)\n";
+  const auto cause = [](const std::string& output) {
+    return ExitedProcess(output).exit("exit 10", during_disk_fault).cause;
+  };
+  EXPECT_EQ(cause(full + closed), ExitCause::disk_fault);
+  EXPECT_EQ(cause(closed), ExitCause::crash);
+}
+
 TEST(ExitCause, a_kill_from_outside_is_not_a_crash) {
   for (const char* how : {"signal 9 (SIGKILL)", "exit 137", "signal 9 (SIGKILL), out of memory"}) {
     EXPECT_EQ(ExitedProcess(go_panic("x")).exit(how).cause, ExitCause::killed) << how;
