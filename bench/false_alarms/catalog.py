@@ -25,14 +25,14 @@ class BuildError(Exception):
 class KnownBug:
     """A row of known_bugs.toml, which describes the fields."""
 
-    system: str
+    systems: list[str]
     symptom: str
     evidence: str
     checkers: list[str]
     pattern: str
 
     def matches(self, system: str, finding: Finding) -> bool:
-        is_ours = system == self.system and finding.checker in self.checkers
+        is_ours = system in self.systems and finding.checker in self.checkers
         return is_ours and bool(re.search(self.pattern, finding.reason))
 
 

@@ -81,7 +81,7 @@ def summary(
             if bug.matches(outcome.system, finding)
         }
         if folders:
-            known += [f"{bug.system}: {bug.symptom} {bug.evidence}"]
+            known += [f"{', '.join(bug.systems)}: {bug.symptom} {bug.evidence}"]
             known += [f"  {folder}" for folder in sorted(folders)]
     alarms = [
         f"{path(outcome, finding.folder)}: {finding.checker}: {finding.reason:.200}"
