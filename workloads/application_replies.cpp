@@ -84,7 +84,7 @@ bool has_other_path(const std::string& read, const std::string& write) {
 
 Completion read_path_mistake() {
   return {Outcome::info, Value(),
-          "malformed reply: status 404 although writes succeed, from another path than that of "
+          "malformed reply: got a 404 although writes succeed, from another path than that of "
           "`client.write`"};
 }
 

@@ -193,6 +193,8 @@ void SetupCheck::note_failure(const Event& event, const Event& request, bool has
   last_failed_kind_ = request.f;
   const FailureKind failure = kind_of_failure(event);
   if (kind.has_worked || failure == FailureKind::unavailable) return;
+  // A read that has returned an empty list has the right path and credentials.
+  if (kind.has_succeeded && failure == FailureKind::refused) return;
   kind.is_suspect = true;
   if (failure == FailureKind::unreadable) kind.has_succeeded = false;
   if (has_faults) return;
