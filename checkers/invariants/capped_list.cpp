@@ -15,7 +15,7 @@
 namespace faultrig {
 namespace {
 
-constexpr std::size_t usual_page_sizes[] = {
+constexpr std::size_t common_page_sizes[] = {
     5,   10,  12,  15,  16,  20,  24,  25,  30,  32,  36,  40,   48,   50,   60,   64,   75,
     100, 101, 120, 128, 150, 200, 250, 256, 300, 500, 512, 1000, 1001, 1024, 2000, 5000, 10'000};
 
@@ -121,7 +121,7 @@ std::string why_list_seems_capped(const History& history, const Operation& last_
   const std::size_t length = last_read.output.as_list().size();
   const ListShape shape = missing.empty() ? ListShape::uncapped : shape_of_list(history, last_read);
   const bool has_stopped_at_page_size = shape == ListShape::fixed && !is_growing &&
-                                        std::ranges::count(usual_page_sizes, length) > 0 &&
+                                        std::ranges::count(common_page_sizes, length) > 0 &&
                                         !stopped_at_outage(history, missing);
   if (shape != ListShape::sliding && !has_stopped_at_page_size) return "";
   return fmt::format(
