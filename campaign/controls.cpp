@@ -100,6 +100,25 @@ void doubt_checks(std::vector<Verdict>& verdicts, const std::vector<Finding>& co
   }
 }
 
+void become_unknown(Trial& trial) {
+  trial.result.validity = trial.run.judgement.validity = Validity::unknown;
+  trial.result.exit_code = exit_code_of(Validity::unknown, trial.run.record);
+}
+
+// Throws what the runner throws. The purpose completes "a control run ...".
+Trial run_control(Runner& runner, const Trial& trial, RunPlan plan, std::string_view purpose,
+                  const Cancellation& cancellation) {
+  const bool is_stored = trial.request.is_stored;
+  if (is_stored && !runner.output().quiet) {
+    fmt::print(stderr, "checking the finding with a control run {}\n", purpose);
+  }
+  return runner.run({.seed = trial.request.seed,
+                     .plan = std::move(plan),
+                     .is_stored = is_stored,
+                     .control_of = trial.folder},
+                    cancellation);
+}
+
 }  // namespace
 
 Instruments instruments_of(const RunPlan& plan) {
@@ -229,20 +248,14 @@ class ControlRuns::Examination {
   // An error must not lose the finding, so it only makes the control incomplete.
   Trial make(ControlKind control) {
     if (controls_.cancellation_.is_requested()) return {.request = {}, .was_cancelled = true};
-    const bool is_stored = trial_.request.is_stored;
-    if (is_stored && !controls_.runner_.output().quiet) {
-      fmt::print(stderr, "checking the finding with a control run {} {}{}\n",
-                 control == ControlKind::without_instruments ? "without" : "with", instruments_,
-                 control == ControlKind::without_faults ? " and no faults" : "");
-    }
+    const std::string purpose =
+        fmt::format("{} {}{}", control == ControlKind::without_instruments ? "without" : "with",
+                    instruments_, control == ControlKind::without_faults ? " and no faults" : "");
     try {
-      Trial made = controls_.runner_.run({.seed = trial_.request.seed,
-                                          .plan = control_plan(trial_, control),
-                                          .is_stored = is_stored,
-                                          .control_of = trial_.folder},
-                                         controls_.cancellation_);
+      Trial made = run_control(controls_.runner_, trial_, control_plan(trial_, control), purpose,
+                               controls_.cancellation_);
       if (made.was_cancelled) ignore_goals(made.result);
-      if (!is_stored) made.result.ignore(limits_verdict);
+      if (!trial_.request.is_stored) made.result.ignore(limits_verdict);
       if (!ran_to_its_end(made)) error_ = made.result.reason();
       return made;
     } catch (const std::exception& error) {
@@ -260,6 +273,8 @@ class ControlRuns::Examination {
 
 std::vector<Trial> ControlRuns::review(Trial& trial) {
   if (trial.result.validity != Validity::invalid || runner_.traits().is_deterministic) return {};
+  review_missing_work(trial);
+  if (trial.result.validity != Validity::invalid) return {};
   if (!instruments_of(trial.run.record.plan).any()) {
     const std::lock_guard lock(mutex_);
     for (const Finding& finding : trial.result.findings) {
@@ -272,6 +287,7 @@ std::vector<Trial> ControlRuns::review(Trial& trial) {
   for (Case& one : cases) examination.decide(one);
   std::vector<Trial> runs = examination.take_runs();
   std::erase_if(runs, [](const Trial& run) { return !run.request.plan; });  // never started
+  for (Trial& run : runs) review_missing_work(run);
 
   const std::lock_guard lock(mutex_);
   close_cases(cases, runs, trial);
@@ -289,6 +305,37 @@ std::vector<Trial> ControlRuns::review(Trial& trial) {
     }
   }
   return runs;
+}
+
+void ControlRuns::review_missing_work(Trial& trial) {
+  RunResult& result = trial.result;
+  const auto finding = std::ranges::find_if(result.findings, [&](const Finding& one) {
+    return is_about_missing_work(one, trial.run.record.plan);
+  });
+  if (finding == result.findings.end() || cancellation_.is_requested()) return;
+  RunPlan plain = control_plan(trial, ControlKind::without_instruments);
+  if (!is_scripted(plain)) remove_stalls(plain, trial.run.record);
+  const std::string cause =
+      missing_work_.harmless_cause(trial, plain, [&](RunPlan plan, std::string_view purpose) {
+        try {
+          return run_control(runner_, trial, std::move(plan), purpose, cancellation_);
+        } catch (const std::exception&) {  // the backend lacks a fault that the control needs
+          return Trial{.request = {}, .was_cancelled = true};
+        }
+      });
+  if (cause.empty()) return;
+  const Finding explained = *finding;
+  result.findings.erase(finding);
+  const std::string reason = fmt::format("`{}` is unconfirmed: {}", explained.name(), cause);
+  doubt_checks(result.verdicts, {}, {{explained.check, reason}});
+  doubt_checks(trial.run.judgement.verdicts, {}, {{explained.check, reason}});
+  if (result.findings.empty()) become_unknown(trial);
+
+  const std::lock_guard lock(mutex_);
+  UnconfirmedFinding& listed = explained_[explained.name()];
+  if (listed.runs++ > 0) return;
+  listed = {explained.name(), cause,
+            trial.request.is_stored ? trial.folder : runner_.keep(trial).folder, 1};
 }
 
 // Waits while another thread reviews one of the findings, since its decision will serve.
@@ -374,14 +421,14 @@ void ControlRuns::set_aside_unconfirmed(Trial& trial) {
     std::ranges::move(reasons, std::back_inserter(trial.run.record.hints));
     return;
   }
-  result.validity = trial.run.judgement.validity = Validity::unknown;
-  result.exit_code = exit_code_of(Validity::unknown, trial.run.record);
+  become_unknown(trial);
 }
 
 std::vector<UnconfirmedFinding> ControlRuns::unconfirmed() const {
   const std::lock_guard lock(mutex_);
   std::vector<UnconfirmedFinding> all;
-  all.reserve(doubts_.size());
+  all.reserve(doubts_.size() + explained_.size());
+  for (const auto& [name, finding] : explained_) all.push_back(finding);
   for (const auto& [name, doubt] : doubts_) all.push_back(doubt.finding);
   return all;
 }

@@ -7,6 +7,9 @@
 // the instrument alone, nor in most runs with the instrument and the faults other than stalls. That
 // keeps the rare bugs that only many fast runs reach. Any other finding is unconfirmed.
 //
+// Updates that are missing get the control runs of missing_work.hpp first, with or without an
+// instrument.
+//
 // Cost: one run for a finding that recurs readily and at most nine for any other, once a campaign.
 #pragma once
 
@@ -19,6 +22,7 @@
 #include <string>
 #include <vector>
 
+#include "campaign/missing_work.hpp"
 #include "runner/runner.hpp"
 
 namespace faultrig {
@@ -65,6 +69,7 @@ class ControlRuns {
   struct Case;
   class Examination;
 
+  void review_missing_work(Trial& trial);
   std::vector<Case> claim_cases(const Trial& trial);
   void close_cases(const std::vector<Case>& cases, const std::vector<Trial>& runs, Trial& trial);
   void confirm(const Finding& finding);
@@ -72,10 +77,12 @@ class ControlRuns {
 
   Runner& runner_;
   Cancellation cancellation_;
+  MissingWorkControls missing_work_;
   mutable std::mutex mutex_;  // guards the members below, which use the names of failure_of
   std::condition_variable case_closed_;
   std::set<std::string> confirmed_, under_review_;
   std::map<std::string, Doubt> doubts_;
+  std::map<std::string, UnconfirmedFinding> explained_;  // by missing_work_; by Finding::name
 };
 
 }  // namespace faultrig

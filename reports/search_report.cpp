@@ -142,7 +142,7 @@ std::string unconfirmed_rows(const LiveSearchReport& report) {
   for (const SearchUnconfirmed& finding : report.unconfirmed) {
     text +=
         fmt::format("\nUnconfirmed: {} ({})\n", shown(finding.name), counted(finding.runs, "run"));
-    text += search_row("why", "faultrig may have caused it: " + finding.reason);
+    text += search_row("why", finding.reason);
     text += fmt::format("  {:<11}{}\n", "run", visible_line(report.folder + "/" + finding.folder));
   }
   return text;
@@ -151,8 +151,8 @@ std::string unconfirmed_rows(const LiveSearchReport& report) {
 std::string unconfirmed_section(const LiveSearchReport& report, const std::string& link_prefix) {
   if (report.unconfirmed.empty()) return "";
   std::string html =
-      "<h2>Unconfirmed findings</h2>\n<p>Control runs could not rule out that faultrig caused "
-      "these. Their own reports were written before the control runs.</p>\n";
+      "<h2>Unconfirmed findings</h2>\n<p>Control runs could not rule out that faultrig or the "
+      "setup caused these. Their own reports were written before the control runs.</p>\n";
   for (const SearchUnconfirmed& finding : report.unconfirmed) {
     html += fmt::format("<p><b>{}</b>, in {}: {}. {}</p>\n", escape_markup(shown(finding.name)),
                         counted(finding.runs, "run"), escape_markup(visible_line(finding.reason)),

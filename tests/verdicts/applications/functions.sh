@@ -20,3 +20,13 @@ workload = { within_ms = 1000, read_weight = 20 }
 nemesis.script = [{ at_ms = $1, fault = "kill-one", for_ms = 300, targets = ["api"] }]
 END
 }
+
+# long_lease EXIT_CODE MODE: runs the job queue with a lease of an hour, and one short pause.
+long_lease() {
+  cat >plan.toml <<END
+run = { target = "./applications/jobs.toml", duration_ms = 4000, rate = 10, seed = 1 }
+target = { lease = 3600, mode = "$2" }
+nemesis.script = [{ at_ms = 2000, fault = "pause-one", for_ms = 300, targets = ["worker"] }]
+END
+  expect_exit "$1" faultrig run --plan plan.toml
+}

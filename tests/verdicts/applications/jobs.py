@@ -36,8 +36,8 @@ def broker(_, path):
         if path == "/done":
             return 200, list(done)
         if path == "/take":
-            jobs = [job for job in due if due[job] <= time.monotonic()][:1]
-            due.update({job: time.monotonic() + float(sys.argv[2]) for job in jobs})
+            jobs = [job for job in due if due[job] <= time.time()][:1]
+            due.update({job: time.time() + float(sys.argv[2]) for job in jobs})
             return 200, jobs
         _, verb, job = path.split("/")
         print(verb, job, file=journal)

@@ -11,6 +11,7 @@ mode, started, lock = sys.argv[1], time.monotonic(), threading.Lock()
 journal = open(os.devnull if mode == "orders-in-memory" else "journal", "a+", buffering=1)
 journal.seek(0)
 orders = journal.read().split() + (["admin1", "2"] if mode == "own-rows" else [])
+orders_at_start = len(orders)
 keys = set() if mode == "keys-in-memory" else set(orders)
 
 
@@ -20,6 +21,8 @@ def add(order):
             return
         if mode == "check-then-insert":
             time.sleep(0.1)
+        if mode == "stuck-after-17" and len(orders) >= orders_at_start + 17:
+            return
         keys.add(order)
         print(order, file=journal)
         orders.append(order)
@@ -42,7 +45,8 @@ def route(method, path):
         return 201, {}
     if mode.endswith("pages"):
         return page(int(path.partition("from=")[2] or 0))
-    shown = {"newest-17": orders[-17:], "oldest-20": orders[:20]}.get(mode, list(orders))
+    pages = {"newest-17": orders[-17:], "oldest-17": orders[:17], "oldest-20": orders[:20]}
+    shown = pages.get(mode, list(orders))
     numbers = [int(order) if order.isdigit() else order for order in shown]
     return 200, {"orders": [{"id": order, "row": row} for row, order in enumerate(numbers, 1)]}
 

@@ -1,0 +1,214 @@
+#include "campaign/missing_work.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "checkers/invariants/applications.hpp"
+#include "experiment/run_folder.hpp"
+#include "reports/words.hpp"
+
+namespace faultrig {
+namespace {
+
+using std::chrono::milliseconds;
+using std::chrono::seconds;
+
+// Fewer requests that are missing at the end may have been lost one by one.
+constexpr std::ptrdiff_t min_trailing_requests = 3;
+constexpr milliseconds load_after_restart = seconds(8), control_deadline = seconds(10);
+
+constexpr int max_lease_runs = 2;
+constexpr milliseconds min_fault_period = seconds(30), recovery_period = seconds(8);
+// This is past the longest lease of common queues, and short of their retention periods.
+constexpr milliseconds clock_advance = std::chrono::hours(13);
+// A queue may look for expired leases only every 100 s.
+constexpr milliseconds advanced_period = seconds(110);
+
+// What the reads of a run showed of its acknowledged updates.
+struct Arrivals {
+  struct Request {
+    Time accepted{};
+    std::optional<Time> arrived;  // when a read first showed it
+  };
+  std::vector<Request> requests;   // in the order in which they were sent
+  std::size_t max_length = 0;      // of a list
+  Time full_since{};               // when a list first had that length
+  bool has_lost_elements = false;  // the last read lacks one that an earlier read showed
+
+  bool has_stopped() const {
+    return std::ssize(requests) > min_trailing_requests && max_length > 0 &&
+           std::none_of(requests.end() - min_trailing_requests, requests.end(),
+                        [](const Request& one) { return one.arrived.has_value(); });
+  }
+};
+
+Arrivals arrivals_in(const History& history) {
+  Arrivals arrivals;
+  std::map<Value, Time> first_read;
+  const Operation* last_read = nullptr;
+  for (const Operation& read : history.operations()) {
+    if (read.f != "read" || !read.output.is_list()) continue;
+    last_read = &read;
+    const Time at = read.complete_time.value_or(read.invoke_time);
+    for (const Value& element : read.output.as_list()) first_read.try_emplace(element, at);
+    if (read.output.as_list().size() <= arrivals.max_length) continue;
+    arrivals.max_length = read.output.as_list().size();
+    arrivals.full_since = at;
+  }
+  arrivals.has_lost_elements =
+      last_read != nullptr && last_read->output.as_list().size() < first_read.size();
+  std::set<Value> accepted;
+  for (const Operation& add : history.operations()) {
+    if (add.f != "add" || add.outcome != Outcome::ok || !accepted.insert(add.input).second)
+      continue;
+    const auto read = first_read.find(add.input);
+    arrivals.requests.push_back(
+        {add.invoke_time, read == first_read.end() ? std::nullopt : std::optional(read->second)});
+  }
+  return arrivals;
+}
+
+// A run in a child process has left its history in its folder.
+Arrivals arrivals_in(const Trial& trial) {
+  if (!trial.run.history.operations().empty() || trial.folder.empty()) {
+    return arrivals_in(trial.run.history);
+  }
+  return arrivals_in(history_of_run(trial.folder));
+}
+
+milliseconds since_start(const Trial& trial, Time at) {
+  return std::chrono::ceil<milliseconds>(at - trial.run.record.ready.value_or(Time{}));
+}
+
+bool is_complete(const Trial& control) {
+  return !control.was_cancelled && control.run.record.main_ended &&
+         control.result.environment_error.empty();
+}
+
+Options script_step_of(const char* fault, milliseconds at, milliseconds length) {
+  Options step("", "nemesis.script");
+  step.set("fault", fault);
+  step.set("at_ms", at.count());
+  step.set("for_ms", length.count());
+  return step;
+}
+
+// Frequent reads show when an update arrives, and no deadline need be waited for.
+RunPlan measuring_plan(RunPlan plan, milliseconds duration) {
+  plan.duration = duration;
+  plan.stop_on_anomaly = false;
+  plan.workload_options.set("add_weight", 19);
+  plan.workload_options.set("read_weight", 1);
+  plan.workload_options.set("within_ms", control_deadline.count());
+  return plan;
+}
+
+bool stops_at_same_length(const Trial& trial, const Arrivals& original, const RunPlan& plain,
+                          const MissingWorkControls::MakeRun& make) {
+  const milliseconds restart =
+      std::min(since_start(trial, original.full_since), plain.duration) + seconds(2);
+  RunPlan plan = measuring_plan(plain, restart + load_after_restart);
+  plan.fault_script = {script_step_of("kill-all", restart, milliseconds(100))};
+  const Trial control = make(std::move(plan), "that shows whether the list has a page size");
+  return is_complete(control) && arrivals_in(control).max_length == original.max_length;
+}
+
+// Nothing if the faults left no job behind this time.
+std::optional<bool> arrives_with_clocks_ahead(const Trial& trial, Time first_loss,
+                                              const RunPlan& plain,
+                                              const MissingWorkControls::MakeRun& make) {
+  constexpr milliseconds margin = seconds(5);
+  const milliseconds last_start =
+      std::max(min_fault_period, since_start(trial, first_loss) + margin);
+  std::vector<Options> script;
+  milliseconds healed{};
+  for (const Options& step : plain.fault_script) {
+    const milliseconds at(step.integer("at_ms", 0, 0, INT64_MAX));
+    if (at > last_start) continue;
+    script.push_back(step);
+    healed = std::max(healed, at + milliseconds(step.integer("for_ms", 0, 0, INT64_MAX)));
+  }
+  Options jump = script_step_of("clock-jump", healed + recovery_period, advanced_period);
+  jump.set("offset_ms", clock_advance.count());
+  jump.set("targets", Value::list({"all"}));
+  script.push_back(std::move(jump));
+  RunPlan plan = measuring_plan(plain, healed + recovery_period + advanced_period);
+  plan.fault_script = std::move(script);
+  plan.workload_options.set("final_reads", false);
+
+  const Trial control = make(std::move(plan), "that sets the clocks ahead, so that leases expire");
+  const std::vector<FaultRecord>& faults = control.run.record.faults;
+  if (!is_complete(control) || faults.empty() || faults.back().kind != "clock-jump") return {};
+  const Time jumped = faults.back().started;
+  const Arrivals arrivals = arrivals_in(control);
+  // A job was left behind if one that came well after it was done before the jump.
+  Time newest_done{};
+  for (const Arrivals::Request& request : arrivals.requests) {
+    if (request.arrived && *request.arrived < jumped) newest_done = request.accepted;
+  }
+  std::optional<bool> have_all_arrived;
+  for (const Arrivals::Request& request : arrivals.requests) {
+    if (request.accepted + seconds(1) >= newest_done) break;
+    if (request.arrived && *request.arrived < jumped) continue;
+    have_all_arrived = have_all_arrived.value_or(true) && request.arrived.has_value();
+  }
+  return have_all_arrived;
+}
+
+bool has_effects(const RunPlan& plan) {
+  return plan.workload == "delivery" || plan.workload == "exactly_once";
+}
+
+bool may_be_leased(const Trial& trial, const Arrivals& arrivals) {
+  const RunPlan& plan = trial.run.record.plan;
+  return has_effects(plan) && !plan.workload_options.has("within_ms") &&
+         !trial.run.record.faults.empty() && !arrivals.has_stopped() &&
+         std::ranges::any_of(arrivals.requests, [](const auto& one) { return !one.arrived; });
+}
+
+}  // namespace
+
+bool is_about_missing_work(const Finding& finding, const RunPlan& plan) {
+  const bool is_of_list = finding.check == delivery_check || finding.check == exactly_once_check ||
+                          (plan.workload == "set" && finding.check.starts_with("set"));
+  return is_of_list && plan.workload_script.empty() &&
+         (finding.detail == "lost" || finding.detail == "stalled");
+}
+
+std::string MissingWorkControls::harmless_cause(const Trial& trial, const RunPlan& plain,
+                                                const MakeRun& make) {
+  const RunPlan& plan = trial.run.record.plan;
+  const bool may_have_pages = !plan.workload_options.boolean("whole_reads", true);
+  if (!may_have_pages && !has_effects(plan)) return "";
+  const Arrivals arrivals = arrivals_in(trial);
+  const std::lock_guard lock(mutex_);
+  if (may_have_pages && arrivals.has_stopped() && !arrivals.has_lost_elements) {
+    if (!is_cap_.contains(arrivals.max_length)) {
+      is_cap_[arrivals.max_length] = stops_at_same_length(trial, arrivals, plain, make);
+    }
+    if (!is_cap_.at(arrivals.max_length)) return "";
+    return fmt::format(
+        "the list also stopped at {} in a control run, even after a restart, so it seems to have "
+        "pages; make `client.read` return the whole list, or set `workload.whole_reads = true` if "
+        "it does",
+        counted(arrivals.max_length, "element"));
+  }
+  if (arrivals.has_lost_elements || !may_be_leased(trial, arrivals)) return "";
+  if (!has_long_lease_ && lease_runs_++ < max_lease_runs) {
+    const auto lost =
+        std::ranges::find_if(arrivals.requests, [](const auto& one) { return !one.arrived; });
+    has_long_lease_ = arrives_with_clocks_ahead(trial, lost->accepted, plain, make);
+  }
+  if (!has_long_lease_.value_or(false)) return "";
+  return "in a control run, the jobs that the faults left behind arrived once the clocks were set "
+         "13 hours ahead, so the queue seems to have a long lease or retry delay; shorten that for "
+         "the test, or state your deadline in `workload.within_ms`";
+}
+
+}  // namespace faultrig

@@ -1,0 +1,47 @@
+// Control runs for acknowledged updates that the final reads lack. A history cannot tell two
+// harmless causes from a loss, so each has an experiment:
+//
+// - The list is cut off at a page size. It then stops at the same length without the faults, and a
+//   restart of the services, which revives a stuck worker, does not make it grow.
+// - A queue holds an interrupted job for a lease of minutes or hours. The jobs that the faults
+//   leave behind then arrive once all clocks are set ahead.
+//
+// These runs only measure. They kill and skew what the user did not ask to, so their own findings
+// are not the system's.
+//
+// Cost: for a campaign, one run for each length at which a list stops and at most two for leases.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "runner/runner.hpp"
+
+namespace faultrig {
+
+// Whether the finding says that acknowledged updates of a list are missing.
+bool is_about_missing_work(const Finding& finding, const RunPlan& plan);
+
+// It remembers its results, and is thread-safe.
+class MissingWorkControls {
+ public:
+  // Makes a control run. The purpose completes "a control run ...".
+  using MakeRun = std::function<Trial(RunPlan plan, std::string_view purpose)>;
+
+  // The harmless cause of the run's missing updates and what to do about it, as a clause; empty if
+  // there is none. `plain` repeats the run at normal speed, with its faults as a script.
+  std::string harmless_cause(const Trial& trial, const RunPlan& plain, const MakeRun& make);
+
+ private:
+  std::mutex mutex_;                    // is held during a control run
+  std::map<std::size_t, bool> is_cap_;  // by the length of the list
+  std::optional<bool> has_long_lease_;
+  int lease_runs_ = 0;
+};
+
+}  // namespace faultrig
