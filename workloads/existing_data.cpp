@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <set>
 #include <utility>
@@ -31,7 +32,10 @@ struct ExistingData {
   bool has_read_number = false;
   std::set<Value> written = {};  // until then
   std::int64_t initial_count = 0;
-  bool has_values = false;  // some key had one before the first write
+  bool has_values = false;          // some key had one before its first write
+  std::set<Value> plain_keys = {};  // these were written before that was known
+
+  bool is_shifted(const Value& key) const { return has_values && !plain_keys.contains(key); }
 };
 
 namespace {
@@ -41,8 +45,11 @@ using DataKind = ExistingData::Kind;
 constexpr Duration first_read_gap = std::chrono::milliseconds(100);
 // Larger numbers, such as timestamps, are out of the reach of any run.
 constexpr std::int64_t max_reachable_row = 100'000'000;
-// A count cannot be avoided, so its first read gets at least this long.
-constexpr Duration min_count_timeout = std::chrono::seconds(10);
+// A count that has changed between two reads is still being added to by earlier jobs.
+constexpr Duration steady_count_gap = std::chrono::milliseconds(250);
+constexpr Duration busy_count_gap = std::chrono::seconds(2);
+// A key that cannot be read so many times in a row is written all the same.
+constexpr int key_was_read = 20;
 
 bool is_above_old_data(const Value& value) {
   return value.is_integer() && value.as_integer() > unlikely_number &&
@@ -67,7 +74,11 @@ class WithoutExistingData final : public ClientCodec {
     }
     if (invocation.f == "write" && !data_->has_read_number) data_->written.insert(invocation.value);
     Value body = inner_->request(invocation);
-    if (!data_->has_values) return body;
+    const Value key = invocation.key.value_or(Value());
+    if (data_->kind == DataKind::keys && invocation.f != "read" && !data_->has_values) {
+      data_->plain_keys.insert(key);
+    }
+    if (!data_->is_shifted(key)) return body;
     for (const char* field : {"value", "from", "to"}) {
       if (!body.field_or_nil(field).is_integer()) continue;
       body = with_field(body, field, body.integer_or(field, 0) + unlikely_number);
@@ -77,6 +88,7 @@ class WithoutExistingData final : public ClientCodec {
   Completion reply(const Invocation& invocation, const Value& body) const override {
     const Value* const value = invocation.f == "read" ? body.find("value") : nullptr;
     data_->has_written = data_->has_written || body.string_or("type", "") == "write_ok";
+    const Value key = invocation.key.value_or(Value());
     if (invocation.f == "read" && is_wrong_path(body)) return read_path_mistake();
     if (value == nullptr) return inner_->reply(invocation, body);
     if (data_->skipped_element && value->is_list() &&
@@ -87,7 +99,7 @@ class WithoutExistingData final : public ClientCodec {
     if (data_->kind == DataKind::keys && is_structure && !data_->has_read_number) {
       return structure_mistake(*value, data_->written);
     }
-    return inner_->reply(invocation, with_field(body, "value", new_part_of(*value)));
+    return inner_->reply(invocation, with_field(body, "value", new_part_of(*value, key)));
   }
   bool is_idempotent(const Invocation& invocation) const override {
     return inner_->is_idempotent(invocation);
@@ -99,14 +111,14 @@ class WithoutExistingData final : public ClientCodec {
            body.integer_or("code", 0) == static_cast<std::int64_t>(ErrorCode::key_does_not_exist);
   }
 
-  Value new_part_of(const Value& value) const {
+  Value new_part_of(const Value& value, const Value& key) const {
     if (data_->kind == DataKind::rows && value.is_list()) return new_rows(value.as_list());
     if (data_->kind == DataKind::count) {
       // Drivers return a sum as a string, and as null if there are no rows.
       const Value count = value.is_nil() ? Value(0) : as_number_if_possible(value);
       if (count.is_integer()) return new_count(count.as_integer());
     }
-    if (data_->kind == DataKind::keys && !value.is_nil()) return new_value(value);
+    if (data_->kind == DataKind::keys && !value.is_nil()) return new_value(value, key);
     return value;
   }
 
@@ -138,7 +150,7 @@ class WithoutExistingData final : public ClientCodec {
     return __builtin_sub_overflow(count, data_->initial_count, &added) ? count : added;
   }
 
-  Value new_value(const Value& read) const {
+  Value new_value(const Value& read, const Value& key) const {
     // A text column returns 17 as "17".
     const auto parsed = read.is_string() ? whole<std::int64_t>(read.as_string()) : std::nullopt;
     Value value = parsed ? Value(*parsed) : read;
@@ -146,8 +158,8 @@ class WithoutExistingData final : public ClientCodec {
     // `value_bytes` pads a number to a string, such as "42:kdhb".
     const bool is_padded = value.is_string() && value.as_string().find_first_of("123456789") == 0;
     if (value.is_list() || value.is_map() || is_padded) return value;
-    data_->has_values = data_->has_values || !data_->is_final;
-    if (!data_->has_values) return value;
+    data_->has_values = data_->has_values || !data_->plain_keys.contains(key);
+    if (!data_->is_shifted(key)) return value;
     return is_above_old_data(value) ? Value(value.as_integer() - unlikely_number) : Value();
   }
 
@@ -158,9 +170,12 @@ class WithoutExistingData final : public ClientCodec {
 // Makes the first reads one at a time, and then runs the load.
 class AfterFirstReads final : public Generator {
  public:
-  AfterFirstReads(GeneratorPtr load, std::shared_ptr<ExistingData> data, Duration timeout)
-      : load_(std::move(load)), data_(std::move(data)), timeout_(timeout) {
-    if (data_->kind == DataKind::count) timeout_ = std::max(timeout_, min_count_timeout);
+  AfterFirstReads(GeneratorPtr load, std::shared_ptr<ExistingData> data, const TemplateFacts& facts,
+                  bool reads_new_keys)
+      : load_(std::move(load)),
+        data_(std::move(data)),
+        facts_(facts),
+        reads_new_keys_(reads_new_keys) {
     // Rows are numbered from 0 or from 1.
     if (data_->kind == DataKind::keys) {
       unread_ = {{"read", {}, Value(1)}, {"read", {}, Value(0)}};
@@ -175,6 +190,10 @@ class AfterFirstReads final : public Generator {
     }
     Offer offer = load_.offer(context);
     auto* const operation = std::get_if<OfferedOperation>(&offer);
+    if (operation != nullptr && operation->key && awaits_first_read(*operation->key)) {
+      operation->f = "read";
+      operation->value = Value();
+    }
     if (operation != nullptr && operation->value.is_integer()) {
       operation->value = operation->value.as_integer() + data_->first_unused_element;
     }
@@ -184,16 +203,20 @@ class AfterFirstReads final : public Generator {
     if (unread_.empty()) load_.take();
   }
   void update(const GeneratorContext& context, const GeneratorEvent& happened) override {
-    if (unread_.empty()) return load_.update(context, happened);
     const Event& event = happened.event;
-    deadline_ = deadline_.value_or(event.time + timeout_);
+    if (event.key && event.type != EventType::invoke && awaits_first_read(*event.key)) {
+      int& reads = first_reads_[*event.key];
+      reads = should_repeat_first_read(event) ? reads + 1 : key_was_read;
+    }
+    if (unread_.empty()) return load_.update(context, happened);
+    deadline_ = deadline_.value_or(event.time + facts_.first_read_timeout);
     is_reading_ = event.type == EventType::invoke;
     if (is_reading_) return;
     if (!should_repeat_first_read(event)) {
-      unread_.pop_back();
+      if (!should_read_count_again(event)) unread_.pop_back();
     } else if (is_held_up_by_faults(context)) {
       unread_.clear();
-    } else if (event.time >= deadline_) {
+    } else if (event.time >= deadline_ && data_->kind != DataKind::count) {
       give_up();
     } else {
       next_read_ = event.time + first_read_gap;
@@ -204,6 +227,20 @@ class AfterFirstReads final : public Generator {
   }
 
  private:
+  bool awaits_first_read(const Value& key) const {
+    if (!reads_new_keys_ || data_->has_values || data_->plain_keys.contains(key)) return false;
+    const auto reads = first_reads_.find(key);
+    return reads == first_reads_.end() || reads->second < key_was_read;
+  }
+
+  bool should_read_count_again(const Event& read) {
+    if (data_->kind != DataKind::count || read.type != EventType::ok) return false;
+    const auto earlier = std::exchange(last_count_, data_->initial_count);
+    if (earlier == last_count_ || facts_.has_fault_script) return false;
+    next_read_ = read.time + (earlier ? busy_count_gap : steady_count_gap);
+    return true;
+  }
+
   void give_up() {
     unread_.clear();
     data_->is_unknown = data_->is_final = true;
@@ -214,14 +251,17 @@ class AfterFirstReads final : public Generator {
   // A script's early faults need their load. Only a table is likely enough to have rows to wait
   // for.
   bool is_held_up_by_faults(const GeneratorContext& context) const {
-    return data_->kind != DataKind::rows && context.facts != nullptr &&
+    return facts_.has_fault_script && data_->kind != DataKind::rows && context.facts != nullptr &&
            context.facts->faults_started > 0;
   }
 
   GeneratorPtr load_;
   std::shared_ptr<ExistingData> data_;
-  Duration timeout_;
+  TemplateFacts facts_;
+  bool reads_new_keys_;
   std::vector<OperationSpec> unread_ = {{"read"}};  // the next one is last
+  std::map<Value, int> first_reads_;                // by key, up to `key_was_read`
+  std::optional<std::int64_t> last_count_;
   bool is_reading_ = false;
   std::optional<Time> deadline_;
   Time next_read_{};
@@ -244,18 +284,15 @@ std::shared_ptr<const ExistingData> avoid_existing_data(const std::string& name,
       ExistingData{*kind, facts.reads_other_path && name == "register"});
   workload.codec = std::make_unique<WithoutExistingData>(std::move(workload.codec), data);
   workload.main = clients(
-      std::make_unique<AfterFirstReads>(std::move(workload.main), data, facts.first_read_timeout));
+      std::make_unique<AfterFirstReads>(std::move(workload.main), data, facts, name == "register"));
   return data;
 }
 
 std::string describe_avoidance(const ExistingData& data) {
   if (data.is_unknown) {
-    return data.kind == DataKind::count
-               ? "the first read never succeeded, so the counter is assumed to begin at 0"
-               : fmt::format(
-                     "the first read never succeeded, so clients sent numbers above {}, and "
-                     "ignored any others",
-                     unlikely_number);
+    return fmt::format(
+        "the first read never succeeded, so clients sent numbers above {}, and ignored any others",
+        unlikely_number);
   }
   if (data.initial_count != 0) {
     return fmt::format("the counter began at {}, which the history subtracts from each read",
@@ -263,8 +300,8 @@ std::string describe_avoidance(const ExistingData& data) {
   }
   if (!data.has_values) return "";
   return fmt::format(
-      "a key had a value before any write, so clients added {} to the values that they wrote; the "
-      "history shows any other value as null",
+      "a key had a value before any write, so clients added {} to the values of new keys; the "
+      "history shows any other value of those as null",
       unlikely_number);
 }
 

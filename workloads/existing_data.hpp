@@ -2,9 +2,9 @@
 //
 // The clients read before their first update, and the workload then avoids what they found:
 //   set        Existing rows are left out of every read, and new elements lie above their numbers.
-//   counter    The initial count is subtracted from every read.
-//   registers  If one of the first keys has a value, clients write much higher values, and any
-//              other value counts as that of an unwritten key.
+//   counter    The initial count is read until it is steady, and subtracted from every read.
+//   registers  Once a key has had a value before its first write, clients write much higher values
+//              to new keys, and any other value of those counts as that of an unwritten key.
 // Cost: a lookup for each element of a read.
 #pragma once
 
@@ -22,8 +22,9 @@ struct ExistingData;
 inline constexpr std::int64_t unlikely_number = 1'000'000;
 
 struct TemplateFacts {
-  Duration first_read_timeout{};  // updates begin after it, even if no read has succeeded
+  Duration first_read_timeout{};  // updates other than a counter's begin after it in any case
   bool reads_other_path = false;  // see has_other_path in application_replies.hpp
+  bool has_fault_script = false;  // its faults do not wait for the first reads
 };
 
 // Requires an unscripted workload. Returns null, and changes nothing, for one that is not listed

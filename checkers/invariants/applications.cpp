@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <tuple>
 #include <vector>
 
@@ -94,6 +95,19 @@ FinalReads final_reads_in(const History& history) {
   return reads;
 }
 
+// The rows of the last read that no client sent and that the first read lacked.
+std::size_t count_new_foreign_rows(const History& history, const FinalReads& reads,
+                                   const RequestFates& requests) {
+  if (reads.last == nullptr) return 0;
+  const auto first = std::ranges::find_if(history.operations(), [](const Operation& read) {
+    return read.f == "read" && read.output.is_list();
+  });
+  const std::set<Value> old(first->output.as_list().begin(), first->output.as_list().end());
+  return static_cast<std::size_t>(std::ranges::count_if(
+      reads.last->output.as_list(),
+      [&](const Value& row) { return !old.contains(row) && !requests.contains(row); }));
+}
+
 // A request that is sent again tests the application only if it gets there.
 std::size_t count_answered_copies(const RequestFate& request) {
   const auto has_arrived = [](const Operation* attempt) {
@@ -147,6 +161,9 @@ class ExactlyOnceChecker final : public Checker {
       statistics.emplace_back(
           watched_for_duplicates,
           fmt::format("{:.0f} s", std::chrono::duration<double>(final_reads.length()).count()));
+    }
+    if (const std::size_t rows = count_new_foreign_rows(history, final_reads, requests); rows > 0) {
+      statistics.emplace_back(new_foreign_rows, std::to_string(rows));
     }
     return std::move(findings).verdict(name(), "counting the effects of each request",
                                        std::move(statistics));

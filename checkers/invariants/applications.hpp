@@ -29,6 +29,8 @@ inline constexpr const char* delivery_check = "delivery";
 inline constexpr const char* concurrent_duplicate = "concurrent-duplicate";
 // The statistic that says for how long the final reads looked for late duplicates.
 inline constexpr const char* watched_for_duplicates = "watched after healing";
+// The statistic that counts the rows which appeared during the run although no client sent them.
+inline constexpr const char* new_foreign_rows = "new rows that no client sent";
 
 // Job queues commonly redeliver an interrupted job after a lease of 30 or 60 s.
 inline constexpr Duration max_redelivery_time = std::chrono::seconds(75);

@@ -7,6 +7,8 @@ from web import serve
 
 mode, lock = sys.argv[1], threading.Lock()
 items = {"1": 3, "4": 2} if mode in ("seeded", "warms-up") else {}
+if mode == "later-keys":
+    items = {str(key): 2 for key in range(2, 100)}
 count, started = 42, time.monotonic()
 
 
@@ -20,7 +22,8 @@ def route(method, path):
     with lock:
         if key == "count":
             count += int(argument[0]) if argument else 0
-            return 200, f"{count}.00" if mode == "text" else count
+            earlier_jobs = min(int((time.monotonic() - started) * 20), 20) if mode == "backlog" else 0
+            return 200, f"{count}.00" if mode == "text" else count + earlier_jobs
         if method == "PUT":
             items[key] = int(argument[0])
         if mode == "constant":

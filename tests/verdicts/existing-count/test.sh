@@ -1,0 +1,9 @@
+# shellcheck shell=bash
+# Clients wait for a count that cannot be read yet, or that earlier jobs are still adding to.
+require python3
+run=(faultrig run ./target.toml -w counter --faults none --rate 30 --seed 1 --set workload.consistency=linearizable --set workload.quiet_ms=100
+  --set 'client.read=GET /count' --set 'client.add=PUT /count/{delta}')
+expect_exit 0 "${run[@]}" --duration 3s --set target.mode=warms-up
+expect_output 'the counter began at 42'
+expect_exit 0 "${run[@]}" --duration 6s --set target.mode=backlog
+expect_output 'the counter began at 62'
