@@ -125,7 +125,8 @@ bool uses_own_data(const RunPlan& plan, const TargetManifest& manifest) {
 TemplateFacts facts_of_templates(const RunPlan& plan, const TargetManifest& manifest) {
   Options client = manifest.client;
   client.take(plan.client_options);
-  return {max_setup_wait(plan), has_other_path(client.text("read", ""), client.text("write", ""))};
+  return {max_setup_wait(plan), has_other_path(client.text("read", ""), client.text("write", "")),
+          !plan.fault_script.empty()};
 }
 
 // In a replicated store, an update after healing may repair the very divergence that the final
@@ -138,6 +139,17 @@ bool checks_updates_after_healing(const RunPlan& plan, const TargetManifest& man
                         plan.workload == "unique_ids";
   return is_plain && plan.workload_script.empty() && has_user_setup(plan, manifest) &&
          (has_effects || is_application(manifest) || plan.nodes == 1);
+}
+
+// So a replicated store gets its update after the final reads, if its checks hold at any time.
+bool checks_updates_last(const RunPlan& plan, const TargetManifest& manifest,
+                         const Workload& workload) {
+  const auto is_eventual = [](const auto& checker) {
+    return checker->name() == checks::convergence;
+  };
+  return (plan.workload == "register" || plan.workload == "bank") && plan.workload_script.empty() &&
+         has_user_setup(plan, manifest) && plan.convergence.count() == 0 &&
+         std::ranges::none_of(workload.checkers, is_eventual);
 }
 
 // A cache that the last fault has broken shows that only when a key is read, written and read
@@ -313,7 +325,9 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
       !is_simulated && uses_own_data(plan, manifest)
           ? avoid_existing_data(plan.workload, workload, facts_of_templates(plan, manifest))
           : nullptr;
-  const bool resumes_load = !is_simulated && checks_updates_after_healing(plan, manifest);
+  const bool updates_first = checks_updates_after_healing(plan, manifest);
+  const bool resumes_load =
+      !is_simulated && (updates_first || checks_updates_last(plan, manifest, workload));
   if (resumes_load) workload.main = resumable(std::move(workload.main));
   if (resumes_load && plan.workload == "cache") exercise_cache_after_healing(plan, workload);
   GeneratorPtr load = workload.main;
@@ -341,6 +355,7 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
   }
   parts.probe = workload.probe;
   if (resumes_load) parts.resumed_load = workload.main;
+  parts.resumes_after_final_reads = resumes_load && !updates_first;
   parts.final_wait = workload.final_wait;
   // A script may well expect some of its requests to be rejected.
   std::optional<SetupCheck> setup;
@@ -401,8 +416,8 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
   if (const auto unmet = clock ? clock->unmet() : std::nullopt; unmet && record.main_ended) {
     note_unmet_wait(*unmet, parts, record);
   }
-  elections.note_in(record);
   statuses.note_in(record);
+  elections.note_in(record);
   progress.note_in(record);
   catch_up.note_in(record);
   if (record.catch_up) record.catch_up->missed_lines = logs.has_fallen_behind();

@@ -7,6 +7,7 @@
 
 #include "checkers/history/shown_text.hpp"
 #include "harness/cut_line.hpp"
+#include "harness/plain_log_line.hpp"
 #include "harness/store.hpp"
 #include "nemesis/waits.hpp"
 
@@ -18,7 +19,7 @@ constexpr const char* says_ready = "^faultrig: ready$";
 constexpr const char* says_leader = "^faultrig: leader (\\d+)( \\(term\\))?$";
 constexpr const char* says_position = "^faultrig: position (\\d+)$";
 constexpr std::string_view agent_prefix = "faultrig: ";
-constexpr std::size_t max_line_bytes = 64 << 20;
+constexpr std::size_t max_line_bytes = 64 << 20, max_leader_line_bytes = 240;
 constexpr std::size_t backlog_bytes = 1 << 20;  // read_from returns no more at once
 
 // Where a line of the runner begins; npos if there is none.
@@ -200,6 +201,11 @@ void LogWatch::take_leader(const NodeName& node, const std::string& line) {
   Value::Map fields = {{"term", term}};
   if (!captured) fields.emplace_back(guessed_term, Value(true));
   if (group != nullptr) fields.emplace_back("group", *group);
+  if (!asks_leader_command_) {
+    std::string storage;
+    fields.emplace_back(leader_line_field,
+                        shown(plain_log_line(line, storage), max_leader_line_bytes));
+  }
   tell_({node, told_leader_event, Value(std::move(fields))});
 }
 

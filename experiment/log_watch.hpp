@@ -21,6 +21,8 @@ namespace faultrig {
 
 // A position from `catch_up.log` or `catch_up.command` comes as this event, with an `index`.
 inline constexpr const char* position_event = "faultrig.position";
+// The field of a leader's event that has the start of the line that `leader_log` matched.
+inline constexpr const char* leader_line_field = "line";
 
 class LogWatch final : public RunObserver {
  public:

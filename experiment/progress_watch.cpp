@@ -24,6 +24,14 @@ constexpr int min_unserved_requests = 3;
 // Measuring the host's load is expensive, and most waits are over sooner.
 constexpr Duration unmeasured_wait = std::chrono::seconds(1);
 
+// How Redis and SQL servers refuse a request whatever it asks for.
+bool says_unavailable(const std::string& error) {
+  constexpr std::string_view signs[] = {
+      "LOADING",  "READONLY",  "CLUSTERDOWN",         "MASTERDOWN", "MISCONF",   "NOREPLICAS",
+      "TRYAGAIN", "read-only", "the database system", "too many c", "Too many c"};
+  return std::ranges::any_of(signs, [&](auto sign) { return error.find(sign) != error.npos; });
+}
+
 }  // namespace
 
 ProgressWatch::ProgressWatch(const TargetManifest& manifest, const RunPlan& plan)
@@ -60,7 +68,7 @@ void ProgressWatch::follow(RunParts& parts, RunCallbacks& callbacks) {
     return std::string(violation_ && ends_run_ ? "a healthy majority served no client" : "");
   });
   // The last fault may end with the main phase, so the wait that follows it counts too.
-  if (parts.resumed_load == nullptr) return;
+  if (parts.resumed_load == nullptr || parts.resumes_after_final_reads) return;
   callbacks.progress.join([this](const RunProgress& progress) {
     is_resumed_ = progress.phase == RunPhase::recovery && !has_served_since_resuming_;
   });
@@ -110,6 +118,7 @@ bool ProgressWatch::is_service(const Event& event) const {
   const bool is_aborted =
       event.error &&
       error_word(*event.error) == error_name(static_cast<std::int64_t>(ErrorCode::abort));
+  if (is_aborted && says_unavailable(*event.error)) return false;
   if (is_aborted) return is_script_ || event.f == "acquire" || event.f == "release";
   return shows_service(event);
 }

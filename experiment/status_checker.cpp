@@ -15,6 +15,8 @@ namespace {
 
 constexpr std::string_view status_prefix = "faultrig: status ";  // see live/node/node_life.hpp
 constexpr std::size_t max_kept_votes = 1'000, max_kept_states = 50'000, max_quoted_bytes = 240;
+// Logs are read every 100 ms, and an election takes longer than this.
+constexpr Duration max_replay_time = std::chrono::milliseconds(250);
 
 std::optional<LogExpression> expression_if_given(const std::string& text) {
   return text.empty() ? std::nullopt : std::optional(LogExpression(text));
@@ -164,18 +166,39 @@ void StatusChecker::take_term(Source source, const Value& fields, std::optional<
     return fmt::format("The term of {}{} fell from {} to {}", report.node, of_group(fields),
                        from.term, *term);
   };
+  follow_replay(group, report);
   if (!earlier.empty() && *term < earlier.back().term) {
     add(conflict("monotonic-term", fall(earlier.back()), earlier.back(), report));
     earlier.clear();
   } else if (const auto& stored = group.stored_term; stored && *term > 0 && *term < stored->term) {
     // A node may log term 0 before it has read its disk.
-    add(conflict("durable-term", fall(*stored) + " in a restart", *stored, report));
+    BrokenInvariant violation =
+        conflict("durable-term", fall(*stored) + " in a restart", *stored, report);
+    if (source == Source::query || !group.logged_terms.contains(*term)) {
+      add(std::move(violation));
+    } else if (!group.replay) {
+      group.replay = {
+          std::move(violation),
+          {group.logged_terms.upper_bound(*term), group.logged_terms.upper_bound(stored->term)}};
+    }
   }
+  if (source != Source::query) group.logged_terms.insert(*term);
+  if (group.logged_terms.size() > max_kept_votes)
+    group.logged_terms.erase(group.logged_terms.begin());
   if (report.at < node.settled && source != Source::leader) return;
   if (earlier.empty() || *term > earlier.back().term) earlier.push_back(std::move(report));
   while (earlier.size() > 1 && node.running - earlier[1].running >= time_to_persist) {
     earlier.pop_front();
   }
+}
+
+void StatusChecker::follow_replay(Group& group, const Report& report) {
+  if (!group.replay) return;
+  const bool is_late = report.at > group.replay->violation.at + max_replay_time;
+  if (is_late) add(group.replay->violation);
+  const bool is_last =
+      group.replay->awaited.erase(report.term) > 0 && group.replay->awaited.empty();
+  if (is_late || is_last) group.replay.reset();
 }
 
 void StatusChecker::take_vote(const Value& fields, Report report) {
@@ -285,6 +308,11 @@ void StatusChecker::add(BrokenInvariant violation) {
 
 void StatusChecker::note_in(RunRecord& record) const {
   std::vector<BrokenInvariant> found = violations_;
+  for (const auto& [name, node] : nodes_) {
+    for (const auto& [id, group] : node.groups) {
+      if (group.replay) found.push_back(group.replay->violation);
+    }
+  }
   if (inferred_violation_ && knows_role_changes_) found.push_back(*inferred_violation_);
   std::vector<BrokenInvariant>& broken = record.broken_invariants;
   for (const BrokenInvariant& violation : found) {

@@ -5,7 +5,8 @@
 // threads may log them. A node may log a term or a vote before it has stored it. So after a restart
 // it is held only to what it logged well before, and to the terms that it led. A sole voter needs
 // no votes and may lead before it has stored its term, so that term binds it only once it has
-// acknowledged a write. A fall to term 0 counts as a restart within the process.
+// acknowledged a write. A fall to term 0 counts as a restart within the process. A node that logs
+// its old terms again, all of them and at once, is replaying its log.
 //
 // Without `term_log`, terms are also taken from lines such as "became follower at term 3", if
 // `leader_log` accounts for all similar lines about leaders. Such terms bind only their process.
@@ -52,8 +53,8 @@ class StatusChecker {
   // The node has left the system or lost its data, so it is held to nothing that it logged before.
   void forget(const NodeName& node);
 
-  // The first violation of each kind. One that rests on inferred terms is included only by
-  // note_in(), since a later line may show that they do not mean what they seem to.
+  // The first violation of each kind. One that rests on inferred or perhaps replayed terms may be
+  // included only by note_in(), since a later line may show that it is none.
   const std::vector<BrokenInvariant>& violations() const { return violations_; }
   // The index in the node's last report of its state.
   std::optional<std::int64_t> index_of(const NodeName& node) const;
@@ -71,7 +72,14 @@ class StatusChecker {
     int process = 0;
     bool is_of_sole_voter = false;
   };
+  // A fall after a restart, which counts unless the awaited terms follow at once.
+  struct PossibleReplay {
+    BrokenInvariant violation;
+    std::set<std::int64_t> awaited;
+  };
   struct Group {
+    std::set<std::int64_t> logged_terms;  // the latest ones
+    std::optional<PossibleReplay> replay;
     std::map<Source, std::deque<Report>> terms;  // of the current process, increasing
     std::optional<Report> stored_term;     // the highest that an earlier process must have kept
     std::map<std::int64_t, Report> votes;  // by term
@@ -91,6 +99,7 @@ class StatusChecker {
   void take_inferred(const Report& report, bool is_leader_line);
   void take_term(Source source, const Value& fields, std::optional<std::int64_t> term,
                  Report report);
+  void follow_replay(Group& group, const Report& report);
   void take_vote(const Value& fields, Report report);
   void take_state(const Value& fields, Report report);
   BrokenInvariant conflict(std::string property, std::string headline, const Report& first,

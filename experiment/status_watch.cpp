@@ -153,12 +153,31 @@ void StatusWatch::note_in(RunRecord& record) {
   }
 }
 
+bool is_about_other_leader(const std::string& line, const NodeName& node,
+                           const std::vector<NodeName>& nodes) {
+  // The leader's name stands next to the word, as in "n3 is the leader" or "elected leader 8e9e".
+  static const LogExpression subject(
+      R"((?<name>[\w-]+) (?:is (?:now )?|became |as )(?:the )?[Ll]eader)");
+  static const LogExpression object(
+      R"([Ll]eader(?:_?[Ii][Dd])?(?: is| to)?[ =:]+"?(?<name>[\w-]+))");
+  static const LogExpression hearsay(
+      R"(\b(?:[Ff]ollowing|(?:[Bb]ec[ao]me|[Bb]ecoming) (?:a )?[Ff]ollower|)"
+      R"((?:[Ee]lected|[Nn]ew|[Cc]hanged|[Cc]urrent) leader(?: is| from)?[ =:]+[\w.:-]*\d))");
+  for (const LogExpression* pattern : {&subject, &object}) {
+    const std::string name =
+        pattern->fields_in(line).value_or(Value::map({})).string_or("name", "");
+    if (std::ranges::count(nodes, name) > 0) return name != node;
+  }
+  return hearsay.is_in(line);
+}
+
 ElectionWatch::ElectionWatch(const TargetManifest& manifest, const RunPlan& plan)
     : leader_event_(manifest.has_one_leader_per_term ? manifest.leader_event : ""),
       ends_run_(plan.stop_on_anomaly && plan.expected_checker.empty()) {}
 
 void ElectionWatch::follow(RunParts& parts, RunCallbacks& callbacks) {
   if (leader_event_.empty()) return;
+  nodes_ = parts.cluster.nodes();
   parts.on_trace.join([this, &driver = parts.driver](const TraceEvent& event) {
     if (event.event == leader_event_) take(event, event.at.value_or(driver.now()));
   });
@@ -172,11 +191,24 @@ void ElectionWatch::take(const TraceEvent& event, Time now) {
   const Value* const term = event.fields.find("term");
   if (term == nullptr || !term->is_integer() || event.fields.find(guessed_term) != nullptr) return;
   const Value* const group = event.fields.find("group");
-  const auto& [node, at] =
-      leaders_
-          .try_emplace({group == nullptr ? Value() : *group, term->as_integer()}, event.node, now)
+  const bool is_logged = leader_event_ == told_leader_event;
+  const Claim claim{event.node, now,
+                    is_logged ? event.fields.string_or(leader_line_field, "") : ""};
+  const Claim& first =
+      leaders_.try_emplace({group == nullptr ? Value() : *group, term->as_integer()}, claim)
           .first->second;
-  if (node == event.node || violation_) return;
+  const auto& [node, at, line] = first;
+  if (node == event.node || violation_ || claim_of_follower_) return;
+  const bool is_first_term = std::ranges::none_of(leaders_, [&](const auto& entry) {
+    return entry.first.second < term->as_integer() &&
+           entry.first.first == (group == nullptr ? Value() : *group);
+  });
+  for (const Claim* one : {&first, &claim}) {
+    if (is_first_term && is_about_other_leader(one->line, one->node, nodes_)) {
+      claim_of_follower_ = *one;
+      return;
+    }
+  }
   violation_ = BrokenInvariant{
       "election-safety",
       fmt::format("two leaders in term {}{}: {} since {} and {} since {}", term->as_integer(),
@@ -188,12 +220,22 @@ void ElectionWatch::take(const TraceEvent& event, Time now) {
   const std::string scope = fmt::format("term {}{}", term->as_integer(),
                                         group == nullptr ? "" : " of group " + value_words(*group));
   violation_->headline = fmt::format("Two leaders in {}: {} and {}", scope, node, event.node);
-  const std::string words = "that it became leader in " + scope;
-  violation_->events = {{node, at, words}, {event.node, now, words}};
+  for (const Claim* one : {&first, &claim}) {
+    violation_->events.push_back(
+        {one->node, one->at,
+         one->line.empty() ? "that it became leader in " + scope : fmt::format("`{}`", one->line)});
+  }
 }
 
 void ElectionWatch::note_in(RunRecord& record) {
   record.terms_checked = leaders_.size();
+  if (claim_of_follower_) {
+    if (!record.status) record.status.emplace();
+    record.status->not_checked.push_back(fmt::format(
+        "leaders were not checked, because `roles.leader_log` seems to match followers too: {} "
+        "logged `{}`",
+        claim_of_follower_->node, claim_of_follower_->line));
+  }
   if (!violation_) return;
   std::vector<BrokenInvariant>& broken = record.broken_invariants;
   if (std::ranges::count(broken, violation_->property, &BrokenInvariant::property) == 0) {

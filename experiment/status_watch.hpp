@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "experiment/log_watch.hpp"
 #include "experiment/status_checker.hpp"
@@ -64,8 +65,14 @@ class StatusWatch final : public ForwardingCluster, public MemberControl, public
   std::optional<Time> rest_began_;
 };
 
+// Whether a line in which `node` mentions a leader seems to mean one of the other `nodes`.
+bool is_about_other_leader(const std::string& line, const NodeName& node,
+                           const std::vector<NodeName>& nodes);
+
 // Checks that no two nodes lead in the same term, wherever the manifest's [roles] captures a term.
-// A system with several replication groups names the group in the field `group`.
+// A system with several replication groups names the group in the field `group`. If the first term
+// already has two leaders and one of their lines seems to be about another node, `leader_log`
+// matches followers too, and the verdict is unknown.
 //
 // Cost: one lookup and one entry for each election.
 
@@ -77,12 +84,19 @@ class ElectionWatch final : public RunObserver {
   void note_in(RunRecord& record) override;
 
  private:
+  struct Claim {
+    NodeName node;
+    Time at{};
+    std::string line;  // empty unless it is from `leader_log`
+  };
   void take(const TraceEvent& event, Time now);
 
   std::string leader_event_;  // empty: nothing is checked
   bool ends_run_;
-  std::map<std::pair<Value, std::int64_t>, std::pair<NodeName, Time>> leaders_;  // by group, term
-  std::optional<BrokenInvariant> violation_;                                     // the first one
+  std::vector<NodeName> nodes_;
+  std::map<std::pair<Value, std::int64_t>, Claim> leaders_;  // by group and term
+  std::optional<BrokenInvariant> violation_;                 // the first one
+  std::optional<Claim> claim_of_follower_;
 };
 
 }  // namespace faultrig

@@ -328,6 +328,12 @@ void read_life(const TomlTable& root, TargetManifest& manifest) {
   manifest.leader_event = roles.text("leader", "");
   manifest.leader_log = read_expression(roles, "leader_log");
   manifest.leader_command = read_command(roles, "leader_command", manifest);
+  if (roles.boolean("one_leader_per_term", false) && manifest.leader_event.empty() &&
+      manifest.leader_command.empty() &&
+      (manifest.leader_log.empty() || !LogExpression(manifest.leader_log).has_group())) {
+    throw roles.error("one_leader_per_term", "nothing says in which term a node leads",
+                      R"(capture it in `leader_log`, as in 'became leader at term (\d+)')");
+  }
   if (!manifest.leader_log.empty() || !manifest.leader_command.empty()) {
     manifest.leader_event = told_leader_event;
   }

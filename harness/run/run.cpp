@@ -379,9 +379,10 @@ class RunInProgress {
 
   void final_phase() {
     if (parts_.final == nullptr) return;
-    await_updates();
+    if (!parts_.resumes_after_final_reads) await_updates();
     final_reads();
     if (!record_.recovered && should_serve()) await_service();
+    if (parts_.resumes_after_final_reads && record_.recovered) await_updates();
     if (record_.recovered || !watch_.stopped().empty()) return;
     if (record_.recovery && record_.recovery->unserved_since) return;  // that verdict says it
     record_.warnings.push_back(
@@ -414,22 +415,34 @@ class RunInProgress {
   void await_updates() {
     if (parts_.resumed_load == nullptr || injector_.records().empty() || !is_able_to_serve())
       return;
+    const bool is_replicated = parts_.resumes_after_final_reads;
+    const auto unserved = [&] {
+      return is_replicated && updates_.has_recovered() ? std::vector<NodeName>()
+                                                       : updates_.awaited();
+    };
     const Time deadline = *record_.connected + record_.recovery->timeout;
     bool is_asking = true;
-    for (bool is_last = false; !is_last && is_asking && !updates_.awaited().empty();) {
-      const std::vector<NodeName> awaited = updates_.awaited();
+    for (bool is_last = false; !is_last && is_asking && !unserved().empty();) {
+      const std::vector<NodeName> awaited = unserved();
       watch_.begin_phase(RunPhase::recovery, deadline);
       is_last = now() >= deadline;
       const std::int64_t before = completed();
-      interpreter_->ask_in_turn(awaited);
+      if (is_replicated) interpreter_->route(Routing::own_node);
+      interpreter_->ask_in_turn(is_replicated ? nodes_with_clients() : awaited);
       const Duration more = std::max<Duration>(deadline - now(), plan_.timeout);
       drive(time_limit(between_looks, parts_.resumed_load, more,
-                       [&] { return updates_.awaited() == awaited; }));
+                       [&] { return unserved() == awaited; }));
       interpreter_->ask_in_turn({});
       is_asking = completed() > before && is_able_to_serve();
     }
-    if (is_asking) record_.recovery->without_updates = updates_.awaited();
-    served_after_healing_ = false;  // reads have to show that they work too
+    if (is_asking) record_.recovery->without_updates = unserved();
+    if (!is_replicated) served_after_healing_ = false;  // reads have to show that they work too
+  }
+
+  std::vector<NodeName> nodes_with_clients() const {
+    std::vector<NodeName> nodes = parts_.cluster.nodes();
+    std::erase_if(nodes, [&](const NodeName& node) { return parts_.liars.contains(node); });
+    return nodes;
   }
 
   std::int64_t completed() const { return history_->ok() + history_->fail() + history_->info(); }
@@ -451,9 +464,7 @@ class RunInProgress {
   void await_service() {
     const Time deadline = *record_.connected + record_.recovery->timeout;
     watch_.begin_phase(RunPhase::recovery, deadline);
-    std::vector<NodeName> nodes = parts_.cluster.nodes();
-    std::erase_if(nodes, [&](const NodeName& node) { return parts_.liars.contains(node); });
-    interpreter_->ask_in_turn(nodes);
+    interpreter_->ask_in_turn(nodes_with_clients());
     bool is_asking = true;  // a script may have nothing left to send
     // The last round starts after the deadline, so the verdict never rests on older requests alone.
     for (bool is_last = false; !is_last && is_asking && should_serve();) {

@@ -114,6 +114,8 @@ struct RunParts {
   Duration final_wait{};        // how much longer `final` may take once the system serves
   // Continues the clients' load after healing, until updates work again; may be nullptr.
   GeneratorPtr resumed_load = nullptr;
+  // For a replicated store, in which one update on any node shows that they work again.
+  bool resumes_after_final_reads = false;
 };
 
 enum class RunPhase {

@@ -24,6 +24,8 @@ class UpdateRecovery {
   // ever did. Then they are the others that did so before the first fault, if several did; a
   // standby is not among them.
   std::vector<NodeName> awaited() const;
+  // Whether any node has served an update since healing.
+  bool has_recovered() const { return !served_after_healing_.empty(); }
 
  private:
   std::set<ProcessId> updating_;

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <ranges>
+#include <set>
 #include <utility>
 
 #include "checkers/built_in_checks.hpp"
@@ -235,6 +236,29 @@ std::string moment_of(const Chapter& chapter) {
   return (is_final ? "in the final reads at " : "at ") + seconds(it.invoke_time);
 }
 
+// A system that is wrong in every response looks just like a request with a wrong field.
+std::string possible_template_mistake(const Report& report, const Verdict& verdict) {
+  if (verdict.validity != Validity::invalid || report.record == nullptr ||
+      report.record->simulation || !report.record->plan.has_own_manifest()) {
+    return "";
+  }
+  const auto saw_no_write = [](const Verdict& one) {
+    return one.checker == checks::activity && one.why.cause == UnknownCause::nothing_shown;
+  };
+  if (verdict.checker == "linearizable" && std::ranges::any_of(report.verdicts, saw_no_write)) {
+    return "No read returned any value that was written. Either the system keeps no writes, or "
+           "the requests under [client] have a wrong field or path.";
+  }
+  if (verdict.checker != "unique-ids") return "";
+  std::set<Value> ids;
+  for (const Operation& operation : report.operations) {
+    if (operation.outcome == Outcome::ok) ids.insert(operation.output);
+  }
+  return ids.size() != 1 ? ""
+                         : "Every response had the same ID. If the system is spoken to over HTTP, "
+                           "check that `client.answer` names the field that holds it.";
+}
+
 Chapter chapter_of(const Report& report, const Verdict& verdict) {
   Chapter chapter;
   chapter.checker = verdict.checker;
@@ -254,6 +278,9 @@ Chapter chapter_of(const Report& report, const Verdict& verdict) {
   }
   if (report.record != nullptr) chapter.pitfall = pitfall_in_run(chapter.pitfall, *report.record);
   explain_for_application(report, verdict, chapter);
+  if (std::string cause = possible_template_mistake(report, verdict); !cause.empty()) {
+    chapter.pitfall = std::move(cause);
+  }
   // For the verdict that too little succeeded.
   if (verdict.checker == checks::activity && verdict.validity == Validity::unknown) {
     Exhibit errors{"Why operations failed or had an unknown outcome"};
@@ -478,6 +505,7 @@ std::string clean_words(const Report& report) {
   for (const Verdict& verdict : report.verdicts) {
     for (const auto& [name, figure] : verdict.statistics) {
       if (name == watched_for_duplicates) text += "; watched for late duplicates for " + figure;
+      if (name == new_foreign_rows) text += fmt::format("; ignored the {} ({})", name, figure);
       if (name == seconds_with_update) text += fmt::format("; updates succeeded in {} s", figure);
       if (name == seconds_with_answer) text += fmt::format("; some succeeded in {} s", figure);
     }

@@ -5,6 +5,7 @@
 #include "experiment/log_watch.hpp"
 #include "experiment/membership_outcome.hpp"
 #include "experiment/role_proposals.hpp"
+#include "experiment/status_watch.hpp"
 #include "harness/cut_line.hpp"
 #include "harness/errors.hpp"
 
@@ -25,13 +26,15 @@ TargetManifest manifest_with_roles(const std::string& roles) {
       "target.toml");
 }
 
-// A step is a line that n1 logs, "n2: LINE", or "restart", "wipe", "wait", "alone" or "write".
+// A step is a line that n1 logs, "n2: LINE", or "restart", "wipe", "wait", "later", "alone" or
+// "write".
 RunRecord record_after(const std::string& roles, const std::vector<std::string>& steps) {
   StatusChecker checker(manifest_with_roles(roles));
   Time now{};
   for (const std::string& step : steps) {
     now += std::chrono::milliseconds(1);
     if (step == "wait") checker.note_running("n1", StatusChecker::time_to_persist);
+    if (step == "later") now += std::chrono::seconds(1);
     if (step == "alone") checker.note_sole_voter(true);
     if (step == "write") checker.note_write("n1", now);
     if (step == "wipe") checker.forget("n1");
@@ -77,6 +80,36 @@ TEST(StatusChecker, a_restart_may_lose_only_what_was_logged_just_before) {
   EXPECT_EQ(broken_by(all_status_logs, {"term 7", "wait", "restart", "term 0", "term 7"}),
             Properties());
   EXPECT_EQ(broken_by(all_status_logs, {"term 7", "wait", "wipe", "term 1"}), Properties());
+}
+
+TEST(StatusChecker, a_node_may_replay_all_its_old_terms_at_once) {
+  const auto after_restart = [](const std::vector<std::string>& lines) {
+    std::vector<std::string> steps = {"term 1", "term 2", "term 4", "wait", "restart"};
+    steps.insert(steps.end(), lines.begin(), lines.end());
+    return broken_by(all_status_logs, steps);
+  };
+  const Properties lost = {"durable-term"};
+  EXPECT_EQ(after_restart({"term 1", "term 2", "term 4", "later", "term 5"}), Properties());
+  EXPECT_EQ(after_restart({"term 1", "term 4"}), lost);
+  EXPECT_EQ(after_restart({"term 1", "term 2"}), lost);
+  EXPECT_EQ(after_restart({"term 2", "later", "term 4"}), lost);
+  EXPECT_EQ(after_restart({"term 3", "term 4"}), lost);
+}
+
+TEST(ElectionWatch, tells_a_line_about_another_leader) {
+  const auto is_hearsay = [](const char* line) {
+    return is_about_other_leader(line, "n1", {"n1", "n2", "n3"});
+  };
+  for (const char* line : {"n3 is the leader at term 1", "[n1] term 1: leader=n2",
+                           "raft.node: 8e9e elected leader 91bc at term 2",
+                           "following 10.0.0.3, the leader at term 2"}) {
+    EXPECT_TRUE(is_hearsay(line)) << line;
+  }
+  for (const char* line : {"became leader at term 1", "n1 is the leader at term 1",
+                           "n1 became leader at term 2 with the vote of n2",
+                           "elected leader for term 3", "new leader: n1 in term 2"}) {
+    EXPECT_FALSE(is_hearsay(line)) << line;
+  }
 }
 
 TEST(StatusChecker, a_sole_voter_is_held_to_its_term_once_it_has_served) {
@@ -144,6 +177,8 @@ TEST(StatusChecker, a_pattern_that_never_matches_is_not_a_pass) {
 
 TEST(StatusChecker, a_pattern_without_its_groups_is_refused) {
   EXPECT_THROW(manifest_with_roles("term_log = 'term'"), UsageError);
+  EXPECT_THROW(manifest_with_roles("leader_log = 'I lead'\none_leader_per_term = true"),
+               UsageError);
   EXPECT_THROW(manifest_with_roles(R"(vote_log = 'voted for (\d+) in (\d+)')"), UsageError);
 }
 

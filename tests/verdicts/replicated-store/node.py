@@ -1,0 +1,33 @@
+"""n1 keeps the registers, and the other nodes forward to it."""
+import json
+import os
+import sys
+import threading
+from urllib.request import Request, urlopen
+
+from web import serve
+
+node, mode = sys.argv[1:]
+lock = threading.Lock()
+is_restarted = os.path.exists("journal")
+journal = open("journal", "a+", buffering=1)
+journal.seek(0)
+items = dict(line.split() for line in journal)
+print(f"{node if mode == 'all-lead' else 'n1'} is the leader at term 1", flush=True)
+
+
+def route(method, path):
+    if node != "n1":
+        with urlopen(Request("http://n1:8080" + path, method=method), timeout=1) as response:
+            return 200, json.load(response)
+    _, key, *value = path.split("/")
+    if method == "PUT":
+        if mode == "read-only-after-restart" and is_restarted:
+            return 500, "the log is closed"
+        with lock:
+            print(key, value[0], file=journal)
+            items[key] = value[0]
+    return 200, items.get(key)
+
+
+serve(route)

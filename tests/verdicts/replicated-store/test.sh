@@ -1,0 +1,6 @@
+# shellcheck shell=bash
+# A replicated store must accept an update after healing, even if its reads work.
+require python3
+expect_exit 0 faultrig run --plan plan.toml
+expect_exit 1 faultrig run --plan plan.toml --set target.mode=read-only-after-restart
+expect_output 'INVALID: recovery .* served updates earlier, but served none'
