@@ -312,17 +312,26 @@ void ControlRuns::review_missing_work(Trial& trial) {
   const auto finding = std::ranges::find_if(result.findings, [&](const Finding& one) {
     return is_about_missing_work(one, trial.run.record.plan);
   });
-  if (finding == result.findings.end() || cancellation_.is_requested()) return;
+  if (finding == result.findings.end()) return;
+  bool was_interrupted = false;
   RunPlan plain = control_plan(trial, ControlKind::without_instruments);
   if (!is_scripted(plain)) remove_stalls(plain, trial.run.record);
-  const std::string cause =
-      missing_work_.harmless_cause(trial, plain, [&](RunPlan plan, std::string_view purpose) {
-        try {
-          return run_control(runner_, trial, std::move(plan), purpose, cancellation_);
-        } catch (const std::exception&) {  // the backend lacks a fault that the control needs
-          return Trial{.request = {}, .was_cancelled = true};
-        }
-      });
+  const auto make = [&](RunPlan plan, std::string_view purpose) {
+    Trial control{.request = {}, .was_cancelled = true};
+    try {
+      if (!cancellation_.is_requested()) {
+        control = run_control(runner_, trial, std::move(plan), purpose, cancellation_);
+      }
+    } catch (const std::exception&) {  // the backend lacks a fault that the control needs
+      return control;
+    }
+    was_interrupted = control.was_cancelled;
+    return control;
+  };
+  std::string cause = missing_work_.harmless_cause(trial, plain, make);
+  if (cause.empty() && was_interrupted) {
+    cause = "faultrig was stopped before it had ruled out a long lease or a page size";
+  }
   if (cause.empty()) return;
   const Finding explained = *finding;
   result.findings.erase(finding);

@@ -48,6 +48,7 @@ LiveSearch::LiveSearch(Runner& runner, PlanVariation& variation, SeedRange seeds
       variation_(variation),
       seeds_(seeds),
       stops_at_failure_(stops_at_failure),
+      checks_responses_(variation.checks_responses()),
       progress_(std::move(progress)),
       budget_(std::move(budget)),
       controls_(runner, Cancellation([this] { return reason_to_end_overtime(); })) {}
@@ -73,7 +74,7 @@ void LiveSearch::note_tracebacks(const Trial& trial) {
 std::vector<RunRequest> LiveSearch::opening_tests() const {
   std::vector<RunRequest> tests = {{seeds_.first, variation_.smoke_test(seeds_.first)}};
   std::optional<RunPlan> sync_test = variation_.sync_test(seeds_.first);
-  if (sync_test) tests.push_back({seeds_.first, std::move(sync_test)});
+  if (sync_test && checks_responses_) tests.push_back({seeds_.first, std::move(sync_test)});
   return tests;
 }
 
@@ -92,6 +93,7 @@ std::vector<RunRequest> LiveSearch::next_probe() {
 std::vector<RunRequest> LiveSearch::next_batch(Tally& tally) {
   if (phase_ == Phase::shrinking) return std::vector<RunRequest>(runs_per_batch);
   if (tally.runs() == 0) return opening_tests();
+  if (!checks_responses_) return {};
   if (phase_ != Phase::exploring) {
     phase_ = Phase::probing;
     if (std::vector<RunRequest> probe = next_probe(); !probe.empty()) return probe;
@@ -210,6 +212,10 @@ bool LiveSearch::learn(std::size_t, const RunResult&) { return !failed_smoke_tes
 std::string LiveSearch::doubt() const {
   if (membership_ == MembershipOutcome::never_worked) {
     return "no membership change ever worked; check the manifest's [membership]";
+  }
+  if (!checks_responses_) {
+    return "the search stopped, because the target declares no guarantee that this workload tests; "
+           "choose another --workload, or name a model with --consistency";
   }
   return valid_varied_runs_ > 0 ? "" : "none of the varied runs was valid";
 }

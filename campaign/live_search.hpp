@@ -152,6 +152,7 @@ class LiveSearch final : public Strategy {
   PlanVariation& variation_;
   SeedRange seeds_;
   bool stops_at_failure_;
+  bool checks_responses_;
   Progress progress_;
   Cancellation budget_;
   ControlRuns controls_;

@@ -206,9 +206,8 @@ std::string MissingWorkControls::harmless_cause(const Trial& trial, const RunPla
     has_long_lease_ = arrives_with_clocks_ahead(trial, lost->accepted, plain, make);
   }
   if (!has_long_lease_.value_or(false)) return "";
-  return "in a control run, the jobs that the faults left behind arrived once the clocks were set "
-         "13 hours ahead, so the queue seems to have a long lease or retry delay; shorten that for "
-         "the test, or state your deadline in `workload.within_ms`";
+  return "the queue seems to have a long lease, since jobs that a control run left behind arrived "
+         "once its clocks were 13 hours ahead; shorten the lease, or set `workload.within_ms`";
 }
 
 }  // namespace faultrig

@@ -181,6 +181,8 @@ SelftestResult selftest(const std::vector<SelftestCase>& cases, const TargetMani
   return result;
 }
 
-bool passed(const SelftestRow& row) { return row.found > 0 && row.false_alarms.empty(); }
+bool is_found(const SelftestRow& row) { return row.found > (row.is_live ? row.tried / 2 : 0); }
+
+bool passed(const SelftestRow& row) { return is_found(row) && row.false_alarms.empty(); }
 
 }  // namespace faultrig

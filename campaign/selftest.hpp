@@ -48,6 +48,8 @@ struct SelftestRow {
   std::uint64_t control_unknown = 0;
   std::vector<std::string> false_alarms;  // "seed 7: election-safety"
   std::chrono::milliseconds took{};
+  bool is_live = false;            // see live_selftest.hpp
+  bool is_only_simulated = false;  // the selftest is live, and the bug has no live plan
 };
 
 struct SelftestResult {
@@ -58,6 +60,8 @@ struct SelftestResult {
 SelftestResult selftest(const std::vector<SelftestCase>& cases, const TargetManifest& manifest,
                         const SelftestOptions& options);
 
+// In any seed of a simulation, or in most live tries.
+bool is_found(const SelftestRow& row);
 // Found, and no false alarm.
 bool passed(const SelftestRow& row);
 

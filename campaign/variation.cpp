@@ -13,6 +13,7 @@
 #include "harness/random.hpp"
 #include "nemesis/fault.hpp"
 #include "runner/backend.hpp"
+#include "workloads/lua/named_script.hpp"
 
 namespace faultrig {
 namespace {
@@ -71,6 +72,12 @@ void PlanVariation::find_workloads() {
       continue;  // it does not fit the rest of the plan
     }
   }
+}
+
+bool PlanVariation::checks_responses() const {
+  // A script without a checker may be there to provoke crashes or to break rules.
+  return workloads_.size() > 1 || is_script_name(default_.plan.workload) ||
+         default_.workload().judges_answers;
 }
 
 void PlanVariation::set_workload(RunPlan& plan, const std::string& name) const {

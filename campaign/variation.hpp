@@ -38,6 +38,8 @@ class PlanVariation {
 
   // False if the user has named the faults.
   bool varies_faults() const { return varies_faults_; }
+  // False if no workload that the plans may have checks any response of this target.
+  bool checks_responses() const;
   // The kinds that the plans may have, if faults are varied.
   const std::vector<FaultGroup>& groups() const { return groups_; }
   // Why no plan has these kinds, by kind.

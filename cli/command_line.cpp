@@ -179,8 +179,10 @@ void add_selftest(CLI::App& app, Selected& selected) {
   SelftestFlags& flags = flags_for(selftest, selected.command, selftest_command);
   add(selftest, "--target", flags.target, "NAME", "Bundled target", flags.target);
   add(selftest, "--bug", flags.bug, "NAME", "Look only for this planted bug");
+  add(selftest, "--backend", flags.backend, "NAME", "Where the nodes run", flags.backend);
+  add(selftest, "--hosts", flags.hosts, "FILE", "The hosts of the ssh backend");
   add(selftest, "--budget", flags.budget, "TIME",
-      "Total time limit; bugs that were not tried are reported as unknown", flags.budget);
+      "Total time limit; bugs that were not tried are reported as unknown", "10m, or 3h if live");
   add(selftest, "--finds", flags.finds, "N",
       "Move on to the next bug after finding one this many times", "5")
       ->check(CLI::Range(1, 1000));

@@ -79,8 +79,10 @@ struct CheckFlags {
 struct SelftestFlags {
   std::string target = "raft_kv";
   std::optional<std::string> bug;
-  std::string budget = "10m";  // what is not tried by then is unknown
-  int finds = 5;               // after which a bug counts as well known
+  std::string backend = "sim";
+  std::optional<std::string> hosts;
+  std::optional<std::string> budget;  // what is not tried by then is unknown
+  int finds = 5;                      // after which a bug counts as well known
   int threads = 2;
   std::string json;    // where the table goes as JSON; empty: into the runs folder
   std::string record;  // where the signatures for hints go; empty: nowhere

@@ -5,16 +5,21 @@
 #include <chrono>
 #include <cstdio>
 #include <filesystem>
+#include <random>
 
+#include "campaign/live_selftest.hpp"
 #include "campaign/selftest.hpp"
 #include "checkers/history/json.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "cli/commands.hpp"
 #include "cli/resolve/merge.hpp"
 #include "experiment/simulated_run.hpp"
+#include "harness/backend_traits.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/plan_fields.hpp"
+#include "harness/plan/spellings.hpp"
 #include "harness/store.hpp"
+#include "runner/backend.hpp"
 #include "runner/bundled.hpp"
 #include "runner/experiment.hpp"
 #include "runner/interruption.hpp"
@@ -52,20 +57,61 @@ std::vector<SelftestCase> cases_of(const TargetManifest& manifest, const Selftes
   return cases;
 }
 
+// The bugs that have no live plan get a row that says so.
+std::vector<SelftestRow> live_rows(const std::vector<SelftestCase>& cases,
+                                   const TargetManifest& manifest, const SelftestFlags& flags,
+                                   const SelftestOptions& options) {
+  std::vector<std::optional<Experiment>> experiments;  // all are resolved before a node starts
+  std::random_device entropy;
+  for (const SelftestCase& test : cases) {
+    RunFlags run;
+    run.target = flags.target;
+    run.bugs = {test.bug.name};
+    run.fields["--backend"] = flags.backend;
+    run.hosts = flags.hosts;
+    const fs::path plan =
+        fs::path(manifest.file).parent_path() / "plans" / (test.bug.name + ".toml");
+    experiments.emplace_back();
+    if (fs::exists(plan)) experiments.back() = resolve_experiment(run, entropy() % 1'000'000);
+  }
+  const RunFolder folder =
+      RunFolder::create(fs::path(flags.runs_folder) / "selftests", manifest.name);
+  std::vector<SelftestRow> rows;
+  for (std::size_t i = 0; i < cases.size(); ++i) {
+    const PlantedBug& bug = cases[i].bug;
+    options.progress(bug.name);
+    if (experiments[i]) {
+      rows.push_back(
+          live_selftest(bug, *std::move(experiments[i]), folder.path() / bug.name, options));
+      continue;
+    }
+    SelftestRow& row = rows.emplace_back();
+    row.bug = bug.name;
+    row.breaks = bug.breaks;
+    row.is_live = row.is_only_simulated = true;
+  }
+  return rows;
+}
+
+std::uint64_t control_runs(const SelftestRow& row) {
+  return row.control_valid + row.control_unknown + row.false_alarms.size();
+}
+
 std::string result_word(const SelftestRow& row) {
+  if (row.is_only_simulated) return "only in sim";
   if (!row.was_tried) return "NOT TRIED";
   if (!row.false_alarms.empty()) return "FALSE ALARM";
-  return row.found > 0 ? "found" : "ESCAPED";
+  return is_found(row) ? "found" : "ESCAPED";
 }
 
 void print_table(const std::vector<SelftestRow>& rows) {
-  fmt::print("{:<34} {:<11} {:>5} {:>7} {:>7} {:>8}  {}\n", "planted bug", "result", "seed",
+  fmt::print("{:<34} {:<11} {:>6} {:>7} {:>7} {:>8}  {}\n", "planted bug", "result", "seed",
              "median", "rate", "control", "first shown as");
   for (const SelftestRow& row : rows) {
     const std::string seed = row.first_seed ? std::to_string(*row.first_seed) : "-";
-    fmt::print("{:<34} {:<11} {:>5} {:>7} {:>3}/{:<3} {:>4}/{:<3}  {}\n", row.bug, result_word(row),
+    fmt::print("{:<34} {:<11} {:>6} {:>7} {:>3}/{:<3} {:>4}/{:<3}  {}\n", row.bug, result_word(row),
                seed, row.median_seeds == 0 ? "-" : std::to_string(row.median_seeds), row.found,
-               row.tried, row.control_valid, row.tried, row.anomaly);
+               row.tried, row.control_valid, control_runs(row), row.anomaly);
     for (const std::string& alarm : row.false_alarms) {
       fmt::print("    clean target, {}\n", visible_line(alarm));
     }
@@ -120,6 +166,7 @@ ExitCode code_of(const std::vector<SelftestRow>& rows) {
   if (rows.empty()) return ExitCode::nothing_selected;
   ExitCode code = ExitCode::valid;
   for (const SelftestRow& row : rows) {
+    if (row.is_only_simulated) continue;
     if (!row.was_tried) {
       code = worse(code, ExitCode::unknown);
     } else if (!passed(row)) {
@@ -135,7 +182,7 @@ void summarise(const std::vector<SelftestRow>& rows, Clock::duration took) {
   std::uint64_t control = 0;
   std::uint64_t unknown = 0;
   for (const SelftestRow& row : rows) {
-    found += row.found > 0 ? 1 : 0;
+    found += is_found(row) ? 1 : 0;
     alarms += row.false_alarms.size();
     control += row.control_valid;
     unknown += row.control_unknown;
@@ -152,7 +199,16 @@ ExitCode selftest_command(const SelftestFlags& flags) {
   const TargetManifest manifest = find_target(flags.target);
   const std::vector<SelftestCase> cases = cases_of(manifest, flags);
   const auto start = Clock::now();
-  const auto budget = parse_duration(flags.budget, "--budget");
+  const std::string backend = stored_backend(flags.backend);
+  refuse_unknown_backend(backend, {});
+  const BackendTraits traits = traits_of(backend);
+  if (!traits.is_simulated && (traits.is_deterministic || !flags.record.empty())) {
+    throw UsageError(traits.is_deterministic ? "selftest does not support --backend vm"
+                                             : "--record needs a simulation",
+                     "use --backend sim");
+  }
+  const auto budget =
+      parse_duration(flags.budget.value_or(traits.is_simulated ? "10m" : "3h"), "--budget");
   const Interruption interruption;
   SelftestOptions options;
   options.threads = static_cast<unsigned>(flags.threads);
@@ -165,7 +221,9 @@ ExitCode selftest_command(const SelftestFlags& flags) {
     fmt::print(stderr, "\r\033[Ktrying {}", bug);
     std::fflush(stderr);
   };
-  const SelftestResult result = selftest(cases, manifest, options);
+  const SelftestResult result =
+      traits.is_simulated ? selftest(cases, manifest, options)
+                          : SelftestResult{live_rows(cases, manifest, flags, options), {}};
   if (is_live) fmt::print(stderr, "\r\033[K");
   const auto took = Clock::now() - start;
   if (flags.markdown) {

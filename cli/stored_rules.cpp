@@ -42,7 +42,9 @@ Asked read_asked(const std::string& texts, const RunPlan& plan) {
     if (names_manifest(text)) {
       asked.manifest = read_manifest_file(text);
       has_manifest = true;
-      more = read_rules(asked.manifest, RunPlan());
+      RunPlan without_rules;
+      without_rules.backend = plan.backend;
+      more = read_rules(asked.manifest, without_rules);
     } else {
       more = read_rules(text, SourcePlace());
     }

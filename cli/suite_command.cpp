@@ -35,6 +35,7 @@
 #include "reports/suite/changes.hpp"
 #include "reports/suite/json.hpp"
 #include "reports/words.hpp"
+#include "runner/bundled.hpp"
 #include "runner/child_processes.hpp"
 #include "runner/interruption.hpp"
 #include "runner/output.hpp"
@@ -52,6 +53,15 @@ std::string utc_time(const char* format) {
   char text[32];
   std::strftime(text, sizeof text, format, &parts);
   return text;
+}
+
+// A name such as `core` means a bundled suite, unless there is a file of that name.
+SuiteFlags with_bundled_file(SuiteFlags flags) {
+  std::error_code missing;
+  if (!is_run_name(flags.file) || fs::is_regular_file(flags.file, missing)) return flags;
+  const fs::path bundled = targets_folder() / (flags.file + ".suite.toml");
+  if (fs::exists(bundled, missing)) flags.file = bundled.string();
+  return flags;
 }
 
 std::string text_of_suite(const SuiteFlags& flags) {
@@ -198,7 +208,8 @@ void add_suite(CLI::App& app, SelectedCommand& command) {
   CLI::App* suite = app.add_subcommand("suite", "Run a matrix of tests, for example as a CI gate");
   SuiteFlags& flags = flags_for(suite, command, suite_command);
   add(suite, "file", flags.file, "FILE",
-      "The suite file, which defines the cells and their expected results", "suite.toml");
+      "The suite file with the cells and their expected results, or the bundled `core`",
+      "suite.toml");
   add(suite, "--profile", flags.profile, "NAME", "Use this profile of the suite file");
   add(suite, "-k", flags.patterns, "PATTERN",
       "Run only cells whose id contains PATTERN, where * matches any text; may be repeated")
@@ -330,7 +341,8 @@ ExitCode diff_runs(const fs::path& before, const fs::path& after) {
 
 }  // namespace
 
-ExitCode suite_command(const SuiteFlags& flags) {
+ExitCode suite_command(const SuiteFlags& given) {
+  const SuiteFlags flags = with_bundled_file(given);
   const auto start = std::chrono::steady_clock::now();
   Suite suite = read_suite(text_of_suite(flags), flags.file, flags.profile);
   add_regression_seeds(kept_seeds(flags), seeds_file(flags).string(), suite);

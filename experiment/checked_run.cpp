@@ -12,6 +12,7 @@
 #include "checkers/invariants/findings.hpp"
 #include "experiment/challenges.hpp"
 #include "experiment/evidence.hpp"
+#include "experiment/misplaced_data.hpp"
 #include "experiment/service_limits.hpp"
 #include "harness/run/service.hpp"
 #include "workloads/lua/scripted_checker.hpp"
@@ -154,6 +155,7 @@ JudgedRun judge_run(RunRecord record, History history, const Workload& workload)
   doubt_losses_before_final_reads(run.record, run.judgement);
   note_declined_final_reads(run);
   doubt_fickle_nodes(run.record, run.judgement);
+  doubt_run_with_misplaced_data(run.record, run.judgement);
   check_goals(run);
   if (const ScriptedJudge* const scripted = scripted_judge_of(workload.checkers)) {
     run.figures = scripted->figures();

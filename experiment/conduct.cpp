@@ -17,6 +17,7 @@
 #include "checkers/invariants/activity.hpp"
 #include "checkers/models/catalog.hpp"
 #include "experiment/log_watch.hpp"
+#include "experiment/misplaced_data.hpp"
 #include "experiment/progress_watch.hpp"
 #include "experiment/promises.hpp"
 #include "experiment/rule_watch.hpp"
@@ -61,6 +62,7 @@ class CatchUpWatch final : public RunObserver {
   std::string event_, field_;
   std::vector<NodeName> replicas_;
   std::map<NodeName, CatchUpRecord::Replica> positions_;
+  std::map<NodeName, std::int64_t> snapshots_;  // the latest index, since the node's last position
   std::optional<CatchUpRecord> record_;
 };
 
@@ -157,7 +159,8 @@ bool checks_updates_last(const RunPlan& plan, const TargetManifest& manifest,
 void exercise_cache_after_healing(const RunPlan& plan, Workload& workload) {
   using std::chrono::seconds;
   if (workload.final == nullptr || (plan.faults.empty() && plan.fault_script.empty())) return;
-  const Duration length = std::clamp<Duration>(5 * max_staleness_of(plan), seconds(2), seconds(60));
+  const Duration length =
+      std::clamp<Duration>(5 * max_staleness_of(plan), seconds(2), cache_load_after_healing);
   workload.final = phases({time_limit(length, workload.main), std::move(workload.final)});
   workload.final_wait += length;
 }
@@ -216,7 +219,9 @@ void CatchUpWatch::follow(RunParts& parts, RunCallbacks&) {
 }
 
 void CatchUpWatch::take(const TraceEvent& event, Time now) {
+  if (event.event == snapshot_event) snapshots_[event.node] = event.fields.integer_or("index", 0);
   if (event.event != event_) return;
+  snapshots_.erase(event.node);
   const Value* const position = event.fields.find(field_);
   if (position == nullptr || !position->is_integer()) return;
   CatchUpRecord::Replica& known = positions_[event.node];
@@ -244,6 +249,9 @@ bool CatchUpWatch::has_caught_up(Cluster& cluster, Time now) {
   for (const NodeName& node : replicas_) {
     if (record.furthest && positions_[node].position < record.furthest->position) {
       record.behind.push_back(positions_[node]);
+      const auto snapshot = snapshots_.find(node);
+      record.behind.back().has_logged_snapshot =
+          snapshot != snapshots_.end() && snapshot->second >= record.furthest->position;
     }
   }
   return record.behind.empty();
@@ -421,8 +429,14 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
   progress.note_in(record);
   catch_up.note_in(record);
   if (record.catch_up) record.catch_up->missed_lines = logs.has_fallen_behind();
+  if (setup && context.folder != nullptr && traits_of(plan.backend).runs_in_namespaces) {
+    note_misplaced_data(*context.folder, record);
+  }
   record.target_summary = manifest.summary;
   if (std::string text = existing_data ? describe_avoidance(*existing_data) : ""; !text.empty()) {
+    record.warnings.push_back(std::move(text));
+  }
+  if (std::string text = unchecked_consistency(manifest); !text.empty()) {
     record.warnings.push_back(std::move(text));
   }
   note_varied_options(manifest, record);

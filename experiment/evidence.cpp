@@ -167,10 +167,12 @@ std::string why_too_little(const ServiceRecord& service, std::span<const Operati
     return fmt::format("only {} of {} updates succeeded, but at least {} are required: {}", done,
                        tried, min_changes, remedy);
   }
-  // Between bursts the clients ask for nothing, so those seconds do not count.
+  // Between bursts the clients ask for nothing, and a cache is seldom written, so those seconds do
+  // not count.
   const std::uint64_t asked =
-      has_bursts(plan) ? std::min<std::uint64_t>(service.seconds, seconds_with_changes(operations))
-                       : service.seconds;
+      has_bursts(plan) || plan.workload == "cache"
+          ? std::min<std::uint64_t>(service.seconds, seconds_with_changes(operations))
+          : service.seconds;
   const std::string seldom = why_too_seldom(
       service.served_seconds, asked - std::min(asked, seconds_of_long_faults(record)));
   return seldom.empty() ? "" : fmt::format("{}: {}", seldom, remedy);
@@ -289,8 +291,8 @@ Damage damage_of(const FaultRecord& fault, const Names& nodes) {
 std::string why_too_seldom(std::uint64_t served, std::uint64_t seconds) {
   const std::uint64_t most = seconds / one_second_in;
   if (served > most || most == 0) return "";
-  return fmt::format("updates succeeded in only {} of {} s, but more than {} are required", served,
-                     seconds, most);
+  return fmt::format("updates succeeded in only {} of {} s, but at least {} s are required", served,
+                     seconds, most + 1);
 }
 
 Verdict check_service(const ServiceRecord& service, const RunRecord& record,

@@ -50,7 +50,10 @@ LogWatch::LogWatch(const TargetManifest& manifest)
     leader_.emplace(manifest.leader_log);
   }
   if (!manifest.catch_up.command.empty()) position_.emplace(says_position);
-  if (!manifest.catch_up.log.empty()) position_.emplace(manifest.catch_up.log);
+  if (!manifest.catch_up.log.empty()) {
+    position_.emplace(manifest.catch_up.log);
+    snapshot_.emplace(R"([Ss]napshot.*?(?:[Ii]ndex|[Ii]dx| at| to)["' =:]+(\d+))");
+  }
   for (const auto& [name, expression] : manifest.events) events_.emplace(name, expression);
 }
 
@@ -177,6 +180,8 @@ void LogWatch::take_whole_line(const NodeName& node, const std::string& line) {
   }
   if (const auto position = position_ ? position_->whole_number_in(line) : std::nullopt) {
     tell_({node, position_event, Value::map({{"index", *position}})});
+  } else if (const auto index = snapshot_ ? snapshot_->whole_number_in(line) : std::nullopt) {
+    tell_({node, snapshot_event, Value::map({{"index", *index}})});
   }
   if (leader_) take_leader(node, line);
 }

@@ -21,6 +21,8 @@ namespace faultrig {
 
 // A position from `catch_up.log` or `catch_up.command` comes as this event, with an `index`.
 inline constexpr const char* position_event = "faultrig.position";
+// With `catch_up.log`, so does any other line that names a snapshot and its index.
+inline constexpr const char* snapshot_event = "faultrig.snapshot";
 // The field of a leader's event that has the start of the line that `leader_log` matched.
 inline constexpr const char* leader_line_field = "line";
 
@@ -63,7 +65,7 @@ class LogWatch final : public RunObserver {
   void take_leader(const NodeName& node, const std::string& line);
   std::optional<AwaitedNode> missing() const;
 
-  std::optional<LogExpression> ready_, leader_, position_;
+  std::optional<LogExpression> ready_, leader_, position_, snapshot_;
   bool asks_leader_command_ = false;
   bool has_fallen_behind_ = false;
   std::map<std::string, LogExpression> events_;  // by name

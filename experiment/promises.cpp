@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "checkers/invariants/durability.hpp"
 #include "checkers/promises.hpp"
 #include "checkers/transactions/isolation.hpp"
 #include "experiment/targets.hpp"
@@ -29,6 +30,7 @@ std::chrono::milliseconds length_of(const TimePromise& promise,
 // are like none of ours, are left to those who read the manifest.
 void refuse_misspelt_promises(const TargetManifest& manifest) {
   std::vector<std::string> known = consistency_names();
+  known.insert(known.end(), {durable_writes_guarantee, "redelivery"});
   for (const WorkloadDescription& workload : workload_catalog()) {
     known.insert(known.end(), workload.promises.begin(), workload.promises.end());
   }
@@ -39,6 +41,44 @@ void refuse_misspelt_promises(const TargetManifest& manifest) {
       continue;
     throw UsageError(fmt::format("`consistency` names an unknown consistency model `{}`", promise),
                      did_you_mean(promise, known), manifest.file);
+  }
+  for (const ConditionalGuarantee& guarantee : manifest.guarantees) {
+    for (const std::string& model : guarantee.models) {
+      if (std::ranges::binary_search(known, model)) continue;
+      throw guarantee.place.error(fmt::format("unknown consistency model `{}`", model),
+                                  did_you_mean(model, known));
+    }
+  }
+}
+
+// What the manifest declares for the options of this plan. A system whose guarantees all depend on
+// other options declares nothing, which is not the same as having no `consistency` at all.
+std::vector<std::string> declared_models(const RunPlan& plan, const TargetManifest& manifest) {
+  std::vector<std::string> models = manifest.promises;
+  if (manifest.guarantees.empty()) return models;
+  const std::map<std::string, Value> options = target_options(plan, manifest);
+  for (const ConditionalGuarantee& guarantee : manifest.guarantees) {
+    const bool holds = std::ranges::all_of(guarantee.when, [&](const auto& condition) {
+      return std::ranges::count(condition.second, options.at(condition.first)) > 0;
+    });
+    if (holds) models.insert(models.end(), guarantee.models.begin(), guarantee.models.end());
+  }
+  if (models.empty()) models.emplace_back("none");
+  return models;
+}
+
+// The check needs reads that come after the replicas have converged.
+void require_durable_writes(RunPlan& plan, const TargetManifest& manifest,
+                            const std::vector<std::string>& models) {
+  Options& options = plan.workload_options;
+  const bool converges = plan.convergence.count() > 0 || manifest.convergence.within > 0 ||
+                         manifest.convergence.fixed.count() > 0;
+  const bool has_final_reads =
+      (plan.workload == "delete" || (plan.workload == "causal_register" && converges)) &&
+      options.boolean("final_reads", true);
+  if (has_final_reads && plan.promise.empty() && !options.has(durable_writes_option) &&
+      std::ranges::count(models, durable_writes_guarantee) > 0) {
+    options.set(durable_writes_option, true);
   }
 }
 
@@ -72,8 +112,9 @@ std::string isolation_promised(const std::vector<std::string>& promises) {
 
 // A broker that delivers again has to notice first that a consumer is gone. That is part of its
 // convergence, and until then its queue only looks empty.
-void allow_redelivery(RunPlan& plan, const TargetManifest& manifest) {
-  if (plan.workload != "queue" || std::ranges::count(manifest.promises, "redelivery") == 0) return;
+void allow_redelivery(RunPlan& plan, const TargetManifest& manifest,
+                      const std::vector<std::string>& models) {
+  if (plan.workload != "queue" || std::ranges::count(models, "redelivery") == 0) return;
   Options& options = plan.workload_options;
   if (!options.has("at_least_once")) options.set("at_least_once", true);
   const auto quiet = length_of(manifest.convergence, target_options(plan, manifest));
@@ -101,20 +142,22 @@ void promise_convergence(RunPlan& plan, const TargetManifest& manifest) {
 }
 
 void promise_consistency(RunPlan& plan, const TargetManifest& manifest) {
-  allow_redelivery(plan, manifest);
-  if (!plan.promise.empty() || manifest.promises.empty()) return;
+  const std::vector<std::string> models = declared_models(plan, manifest);
+  allow_redelivery(plan, manifest, models);
+  require_durable_writes(plan, manifest, models);
+  if (!plan.promise.empty() || models.empty()) return;
   refuse_misspelt_promises(manifest);
   const WorkloadDescription* workload = find_workload(plan.workload);
   if (workload == nullptr) return;  // and is refused
   const Workload made = usual_workload(plan.workload);
   if (made.is_held_to_promise) {
-    plan.promise = isolation_promised(manifest.promises);
+    plan.promise = isolation_promised(models);
     return;
   }
-  const std::string promise = order_promised(manifest.promises);
+  const std::string promise = order_promised(models);
   const bool judges_order = std::ranges::any_of(workload->promises, is_promise);
   const bool judges_pieces = judges_order && workload->promises.size() > 1;
-  const bool is_usual_promised = unpromised(workload->promises, manifest.promises).empty();
+  const bool is_usual_promised = unpromised(workload->promises, models).empty();
   if (judges_order && is_usual_promised && (judges_pieces || promise == "none")) return;
   if (made.has_promise_option && promise == "linearizable" &&
       !plan.workload_options.has("promise")) {
@@ -125,23 +168,37 @@ void promise_consistency(RunPlan& plan, const TargetManifest& manifest) {
   if (promise == "none" || promise_fits(promise, made.model)) plan.promise = promise;
 }
 
+std::string unchecked_consistency(const TargetManifest& manifest) {
+  const auto is_of_application = [](const std::string& workload) {
+    return workload == "exactly_once" || workload == "delivery" || workload == "cache";
+  };
+  const auto model = std::ranges::find_if(manifest.promises, is_promise);
+  if (model == manifest.promises.end() ||
+      !std::ranges::all_of(manifest.workloads, is_of_application)) {
+    return "";
+  }
+  return fmt::format("`consistency` was not checked: no workload of this manifest tests {}",
+                     *model);
+}
+
 std::vector<std::string> promise_warnings(const RunPlan& plan, const Workload& workload,
                                           const TargetManifest& manifest) {
   const WorkloadDescription* const known = find_workload(plan.workload);
   if (known == nullptr) return {};  // in a file, which says itself what it judges
-  const std::vector<std::string> usual = unpromised(known->promises, manifest.promises);
+  const std::vector<std::string> models = declared_models(plan, manifest);
+  const std::vector<std::string> usual = unpromised(known->promises, models);
   if (!usual.empty() && !workload.judges_answers) {
     return {fmt::format(
         "no response was checked: workload {} is checked against {}, but the manifest declares {}; "
         "use --consistency {} to check it anyway",
-        plan.workload, fmt::join(usual, ", "), fmt::join(manifest.promises, ", "), usual.front())};
+        plan.workload, fmt::join(usual, ", "), fmt::join(models, ", "), usual.front())};
   }
-  const std::vector<std::string> missing = unpromised(workload.needs, manifest.promises);
+  const std::vector<std::string> missing = unpromised(workload.needs, models);
   if (missing.empty()) return {};
   return {fmt::format(
       "workload {} checks more than {} guarantees: it needs {} ({}), but the manifest declares {}",
       plan.workload, manifest.name, fmt::join(missing, ", "), known->needs,
-      fmt::join(manifest.promises, ", "))};
+      fmt::join(models, ", "))};
 }
 
 }  // namespace faultrig

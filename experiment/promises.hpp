@@ -28,4 +28,7 @@ void promise_consistency(RunPlan& plan, const TargetManifest& manifest);
 std::vector<std::string> promise_warnings(const RunPlan& plan, const Workload& workload,
                                           const TargetManifest& manifest);
 
+// A warning if the manifest declares a consistency model that none of its workloads checks.
+std::string unchecked_consistency(const TargetManifest& manifest);
+
 }  // namespace faultrig

@@ -11,6 +11,7 @@
 #include "checkers/models/catalog.hpp"
 #include "checkers/rules/rule.hpp"
 #include "checkers/rules/scripted_rules.hpp"
+#include "harness/backend_traits.hpp"
 #include "harness/faults/fault_catalog.hpp"
 #include "workloads/lua/named_script.hpp"
 
@@ -69,6 +70,11 @@ std::vector<Rule> read_rules(const std::string& texts, const SourcePlace& place)
 std::vector<Rule> read_rules(const TargetManifest& manifest, const RunPlan& plan) {
   std::vector<Rule> rules;
   for (const std::string& text : manifest.rules) add_rules(text, manifest.rules_place, rules);
+  if (!traits_of(plan.backend).is_simulated) {
+    for (const std::string& text : manifest.live_rules) {
+      add_rules(text, manifest.live_rules_place, rules);
+    }
+  }
   std::ranges::move(read_rules(plan.rules, place_of(plan, "check.rules")),
                     std::back_inserter(rules));
   return rules;
@@ -210,6 +216,7 @@ void RuleWatch::note_in(RunRecord& record) {
     }
     record.broken_invariants.push_back(
         {std::move(property), broken.what, {}, broken.at, broken.node, 0, false, broken.headline});
+    record.broken_invariants.back().purpose = broken.purpose;
     for (const ViolatingEvent& event : broken.events) {
       record.broken_invariants.back().events.push_back({event.node, event.at, event.words});
     }

@@ -6,6 +6,7 @@
 #include <span>
 #include <utility>
 
+#include "checkers/strings.hpp"
 #include "harness/backend_traits.hpp"
 #include "harness/faults/fault_catalog.hpp"
 #include "harness/run/supervisor.hpp"
@@ -19,6 +20,13 @@ constexpr Duration remote_log_delay = std::chrono::seconds(2);
 // `roles.status` is asked four times a second, so an earlier result may be out of date.
 constexpr Duration min_wait_for_indexes = std::chrono::milliseconds(600);
 constexpr Duration max_wait_for_indexes = std::chrono::seconds(2);
+
+// Such as "entering candidate state".
+bool is_about_other_role(const std::string& line) {
+  const std::string text = strings::lower_case(line);
+  const auto has = [&](const char* word) { return text.find(word) != std::string::npos; };
+  return (has("candidate") || has("follower")) && !has("lead") && !has("won") && !has("primary");
+}
 
 }  // namespace
 
@@ -173,12 +181,14 @@ bool is_about_other_leader(const std::string& line, const NodeName& node,
 
 ElectionWatch::ElectionWatch(const TargetManifest& manifest, const RunPlan& plan)
     : leader_event_(manifest.has_one_leader_per_term ? manifest.leader_event : ""),
-      ends_run_(plan.stop_on_anomaly && plan.expected_checker.empty()) {}
+      ends_run_(plan.stop_on_anomaly && plan.expected_checker.empty()),
+      has_command_(!manifest.leader_command.empty()) {}
 
 void ElectionWatch::follow(RunParts& parts, RunCallbacks& callbacks) {
   if (leader_event_.empty()) return;
   nodes_ = parts.cluster.nodes();
   parts.on_trace.join([this, &driver = parts.driver](const TraceEvent& event) {
+    has_seen_leader_ = has_seen_leader_ || event.event == leader_event_;
     if (event.event == leader_event_) take(event, event.at.value_or(driver.now()));
   });
   // A simulation ends where it always did, so that stored runs still replay.
@@ -204,7 +214,8 @@ void ElectionWatch::take(const TraceEvent& event, Time now) {
            entry.first.first == (group == nullptr ? Value() : *group);
   });
   for (const Claim* one : {&first, &claim}) {
-    if (is_first_term && is_about_other_leader(one->line, one->node, nodes_)) {
+    if (is_about_other_role(one->line) ||
+        (is_first_term && is_about_other_leader(one->line, one->node, nodes_))) {
       claim_of_follower_ = *one;
       return;
     }
@@ -229,10 +240,14 @@ void ElectionWatch::take(const TraceEvent& event, Time now) {
 
 void ElectionWatch::note_in(RunRecord& record) {
   record.terms_checked = leaders_.size();
+  if (has_command_ && !leader_event_.empty() && record.main_ended && !has_seen_leader_) {
+    record.warnings.emplace_back(
+        "leaders were not checked: `roles.leader_command` never succeeded on any node");
+  }
   if (claim_of_follower_) {
     if (!record.status) record.status.emplace();
     record.status->not_checked.push_back(fmt::format(
-        "leaders were not checked, because `roles.leader_log` seems to match followers too: {} "
+        "leaders were not checked, because `roles.leader_log` seems to match other nodes too: {} "
         "logged `{}`",
         claim_of_follower_->node, claim_of_follower_->line));
   }

@@ -12,6 +12,9 @@
 
 namespace faultrig {
 
+// In a node's folder: the path of a file that its /tmp had when it was killed.
+inline constexpr const char* discarded_file_note = "discarded-file.txt";
+
 // What a run or a suite has left as JSON, for those who can do without it.
 
 // Nil where there is no such file or it is damaged. EnvironmentError when it cannot be read.

@@ -24,7 +24,7 @@ constexpr std::size_t max_active = 3;  // in force at that time
 constexpr std::size_t max_others = 3;  // verdicts beside the one that leads
 constexpr std::size_t max_warnings = 3;
 constexpr std::size_t max_kinds = 5;  // of faults
-constexpr std::size_t max_remark_size = 240;
+constexpr std::size_t max_remark_size = 400;
 
 class ScreenText {
  public:

@@ -259,6 +259,7 @@ class LiveRunner final : public InProcessRunner {
     } else {
       *costs.first_operation += operations.front().invoke_time;
     }
+    add_planted_bug_hint(run, experiment_.manifest);
     add_untried_faults_hint(run);
     return run;
   }

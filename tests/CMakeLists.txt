@@ -166,7 +166,7 @@ add_subdirectory(kubernetes)
 # Against virtual machines: needs root, QEMU and the image of vm/build_image, and is skipped without.
 faultrig_tests(vm vm DEPENDS faultrig_test_support faultrig_live INTEGRATION *
                PROPERTIES RUN_SERIAL TRUE LABELS vm TIMEOUT 1200)
-add_dependencies(vm_tests faultrig faultrig_agent raft_kv)
+add_dependencies(vm_tests faultrig faultrig_agent raft_kv dynamo bank_2pc)
 # In a virtual machine that repeats: needs QEMU and Debian's kernel, and is skipped without.
 faultrig_tests(machine machine DEPENDS faultrig_test_support faultrig_live INTEGRATION *
                PROPERTIES RESOURCE_GROUPS runs:2 LABELS machine TIMEOUT 900 COST 2000)
@@ -185,7 +185,7 @@ add_dependencies(parity_tests faultrig raft_kv bank_2pc)
 # Containers, on an engine of their own: root and Debian's docker.io.
 faultrig_tests(docker docker DEPENDS faultrig_test_support faultrig_live INTEGRATION *
                PROPERTIES RESOURCE_GROUPS engines:1 LABELS docker COST 3000)
-add_dependencies(docker_tests faultrig raft_kv docker_echo_node)
+add_dependencies(docker_tests faultrig raft_kv dynamo bank_2pc docker_echo_node)
 # The package in an empty Debian, then the image made of it: needs root, mmdebstrap and a network. These take minutes,
 # so `./dev test --integration` leaves them to --all, and tries the archive in a root without a C library.
 faultrig_tests(package package DEPENDS faultrig_test_support faultrig_live INTEGRATION *

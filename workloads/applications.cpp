@@ -5,6 +5,7 @@
 #include "checkers/invariants/activity.hpp"
 #include "checkers/invariants/applications.hpp"
 #include "harness/generators/basics.hpp"
+#include "harness/generators/combinators.hpp"
 #include "harness/run/setup_check.hpp"
 #include "workloads/application_replies.hpp"
 #include "workloads/effect_load.hpp"
@@ -91,19 +92,26 @@ class CacheCodec final : public RegisterCodec {
   }
 };
 
-GeneratorPtr cache_load(std::int64_t keys, Duration max_staleness) {
+// Each key is written once in twice the allowed staleness, so that the next write does not hide a
+// lost invalidation. If that is long, all keys get a value at once, which the run then replaces.
+GeneratorPtr cache_load(std::int64_t keys, Duration max_staleness, Duration duration) {
   struct Writes {
     std::int64_t count = 0;
     Time due{};
   };
-  const Duration gap = std::max<Duration>(max_staleness * 2, milliseconds(500)) / keys;
-  return from_state(Writes(), [keys, gap](Writes& writes, const GeneratorContext& context) {
+  const Duration regular = std::max<Duration>(max_staleness * 2, milliseconds(500)) / keys;
+  const auto gap_after = [=](std::int64_t writes) {
+    if (max_staleness <= max_short_staleness || writes >= 2 * keys) return regular;
+    return writes < keys ? Duration()
+                         : std::min(regular, (duration + cache_load_after_healing) / keys);
+  };
+  return from_state(Writes(), [keys, gap_after](Writes& writes, const GeneratorContext& context) {
     // Some requests are reads even if the rate is too low for all writes.
     if (context.now < writes.due || context.random->chance({1, 4})) {
       return std::optional(OperationSpec{"read", {}, context.random->between(1, keys)});
     }
-    writes.due = context.now + gap;
     const std::int64_t number = writes.count++;
+    writes.due = context.now + gap_after(writes.count);
     return std::optional(OperationSpec{"write", number + 1, number % keys + 1});
   });
 }
@@ -127,12 +135,12 @@ WorkloadMaker read_cache_workload(const RunPlan& plan) {
   const Options& options = plan.workload_options;
   expect_workload_options(options, {"keys", "max_stale_ms", "final_reads"});
   return [keys = options.integer("keys", 20, 1, 10'000), limit = max_staleness_of(plan),
-          has_final_reads = read_final_reads(options),
+          duration = plan.duration, has_final_reads = read_final_reads(options),
           settings = read_workload_settings(plan, {"read", "write"})] {
     Workload workload;
     workload.is_hard_to_order = true;
     workload.codec = std::make_unique<CacheCodec>();
-    workload.main = main_phase(settings, cache_load(keys, limit));
+    workload.main = main_phase(settings, cache_load(keys, limit, duration));
     workload.probe = probe_with({"read", Value(), Value(1)});
     FinalPhase last;
     last.steps = [keys](std::size_t place, std::size_t workers) {
@@ -143,9 +151,15 @@ WorkloadMaker read_cache_workload(const RunPlan& plan) {
       }
       return reads;
     };
-    last.quiet = std::min<Duration>(limit, settings.settle / 2);
     last.patience = settings.settle;
-    if (has_final_reads) workload.final = final_operations(std::move(last));
+    if (has_final_reads && limit > max_short_staleness) {
+      GeneratorPtr (*const pause)(Duration) = &sleep;
+      workload.final = phases({final_operations(last), pause(limit), final_operations(last)});
+      workload.final_wait = limit;
+    } else if (has_final_reads) {
+      last.quiet = std::min<Duration>(limit, settings.settle / 2);
+      workload.final = final_operations(std::move(last));
+    }
     workload.checkers.push_back(make_freshness_checker(limit));
     workload.checkers.push_back(
         std::make_unique<ActivityChecker>(required_kinds(settings, {{"read"}, {"write"}})));

@@ -24,6 +24,10 @@ inline constexpr const char* cache_summary =
 WorkloadMaker read_exactly_once_workload(const RunPlan& plan);
 WorkloadMaker read_delivery_workload(const RunPlan& plan);
 WorkloadMaker read_cache_workload(const RunPlan& plan);
-Duration max_staleness_of(const RunPlan& plan);  // of that workload
+Duration max_staleness_of(const RunPlan& plan);
+// With a longer limit than this, the final reads of `cache` wait for all of it.
+inline constexpr Duration max_short_staleness = std::chrono::seconds(3);
+// For how long at most the load of `cache` continues after healing.
+inline constexpr Duration cache_load_after_healing = std::chrono::seconds(15);  // of that workload
 
 }  // namespace faultrig

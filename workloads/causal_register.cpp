@@ -2,6 +2,7 @@
 
 #include "checkers/causal/causal_checker.hpp"
 #include "checkers/invariants/activity.hpp"
+#include "checkers/invariants/durability.hpp"
 #include "harness/generators/combinators.hpp"
 #include "workloads/parts.hpp"
 #include "workloads/register.hpp"
@@ -10,8 +11,8 @@ namespace faultrig {
 namespace {
 
 CausalRegisterLoadOptions read_causal_register_options(const Options& options) {
-  expect_workload_options(options,
-                          {"keys", "read_weight", "write_weight", "stray_percent", "final_reads"});
+  expect_workload_options(options, {"keys", "read_weight", "write_weight", "stray_percent",
+                                    "final_reads", durable_writes_option});
   CausalRegisterLoadOptions load;
   load.keys = static_cast<int>(options.integer("keys", load.keys, 1, 1'000));
   load.read_weight = read_weight(options, "read", load.read_weight);
@@ -29,6 +30,7 @@ CausalRegisterLoadOptions read_causal_register_options(const Options& options) {
 
 WorkloadMaker read_causal_register_workload(const RunPlan& plan) {
   return [load = read_causal_register_options(plan.workload_options),
+          checks_durability = plan.workload_options.boolean(durable_writes_option, false),
           has_final_reads = read_final_reads(plan.workload_options),
           settings = read_workload_settings(plan, {"read", "write"})] {
     Workload workload;
@@ -40,6 +42,7 @@ WorkloadMaker read_causal_register_workload(const RunPlan& plan) {
     workload.checkers.push_back(std::make_unique<ActivityChecker>(
         required_kinds(settings, {{"read", load.read_weight}, {"write", load.write_weight}})));
     judge_agreement(settings, workload);
+    if (checks_durability) workload.checkers.push_back(make_durability_checker());
     return workload;
   };
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/invariants/activity.hpp"
+#include "checkers/invariants/durability.hpp"
 #include "harness/generators/combinators.hpp"
 #include "workloads/final_operations.hpp"
 #include "workloads/parts.hpp"
@@ -12,8 +13,9 @@ namespace faultrig {
 namespace {
 
 DeleteLoadOptions read_delete_load(const Options& options) {
-  expect_workload_options(options, {"keys", "write_weight", "read_weight", "delete_weight",
-                                    "consistency", "promise", "quiet_ms", "final_reads"});
+  expect_workload_options(
+      options, {"keys", "write_weight", "read_weight", "delete_weight", "consistency", "promise",
+                "quiet_ms", "final_reads", durable_writes_option});
   DeleteLoadOptions load;
   load.keys = static_cast<int>(options.integer("keys", load.keys, 1, 1'000));
   load.write_weight = read_weight(options, "write", load.write_weight);
@@ -67,17 +69,21 @@ GeneratorPtr final_reads(const std::shared_ptr<const UsedKeys>& used,
 WorkloadMaker read_delete_workload(const RunPlan& plan) {
   const Options& options = plan.workload_options;
   return [load = read_delete_load(options), promise = read_promise(options, Promise::eventual),
+          checks_durability = options.boolean(durable_writes_option, false),
           quiet = read_quiet(options), has_final_reads = read_final_reads(options),
           settings = read_workload_settings(plan, {"write", "delete", "read"})] {
     const auto used = std::make_shared<UsedKeys>();
     used->live = scripted_keys(settings);
     Workload workload;
     workload.model = "register";
+    workload.has_promise_option = true;
+    workload.is_hard_to_order = true;  // a register has no deletions
     workload.codec = std::make_unique<RegisterCodec>();
     workload.main = main_phase(settings, delete_load(load, used));
     if (has_final_reads) workload.final = final_reads(used, settings, quiet);
     workload.checkers.push_back(make_invariant_checker("deleted", promise));
     judge_agreement(settings, workload);
+    if (checks_durability) workload.checkers.push_back(make_durability_checker());
     workload.checkers.push_back(std::make_unique<ActivityChecker>(
         required_kinds(settings, {{"write"}, {"delete"}, {"read"}})));
     return workload;

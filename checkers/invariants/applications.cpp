@@ -352,10 +352,16 @@ class FreshnessChecker final : public Checker {
         findings.leave_open("a value was written twice, so its age cannot be told");
         continue;
       }
+      const Operation* first_replacement = nullptr;
       for (const Operation* read : object.operations) {
         if (read->f != "read" || read->outcome != Outcome::ok) continue;
-        tested += age_at(*read, writes.replacement_of(nullptr)) > limit_ ? 1 : 0;
-        has_read_a_write = has_read_a_write || writes.source_of(*read) != nullptr;
+        // A cache need not keep the absence of a value, so only a value that was read counts.
+        tested += age_at(*read, first_replacement) > limit_ ? 1 : 0;
+        const Operation* const source = writes.source_of(*read);
+        has_read_a_write = has_read_a_write || source != nullptr;
+        if (first_replacement == nullptr && !read->output.is_nil()) {
+          first_replacement = writes.replacement_of(source);
+        }
         worst = std::max(worst, check_read(*read, writes, findings));
       }
     }
@@ -365,8 +371,10 @@ class FreshnessChecker final : public Checker {
           "no read returned anything that a client had written; check `client.read` and "
           "`client.answer` with faultrig try");
     } else if (tested == 0) {
-      findings.leave_open(fmt::format("no read began more than {} after a write; run for longer",
-                                      short_time(limit_)));
+      findings.leave_open(
+          fmt::format("no read began more than {} after a value that had been read was replaced; "
+                      "run for longer",
+                      short_time(limit_)));
     }
     return std::move(findings).verdict(name(), "the age of each value that was read",
                                        {{"max staleness", short_time(worst)}});

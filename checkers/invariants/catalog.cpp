@@ -4,6 +4,7 @@
 
 #include "checkers/invariants/convergence.hpp"
 #include "checkers/invariants/counter_bounds.hpp"
+#include "checkers/invariants/durability.hpp"
 #include "checkers/invariants/expected_answers.hpp"
 #include "checkers/invariants/fencing.hpp"
 #include "checkers/invariants/long_fork.hpp"
@@ -54,6 +55,8 @@ const std::vector<Entry>& table() {
        [](Promise promise) {
          return make_deleted_checker({.linearizable = promise == Promise::linearizable});
        }},
+      {{durability_check, "a client's acknowledged writes are kept: write, read \"final\""},
+       [](Promise) { return make_durability_checker(); }},
       {{"fencing", "fencing tokens increase, and stale ones are rejected: acquire, write"},
        [](Promise) { return make_fencing_checker(); }},
       {{"word-count", "word counts match those of a single process: count"},

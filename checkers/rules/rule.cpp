@@ -217,6 +217,10 @@ std::vector<std::string> all_sets() {
 
 Rule read_rule(std::string_view whole) {
   Rule rule;
+  if (const std::size_t mark = whole.find(" # "); mark != std::string_view::npos) {
+    rule.purpose = strings::trim(whole.substr(mark + 3), " ");
+    whole = whole.substr(0, mark);
+  }
   rule.text = rule.name = whole;
   std::string_view text = whole;
   if (const std::size_t equals = whole.find(" = "); equals < whole.find(": ")) {

@@ -14,7 +14,8 @@
 //
 // A name may stand before it: `one-primary = became_primary: one node per view`. EVENT may be
 // several (`elected or took_over`). A field is one that the node gave with the event; `node` is the
-// node itself. A rule skips an event that lacks one of its fields, and reports that.
+// node itself. A sentence after ` # ` says what the rule protects. A rule skips an event that lacks
+// one of its fields, and reports that.
 #pragma once
 
 #include <memory>
@@ -64,6 +65,7 @@ struct Rule {
   std::shared_ptr<const ScriptFile> script;
   std::size_t place_in_script = 0;  // from 1
   std::string place;                // where it was written: "target.toml:3"; may be empty
+  std::string purpose = {};         // what follows ` # ` in its text; may be empty
 };
 
 // what(): what is wrong with the text, and what would be right.

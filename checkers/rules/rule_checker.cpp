@@ -243,6 +243,9 @@ void RuleJudge::ask_script(Followed& followed, const NodeEvent* event, Time end)
                           when(event->at), node)
             : "";
     report(followed, node, end, where + shown(wrong, max_complaint_size));
+    if (event == nullptr) return;
+    broken_.back().headline = shown(wrong, max_complaint_size);
+    broken_.back().events = {{node, event->at, shown(event->name, rule_words::longest_shown)}};
   } catch (const ScriptError& error) {
     followed.failure = error.what();
   }
@@ -337,6 +340,7 @@ void RuleJudge::finish(Time end) {
 void RuleJudge::report(Followed& followed, const std::string& node, Time at, std::string what) {
   followed.is_broken = true;
   broken_.push_back({followed.rule.name, followed.rule.has_own_name, std::move(what), node, at});
+  broken_.back().purpose = followed.rule.purpose;
 }
 
 // Rules that hold a number of one event against a number of another: one that must be reached, one

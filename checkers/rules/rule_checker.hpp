@@ -40,6 +40,7 @@ struct BrokenRule {
   // Both are empty unless the violation is a conflict between two events.
   std::string headline = {};  // "Two leaders in term 1: n1 and n3"
   std::vector<ViolatingEvent> events = {};
+  std::string purpose = {};  // the rule's
 };
 
 class RuleJudge {

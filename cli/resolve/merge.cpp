@@ -27,13 +27,11 @@
 
 namespace faultrig {
 
-// What a planted bug takes to show: `--bug NAME` brings the settings by which `faultrig selftest`
-// finds it, targets/NAME/selftest/BUG.toml.
-
-// A plan to start from, without the bug itself and without what the file promises. A simulation
-// gets all of the file. A live run, whose times are others, gets workload, options, rules and
-// kinds of faults. Nothing where flags name a plan, no bug or several, or another workload than the
-// bug needs, and for a bug without such a file. Throws UsageError for a file that cannot be read.
+// A plan that shows the bug of `--bug NAME`, without the bug itself and without the verdict that
+// the file expects. A simulation gets targets/SYSTEM/selftest/NAME.toml, and a live run gets
+// plans/NAME.toml with its attempts. Without the latter it gets the workload, options, rules and
+// kinds of faults of the former. Nothing if flags name a plan, no bug or several, another workload
+// or a live search. Throws UsageError for a file that cannot be read.
 std::optional<RunPlan> settings_of_bug(const RunFlags& flags);
 
 namespace {
@@ -228,24 +226,32 @@ std::string command_without_seed(RunFlags flags, const RunPlan& plan) {
 std::optional<RunPlan> settings_of_bug(const RunFlags& flags) {
   const std::string bug = only_bug(flags);
   if (bug.empty() || !flags.plan.empty()) return std::nullopt;
-  const fs::path file = folder_of(flags.target) / "selftest" / (bug + ".toml");
+  const std::string named = stored_backend(value_of(flags, "--backend"));
+  const std::string backend = named.empty() ? RunPlan().backend : named;
+  const BackendTraits traits = traits_of(backend);
+  if (flags.search && !traits.is_deterministic) return std::nullopt;
+  const fs::path live_file = folder_of(flags.target) / "plans" / (bug + ".toml");
   std::error_code missing;
+  const bool has_live_plan = !traits.is_deterministic && fs::exists(live_file, missing);
+  const fs::path file =
+      has_live_plan ? live_file : folder_of(flags.target) / "selftest" / (bug + ".toml");
   if (!fs::exists(file, missing)) return std::nullopt;
   RunPlan plan = read_plan_file(file);
   const std::string workload = value_of(flags, "--workload");
   const bool is_same = workload == plan.workload || workload == fs::path(plan.workload).filename();
   if (!workload.empty() && !is_same) return std::nullopt;
-  const std::string backend = stored_backend(value_of(flags, "--backend"));
-  if (backend != plan.backend) {
-    plan = for_live_runs(plan, backend.empty() ? RunPlan().backend : backend);
-  } else {
+  const auto attempts = has_live_plan && !flags.faults ? plan.expected_attempts : 1;
+  if (has_live_plan || named == plan.backend) {
     plan.has_given_faults = true;
+  } else {
+    plan = for_live_runs(plan, backend);
   }
   if (flags.faults) leave_out_faults(plan);
   plan.name.clear();
   plan.label.clear();
   plan.bugs.clear();
   plan.clear_expectation();
+  plan.expected_attempts = attempts;
   return plan;
 }
 

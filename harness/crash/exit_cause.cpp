@@ -141,6 +141,15 @@ bool is_waiting_error(const CrashReport& report) {
          is_failed_fetch(report.message);
 }
 
+// A lock or a lease that a killed predecessor has left behind, and that may yet expire.
+bool is_lock_error(const CrashReport& report) {
+  const auto names_one = [](std::string_view text) {
+    return contains_any(text, {"is locked", "locked by", "lock file", "lockfile", "lock is held",
+                               "acquire lock", "acquire the lock", " lease", "already running"});
+  };
+  return names_one(report.message) || names_one(report.root_cause);
+}
+
 bool mentions_port_in_use(std::string_view line) {
   return contains_any(line, {"ddress already in use", "EADDRINUSE", "eaddrinuse"});
 }
@@ -365,7 +374,8 @@ ProcessLog::Outcome ProcessLog::explain_exit(std::string_view how, Time at,
       return outcome(ExitCause::disk_fault);
     }
     if (was_logged(mentions_port_in_use)) return outcome(ExitCause::port_in_use);
-    if (!report || faults.is_connecting || (faults.is_starting && is_waiting_error(*report))) {
+    if (!report || faults.is_connecting || (faults.is_starting && is_waiting_error(*report)) ||
+        (faults.is_restarting && is_lock_error(*report))) {
       return outcome(ExitCause::unexplained);
     }
   }

@@ -53,6 +53,7 @@ struct FaultExposure {
   // It has just been restarted, depends on another service, and has not served a client yet.
   bool is_starting = false;
   bool is_connecting = false;      // the same, and that service may have been out of reach
+  bool is_restarting = false;      // it has just been restarted and has not served a client yet
   bool uses_host_disk = false;     // no fault has filled a disk, so a full one is the host's
   bool is_host_disk_full = false;  // as measured
 };

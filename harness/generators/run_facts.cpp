@@ -39,6 +39,7 @@ RunFacts facts_of(const RunPlan& plan) {
     const Duration second = std::chrono::seconds(1);
     facts.service.emplace(plan.rate > 0 ? second / plan.rate : Duration{});
     facts.has_silences = has_bursts(plan);
+    facts.has_rare_updates = plan.workload == "cache";
     const bool is_paced = plan.rate > 0 && plan.workload_script.empty() && !facts.has_silences;
     if (is_paced) facts.request_gap = second / plan.rate;
   }

@@ -53,7 +53,8 @@ struct RunFacts {
   Duration unrest{};
   // The mean time between requests, if the plan sets a rate and the harness could fall behind it.
   std::optional<Duration> request_gap = std::nullopt;
-  bool has_silences = false;  // the load comes in bursts
+  bool has_silences = false;      // the load comes in bursts
+  bool has_rare_updates = false;  // so a read counts as service too
   std::size_t faults_started = 0;
   bool is_checking_setup = false;  // random faults wait until that is over
 };

@@ -118,6 +118,40 @@ TimePromise read_promise(const Options& table, const TargetManifest& manifest) {
                     "choose an option from [options] whose value is in milliseconds");
 }
 
+ConditionalGuarantee read_guarantee(const TomlTable& table, const TargetManifest& manifest) {
+  const Options& options = table.options;
+  table.expect_only_tables({"when"});
+  options.expect_only({"when", "consistency"});
+  ConditionalGuarantee guarantee{
+      {}, options.texts("consistency", {}), options.place("consistency")};
+  const Options& when = table.table("when").plain();
+  if (guarantee.models.empty() || when.entries().empty()) {
+    throw UsageError(
+        "a guarantee needs `when` and `consistency`",
+        R"(for example when = { quorum = "strict" } and consistency = ["linearizable"])",
+        manifest.file, table.line, table.column);
+  }
+  std::vector<std::string> known;
+  for (const auto& [name, entry] : manifest.options.entries()) known.push_back(name);
+  for (const auto& [name, entry] : when.entries()) {
+    const auto option = manifest.options.entries().find(name);
+    if (option == manifest.options.entries().end()) {
+      throw when.error(name, fmt::format("`when` names an unknown option `{}`", name),
+                       did_you_mean(name, known, "declare it under [options]"));
+    }
+    const Value::List values =
+        entry.value.is_list() ? entry.value.as_list() : Value::List{entry.value};
+    const auto fits = [&](const Value& one) { return one.kind() == option->second.value.kind(); };
+    if (values.empty() || !std::ranges::all_of(values, fits)) {
+      throw when.error(name,
+                       fmt::format("option `{}` can never be {}", name, entry.value.to_string()),
+                       fmt::format("its default is {}", option->second.value.to_string()));
+    }
+    guarantee.when[name] = values;
+  }
+  return guarantee;
+}
+
 // In TOML, a key that is appended to a file ends up in its last table, which is often [client].
 void refuse_misplaced_keys(const Options& client) {
   for (const char* key : {"unsupported", "lacks", "consistency", "workloads", "nodes", "ask"}) {
@@ -132,13 +166,14 @@ void refuse_misplaced_keys(const Options& client) {
 TargetManifest read_manifest(std::string_view toml, const std::string& file) {
   const TomlTable root = read_toml(toml, file);
   const std::vector<std::string> tables = {
-      "node",       "docker",      "ready",      "roles",   "progress", "setup",      "client",
-      "logs",       "convergence", "bugs",       "options", "events",   "membership", "crashes",
-      "recovery",   "catch_up",    "vary",       "upgrade", "operator", "programs",   "bootstrap",
-      "kubernetes", "services",    "invariants", "workload"};
+      "node",       "docker",      "ready",      "roles",    "progress",  "setup",      "client",
+      "logs",       "convergence", "bugs",       "options",  "events",    "membership", "crashes",
+      "recovery",   "catch_up",    "vary",       "upgrade",  "operator",  "programs",   "bootstrap",
+      "kubernetes", "services",    "invariants", "workload", "guarantees"};
   root.expect_only_tables(tables);
-  std::vector<std::string> keys = {"name",  "summary",  "workloads", "promises", "lacks",
-                                   "nodes", "packages", "keep_data", "rules",    "max_value_bytes"};
+  std::vector<std::string> keys = {"name",  "summary",         "workloads", "promises",
+                                   "lacks", "nodes",           "packages",  "keep_data",
+                                   "rules", "max_value_bytes", "live_rules"};
   keys.insert(keys.end(), tables.begin(), tables.end());
   if (root.tables.contains("services")) keys.emplace_back("ask");
   root.options.expect_only(keys);
@@ -155,6 +190,9 @@ TargetManifest read_manifest(std::string_view toml, const std::string& file) {
   manifest.promises = root.options.texts("promises", {});
   manifest.lacks = root.options.texts("lacks", {});
   read_options(root.table("options").plain(), manifest);
+  for (const TomlTable& table : root.list("guarantees")) {
+    manifest.guarantees.push_back(read_guarantee(table, manifest));
+  }
   read_pods(root, manifest);
   const bool has_services = root.tables.contains("services");
   if (!has_services) read_node(root.table("node"), manifest);

@@ -151,6 +151,13 @@ struct SqlInvariant {
   SourcePlace place;
 };
 
+// Consistency models that hold only if each of these options has one of its listed values.
+struct ConditionalGuarantee {
+  std::map<std::string, Value::List> when;
+  std::vector<std::string> models;
+  SourcePlace place;  // of the models
+};
+
 struct Service;
 
 struct TargetManifest {
@@ -159,6 +166,7 @@ struct TargetManifest {
   std::string summary;
   std::vector<std::string> workloads;  // the first is the default
   std::vector<std::string> promises;
+  std::vector<ConditionalGuarantee> guarantees;
   std::vector<std::string> lacks;    // operations that clients do not ask for
   std::vector<std::string> command;  // program and arguments, with placeholders
   std::map<std::string, std::string> environment;
@@ -200,6 +208,8 @@ struct TargetManifest {
   TimePromise convergence;         // the nodes agree, all healed
   std::vector<std::string> rules;  // not read yet
   SourcePlace rules_place;
+  std::vector<std::string> live_rules;  // those that simulations do not check
+  SourcePlace live_rules_place;
   std::map<std::string, std::string> events;  // a name, and the expression of its lines in the log
   std::map<std::string, SourcePlace> event_places;
   std::vector<PlantedBug> bugs;

@@ -339,6 +339,8 @@ void read_life(const TomlTable& root, TargetManifest& manifest) {
   }
   manifest.rules = root.options.texts("rules", {});
   manifest.rules_place = root.options.place("rules");
+  manifest.live_rules = root.options.texts("live_rules", {});
+  manifest.live_rules_place = root.options.place("live_rules");
   const Options& events = root.table("events").plain();
   for (const auto& [name, entry] : events.entries()) {
     manifest.events[name] = read_expression(events, name.c_str());

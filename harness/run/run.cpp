@@ -382,7 +382,6 @@ class RunInProgress {
     if (!parts_.resumes_after_final_reads) await_updates();
     final_reads();
     if (!record_.recovered && should_serve()) await_service();
-    if (parts_.resumes_after_final_reads && record_.recovered) await_updates();
     if (record_.recovered || !watch_.stopped().empty()) return;
     if (record_.recovery && record_.recovery->unserved_since) return;  // that verdict says it
     record_.warnings.push_back(
@@ -416,11 +415,13 @@ class RunInProgress {
     if (parts_.resumed_load == nullptr || injector_.records().empty() || !is_able_to_serve())
       return;
     const bool is_replicated = parts_.resumes_after_final_reads;
+    // Unless every node accepts updates, as when followers forward them, any one may be the leader.
+    const bool needs_one_node = is_replicated && !updates_.have_all_served(nodes_with_clients());
     const auto unserved = [&] {
-      return is_replicated && updates_.has_recovered() ? std::vector<NodeName>()
-                                                       : updates_.awaited();
+      return needs_one_node && updates_.has_recovered() ? std::vector<NodeName>()
+                                                        : updates_.awaited();
     };
-    const Time deadline = *record_.connected + record_.recovery->timeout;
+    const Time deadline = (is_replicated ? now() : *record_.connected) + record_.recovery->timeout;
     bool is_asking = true;
     for (bool is_last = false; !is_last && is_asking && !unserved().empty();) {
       const std::vector<NodeName> awaited = unserved();
@@ -428,7 +429,7 @@ class RunInProgress {
       is_last = now() >= deadline;
       const std::int64_t before = completed();
       if (is_replicated) interpreter_->route(Routing::own_node);
-      interpreter_->ask_in_turn(is_replicated ? nodes_with_clients() : awaited);
+      interpreter_->ask_in_turn(needs_one_node ? nodes_with_clients() : awaited);
       const Duration more = std::max<Duration>(deadline - now(), plan_.timeout);
       drive(time_limit(between_looks, parts_.resumed_load, more,
                        [&] { return unserved() == awaited; }));
@@ -437,6 +438,14 @@ class RunInProgress {
     }
     if (is_asking) record_.recovery->without_updates = unserved();
     if (!is_replicated) served_after_healing_ = false;  // reads have to show that they work too
+  }
+
+  // These come last, because an update may repair a replica that has stayed behind.
+  void await_updates_of_replicas() {
+    if (!parts_.resumes_after_final_reads || !record_.recovered || !parts_.stuck_nodes().empty()) {
+      return;
+    }
+    wait_for_system([&] { await_updates(); });
   }
 
   std::vector<NodeName> nodes_with_clients() const {
@@ -530,6 +539,7 @@ class RunInProgress {
     if (has_failed && watch_.stopped().empty()) wait_for_system([&] { final_phase(); });
     if (watch_.stopped().empty()) wait_for_system([&] { await_responses(); });
     if (record_.connected && watch_.stopped().empty()) wait_for_system([&] { come_to_rest(); });
+    if (has_failed) await_updates_of_replicas();
   }
 
   // --- ending ---
@@ -570,6 +580,7 @@ class RunInProgress {
     if (record_.connected && !is_stuck && watch_.stopped().empty()) {
       wait_for_system([&] { come_to_rest(); });
     }
+    if (has_questions && !is_stuck) await_updates_of_replicas();
     if (has_questions && !broken_promise_) attempt([&] { retry_after_disk_errors(); });
     watch_.begin_phase(RunPhase::stopping, Time{});
     if (record_.ready) {

@@ -114,7 +114,7 @@ struct RunParts {
   Duration final_wait{};        // how much longer `final` may take once the system serves
   // Continues the clients' load after healing, until updates work again; may be nullptr.
   GeneratorPtr resumed_load = nullptr;
-  // For a replicated store, in which one update on any node shows that they work again.
+  // For a replicated store, in which an update may repair what the final reads look for.
   bool resumes_after_final_reads = false;
 };
 

@@ -117,6 +117,7 @@ static void list_fields(StoredFields& fields, BrokenInvariant& broken) {
   // Before 0.4 only the text showed that a violation was about an answer.
   if (fields.is_reading()) broken.is_about_answer = names_a_client(broken.what);
   fields("about_answer", broken.is_about_answer);
+  fields.unless_empty("purpose", broken.purpose);
 }
 
 static void list_fields(StoredFields& fields, ProgressRecord& progress) {
@@ -232,6 +233,8 @@ static void list_fields(StoredFields& fields, RunRecord& record) {
   fields("nodes", record.nodes);
   fields("hints", record.hints);
   fields("warnings", record.warnings);
+  if (fields.is_reading() || record.has_empty_data) fields("has_empty_data", record.has_empty_data);
+  fields.unless_empty("discarded_file", record.discarded_file);
   fields("interrupted", record.interrupted);
   fields("saw_enough", record.saw_enough);
   fields("environment_error", record.environment_error);

@@ -60,6 +60,7 @@ struct CatchUpRecord {
     std::string node;
     std::optional<std::int64_t> position;  // nothing: it never reported one
     Time reported{};                       // when it first had that position
+    bool has_logged_snapshot = false;      // since then, and one that covers the goal
   };
 
   Duration timeout{};
@@ -135,6 +136,7 @@ struct BrokenInvariant {
   };
   std::string headline = {};
   std::vector<LoggedEvent> events = {};
+  std::string purpose = {};  // what its rule protects, in a sentence; may be empty
 };
 
 // Liveness: with only a majority healed, does the system get on?
@@ -241,6 +243,8 @@ struct RunRecord {
   std::optional<Time> healed;     // every fault undone and links clear
   std::optional<Time> connected;  // connectivity measured whole
   bool reads_at_end = true;       // the workload has final reads, by which recovery is measured
+  bool has_empty_data = false;  // no node had a file in {data} at the end, as far as that is known
+  std::string discarded_file;   // then, one that a kill removed from a node's /tmp; may be empty
   std::optional<Time> recovered;  // first successful operation after healing
   std::optional<Time> ended;
 

@@ -373,6 +373,8 @@ void Supervisor::explain_exit(Node& node) {
   const Duration lifetime = exit.at - node.started;
   node.last_exit = exit.at;
   node.has_worked = node.has_worked || exit.at - std::max(node.started, ready_) >= max_connect_time;
+  node.faults.is_restarting =
+      logs_ != nullptr && node.is_restarted && !node.has_served && lifetime < max_connect_time;
   node.faults.is_starting =
       node.has_dependencies && node.is_restarted && !node.has_served && lifetime < max_connect_time;
   node.faults.is_connecting = node.faults.is_starting && was_disturbed(node, exit.at);

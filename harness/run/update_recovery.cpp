@@ -36,6 +36,11 @@ void UpdateRecovery::see(const Event& event, Period period, const ClientCodec& c
   }
 }
 
+bool UpdateRecovery::have_all_served(const std::vector<NodeName>& nodes) const {
+  return std::ranges::all_of(
+      nodes, [&](const NodeName& node) { return served_before_faults_.contains(node); });
+}
+
 std::vector<NodeName> UpdateRecovery::awaited() const {
   if (served_after_healing_.empty()) return {ever_served_.begin(), ever_served_.end()};
   std::vector<NodeName> nodes;

@@ -24,6 +24,8 @@ class UpdateRecovery {
   // ever did. Then they are the others that did so before the first fault, if several did; a
   // standby is not among them.
   std::vector<NodeName> awaited() const;
+  // Whether each of these nodes served an update before the first fault.
+  bool have_all_served(const std::vector<NodeName>& nodes) const;
   // Whether any node has served an update since healing.
   bool has_recovered() const { return !served_after_healing_.empty(); }
 

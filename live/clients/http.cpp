@@ -8,6 +8,7 @@
 #include <set>
 
 #include "checkers/history/json.hpp"
+#include "checkers/strings.hpp"
 #include "live/clients/client_settings.hpp"
 #include "live/clients/conversation.hpp"
 #include "live/clients/http_pages.hpp"
@@ -83,6 +84,19 @@ bool reports_errors(const std::string& text) {
     const Value* const errors = body.find("errors");
     return (errors != nullptr && errors->is_list() && !errors->as_list().empty()) ||
            (body.find("jsonrpc") != nullptr && !body.field_or_nil("error").is_nil());
+  } catch (const JsonError&) {
+    return false;
+  }
+}
+
+// An envelope such as {"ok": false}, unless it says that the request had been done before.
+bool reports_failure(const std::string& text) {
+  const std::string lower = strings::lower_case(text);
+  const auto has = [&](const char* word) { return lower.find(word) != lower.npos; };
+  if (!has("false") || has("duplicate") || has("already") || has("exists")) return false;
+  try {
+    const Value body = parse_json(text);
+    return body.field_or_nil("ok") == Value(false) || body.field_or_nil("success") == Value(false);
   } catch (const JsonError&) {
     return false;
   }
@@ -257,6 +271,8 @@ class HttpConversation final : public Conversation {
     if (const std::string& path = templates_->answers.at(type); !path.empty()) {
       const Value sign = pick(Value(answer.body), path).value_or(Value());
       if (sign.is_nil() || sign == Value(false)) return rejection(ErrorCode::crash, answer);
+    } else if (reports_failure(answer.body)) {
+      return rejection(ErrorCode::crash, answer);
     }
     return workload_answer(settings_.workload, type, Value());
   }

@@ -16,6 +16,7 @@
 #include "harness/errors.hpp"
 #include "live/spawn/boot_time.hpp"
 #include "live/spawn/process_list.hpp"
+#include "live/spawn/restarts.hpp"
 #include "live/spawn/wire.hpp"
 
 namespace faultrig::live {
@@ -74,7 +75,8 @@ int signal_all(int proc, int number) {
 
 class NodeInit {
  public:
-  explicit NodeInit(int control) : control_(control) {}
+  // `notes` is null unless the node has a private /tmp.
+  NodeInit(int control, const RestartNotes* notes) : control_(control), notes_(notes) {}
 
   // Returns when exec has happened.
   void run_program(const NodeProgram& program) {
@@ -106,6 +108,8 @@ class NodeInit {
     const std::optional<WireMessage> request = receive_message(control_);
     if (!request) return false;
     WireMessage reply;
+    const bool is_about_to_be_killed = request->kind == MessageKind::count;
+    if (is_about_to_be_killed && notes_ != nullptr) notes_->note_temporary_data();
     if (request->kind == MessageKind::pause)
       reply.number = signal_all(proc_.get(), SIGSTOP);
     else if (request->kind == MessageKind::resume)
@@ -119,6 +123,7 @@ class NodeInit {
   }
 
   int control_;
+  const RestartNotes* notes_;
   Descriptor proc_ = open_proc();
   ChildProgram program_{proc_.get()};
 };
@@ -132,10 +137,12 @@ void run_node_init(const NodeProgram& program, int control, int server) {
   try {
     if (program.network >= 0 && ::setns(program.network, CLONE_NEWNET) != 0)
       throw EnvironmentError("cannot enter", "its network namespace", errno);
-    set_up_node_view(program);
+    const RestartNotes notes(program.changes);
+    const bool has_private_tmp = set_up_node_view(program);
+    notes.skip_earlier_pids();
     // Where the kernel has no time namespaces, the node shares the machine's clocks.
     separate_boot_time(program.since_boot);
-    NodeInit init(control);
+    NodeInit init(control, has_private_tmp ? &notes : nullptr);
     init.run_program(program);
     for (const int borrowed : {program.log, program.network, program.clock}) ::close(borrowed);
     send_message(control, WireMessage{});

@@ -34,7 +34,8 @@ namespace faultrig::live {
 
 // The calling process must be alone in new mount and UTS namespaces and inside the node's network
 // and PID namespaces. Throws EnvironmentError.
-void set_up_node_view(const NodeProgram& program);
+// Returns whether the node has a private /tmp.
+bool set_up_node_view(const NodeProgram& program);
 
 // The program of a node as the child of the node's init: forked, executed, reaped, and where the
 // node has a clock every exec below it supervised. What is the same in every kind of init; for

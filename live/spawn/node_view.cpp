@@ -57,17 +57,18 @@ bool is_below(const fs::path& folder, const std::string& path) {
 }
 
 // A node's /tmp is its own and empty after every start. When the node is to see /tmp itself (the
-// programs' folder, say), it stays the machine's.
-void make_private_temporary(const NodeProgram& program) {
+// programs' folder, say), it stays the machine's, and the result is false.
+bool make_private_temporary(const NodeProgram& program) {
   std::vector<std::string> kept;
   for (const std::string& path : program.visible) {
-    if (fs::path(path).lexically_normal() == temporary) return;
+    if (fs::path(path).lexically_normal() == temporary) return false;
     if (is_below(temporary, path)) kept.push_back(path);
   }
   const std::vector<Held> held = hold(kept);
   if (::mount("tmpfs", temporary.c_str(), "tmpfs", MS_NOSUID | MS_NODEV, "mode=1777") != 0)
     throw EnvironmentError("cannot mount", "/tmp", errno);
   for (const Held& item : held) show_again(item);
+  return true;
 }
 
 // As with /tmp, what the node is to see stays the machine's.
@@ -90,7 +91,7 @@ void make_own_folders(const NodeProgram& program) {
 
 }  // namespace
 
-void set_up_node_view(const NodeProgram& program) {
+bool set_up_node_view(const NodeProgram& program) {
   if (::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0)
     throw EnvironmentError("cannot make private", "the mounts", errno);
   if (::mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr) != 0)
@@ -103,11 +104,12 @@ void set_up_node_view(const NodeProgram& program) {
       ::mount(program.hosts_file.c_str(), "/etc/hosts", nullptr, MS_BIND, nullptr) != 0 &&
       errno != ENOENT)
     throw EnvironmentError("cannot show", "/etc/hosts", errno);
-  make_private_temporary(program);
+  const bool has_private_tmp = make_private_temporary(program);
   // POSIX shared memory and semaphores live in files, which the IPC namespace does not cover.
   (void)::mount("tmpfs", "/dev/shm", "tmpfs", MS_NOSUID | MS_NODEV, "mode=1777");
   if (::sethostname(program.name.data(), program.name.size()) != 0)
     throw EnvironmentError("cannot set", "the host name", errno);
+  return has_private_tmp;
 }
 
 }  // namespace faultrig::live

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "checkers/evidence.hpp"
+#include "reports/story/anomaly.hpp"
 #include "reports/story/story.hpp"
 
 namespace faultrig {
@@ -34,8 +35,17 @@ Exhibit drawn(std::string drawing, std::string sentence = {});
 std::string clean_words(const Report& report);
 // What a promise means, in one sentence; empty for one that has none here.
 std::string describe_guarantee(std::string_view promise);
+// The mistakes of a client that could make a correct system show an anomaly.
+struct ClientCauses {
+  bool misreported_failure = true;  // an operation took effect although it was reported as failed
+  bool retry = true;                // a request was sent again without a record
+};
+ClientCauses causes_of(Shape shape);
+ClientCauses causes_of(const Verdict& verdict);
+
 // What else could look like an anomaly of this object, and what speaks against it. Linear.
-std::vector<FalseAlarm> doubts_about(const Report& report, const std::optional<Value>& key);
+std::vector<FalseAlarm> doubts_about(const Report& report, const std::optional<Value>& key,
+                                     ClientCauses causes);
 
 // Evidence in words that verdict.json has as well as the story. Operations are numbered from 1.
 

@@ -369,7 +369,7 @@ void tell_of(const NotLinearizable& evidence, const Verdict& /*verdict*/, const 
     chapter.in_force = active_faults(*report.record, core,
                                      period_before(culprit, core, report.operations), culprit);
   }
-  chapter.doubts = doubts_about(report, evidence.key);
+  chapter.doubts = doubts_about(report, evidence.key, causes_of(anomaly.shape));
   chapter.exhibits.push_back(drawn(
       drawn_core(shown_core), evidence.core_is_projected
                                   ? "Read results show only the relevant elements. Omitting an "

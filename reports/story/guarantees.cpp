@@ -9,7 +9,7 @@ namespace {
 
 using Meaning = std::pair<std::string_view, std::string_view>;
 
-constexpr std::array<Meaning, 42> meanings = {{
+constexpr std::array<Meaning, 43> meanings = {{
     {"crashes",
      "No process dies of a fatal signal, a panic, an uncaught exception or a failed assertion."},
     {"assertions", "The assertions in the system's own code hold."},
@@ -67,6 +67,7 @@ constexpr std::array<Meaning, 42> meanings = {{
     {"read-atomic", "Read atomic: a transaction is seen either completely or not at all."},
     {"long-fork", "All readers see independent writes in one order."},
     {"cart", "An item that was added to a cart and never removed is still there at the end."},
+    {"durability", "An acknowledged write is kept until a later one replaces it."},
     {"deleted", "What was deleted stays deleted."},
     {"convergence", "Once the faults are healed, the nodes converge within the time limit."},
     {"progress", "A healthy majority serves its clients within the time limit."},

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "checkers/history/shown_text.hpp"
+#include "checkers/invariants/findings.hpp"
 #include "reports/story/advice.hpp"
 #include "reports/story/chapters.hpp"
 #include "reports/story/operation_text.hpp"
@@ -166,6 +167,9 @@ std::string headline_of(const Verdict& verdict, const BrokenProperties& evidence
   const Finding& first = evidence.findings.front();
   if (first.property == "disagreement") return disagreement_headline(first);
   const auto& [property, count] = evidence.counts.front();
+  if (property == "lost write") {
+    return "A lost write" + (first.key ? ": key " + value_words(*first.key) : "");
+  }
   if (property != "lost") return "";
   if (count > 1) return loss_headline(verdict, count);
   return evidence.reads_are_projected ? capital(finding_words(first, first.words)) : "";
@@ -242,6 +246,109 @@ void exhibit(const BrokenProperties& evidence, std::vector<Exhibit>& exhibits) {
   }
 }
 
+// By how much the balances of a read exceed the total; nothing if they are not all integers.
+std::optional<std::int64_t> excess_of(const Operation& read, std::int64_t total) {
+  if (read.f != "read" || read.outcome != Outcome::ok || !read.output.is_map()) return std::nullopt;
+  std::int64_t sum = 0;
+  for (const auto& [account, balance] : read.output.as_map()) {
+    if (!balance.is_integer() || __builtin_add_overflow(sum, balance.as_integer(), &sum)) return {};
+  }
+  return __builtin_sub_overflow(sum, total, &sum) ? std::nullopt : std::optional(sum);
+}
+
+// The only transfer of that amount that may have been half done since the event `since`, or null.
+const Operation* only_transfer(std::span<const Operation> operations, const Operation& read,
+                               std::int64_t excess, std::int64_t since) {
+  const Operation* found = nullptr;
+  for (const Operation& other : operations) {
+    if (other.invoked_at > read.completed_at) break;
+    if (other.f != "transfer" || other.completed_at < since) continue;
+    const Value& amount = other.input.field_or_nil("amount");
+    if (!amount.is_integer() || amount.as_integer() <= 0) continue;
+    if (amount.as_integer() != excess && -amount.as_integer() != excess) continue;
+    if (std::exchange(found, &other) != nullptr) return nullptr;
+  }
+  return found;
+}
+
+// Names a transfer that a read saw half done. The read must follow a correct one, so that nothing
+// earlier explains its total, and only one transfer since then may have the missing amount.
+void explain_half_transfer(std::int64_t total, std::span<const Operation> operations,
+                           Chapter& chapter) {
+  constexpr int max_reads = 50;  // each costs a pass over the history
+  std::int64_t since = -1;       // when the last correct read began
+  bool follows_correct_read = true;
+  int reads = 0;
+  for (const Operation& read : operations) {
+    const std::optional<std::int64_t> excess = excess_of(read, total);
+    if (!excess) continue;
+    if (*excess == 0) since = read.invoked_at;
+    if (!std::exchange(follows_correct_read, *excess == 0) || *excess == 0) continue;
+    if (++reads > max_reads) return;
+    const Operation* const transfer = only_transfer(operations, read, *excess, since);
+    if (transfer == nullptr) continue;
+    const Value& order = transfer->input;
+    chapter.steps.push_back(
+        {fmt::format(
+             "The read at {} was off by {}, and only one transfer of that amount was under "
+             "way since the last correct read: from account {} to account {}, sent to {} at "
+             "{}. The total is as if the read had seen its {} but not its {}.",
+             seconds(read.invoke_time), order.field_or_nil("amount").to_string(),
+             value_words(order.field_or_nil("from")), value_words(order.field_or_nil("to")),
+             who_answered(*transfer), seconds(transfer->invoke_time),
+             *excess > 0 ? "credit" : "debit", *excess > 0 ? "debit" : "credit"),
+         {transfer->invoked_at, read.invoked_at}});
+    chapter.operations_too.push_back(*transfer);
+    if (std::ranges::count(chapter.operations, read.invoked_at, &Operation::invoked_at) == 0) {
+      chapter.operations_too.push_back(read);
+    }
+    return;
+  }
+}
+
+std::string offset_words(std::int64_t milliseconds) {
+  constexpr std::int64_t minute = 60'000;
+  return milliseconds % minute == 0 ? fmt::format("{} min", milliseconds / minute)
+                                    : seconds(std::chrono::milliseconds(milliseconds));
+}
+
+// Under last-write-wins, an earlier write beats a later one if its clock was ahead of the other's.
+void explain_skewed_write(const Finding& finding, const RunRecord& record, Chapter& chapter) {
+  if (finding.property != "lost write" && finding.property != "came back") return;
+  std::vector<const Operation*> updates;
+  for (const Operation& operation : finding.operations) {
+    if (operation.f == "write" || operation.f == "delete") updates.push_back(&operation);
+  }
+  if (updates.size() != 2) return;
+  const auto name_of = [](const Operation& update) {
+    return update.f == "write" ? "write " + value_words(update.input) : std::string("the deletion");
+  };
+  std::int64_t lead_ms = 0;  // of the first update's clock over the second's
+  std::vector<Sentence> skews;
+  for (const Operation* update : updates) {
+    for (const FaultRecord& fault : record.faults) {
+      const bool is_active = fault.kind == "clock-jump" && fault.started <= ended_at(*update) &&
+                             fault.ended.value_or(Time::max()) >= update->invoke_time &&
+                             std::ranges::count(fault.targets, update->node) > 0;
+      const std::int64_t offset = is_active ? fault.order.integer_or("offset_ms", 0) : 0;
+      if (offset == 0) continue;
+      lead_ms += update == updates.front() ? offset : -offset;
+      skews.push_back(
+          {fmt::format("When {} took {} at {}, its clock was {} {} (fault #{}).", update->node,
+                       name_of(*update), seconds(update->invoke_time),
+                       offset_words(std::abs(offset)), offset > 0 ? "ahead" : "behind", fault.id),
+           {update->invoked_at}});
+    }
+  }
+  const Duration gap = updates.back()->invoke_time - ended_at(*updates.front());
+  if (std::chrono::milliseconds(lead_ms) <= gap) return;
+  std::ranges::move(skews, std::back_inserter(chapter.steps));
+  chapter.pitfall = fmt::format(
+      "By the wall clocks, {} came after {}. A store that keeps the update with the latest "
+      "timestamp then discards the newer one.",
+      name_of(*updates.front()), name_of(*updates.back()));
+}
+
 }  // namespace
 
 // Reads of a bank that cannot be: the first, the worst and the last of them.
@@ -276,6 +383,17 @@ void tell_of(const BrokenBank& evidence, const Verdict& /*verdict*/, const Repor
                      asking(bad->read, "read the balances", "from"), bad_read_words(*bad)),
          {event}});
     chapter.operations.push_back(bad->read);
+  }
+  if (evidence.first.kind == BrokenBank::Kind::wrong_total) {
+    explain_half_transfer(evidence.total, report.operations, chapter);
+  }
+  // No transfer, repeated or misreported, changes the total.
+  chapter.doubts = {
+      {"The total", fmt::format("only if the accounts did not begin with {} in all, or "
+                                "if a read is not meant to see them at one moment.",
+                                evidence.total)}};
+  if (evidence.first.kind == BrokenBank::Kind::negative_balance) {
+    chapter.doubts = {{"Overdrafts", "only if this system allows them."}};
   }
   chapter.certain.push_back(
       {fmt::format("The balances must add up to {}, whatever the order of the transfers. {} of {} "
@@ -323,6 +441,8 @@ void tell_of(const BrokenProperties& evidence, const Verdict& verdict, const Rep
     told.push_back(finding.property);
     if (finding.property == "lost" && evidence.reads_are_projected) {
       explain_loss(finding, chapter);
+    } else if (finding.property == "lost write") {  // the headline has named the key
+      chapter.steps.push_back({capital(finding.words) + ".", indices_of(finding.operations)});
     } else {
       chapter.steps.push_back(
           {finding_words(finding, finding.words), indices_of(finding.operations)});
@@ -334,7 +454,8 @@ void tell_of(const BrokenProperties& evidence, const Verdict& verdict, const Rep
     chapter.in_force = active_faults(*report.record, first.operations,
                                      period_of_loss(evidence, report.operations));
   }
-  chapter.doubts = doubts_about(report, first.key);
+  chapter.doubts = doubts_about(report, first.key, causes_of(verdict));
+  if (report.record != nullptr) explain_skewed_write(first, *report.record, chapter);
   draw(evidence, report, chapter);
   // What was seen inside the nodes of a simulation stands before what clients saw of it.
   Exhibit inside{"The internal state of the nodes"};

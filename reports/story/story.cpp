@@ -11,6 +11,7 @@
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "checkers/invariants/applications.hpp"
+#include "harness/faults/fault_catalog.hpp"
 #include "harness/run/service.hpp"
 #include "reports/json.hpp"
 #include "reports/story/advice.hpp"
@@ -43,11 +44,33 @@ Operation moment_at(Time time) {
   return moment;
 }
 
+// The faults that ended a process of the two events' nodes in between.
+void add_restarts_between(const BrokenInvariant& broken, const RunRecord& record,
+                          std::vector<Sentence>& steps) {
+  constexpr std::size_t max_restarts = 3;
+  const BrokenInvariant::LoggedEvent &first = broken.events.front(), &last = broken.events.back();
+  std::vector<Sentence> restarts;
+  for (const FaultRecord& fault : record.faults) {
+    const FaultDescription* const kind = find_fault(fault.kind);
+    // A log is read a moment after it is written, so the fault may seem to come first.
+    const bool is_between =
+        fault.started <= last.at && fault.ended.value_or(Time::max()) > first.at;
+    const bool is_on_node = std::ranges::count(fault.targets, first.node) > 0 ||
+                            std::ranges::count(fault.targets, last.node) > 0;
+    if (kind == nullptr || !fault.took_effect || !is_between || !is_on_node) continue;
+    if (!kind->holds_down && fault.family != "kill" && fault.family != "power") continue;
+    restarts.emplace_back(fmt::format("Then {} (fault #{}).", fault_clause(fault), fault.id));
+  }
+  keep_first(max_restarts, restarts);
+  std::ranges::move(restarts, std::back_inserter(steps));
+}
+
 // Replaces the first reason, which says everything in one sentence, by a headline and steps.
 void explain_violation(const BrokenInvariant& broken, const RunRecord& record, Chapter& chapter) {
-  constexpr std::size_t max_headline = 160;
+  constexpr std::size_t max_headline = 200;
   std::vector<Sentence> steps;
   for (const BrokenInvariant::LoggedEvent& event : broken.events) {
+    if (&event == &broken.events.back()) add_restarts_between(broken, record, steps);
     steps.emplace_back(fmt::format("At {}, {} logged {}.", seconds(event.at), event.node,
                                    shown(event.words, max_reason_size)));
   }
@@ -69,6 +92,7 @@ void explain_violation(const BrokenInvariant& broken, const RunRecord& record, C
                       ? ""
                       : fmt::format(" ({})", fmt::join(broken.circumstances, "; "))),
       max_reason_size));
+  if (!broken.purpose.empty()) steps.emplace_back(shown(broken.purpose, max_reason_size));
   for (std::size_t i = 1; i < chapter.steps.size(); ++i) {
     steps.emplace_back("Also, " + chapter.steps[i].text);
   }
@@ -88,7 +112,11 @@ void explain_broken_rule(const Report& report, Chapter& chapter) {
   explain_violation(record.broken_invariants.front(), record, chapter);
   Operation moment = moment_at(record.broken_invariants.front().at);
   moment.node = record.broken_invariants.front().node;
-  chapter.in_force = active_faults(record, std::span(&moment, 1));
+  const auto& events = record.broken_invariants.front().events;
+  const SuspectPeriod period{events.empty() ? moment.invoke_time : events.front().at,
+                             moment.invoke_time};
+  chapter.in_force = active_faults(record, std::span(&moment, 1),
+                                   events.empty() ? std::nullopt : std::optional(period));
   // A rule that is checked when the run ends is about what came before, so that moment says little.
   if (chapter.in_force->empty() && record.main_ended && moment.invoke_time >= *record.main_ended) {
     chapter.in_force.reset();
@@ -98,6 +126,12 @@ void explain_broken_rule(const Report& report, Chapter& chapter) {
     }
     keep_first(max_reasons, faults.items);
     if (!faults.items.empty()) chapter.exhibits.push_back(std::move(faults));
+  }
+  // A node that has just been restarted has no active fault.
+  if (chapter.in_force && chapter.in_force->empty() && !record.simulation) {
+    ActiveFaults earlier = faults_before(record, moment.invoke_time, moment.node);
+    chapter.are_faults_earlier = !earlier.empty();
+    chapter.in_force = std::move(earlier);
   }
   chapter.certain.emplace_back(
       "This was observed in the nodes themselves, so it does not depend on any client's responses, "
@@ -245,9 +279,11 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
   const auto saw_no_write = [](const Verdict& one) {
     return one.checker == checks::activity && one.why.cause == UnknownCause::nothing_shown;
   };
-  if (verdict.checker == "linearizable" && std::ranges::any_of(report.verdicts, saw_no_write)) {
+  const bool is_about_reads = verdict.checker == "linearizable" || verdict.checker == "counter" ||
+                              verdict.checker.starts_with("set");
+  if (is_about_reads && std::ranges::any_of(report.verdicts, saw_no_write)) {
     return "No read returned any value that was written. Either the system keeps no writes, or "
-           "the requests under [client] have a wrong field or path.";
+           "the requests under [client] have a wrong field, path or query.";
   }
   if (verdict.checker != "unique-ids") return "";
   std::set<Value> ids;
@@ -274,7 +310,7 @@ Chapter chapter_of(const Report& report, const Verdict& verdict) {
     chapter.in_force = active_faults(*report.record, chapter.operations);
   }
   if (chapter.doubts.empty() && !chapter.operations.empty()) {
-    chapter.doubts = doubts_about(report, std::nullopt);
+    chapter.doubts = doubts_about(report, std::nullopt, causes_of(verdict));
   }
   if (report.record != nullptr) chapter.pitfall = pitfall_in_run(chapter.pitfall, *report.record);
   explain_for_application(report, verdict, chapter);
@@ -535,10 +571,55 @@ Exhibit drawn(std::string drawing, std::string sentence) {
           std::move(drawing)};
 }
 
-std::vector<FalseAlarm> doubts_about(const Report& report, const std::optional<Value>& key) {
+ClientCauses causes_of(Shape shape) {
+  switch (shape) {
+    case Shape::phantom_value:
+    case Shape::future_value:
+      return {false, false};
+    case Shape::failed_write:
+      return {true, true};  // the first try may have worked, and the retry failed
+    case Shape::stale_read:
+    case Shape::value_went_back:
+    case Shape::lost_write:
+    case Shape::double_cas:
+      return {false, true};  // a write that is applied again brings an old value back
+    default:
+      return {};
+  }
+}
+
+ClientCauses causes_of(const Verdict& verdict) {
+  if (const auto* const causal = std::get_if<NotCausal>(&verdict.evidence)) {
+    return {causal->pattern == "AbortedRead", causal->pattern != "ThinAirRead"};
+  }
+  const auto* const broken = std::get_if<BrokenProperties>(&verdict.evidence);
+  if (broken == nullptr || broken->findings.empty()) return {};
+  const std::string& property = broken->findings.front().property;
+  const std::string& check = verdict.checker;
+  // No request, repeated or misreported, makes two IDs equal or two replicas differ for good.
+  if (check == "unique-ids" || property == "disagreement" || property.ends_with("fork")) {
+    return {false, false};
+  }
+  // An element can be taken by a dequeue or a deletion, but not from a set that only grows.
+  const bool only_grows =
+      check.starts_with("set") || check == "delivery" || check == "exactly-once";
+  const bool is_missing =
+      property == "lost" || property == "stale" || property == "stalled" || property == "late";
+  if (only_grows && is_missing) return {false, false};
+  if (property == "lost write" || property == "came back" || property == "stale") {
+    return {false, true};
+  }
+  return {};
+}
+
+std::vector<FalseAlarm> doubts_about(const Report& report, const std::optional<Value>& key,
+                                     ClientCauses causes) {
   const std::string where = key ? " on key " + value_words(*key) : "";
   const Doubtful counts = count_doubtful(report, key);
-  std::vector<FalseAlarm> doubts = {{"Wrong error codes", about_failures(counts, where)}};
+  std::vector<FalseAlarm> doubts;
+  if (causes.misreported_failure) {
+    doubts.push_back({"Wrong error codes", about_failures(counts, where)});
+  }
   if (counts.unknown > 0) {
     doubts.push_back({"Timeouts", fmt::format("no, {}{} with an unknown outcome may take effect at "
                                               "any time or never, and the check allows for that.",
@@ -552,8 +633,12 @@ std::vector<FalseAlarm> doubts_about(const Report& report, const std::optional<V
     doubts.push_back(
         {"Clocks", "no, one recorder saw all events, so the nodes' clocks do not matter."});
   }
-  const bool is_simulated = report.record != nullptr && report.record->simulation.has_value();
-  if (!is_simulated) {
+  // The clients of a simulation and of a bundled system are ours, and never retry.
+  const RunRecord* const record = report.record;
+  const bool has_own_clients =
+      record == nullptr || (!record->simulation && (record->plan.has_own_manifest() ||
+                                                    record->plan.client_options.has("command")));
+  if (causes.retry && has_own_clients) {
     doubts.push_back({"Client retries",
                       "a client library that retries requests automatically can cause the same "
                       "result. Check its settings."});

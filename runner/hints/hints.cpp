@@ -14,6 +14,7 @@
 #include "runner/backend.hpp"
 #include "runner/hints/sightings.hpp"
 #include "runner/hints/signature.hpp"
+#include "runner/output.hpp"
 
 namespace faultrig {
 namespace {
@@ -78,6 +79,25 @@ void add_untried_faults_hint(JudgedRun& run) {
   suggested.insert(suggested.end(), untried.begin(), untried.end());
   run.record.hints.push_back(fmt::format("{} faults were not tried; add them with --faults {}",
                                          listed(untried), fmt::join(suggested, ",")));
+}
+
+void add_planted_bug_hint(JudgedRun& run, const TargetManifest& manifest) {
+  const RunPlan& plan = run.record.plan;
+  if (run.judgement.validity == Validity::invalid || plan.bugs.size() != 1) return;
+  const std::string bug = plan.bugs.front().substr(0, plan.bugs.front().find('@'));
+  const auto folder = std::filesystem::path(manifest.file).parent_path();
+  std::error_code missing;
+  if (!std::filesystem::exists(folder / "selftest" / (bug + ".toml"), missing)) return;
+  const std::string command =
+      fmt::format("faultrig run {} --bug {}", shell_word(plan.target), shell_word(bug));
+  const std::string simulated = fmt::format("`{} --backend sim --until-anomaly`", command);
+  run.record.hints.push_back(
+      std::filesystem::exists(folder / "plans" / (bug + ".toml"), missing)
+          ? fmt::format(
+                "The planted bug did not show up. `{}` usually shows it, and {} always does.",
+                command, simulated)
+          : fmt::format("The planted bug did not show up, and has no live plan. {} shows it.",
+                        simulated));
 }
 
 void add_simulation_hints(JudgedRun& run, const TargetManifest& manifest, const RunNotes& notes) {

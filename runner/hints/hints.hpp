@@ -9,6 +9,8 @@ namespace faultrig {
 
 // Names the families of faults that a valid run did not try, unless it has a hint already.
 void add_untried_faults_hint(JudgedRun& run);
+// For a live run that has a planted bug and found nothing: the commands that show the bug.
+void add_planted_bug_hint(JudgedRun& run, const TargetManifest& manifest);
 
 // Replaces the hints of a simulated run. Requires `run.record.repeat_with`.
 void add_simulation_hints(JudgedRun& run, const TargetManifest& manifest, const RunNotes& notes);

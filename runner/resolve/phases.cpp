@@ -199,6 +199,14 @@ void fit_to_templates(const TargetManifest& manifest, RunPlan& plan) {
                "the checks rely on the keys and values that the workload chooses");
   };
   if (reads_list(plan)) return expect("add", "element");
+  if (plan.workload == "counter" && !uses_field(manifest, plan, "add", "delta")) {
+    Options& deltas = plan.workload_options;
+    if (deltas.integer(deltas.has("max") ? "max" : "most", 1, 1, INT64_MAX) > 1 ||
+        deltas.boolean("negative", false)) {
+      expect("add", "delta");
+    }
+    if (!deltas.has("max") && !deltas.has("most")) deltas.set("max", 1);  // the request adds one
+  }
   if (plan.workload == "queue") return expect("enqueue", "value");
   if (plan.workload != "register" && plan.workload != "cache") return;
   expect("write", "value");

@@ -78,6 +78,10 @@ void BankNode::note(Deed deed) {
   }
   if (!deed.participants.empty()) fields.emplace_back("participants", std::move(names));
   effects_->trace(std::string(line.event), std::move(fields));
+  if (config_.trace_state != 0 && deed.kind == Deed::Kind::decided_commit &&
+      !deed.request.empty()) {
+    effects_->trace("txn.request_committed", {{"request", deed.request}, {"tx", to_text(deed.tx)}});
+  }
   deeds_.push_back(std::move(deed));
 }
 

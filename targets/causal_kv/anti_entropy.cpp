@@ -7,6 +7,8 @@
 // into an answer asks again at once.
 //
 // Everybody hands on everything, and only what is safe on the own disk.
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "targets/causal_kv/causal_node.hpp"
@@ -15,6 +17,12 @@ namespace faultrig::causal_kv {
 
 void CausalNode::on_timer(TimerId) {
   set_timer(sync_timer, config_.sync_ms);
+  if (config_.trace_state != 0) {
+    trace("causal.state", {{"clock", shown_clock_.to_string()},
+                           {"state", fmt::format("{:x}", store_.digest())},
+                           {"shown", shown_},
+                           {"durable", safe_}});
+  }
   if (nodes_.size() < 2 || bugs_.has(Bug::bcast_no_retry)) return;
   turn_ = (turn_ + 1) % nodes_.size();
   if (turn_ == index()) turn_ = (turn_ + 1) % nodes_.size();
@@ -67,6 +75,11 @@ void CausalNode::handle(NodeIndex from, const Missing& message) {
   if (message.round == 0) return;  // nobody asked: it says nothing, and is not answered in turn
   ++exchanges_;
   last_exchange_ = {from, message.clock};
+  if (config_.trace_state != 0) {
+    trace("causal.exchange", {{"peer", nodes_[from]},
+                              {"peer_clock", message.clock.to_value()},
+                              {"clock", log_.clock().to_value()}});
+  }
   MissingWrites missing = missing_at(message.clock);
   if (missing.writes.empty()) return;
   send(from, Missing{0, safe_clock_, missing.more, std::move(missing.writes)});

@@ -34,6 +34,12 @@ void CausalNode::on_start(const Start& start) {
 }
 
 void CausalNode::append(const SharedWrite& write, std::optional<Message> request) {
+  if (config_.trace_state != 0) {
+    trace("causal.append", {{"origin", nodes_[write->origin]},
+                            {"sequence", write->sequence},
+                            {"after", write->after.to_value()},
+                            {"clock", log_.clock().to_value()}});
+  }
   log_.append(write);
   add(write, std::move(request));
   if (bugs_.has(Bug::causal_show_before_durable)) show(log_.size());

@@ -20,6 +20,7 @@ void DynamoNode::begin(Kind kind, const Message& request) {
   operation.request = request;
   operation.key = *request.body.find("key");
   operation.owners = owners_of(operation.key);
+  operation.hint_stamp = traced_hint_stamp(operation.key);
   operation.others = ring_.order(operation.key);
   std::erase_if(operation.others, [&](NodeIndex node) { return operation.is_owner(node); });
   operation.next_look = clocks_.monotonic + milliseconds(config_.hint_ms);
@@ -76,6 +77,7 @@ void DynamoNode::on_fetched(Operation& operation) {
   const bool waits =
       !is_sloppy() && !has_write_quorum(operation) && !bugs_.has(Bug::dynamo_no_read_repair);
   for (const auto& [node, versions] : operation.answers) repair(operation, node);
+  trace_read(operation);
   if (!waits) return answer(operation);
   operation.phase = Operation::Phase::storing;
   store(operation, operation.owners_without(operation.answers));
@@ -110,6 +112,7 @@ void DynamoNode::store_new(Operation& operation, const Context& seen) {
       std::make_shared<const Version>(dot, std::move(past), stamp, std::move(contents));
   operation.outgoing = Versions(version);
   deeds_.made.push_back(operation);
+  trace_version(operation, *version);
   operation.phase = Operation::Phase::storing;
   store(operation, operation.owners);
 }

@@ -78,6 +78,8 @@ struct Operation {
   std::map<NodeIndex, Versions> answers;
   Versions result;
 
+  Stamp hint_stamp = 0;  // of this node's newest hint of the key when it began; only if traced
+
   Context seen;  // by whoever writes: the client, or the nodes that have answered
 
   // What is to be stored, by a write or by a read that found nodes behind.
@@ -175,6 +177,11 @@ class DynamoNode final : public Node {
   void handle(NodeIndex from, const Stored& message);
   bool has_read_quorum(const Operation& operation) const;
   bool has_write_quorum(const Operation& operation) const;
+
+  // state_trace.cpp
+  Stamp traced_hint_stamp(const Value& key) const;
+  void trace_version(const Operation& write, const Version& version);
+  void trace_read(const Operation& read);
 
   // patience.cpp
   void on_look_timer();

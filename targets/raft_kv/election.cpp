@@ -46,6 +46,7 @@ void RaftNode::become_follower(Term term, NodeNumber leader) {
   follow(leader);
   if (changed) {
     effects_->trace("raft.become_follower", {{"term", hard_.term}, {"leader", name_of(leader_)}});
+    trace_state("raft.vote_kept", {{"term", hard_.term}, {"vote", hard_.vote}});
   }
   // Everybody else's election timer is running, and a mere higher term must not set it back: a
   // candidate that cannot win could keep the others from ever running.
@@ -139,6 +140,11 @@ void RaftNode::handle(NodeNumber from, const RequestVote& message) {
     hard_.vote = candidate;
     persist_state();
     effects_->trace("raft.vote_granted", {{"term", hard_.term}, {"candidate", candidate}});
+    trace_state("raft.logs_compared", {{"candidate", candidate},
+                                       {"last", message.last_index},
+                                       {"last_term", message.last_term},
+                                       {"own_last", log_.last_index()},
+                                       {"own_last_term", log_.last_term()}});
   }
   if (granted) {
     role_ = Role::follower;  // a pre-candidate lets the other one run

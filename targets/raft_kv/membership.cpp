@@ -41,6 +41,10 @@ void RaftNode::on_member_request(const Message& message, bool joins) {
   if (members.empty()) return refuse(ErrorCode::precondition_failed, "it is the last member");
   Value::List names;
   for (const NodeNumber member : members) names.emplace_back(name_of(member));
+  trace_state("raft.change_proposed", {{"term", hard_.term},
+                                       {"commit", commit_},
+                                       {"commit_term", log_.term_at(commit_).value_or(0)},
+                                       {"previous", configurations_.back().index}});
   waiters_.emplace(log_.last_index() + 1,
                    Request{message.src, message.body, no_node, 0, hard_.term});
   append_own(

@@ -30,6 +30,7 @@ void RaftNode::step(const Clocks& clocks, const Input& input, Effects& effects) 
   // once.
   while (bugs_.has(Bug::raft_no_fsync) && done_write_ + 1 < next_write_)
     on_persisted(next_write_ - 1);
+  trace_changed_state();
   effects_ = nullptr;
 }
 
@@ -55,6 +56,7 @@ void RaftNode::on_start(const Start& start) {
   next_forward_id_ = static_cast<std::int64_t>(forward_ids.below(std::uint64_t{1} << 52));
   has_joined_ = start.disk.contains(joining_file) && !start.disk.contains(log_file_name);
   recover_from(start.disk);
+  trace_state("raft.start", {{"term", hard_.term}, {"vote", hard_.vote}, {"is_new", has_joined_}});
   read_configurations();
   reset_election_timer();
 }

@@ -213,6 +213,10 @@ class RaftNode final : public Node {
   Value with_members(Value state, Index index) const;
   void leave_if_removed();
 
+  // state_trace.cpp
+  void trace_state(const char* event, Value::Map fields);
+  void trace_changed_state();
+
   // persistence.cpp
   PersistId write(DiskWrite::Kind kind, std::string bytes, Index through,
                   std::optional<HardState> state);
@@ -286,6 +290,13 @@ class RaftNode final : public Node {
   // Valid during a step only.
   NodeTime now_{0};
   NodeTime wall_{0};
+  // What trace_changed_state has last reported.
+  struct Traced {
+    Index applied = -1;
+    std::pair<Index, Term> log_end = {-1, 0};
+    std::vector<NodeNumber> members;
+    Term read_term = 0;  // the last in which this node began a read as the leader
+  } traced_;
   Effects* effects_ = nullptr;
 };
 

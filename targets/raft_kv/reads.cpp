@@ -31,6 +31,10 @@ void RaftNode::request_read(Request request) {
 void RaftNode::start_read_round() {
   if (waiting_reads_.empty()) return;
   if (!has_committed_in_own_term() && !bugs_.has(Bug::raft_readindex_before_noop)) return;
+  if (std::exchange(traced_.read_term, hard_.term) != hard_.term) {
+    trace_state("raft.first_read",
+                {{"term", hard_.term}, {"commit_term", log_.term_at(commit_).value_or(0)}});
+  }
   begin_round();
   read_round_ = {round_, commit_, std::exchange(waiting_reads_, {})};
   // Lost messages of the round are made good by the next heartbeat, which carries its number too.

@@ -107,6 +107,9 @@ void RaftNode::take_entries(const AppendEntries& message, Index prev_index, std:
     if (is_there && !bugs_.has(Bug::raft_truncate_on_any_append)) continue;
     if (index <= log_.last_index()) {
       effects_->trace("raft.truncate", {{"from", index}, {"to", log_.last_index()}});
+      trace_state("raft.entry_replaced", {{"index", index},
+                                          {"old_term", log_.term_at(index).value_or(0)},
+                                          {"new_term", entry.term}});
       answer_lost(index, log_.last_index());
       log_.truncate_from(index);
       note_cut(index);
@@ -175,8 +178,11 @@ void RaftNode::advance_commit() {
 void RaftNode::commit_to(Index index) {
   index = std::min(index, log_.last_index());
   if (index <= commit_) return;
-  commit_ = index;
   const Term entry_term = log_.term_at(index).value_or(0);
+  if (role_ == Role::leader && config_.trace_state != 0 && !has_committed_in_own_term()) {
+    trace_state("raft.first_commit", {{"term", hard_.term}, {"entry_term", entry_term}});
+  }
+  commit_ = index;
   effects_->trace_numbers("raft.commit", {{"entry_term", entry_term}, {"index", index}});
   if (bugs_.has(Bug::raft_members_at_commit)) use_configuration();
   const Index applied_before = applied_;

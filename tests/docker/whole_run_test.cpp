@@ -11,6 +11,7 @@
 #include "checkers/history/json.hpp"
 #include "harness/store.hpp"
 #include "tests/docker/rig_support.hpp"
+#include "tests/end_to_end/manual_support.hpp"
 
 namespace faultrig::docker {
 namespace {
@@ -79,6 +80,23 @@ TEST(docker_run, a_clean_target_is_valid_while_clocks_lie) {
     EXPECT_TRUE(fault.find("bit")->as_boolean()) << fault.to_string();
   }
   EXPECT_GT(clocks, 0u);
+  EXPECT_TRUE(engine.containers().empty());
+}
+
+TEST(docker_run, the_manuals_commands_for_the_core_systems_work) {
+  FAULTRIG_NEED_STATIC_TARGET();
+  FAULTRIG_NEED_ENGINE(engine);
+  const ScratchFolder scratch;
+  const auto commands = end_to_end::commands_on_page("docs/core-systems.md", {"docker"});
+  ASSERT_EQ(commands.size(), 3U);
+  for (const std::vector<std::string>& arguments : commands) {
+    const Result result = faultrig(arguments, scratch.path());
+    EXPECT_EQ(result.exit_code, end_to_end::exit_code_of_example(arguments)) << result.output;
+  }
+  const std::string page = read_file(scratch.path() / "runs/latest/report.html");
+  EXPECT_NE(page.find("was acknowledged after the same client"), std::string::npos);
+  EXPECT_NE(page.find("its clock was 10 min ahead"), std::string::npos);
+  EXPECT_GT(fs::file_size(scratch.path() / "core.html"), 0U);
   EXPECT_TRUE(engine.containers().empty());
 }
 

@@ -22,8 +22,9 @@ TUTORIAL = "docs/your-own-system.md"
 AFTER_DEMO = ("README.md", TUTORIAL)
 # The system that ./target.toml is on a page; elsewhere it is raft_kv.
 SYSTEMS = {"docs/clients.md": "rpc_gateway", "docs/transactions.md": "mvcc_kv"}
-# These need a Kubernetes cluster; tests/kubernetes/real_cluster_test.py runs their commands.
-TESTED_ELSEWHERE = ("docs/kubernetes.md",)
+# These need a Kubernetes cluster, Docker or VMs. Their commands are run by
+# tests/kubernetes/real_cluster_test.py, tests/docker/whole_run_test.cpp and tests/vm/run_test.cpp.
+TESTED_ELSEWHERE = ("docs/kubernetes.md", "docs/core-systems.md")
 SLOW_PAGES = ("docs/machine.md", "docs/mit-labs.md", "docs/sql.md")
 
 ECHO = """#!/usr/bin/env python3
@@ -115,6 +116,8 @@ def prepare(page, folder, faultrig):
     else:
         manifest = SOURCE / "targets" / SYSTEMS.get(page, "raft_kv") / "target.toml"
         write("target.toml", manifest.read_text())
+        for rules in manifest.parent.glob("rules.lua"):
+            shutil.copy(rules, folder)
     for name in ("history.edn", "store/latest/history.edn", "FILE"):
         write(name, HISTORY)
     for name in ("solution", "echo.py"):

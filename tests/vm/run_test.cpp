@@ -13,6 +13,7 @@
 #include "checkers/history/json.hpp"
 #include "harness/faults/fault_injector.hpp"
 #include "harness/store.hpp"
+#include "tests/end_to_end/manual_support.hpp"
 #include "tests/vm/machines_support.hpp"
 
 namespace faultrig::live {
@@ -91,6 +92,21 @@ TEST(vm_run, a_clean_target_under_partitions_kills_and_pauses_is_valid) {
     for (const Value& fault : record.find("faults")->as_list())
       evidence += to_text(fault_record_from(fault).evidence) + "\n";
     EXPECT_NE(evidence.find("packets dropped"), std::string::npos) << evidence;
+    EXPECT_EQ(machines.leftovers(), "");
+  });
+}
+
+TEST(vm_run, the_manuals_commands_for_the_core_systems_work) {
+  with_vms([] {
+    VirtualMachines machines(3);
+    ASSERT_EQ(machines.hosts_file(), machines.folder() / "hosts.toml");
+    const auto commands = end_to_end::commands_on_page("docs/core-systems.md", {"ssh", "vms"});
+    ASSERT_EQ(commands.size(), 2U);
+    for (const std::vector<std::string>& arguments : commands) {
+      const Result end = machines.faultrig(arguments);
+      EXPECT_EQ(end.exit_code, end_to_end::exit_code_of_example(arguments)) << end.output;
+    }
+    EXPECT_GT(fs::file_size(machines.folder() / "core.html"), 0U);
     EXPECT_EQ(machines.leftovers(), "");
   });
 }

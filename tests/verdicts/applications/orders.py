@@ -41,6 +41,8 @@ def route(method, path):
     if not path.startswith("/orders"):
         return (500, "no handler") if path == "/broken" else (404, "no such route")
     if method == "POST":
+        if mode == "error-envelope" and path.endswith("7"):
+            return 200, {"ok": False}
         add(path.split("/")[2])
         return 201, {}
     if mode.endswith("pages"):

@@ -7,3 +7,5 @@ expect_exit 0 "${run[@]}" --duration 3s --set target.mode=warms-up
 expect_output 'the counter began at 42'
 expect_exit 0 "${run[@]}" --duration 6s --set target.mode=backlog
 expect_output 'the counter began at 62'
+# A request without {delta} adds one.
+expect_exit 0 "${run[@]}" --duration 2s --set 'client.add=PUT /count'

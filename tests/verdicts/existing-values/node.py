@@ -21,7 +21,7 @@ def route(method, path):
         return 503, "loading"
     with lock:
         if key == "count":
-            count += int(argument[0]) if argument else 0
+            count += int(argument[0]) if argument else int(method == "PUT")
             earlier_jobs = min(int((time.monotonic() - started) * 20), 20) if mode == "backlog" else 0
             return 200, f"{count}.00" if mode == "text" else count + earlier_jobs
         if method == "PUT":

@@ -8,18 +8,30 @@ from urllib.request import Request, urlopen
 from web import serve
 
 node, mode = sys.argv[1:]
-lock = threading.Lock()
+lock, errors = threading.Lock(), []
 is_restarted = os.path.exists("journal")
 journal = open("journal", "a+", buffering=1)
 journal.seek(0)
 items = dict(line.split() for line in journal)
 print(f"{node if mode == 'all-lead' else 'n1'} is the leader at term 1", flush=True)
+if mode == "snapshot":
+    print("applied index 9" if node != "n3" else "applied index 4\ninstalled snapshot: index=9", flush=True)
+
+
+def forward(method, path):
+    if mode == "breaker-stays-open" and errors:
+        return 503, "the circuit is open"
+    try:
+        with urlopen(Request("http://n1:8080" + path, method=method), timeout=1) as response:
+            return 200, json.load(response)
+    except OSError as error:
+        errors.append(error)
+        raise
 
 
 def route(method, path):
     if node != "n1":
-        with urlopen(Request("http://n1:8080" + path, method=method), timeout=1) as response:
-            return 200, json.load(response)
+        return forward(method, path)
     _, key, *value = path.split("/")
     if method == "PUT":
         if mode == "read-only-after-restart" and is_restarted:

@@ -1,0 +1,85 @@
+#include "experiment/misplaced_data.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <string>
+
+#include "checkers/built_in_checks.hpp"
+#include "checkers/history/shown_text.hpp"
+#include "harness/stored_files.hpp"
+
+namespace faultrig {
+namespace {
+
+namespace fs = std::filesystem;
+
+bool has_files(const fs::path& folder) {
+  std::error_code error;
+  for (fs::recursive_directory_iterator entry(folder, error); !error && entry != end(entry);
+       entry.increment(error)) {
+    if (entry->is_regular_file(error)) return true;
+  }
+  return static_cast<bool>(error);  // a folder that cannot be read may have some
+}
+
+bool had_fault(const RunRecord& record, const char* family, std::size_t min_nodes) {
+  return std::ranges::any_of(record.faults, [&](const FaultRecord& fault) {
+    return fault.took_effect && fault.family == family && fault.targets.size() >= min_nodes;
+  });
+}
+
+}  // namespace
+
+void note_misplaced_data(const RunFolder& folder, RunRecord& record) {
+  const auto path_of = [&](const NodeRecord& node, const char* name) {
+    return folder.path() / "nodes" / node.name / name;
+  };
+  if (!record.main_ended || std::ranges::any_of(record.nodes, [&](const NodeRecord& node) {
+        return has_files(path_of(node, "data"));
+      })) {
+    return;
+  }
+  record.has_empty_data = true;
+  for (const NodeRecord& node : record.nodes) {
+    std::error_code missing;
+    const fs::path note = path_of(node, discarded_file_note);
+    if (fs::exists(note, missing)) record.discarded_file = read_file(note);
+  }
+  if (had_fault(record, "power", 1)) {
+    record.warnings.emplace_back(
+        "no node has a file in {data}, so the power failures acted only as kills");
+  }
+}
+
+void doubt_run_with_misplaced_data(const RunRecord& record, Judgement& judgement) {
+  if (!record.has_empty_data) return;
+  const bool had_restart = had_fault(record, "kill", 1) || had_fault(record, "power", 1);
+  const bool is_invalid = judgement.validity == Validity::invalid;
+  std::string why;
+  if (is_invalid && had_restart && !record.discarded_file.empty()) {
+    why = fmt::format(
+        "the system seems to keep its data in {}, but a node's /tmp is emptied at every start; "
+        "give it {{data}} as its folder",
+        shown(record.discarded_file));
+  } else if (!is_invalid && record.reads_at_end &&
+             had_fault(record, "power", record.nodes.size())) {
+    why =
+        "the system's data outlived a power failure of all nodes, but is not in {data}, the only "
+        "folder that loses unsynced writes; give it {data} as its folder";
+  }
+  if (why.empty()) return;
+  judgement.validity = Validity::unknown;
+  for (Verdict& verdict : judgement.verdicts) {
+    if (is_invalid ? verdict.validity != Validity::invalid : verdict.checker != checks::faults) {
+      continue;
+    }
+    verdict.validity = Validity::unknown;
+    verdict.reasons.insert(verdict.reasons.begin(), why);
+    verdict.why = {UnknownCause::undecided, "data folder"};
+    verdict.evidence = {};
+  }
+}
+
+}  // namespace faultrig

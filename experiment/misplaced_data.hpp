@@ -1,0 +1,16 @@
+// Finds a system that keeps its data outside {data}, where faults do not act as on a real host:
+// a restart empties /tmp, and a power failure spares the rest. The verdict is then unknown.
+#pragma once
+
+#include "experiment/judge.hpp"
+#include "harness/run/run_record.hpp"
+#include "harness/store.hpp"
+
+namespace faultrig {
+
+// After the nodes have stopped. Requires that their data folders are in the run folder.
+void note_misplaced_data(const RunFolder& folder, RunRecord& record);
+
+void doubt_run_with_misplaced_data(const RunRecord& record, Judgement& judgement);
+
+}  // namespace faultrig

@@ -1,0 +1,7 @@
+# shellcheck shell=bash
+# A planted bug shows without other flags, and a run that misses it says how to see it.
+expect_exit 1 faultrig run dynamo --bug dynamo-lww-clock-skew
+expect_output 'INVALID: durability A lost write.*its clock was 10 min ahead'
+expect_exit 0 faultrig run dynamo --bug dynamo-lww-clock-skew --faults none --duration 1s
+expect_output 'The planted bug did not show up. `faultrig run dynamo --bug dynamo-lww-clock-skew` usually'
+expect_no_output 'attempt 2'

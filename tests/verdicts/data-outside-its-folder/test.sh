@@ -1,0 +1,10 @@
+# shellcheck shell=bash
+# A restart empties /tmp, and a power failure spares all but {data}. Neither says anything about the store.
+require python3
+expect_exit 2 faultrig run --plan plan.toml --set target.mode=tmp
+expect_output 'seems to keep its data in /tmp/store/log'
+expect_exit 0 faultrig run --plan plan.toml --set target.mode=var
+[ -w /dev/fuse ] || exit 77
+sed -i s/kill-one/power-one/ plan.toml
+expect_exit 2 faultrig run --plan plan.toml --set target.mode=var
+expect_output 'outlived a power failure of all nodes'

@@ -1,0 +1,6 @@
+# shellcheck shell=bash
+# Strict quorums are checked for linearizability. A search of sloppy ones has nothing to check, and stops.
+expect_exit 1 faultrig run dynamo --bug dynamo-r-plus-w-le-n
+expect_output 'INVALID: linearizable'
+expect_exit 2 faultrig run dynamo -w register --set workload.cas_weight=0 --search --budget 5m
+expect_output 'UNKNOWN 1 run: .*the search stopped'
