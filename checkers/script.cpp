@@ -14,6 +14,8 @@ ScriptError::ScriptError(std::string file_name, int line_number, std::string mes
       line(line_number),
       message(std::move(message_text)) {}
 
+bool can_run_scripts() { return make_script != nullptr; }
+
 std::unique_ptr<UserScript> open_script(const ScriptFile& file, std::string_view words,
                                         const ScriptLimits& limits) {
   if (make_script != nullptr) return make_script(file, words, limits);

@@ -60,6 +60,9 @@ class UserScript {
 inline std::unique_ptr<UserScript> (*make_script)(const ScriptFile& file, std::string_view words,
                                                   const ScriptLimits& limits) = nullptr;
 
+// False if this program was built without Lua.
+bool can_run_scripts();
+
 // Throws ScriptError, also where there is no make_script.
 std::unique_ptr<UserScript> open_script(const ScriptFile& file, std::string_view words,
                                         const ScriptLimits& limits = {});

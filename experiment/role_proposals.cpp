@@ -50,7 +50,8 @@ std::vector<LineShape> term_shapes() {
 
 std::vector<LineShape> vote_shapes() {
   const std::string votes =
-      R"((?:^|[^\w-])(?:[Vv]ot(?:ed|ing) for|[Gg]rant(?:ed|ing) vote (?:to|for)|cast MsgVoteResp for) )";
+      R"((?:^|[^\w-]))"
+      R"((?:[Vv]ot(?:ed|ing) for|[Gg]rant(?:ed|ing) vote (?:to|for)|cast MsgVoteResp for) )";
   return {{{{votes, "vote", R"([\w.:-]+)"},
             {R"((?: \[[^\]]*\])?,? (?:(?:at|in|for) )?)" + term_word, "term", R"(\d+)"}}},
           {{{R"(\b)" + term_word, "term", R"(\d+)"},

@@ -47,6 +47,11 @@ void add_rules(const std::string& text, const SourcePlace& place, std::vector<Ru
   }
 }
 
+// A bundled system must also run in a build without Lua.
+bool is_skipped_script(const std::string& rule, const RunPlan& plan) {
+  return is_script_name(rule) && !plan.has_own_manifest() && !can_run_scripts();
+}
+
 RuleJudge::Hearing hearing_of(const TargetManifest& manifest, const RunPlan& plan, bool is_live) {
   RuleJudge::Hearing hearing;
   hearing.nodes = static_cast<std::size_t>(plan.nodes);
@@ -72,6 +77,7 @@ std::vector<Rule> read_rules(const TargetManifest& manifest, const RunPlan& plan
   for (const std::string& text : manifest.rules) add_rules(text, manifest.rules_place, rules);
   if (!traits_of(plan.backend).is_simulated) {
     for (const std::string& text : manifest.live_rules) {
+      if (is_skipped_script(text, plan)) continue;
       add_rules(text, manifest.live_rules_place, rules);
     }
   }
@@ -103,6 +109,9 @@ RuleWatch::RuleWatch(const TargetManifest& manifest, const RunPlan& plan,
     names_.push_back(rule.name);
     longest_wait_ = std::max(longest_wait_, rule.within);
     counts_from_healing_ = counts_from_healing_ || rule.of_healing;
+  }
+  for (const std::string& text : manifest.live_rules) {
+    if (is_live && is_skipped_script(text, plan)) skipped_script_ = text;
   }
   asks_for_healing_ = std::ranges::count(events_of(rules), healed_event) > 0;
   // A newcomer is outside from the start on.
@@ -201,6 +210,11 @@ void RuleWatch::note_ends(const RunRecord& record) {
 void RuleWatch::note_in(RunRecord& record) {
   if (continuity_.lines() > 0) {
     record.traces = TraceRecord{continuity_.lines(), continuity_.with_gaps()};
+  }
+  if (!skipped_script_.empty()) {
+    record.warnings.push_back(
+        fmt::format("the rules in {} were not checked, because this faultrig was built without Lua",
+                    skipped_script_));
   }
   if (names_.empty()) return;
   if (reads_logs_) note_gaps(record);

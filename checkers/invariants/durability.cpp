@@ -52,11 +52,11 @@ class WriteOrder {
     const Write& write = found->second;
     if (!write.is_unique || !precedes_read(write.next)) return false;
     findings.add("lost write", read.key, [&] {
-      return Told(fmt::format("write {0} was acknowledged after the same client's write {1}, but in "
-                              "the end {2} returned {1}",
-                              write.next->input.to_string(), read.output.to_string(),
-                              who_answered(read)),
-                  std::vector{*write.operation, *write.next, read});
+      std::string words = fmt::format(
+          "write {0} was acknowledged after the same client's write {1}, but in the end {2} "
+          "returned {1}",
+          write.next->input.to_string(), read.output.to_string(), who_answered(read));
+      return Told(std::move(words), std::vector{*write.operation, *write.next, read});
     });
     return true;
   }

@@ -1,11 +1,12 @@
 // Checks that an eventually consistent store keeps the writes that it has acknowledged.
 //
-// Concurrent writes may win in any order, so only a client's own order counts. A final read of a key
-//   must not be empty      if a write was acknowledged and nothing may have deleted it ("lost")
-//   must not return a value that the same client, through the same node, has since overwritten with
-//                          an acknowledged write ("lost write")
+// Concurrent writes may win in any order, so only a client's own order counts.
 //
-// Operations, on each key: write of a value that no other write has; delete; read with input "final".
+// Operations, on each key: write of a value that no other write has; delete; final read.
+//   lost         the read is empty, although a write was acknowledged and nothing may delete it
+//   lost write   it returns a value that the same client, through the same node, has since
+//                overwritten with an acknowledged write
+//
 // Source: Kingsbury, "Jepsen: Cassandra" (2013), on last-write-wins with skewed clocks.
 // Cost: O(n log n).
 #pragma once

@@ -37,7 +37,8 @@ bool looks_like_data(const std::string& path) {
 
 RestartNotes::RestartNotes(const fs::path& changes) {
   if (changes.empty()) return;
-  node_folder_ = Descriptor(::open(changes.parent_path().c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
+  node_folder_ =
+      Descriptor(::open(changes.parent_path().c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
   std::error_code ignored;
   fs::create_directories(changes / changes_in_work, ignored);
   const fs::path counter = changes / changes_in_work / "starts";
@@ -48,7 +49,8 @@ RestartNotes::RestartNotes(const fs::path& changes) {
 void RestartNotes::skip_earlier_pids() const {
   if (earlier_starts_ <= 0 || ::getpid() != 1) return;
   const Descriptor last_pid(::open("/proc/sys/kernel/ns_last_pid", O_WRONLY | O_CLOEXEC));
-  append_text(last_pid, std::to_string(1 + (earlier_starts_ % max_distinct_starts) * pids_per_start));
+  append_text(last_pid,
+              std::to_string(1 + (earlier_starts_ % max_distinct_starts) * pids_per_start));
 }
 
 void RestartNotes::note_temporary_data() const {

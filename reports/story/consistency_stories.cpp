@@ -345,6 +345,20 @@ std::span<const Operation> since_missed(const NotCausal& evidence, const std::ve
   return all.subspan(static_cast<std::size_t>(since - all.begin()));
 }
 
+// Whether an update that failed could have stored what this operation saw.
+bool has_failed_source(const Operation& seen, const Report& report) {
+  const bool is_cas = seen.f == "cas" && seen.input.is_list() && !seen.input.as_list().empty();
+  const Value& value = is_cas ? seen.input.as_list().front() : seen.output;
+  return std::ranges::any_of(report.operations, [&](const Operation& update) {
+    if (update.outcome != Outcome::fail || update.key != seen.key || only_reads(update))
+      return false;
+    if (update.f == "write") return update.input == value;
+    const bool is_swap =
+        update.f == "cas" && update.input.is_list() && !update.input.as_list().empty();
+    return !is_swap || update.input.as_list().back() == value;
+  });
+}
+
 }  // namespace
 
 void tell_of(const NotLinearizable& evidence, const Verdict& /*verdict*/, const Report& report,
@@ -369,7 +383,10 @@ void tell_of(const NotLinearizable& evidence, const Verdict& /*verdict*/, const 
     chapter.in_force = active_faults(*report.record, core,
                                      period_before(culprit, core, report.operations), culprit);
   }
-  chapter.doubts = doubts_about(report, evidence.key, causes_of(anomaly.shape));
+  ClientCauses causes = causes_of(anomaly.shape);
+  causes.misreported_failure =
+      causes.misreported_failure || (culprit != nullptr && has_failed_source(*culprit, report));
+  chapter.doubts = doubts_about(report, evidence.key, causes);
   chapter.exhibits.push_back(drawn(
       drawn_core(shown_core), evidence.core_is_projected
                                   ? "Read results show only the relevant elements. Omitting an "

@@ -291,7 +291,7 @@ class RaftNode final : public Node {
   NodeTime now_{0};
   NodeTime wall_{0};
   // What trace_changed_state has last reported.
-  struct Traced {
+  struct {
     Index applied = -1;
     std::pair<Index, Term> log_end = {-1, 0};
     std::vector<NodeNumber> members;

@@ -14,15 +14,17 @@
 namespace faultrig::end_to_end {
 
 // The arguments of each line that begins with `faultrig ` and has one of these words.
-inline std::vector<std::vector<std::string>> commands_on_page(const std::string& page,
-                                                              const std::vector<std::string>& words) {
+inline std::vector<std::vector<std::string>> commands_on_page(
+    const std::string& page, const std::vector<std::string>& words) {
   std::vector<std::vector<std::string>> commands;
   std::istringstream lines(read_file(std::filesystem::path(FAULTRIG_SOURCE_DIR) / page));
   for (std::string line; std::getline(lines, line);) {
     if (!line.starts_with("faultrig ")) continue;
     std::istringstream text(line);
-    const std::vector<std::string> arguments(std::next(std::istream_iterator<std::string>(text)), {});
-    if (std::ranges::find_first_of(arguments, words) != arguments.end()) commands.push_back(arguments);
+    const std::vector<std::string> arguments(std::next(std::istream_iterator<std::string>(text)),
+                                             {});
+    if (std::ranges::find_first_of(arguments, words) != arguments.end())
+      commands.push_back(arguments);
   }
   return commands;
 }

@@ -206,7 +206,7 @@ TEST(Judge, NextToNoChangesAreTooLittle) {
   EXPECT_TRUE(few.front().starts_with("only 9 of 100 updates succeeded, but at least 10 are"));
   const Reasons early = doubts(writes(100, 11));
   ASSERT_EQ(early.size(), 1u);
-  EXPECT_TRUE(early.front().starts_with("updates succeeded in only 1 of 10 s, but more than 1 "));
+  EXPECT_TRUE(early.front().starts_with("updates succeeded in only 1 of 10 s, but at least 2 s "));
   EXPECT_EQ(doubts(writes(100, 13)), Reasons{}) << "in two seconds";
 }
 

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "reports/story/chapters.hpp"
 #include "tests/expected_text.hpp"
 #include "tests/reports/run_support.hpp"
 
@@ -27,8 +28,7 @@ TEST(Chapters, EachStepPointsAtItsOperations) {
 TEST(Chapters, DoubtsKnowWhichObjectIsMeant) {
   StaleRun run;
   const auto has = [&](const char* text) {
-    const std::vector<Chapter> chapters = tell(run.report()).chapters;
-    for (const FalseAlarm& doubt : chapters.front().doubts) {
+    for (const FalseAlarm& doubt : doubts_about(run.report(), Value(17), {})) {
       if (doubt.text().find(text) != std::string::npos) return true;
     }
     return false;
@@ -38,6 +38,28 @@ TEST(Chapters, DoubtsKnowWhichObjectIsMeant) {
     if (operation.outcome == Outcome::fail) operation.key = Value(3);
   }
   EXPECT_TRUE(has("nothing on key 17 was reported as failed"));
+}
+
+TEST(Chapters, DoubtsAreOnlyThoseThatCouldProduceTheAnomaly) {
+  StaleRun run;
+  const Story story = tell(run.report());
+  EXPECT_EQ(
+      std::ranges::count(story.chapters.front().doubts, "Wrong error codes", &FalseAlarm::topic), 0)
+      << "the failed write has another value than the stale one";
+  const auto causes = [](const char* checker, const char* property) {
+    Verdict verdict;
+    verdict.checker = checker;
+    BrokenProperties broken;
+    broken.findings.emplace_back().property = property;
+    verdict.evidence = broken;
+    const ClientCauses found = causes_of(verdict);
+    return std::pair(found.misreported_failure, found.retry);
+  };
+  EXPECT_EQ(causes("unique-ids", "duplicated"), std::pair(false, false));
+  EXPECT_EQ(causes("convergence", "disagreement"), std::pair(false, false));
+  EXPECT_EQ(causes("set-full", "lost"), std::pair(false, false));
+  EXPECT_EQ(causes("durability", "lost write"), std::pair(false, true));
+  EXPECT_EQ(causes("total-queue", "lost"), std::pair(true, true));
 }
 
 TEST(Chapters, TheVerdictOfTheHeadlineComesFirst) {

@@ -143,16 +143,31 @@ TEST(ExactlyOnce, says_why_no_final_read_succeeded) {
 
 TEST(Freshness, a_replaced_value_may_be_read_until_the_limit) {
   const auto verdict = [](EventType first, int read_at, int value) {
-    return application_verdict(
-        *make_freshness_checker(std::chrono::seconds(2)),
-        {{0, "write", 1, {}, first}, {5, "write", 2}, {read_at, "read", {}, value}});
+    return application_verdict(*make_freshness_checker(std::chrono::seconds(2)),
+                               {{0, "write", 1, {}, first},
+                                {5, "write", 2},
+                                {read_at, "read", {}, value},
+                                {20, "write", 3},
+                                {30, "read", {}, 3}});
   };
   EXPECT_EQ(verdict(EventType::ok, 7, 1), "valid");
   EXPECT_EQ(verdict(EventType::ok, 8, 1), "stale");
   EXPECT_EQ(verdict(EventType::ok, 8, 2), "valid");
   EXPECT_EQ(verdict(EventType::info, 8, 1), "valid");
   EXPECT_EQ(verdict(EventType::fail, 8, 1), "unexpected");
-  EXPECT_EQ(verdict(EventType::fail, 6, 2), "unknown");
+}
+
+TEST(Freshness, needs_a_late_read_of_a_key_whose_cached_value_was_replaced) {
+  const auto checker = make_freshness_checker(std::chrono::seconds(2));
+  EXPECT_EQ(
+      application_verdict(*checker, {{0, "write", 1}, {1, "read", {}, 1}, {9, "read", {}, 1}}),
+      "unknown");
+  EXPECT_EQ(application_verdict(*checker, {{0, "write", 1}, {5, "write", 2}, {9, "read", {}, 2}}),
+            "unknown");
+  EXPECT_EQ(
+      application_verdict(
+          *checker, {{0, "write", 1}, {1, "read", {}, 1}, {5, "write", 2}, {6, "read", {}, 2}}),
+      "unknown");
 }
 
 TEST(Freshness, a_write_has_taken_effect_once_its_value_was_read) {
