@@ -52,7 +52,7 @@ std::vector<SelftestCase> cases_of(const TargetManifest& manifest, const Selftes
   if (!cases.empty()) return cases;
   if (flags.bug) {
     throw UsageError(fmt::format("target `{}` has no planted bug `{}`", manifest.name, *flags.bug),
-                     did_you_mean(*flags.bug, known));
+                     did_you_mean(*flags.bug, known, "name its system with --target"));
   }
   return cases;
 }
@@ -164,6 +164,7 @@ void write_json(const fs::path& path, const TargetManifest& manifest,
 
 ExitCode code_of(const std::vector<SelftestRow>& rows) {
   if (rows.empty()) return ExitCode::nothing_selected;
+  if (std::ranges::all_of(rows, &SelftestRow::is_only_simulated)) return ExitCode::unknown;
   ExitCode code = ExitCode::valid;
   for (const SelftestRow& row : rows) {
     if (row.is_only_simulated) continue;

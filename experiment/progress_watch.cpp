@@ -266,7 +266,9 @@ std::string ProgressWatch::why_unchecked() const {
     return fmt::format("no client was served for {} ms, but thread stalls may explain that",
                        within_.count());
   }
-  if (!longest_wait_) return "no client was served while a majority was healthy and connected";
+  if (!longest_wait_)
+    return "no client was served while a majority was healthy and connected, and past its time to "
+           "recover";
   if (*longest_wait_->reached - longest_wait_->begun > within_) {
     return fmt::format("one wait took longer than {} ms, but too few requests were sent during it",
                        within_.count());

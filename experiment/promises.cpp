@@ -19,6 +19,9 @@ namespace {
 // Elections that hardly last longer than messages travel and disks write take many attempts.
 constexpr std::chrono::milliseconds shortest_progress{6'000};
 
+// In [[guarantees]], it makes [progress] depend on the options.
+constexpr const char* progress_guarantee = "progress";
+
 std::chrono::milliseconds length_of(const TimePromise& promise,
                                     const std::map<std::string, Value>& options) {
   if (promise.unit.empty()) return promise.fixed;
@@ -30,7 +33,7 @@ std::chrono::milliseconds length_of(const TimePromise& promise,
 // are like none of ours, are left to those who read the manifest.
 void refuse_misspelt_promises(const TargetManifest& manifest) {
   std::vector<std::string> known = consistency_names();
-  known.insert(known.end(), {durable_writes_guarantee, "redelivery"});
+  known.insert(known.end(), {durable_writes_guarantee, "redelivery", progress_guarantee});
   for (const WorkloadDescription& workload : workload_catalog()) {
     known.insert(known.end(), workload.promises.begin(), workload.promises.end());
   }
@@ -132,6 +135,12 @@ Workload usual_workload(const std::string& name) {
 
 void promise_progress(RunPlan& plan, const TargetManifest& manifest) {
   if (plan.progress.count() > 0) return;
+  const bool is_conditional = std::ranges::any_of(manifest.guarantees, [](const auto& guarantee) {
+    return std::ranges::count(guarantee.models, progress_guarantee) > 0;
+  });
+  if (is_conditional &&
+      std::ranges::count(declared_models(plan, manifest), progress_guarantee) == 0)
+    return;
   const auto promised = length_of(manifest.progress, target_options(plan, manifest));
   if (promised.count() > 0) plan.progress = std::max(promised, shortest_progress);
 }
@@ -187,6 +196,12 @@ std::vector<std::string> promise_warnings(const RunPlan& plan, const Workload& w
   if (known == nullptr) return {};  // in a file, which says itself what it judges
   const std::vector<std::string> models = declared_models(plan, manifest);
   const std::vector<std::string> usual = unpromised(known->promises, models);
+  if (!workload.judges_answers && plan.workload == "causal_register" &&
+      std::ranges::count(models, durable_writes_guarantee) > 0) {
+    return {
+        "no response was checked: `durable-writes` needs final reads, and [convergence] in the "
+        "manifest"};
+  }
   if (!usual.empty() && !workload.judges_answers) {
     return {fmt::format(
         "no response was checked: workload {} is checked against {}, but the manifest declares {}; "

@@ -107,7 +107,8 @@ void check_target(const RunPlan& plan, const TargetManifest& manifest) {
                            "all reference systems");
   }
   if (target == nullptr || !target->check) return;
-  Surroundings around{static_cast<std::size_t>(plan.nodes), {}};
+  Surroundings around{
+      static_cast<std::size_t>(plan.nodes), {}, !traits_of(plan.backend).is_simulated};
   for (const auto& [name, entry] : plan.workload_options.entries()) {
     around.workload_options[name] = entry.value;
   }

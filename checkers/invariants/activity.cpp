@@ -58,7 +58,7 @@ class WithGap final : public Checker {
   std::string name() const override { return checker_->name(); }
   Verdict check(const History& history, const CheckBudget& budget) const override {
     Verdict verdict = checker_->check(history, budget);
-    add_gap(verdict, {UnknownCause::nothing_shown}, gap_);
+    add_gap(verdict, {UnknownCause::nothing_shown, unchecked_subject}, gap_);
     return verdict;
   }
 

@@ -29,6 +29,9 @@ class ActivityChecker final : public Checker {
 // succeeded, as long as something was shown.
 std::unique_ptr<Checker> make_shown_checker();
 
+// The subject of an unknown verdict that no longer or gentler run would change.
+inline constexpr const char* unchecked_subject = "no checker";
+
 // The same checker, whose verdict has this gap besides and is never valid.
 std::unique_ptr<Checker> with_gap(std::unique_ptr<Checker> checker, std::string gap);
 

@@ -31,7 +31,7 @@ namespace faultrig {
 // the file expects. A simulation gets targets/SYSTEM/selftest/NAME.toml, and a live run gets
 // plans/NAME.toml with its attempts. Without the latter it gets the workload, options, rules and
 // kinds of faults of the former. Nothing if flags name a plan, no bug or several, another workload
-// or a live search. Throws UsageError for a file that cannot be read.
+// without a live plan, or a live search. Throws UsageError for a file that cannot be read.
 std::optional<RunPlan> settings_of_bug(const RunFlags& flags);
 
 namespace {
@@ -239,7 +239,10 @@ std::optional<RunPlan> settings_of_bug(const RunFlags& flags) {
   RunPlan plan = read_plan_file(file);
   const std::string workload = value_of(flags, "--workload");
   const bool is_same = workload == plan.workload || workload == fs::path(plan.workload).filename();
-  if (!workload.empty() && !is_same) return std::nullopt;
+  if (!workload.empty() && !is_same) {
+    if (!has_live_plan) return std::nullopt;
+    plan.workload_options = plan.target_options = {};  // they were chosen for the other workload
+  }
   const auto attempts = has_live_plan && !flags.faults ? plan.expected_attempts : 1;
   if (has_live_plan || named == plan.backend) {
     plan.has_given_faults = true;

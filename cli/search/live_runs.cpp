@@ -145,6 +145,10 @@ ExitCode run_hunt(Experiment experiment, const RunFlags& flags) {
   if (report.findings.empty() && !tally.doubt.empty()) fmt::print("; {}", tally.doubt);
   fmt::print("{}", flags.quiet ? fmt::format("  ({})\n", visible_line(report.folder))
                                : "\n" + search_text(report));
+  const RunPlan& plan = runner->experiment().plan;
+  if (report.findings.empty() && !plan.bugs.empty() && !flags.quiet) {
+    fmt::print("The planted bug did not show up. Without --search, --bug brings a plan for it.\n");
+  }
   return worse(code, end_campaign(*runner, tally, ""));
 }
 

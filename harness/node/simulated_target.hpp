@@ -72,6 +72,7 @@ struct NodeSettings {
 struct Surroundings {
   std::size_t nodes = 0;
   std::map<std::string, Value> workload_options;  // as the plan says them; no defaults
+  bool is_live = false;                           // the verdict rests on what clients see
 };
 
 struct SimulatedTarget {

@@ -140,7 +140,7 @@ class RunInProgress {
     const bool was_in_vain =
         std::ranges::none_of(injector_.records(),
                              [&](const FaultRecord& one) {
-                               return one.took_effect &&
+                               return (one.took_effect || !one.ended) &&
                                       (one.kind == waited_for_ || one.family == waited_for_);
                              }) &&
         find_fault(waited_for_) != nullptr;

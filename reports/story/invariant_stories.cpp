@@ -159,7 +159,8 @@ std::string loss_headline(const Verdict& verdict, std::uint64_t lost) {
     if (name != "acknowledged") continue;
     return fmt::format("{} of {} acknowledged elements are lost", lost, figure);
   }
-  return fmt::format("{} acknowledged elements are lost", lost);
+  const bool has_keys = verdict.checker == "durability" || verdict.checker == "deleted";
+  return fmt::format("{} acknowledged {} are lost", lost, has_keys ? "writes" : "elements");
 }
 
 // Empty where the first step says it.
@@ -180,7 +181,7 @@ std::string counts_in_all(const BrokenProperties& evidence) {
   for (const auto& [property, count] : evidence.counts) {
     const std::string words = property_words(property);
     const bool is_thing = property.ends_with("disagreement") || property.ends_with("fork") ||
-                          property.ends_with("holder");
+                          property.ends_with("holder") || property == "lost write";
     counts.push_back(is_thing ? counted(count, words) : fmt::format("{} {}", count, words));
   }
   return listed(counts);
@@ -304,6 +305,22 @@ void explain_half_transfer(std::int64_t total, std::span<const Operation> operat
     }
     return;
   }
+}
+
+// Without [convergence], the final reads only wait until the replicas have been quiet for a while.
+void note_unstated_convergence(const Verdict& verdict, const Finding& finding,
+                               const RunRecord& record, Chapter& chapter) {
+  const RunPlan& plan = record.plan;
+  const bool is_eventual = (verdict.checker == "deleted" || verdict.checker == "durability") &&
+                           plan.workload_options.text("promise", "") != "linearizable";
+  if (!is_eventual || finding.property == "unexpected" || record.nodes.size() < 2 ||
+      record.simulation || plan.convergence.count() > 0) {
+    return;
+  }
+  chapter.doubts.push_back(
+      {"Time", "only if the replicas need longer to agree than the final reads waited."});
+  chapter.helps.emplace_back(
+      "If the replicas may take longer to agree, state that under [convergence].");
 }
 
 std::string offset_words(std::int64_t milliseconds) {
@@ -455,7 +472,10 @@ void tell_of(const BrokenProperties& evidence, const Verdict& verdict, const Rep
                                      period_of_loss(evidence, report.operations));
   }
   chapter.doubts = doubts_about(report, first.key, causes_of(verdict));
-  if (report.record != nullptr) explain_skewed_write(first, *report.record, chapter);
+  if (report.record != nullptr) {
+    explain_skewed_write(first, *report.record, chapter);
+    note_unstated_convergence(verdict, first, *report.record, chapter);
+  }
   draw(evidence, report, chapter);
   // What was seen inside the nodes of a simulation stands before what clients saw of it.
   Exhibit inside{"The internal state of the nodes"};

@@ -10,6 +10,7 @@
 
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/shown_text.hpp"
+#include "checkers/invariants/activity.hpp"
 #include "checkers/invariants/applications.hpp"
 #include "harness/faults/fault_catalog.hpp"
 #include "harness/run/service.hpp"
@@ -218,6 +219,7 @@ void tell_of(const Inactivity& evidence, const Verdict& verdict, const Report& r
   const bool lacks_faults = verdict.why.cause == UnknownCause::fault_missed ||
                             verdict.why.cause == UnknownCause::fault_without_effect;
   if (verdict.checker == checks::faults && !lacks_faults) return;
+  if (verdict.why == WhyUnknown{UnknownCause::nothing_shown, unchecked_subject}) return;
   chapter.helps.emplace_back(
       verdict.checker == checks::activity
           ? advice_on_failures(report.operations)
@@ -606,6 +608,8 @@ ClientCauses causes_of(const Verdict& verdict) {
   const bool is_missing =
       property == "lost" || property == "stale" || property == "stalled" || property == "late";
   if (only_grows && is_missing) return {false, false};
+  if (check == "durability" && property == "lost") return {true, false};  // a failed deletion
+  if (property == "unexpected") return {true, false};
   if (property == "lost write" || property == "came back" || property == "stale") {
     return {false, true};
   }
@@ -631,7 +635,8 @@ std::vector<FalseAlarm> doubts_about(const Report& report, const std::optional<V
                       "were merged, their clocks must have been in sync."});
   } else {
     doubts.push_back(
-        {"Clocks", "no, one recorder saw all events, so the nodes' clocks do not matter."});
+        {"Clocks",
+         "no, one recorder saw all events, so the check does not rely on the nodes' clocks."});
   }
   // The clients of a simulation and of a bundled system are ours, and never retry.
   const RunRecord* const record = report.record;

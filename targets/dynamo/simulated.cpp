@@ -37,6 +37,15 @@ static void check(const NodeSettings& settings, const Surroundings& around) {
     throw UsageError("carts are sets that are merged, which is another conflict rule",
                      "add --set target.conflict=merge");
   }
+  const bool reads_one_value = settings.workload == "causal_register" ||
+                               settings.workload == "delete" || settings.workload == "register";
+  // A simulation can still check its invariants, but `delete` would take a set for a wrong value.
+  const bool is_misread =
+      around.is_live || (config.conflict == Conflict::merge && settings.workload == "delete");
+  if (reads_one_value && config.conflict != Conflict::lww && is_misread) {
+    throw UsageError(fmt::format("workload `{}` cannot read sets or siblings", settings.workload),
+                     "use conflict = \"lww\", or the workload `cart` with conflict = \"merge\"");
+  }
   const auto cas = around.workload_options.find("cas_weight");
   const bool has_cas = cas == around.workload_options.end() || cas->second != Value(0);
   if (settings.workload == "register" && has_cas) {
