@@ -30,6 +30,13 @@ TEST(Rule, one_value_for_each_combination_of_keys) {
   EXPECT_TRUE(read_rule("elected: one node").keys.empty());
 }
 
+TEST(Rule, a_sentence_may_say_what_it_protects) {
+  const Rule rule = read_rule("one-vote = voted: one candidate per term # Two leaders: never.");
+  EXPECT_EQ(rule.name, "one-vote");
+  EXPECT_EQ(rule.keys, Words{"term"});
+  EXPECT_EQ(rule.purpose, "Two leaders: never.");
+}
+
 TEST(Rule, numbers_that_go_one_way) {
   EXPECT_EQ(read_rule("granted: token grows per lock").form, Rule::Form::grows);
   const Rule rule = read_rule("promised: ballot never falls");
