@@ -11,8 +11,10 @@
 #include "checkers/models/catalog.hpp"
 #include "checkers/rules/rule.hpp"
 #include "checkers/rules/scripted_rules.hpp"
+#include "experiment/targets.hpp"
 #include "harness/backend_traits.hpp"
 #include "harness/faults/fault_catalog.hpp"
+#include "harness/plan/wrapped_commands.hpp"
 #include "workloads/lua/named_script.hpp"
 
 namespace faultrig {
@@ -47,9 +49,16 @@ void add_rules(const std::string& text, const SourcePlace& place, std::vector<Ru
   }
 }
 
-// A bundled system must also run in a build without Lua.
-bool is_skipped_script(const std::string& rule, const RunPlan& plan) {
-  return is_script_name(rule) && !plan.has_own_manifest() && !can_run_scripts();
+// A bundled system must also run in a build without Lua, and from a copy of its manifest alone.
+// Returns why this one of its live rules cannot be checked; empty if it can.
+std::string why_skipped(const std::string& rule, const TargetManifest& manifest) {
+  const bool is_bundled =
+      behind_stdio(manifest.command).empty() && find_simulated_target(manifest) != nullptr;
+  if (!is_script_name(rule) || !is_bundled) return "";
+  if (!can_run_scripts()) return "this faultrig was built without Lua";
+  std::error_code missing;
+  const auto file = std::filesystem::path(manifest.file).parent_path() / rule;
+  return std::filesystem::exists(file, missing) ? "" : "that file is not beside the manifest";
 }
 
 RuleJudge::Hearing hearing_of(const TargetManifest& manifest, const RunPlan& plan, bool is_live) {
@@ -77,7 +86,7 @@ std::vector<Rule> read_rules(const TargetManifest& manifest, const RunPlan& plan
   for (const std::string& text : manifest.rules) add_rules(text, manifest.rules_place, rules);
   if (!traits_of(plan.backend).is_simulated) {
     for (const std::string& text : manifest.live_rules) {
-      if (is_skipped_script(text, plan)) continue;
+      if (!why_skipped(text, manifest).empty()) continue;
       add_rules(text, manifest.live_rules_place, rules);
     }
   }
@@ -111,7 +120,8 @@ RuleWatch::RuleWatch(const TargetManifest& manifest, const RunPlan& plan,
     counts_from_healing_ = counts_from_healing_ || rule.of_healing;
   }
   for (const std::string& text : manifest.live_rules) {
-    if (is_live && is_skipped_script(text, plan)) skipped_script_ = text;
+    const std::string why = is_live ? why_skipped(text, manifest) : "";
+    if (!why.empty()) warning_ = fmt::format("the rules in {} were not checked: {}", text, why);
   }
   asks_for_healing_ = std::ranges::count(events_of(rules), healed_event) > 0;
   // A newcomer is outside from the start on.
@@ -211,11 +221,7 @@ void RuleWatch::note_in(RunRecord& record) {
   if (continuity_.lines() > 0) {
     record.traces = TraceRecord{continuity_.lines(), continuity_.with_gaps()};
   }
-  if (!skipped_script_.empty()) {
-    record.warnings.push_back(
-        fmt::format("the rules in {} were not checked, because this faultrig was built without Lua",
-                    skipped_script_));
-  }
+  if (!warning_.empty()) record.warnings.push_back(warning_);
   if (names_.empty()) return;
   if (reads_logs_) note_gaps(record);
   note_ends(record);

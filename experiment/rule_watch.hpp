@@ -62,7 +62,7 @@ class RuleWatch final : public RunObserver {
   void hold_what_waits(const RunRecord& record);
 
   std::vector<std::string> names_;  // of the rules
-  std::string skipped_script_;      // of `live_rules`, in a build without Lua
+  std::string warning_;             // about live rules that cannot be checked
   bool is_live_ = false;            // lines of traces are numbered, and may be missing
   bool reads_logs_ = false;         // where lines are not numbered
   bool asks_for_healing_ = false;

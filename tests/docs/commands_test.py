@@ -116,8 +116,6 @@ def prepare(page, folder, faultrig):
     else:
         manifest = SOURCE / "targets" / SYSTEMS.get(page, "raft_kv") / "target.toml"
         write("target.toml", manifest.read_text())
-        for rules in manifest.parent.glob("rules.lua"):
-            shutil.copy(rules, folder)
     for name in ("history.edn", "store/latest/history.edn", "FILE"):
         write(name, HISTORY)
     for name in ("solution", "echo.py"):
