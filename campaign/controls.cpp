@@ -333,7 +333,7 @@ void ControlRuns::review_missing_work(Trial& trial) {
     cause = "faultrig was stopped before it had ruled out a long lease or a page size";
   }
   if (cause.empty()) return;
-  const Finding explained = *finding;
+  const Finding explained = std::move(*finding);
   result.findings.erase(finding);
   const std::string reason = fmt::format("`{}` is unconfirmed: {}", explained.name(), cause);
   doubt_checks(result.verdicts, {}, {{explained.check, reason}});

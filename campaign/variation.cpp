@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "campaign/branches.hpp"
+#include "checkers/models/catalog.hpp"
 #include "experiment/promises.hpp"
 #include "harness/faults/fault_catalog.hpp"
 #include "harness/plan/clock_speed.hpp"
@@ -13,7 +14,6 @@
 #include "harness/random.hpp"
 #include "nemesis/fault.hpp"
 #include "runner/backend.hpp"
-#include "workloads/lua/named_script.hpp"
 
 namespace faultrig {
 namespace {

@@ -22,7 +22,8 @@ def route(method, path):
     with lock:
         if key == "count":
             count += int(argument[0]) if argument else int(method == "PUT")
-            earlier_jobs = min(int((time.monotonic() - started) * 20), 20) if mode == "backlog" else 0
+            backlog = 20 if mode == "backlog" else 0
+            earlier_jobs = min(int((time.monotonic() - started) * 20), backlog)
             return 200, f"{count}.00" if mode == "text" else count + earlier_jobs
         if method == "PUT":
             items[key] = int(argument[0])

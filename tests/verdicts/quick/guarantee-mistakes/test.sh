@@ -6,6 +6,6 @@ refused() {
   expect_exit 254 faultrig run ./target.toml
   expect_output "$3"
 }
-refused 'qourum = "strict"' linearizable 'target.toml:6.*unknown option `qourum`'
+refused 'qourum = "strict"' linearizable 'target.toml:6.*unknown option .qourum.'
 refused 'quorum = 2' linearizable 'target.toml:6.*can never be 2'
 refused 'quorum = "strict"' linearisable 'target.toml:7.*unknown consistency model'
