@@ -99,8 +99,8 @@ class Supervisor final : public ForwardingCluster, public DiskControl, public Me
     bool has_worked = false;       // one of its processes served a client or ran for a while
     int early_exits = 0;           // before the first fault and before it has worked
     bool is_between_runs = false;  // a worker whose last exit had status 0
-    std::optional<Time> last_exit;
     bool is_disk_failing = false;
+    std::optional<Time> last_exit;
     FaultExposure faults;
     std::optional<Time> joining_since;  // `add` has been tried since then, and has not succeeded
     std::uint64_t member_log_read = 0;  // bytes
