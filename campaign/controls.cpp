@@ -310,7 +310,7 @@ std::vector<Trial> ControlRuns::review(Trial& trial) {
 void ControlRuns::review_missing_work(Trial& trial) {
   RunResult& result = trial.result;
   const auto finding = std::ranges::find_if(result.findings, [&](const Finding& one) {
-    return is_about_missing_work(one, trial.run.record.plan);
+    return is_about_missing_work(one, trial.run.record);
   });
   if (finding == result.findings.end()) return;
   bool was_interrupted = false;
@@ -328,9 +328,9 @@ void ControlRuns::review_missing_work(Trial& trial) {
     was_interrupted = control.was_cancelled;
     return control;
   };
-  std::string cause = missing_work_.harmless_cause(trial, plain, make);
+  std::string cause = missing_work_.harmless_cause(*finding, trial, plain, make);
   if (cause.empty() && was_interrupted) {
-    cause = "faultrig was stopped before it had ruled out a long lease or a page size";
+    cause = "faultrig was stopped before it had ruled out a long lease, a page size or a quota";
   }
   if (cause.empty()) return;
   const Finding explained = std::move(*finding);

@@ -9,8 +9,11 @@
 #include <utility>
 #include <vector>
 
+#include "checkers/built_in_checks.hpp"
+#include "checkers/history/shown_text.hpp"
 #include "checkers/invariants/applications.hpp"
 #include "experiment/run_folder.hpp"
+#include "harness/run/service.hpp"
 #include "reports/words.hpp"
 
 namespace faultrig {
@@ -48,7 +51,7 @@ struct Arrivals {
   }
 };
 
-Arrivals arrivals_in(const History& history) {
+Arrivals arrivals_of(const History& history) {
   Arrivals arrivals;
   std::map<Value, Time> first_read;
   const Operation* last_read = nullptr;
@@ -75,11 +78,33 @@ Arrivals arrivals_in(const History& history) {
 }
 
 // A run in a child process has left its history in its folder.
-Arrivals arrivals_in(const Trial& trial) {
+template <typename Analysis>
+auto analyze_history(const Trial& trial, Analysis analysis) {
   if (!trial.run.history.operations().empty() || trial.folder.empty()) {
-    return arrivals_in(trial.run.history);
+    return analysis(trial.run.history);
   }
-  return arrivals_in(history_of_run(trial.folder));
+  return analysis(history_of_run(trial.folder));
+}
+
+Arrivals arrivals_in(const Trial& trial) { return analyze_history(trial, arrivals_of); }
+
+// The error of the last update, if the system itself has refused the last few; else empty.
+std::string last_refusal(const History& history) {
+  constexpr int min_refusals = 10;
+  std::string error;
+  int refusals = 0;
+  for (const Operation& update : history.operations()) {
+    if (update.f == "read" || !update.complete_time) continue;
+    const bool is_refused = update.error && !transport_failure_of(*update.error);
+    refusals = is_refused ? refusals + 1 : 0;
+    error = update.error.value_or("");
+  }
+  return refusals >= min_refusals ? error : "";
+}
+
+std::string without_digits(std::string text) {
+  std::erase_if(text, [](char c) { return c >= '0' && c <= '9'; });
+  return text;
 }
 
 milliseconds since_start(const Trial& trial, Time at) {
@@ -174,15 +199,44 @@ bool may_be_leased(const Trial& trial, const Arrivals& arrivals) {
 
 }  // namespace
 
-bool is_about_missing_work(const Finding& finding, const RunPlan& plan) {
+bool is_about_missing_work(const Finding& finding, const RunRecord& record) {
+  if (finding.check == checks::recovery && record.recovery) {
+    const RecoveryRecord& recovery = *record.recovery;
+    return !recovery.without_updates.empty() && !recovery.unserved_since &&
+           recovery.failed_starts.empty() && recovery.not_listening.empty() &&
+           recovery.unresponsive.empty();
+  }
+  const RunPlan& plan = record.plan;
   const bool is_of_list = finding.check == delivery_check || finding.check == exactly_once_check ||
                           (plan.workload == "set" && finding.check.starts_with("set"));
   return is_of_list && plan.workload_script.empty() &&
          (finding.detail == "lost" || finding.detail == "stalled");
 }
 
-std::string MissingWorkControls::harmless_cause(const Trial& trial, const RunPlan& plain,
-                                                const MakeRun& make) {
+std::string MissingWorkControls::cause_of_refusals(const Trial& trial, const RunPlan& plain,
+                                                   const MakeRun& make) {
+  const std::string error = analyze_history(trial, last_refusal);
+  if (error.empty()) return "";
+  const RunRecord& record = trial.run.record;
+  const std::lock_guard lock(mutex_);
+  const auto [known, is_new] = limits_.try_emplace(without_digits(error));
+  if (is_new) {
+    RunPlan plan = plain;
+    plan.fault_script.clear();
+    plan.duration = since_start(trial, record.connected.value_or(Time{})) + load_after_restart;
+    const Trial control = make(std::move(plan), "without faults");
+    if (is_complete(control)) known->second = analyze_history(control, last_refusal);
+  }
+  if (known->second.empty()) return "";
+  return fmt::format(
+      "the system also stopped accepting updates in a control run without faults, with `{}`; if it "
+      "has reached a limit, raise that, or lower --rate or --duration",
+      shown(known->second));
+}
+
+std::string MissingWorkControls::harmless_cause(const Finding& finding, const Trial& trial,
+                                                const RunPlan& plain, const MakeRun& make) {
+  if (finding.check == checks::recovery) return cause_of_refusals(trial, plain, make);
   const RunPlan& plan = trial.run.record.plan;
   const bool may_have_pages = !plan.workload_options.boolean("whole_reads", true);
   if (!may_have_pages && !has_effects(plan)) return "";

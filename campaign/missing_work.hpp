@@ -6,10 +6,14 @@
 // - A queue holds an interrupted job for a lease of minutes or hours. The jobs that the faults
 //   leave behind then arrive once all clocks are set ahead.
 //
+// Updates that a system refuses after healing have a harmless cause too: it may be full, or its
+// credentials may have expired. It then stops accepting them without the faults as well.
+//
 // These runs only measure. They kill and skew what the user did not ask to, so their own findings
 // are not the system's.
 //
-// Cost: for a campaign, one run for each length at which a list stops and at most two for leases.
+// Cost: for a campaign, one run for each length at which a list stops, at most two for leases, and
+// one for each error with which updates are refused.
 #pragma once
 
 #include <cstddef>
@@ -24,8 +28,9 @@
 
 namespace faultrig {
 
-// Whether the finding says that acknowledged updates of a list are missing.
-bool is_about_missing_work(const Finding& finding, const RunPlan& plan);
+// Whether the finding says that acknowledged updates of a list are missing, or that a system which
+// serves reads accepts no more updates.
+bool is_about_missing_work(const Finding& finding, const RunRecord& record);
 
 // It remembers its results, and is thread-safe.
 class MissingWorkControls {
@@ -35,13 +40,18 @@ class MissingWorkControls {
 
   // The harmless cause of the run's missing updates and what to do about it, as a clause; empty if
   // there is none. `plain` repeats the run at normal speed, with its faults as a script.
-  std::string harmless_cause(const Trial& trial, const RunPlan& plain, const MakeRun& make);
+  std::string harmless_cause(const Finding& finding, const Trial& trial, const RunPlan& plain,
+                             const MakeRun& make);
 
  private:
+  std::string cause_of_refusals(const Trial& trial, const RunPlan& plain, const MakeRun& make);
+
   std::mutex mutex_;                    // is held during a control run
   std::map<std::size_t, bool> is_cap_;  // by the length of the list
   std::optional<bool> has_long_lease_;
   int lease_runs_ = 0;
+  // For an error without its numbers, the one that ended the updates of its control run, if any.
+  std::map<std::string, std::string> limits_;
 };
 
 }  // namespace faultrig

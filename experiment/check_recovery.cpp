@@ -96,7 +96,8 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
   verdict.checker = checks::recovery;
   verdict.procedure = fmt::format("waited up to {} after healing", seconds(recovery.timeout));
   const std::string waited =
-      fmt::format("{} after the last fault was healed", seconds(recovery.timeout));
+      fmt::format("{} after {}", seconds(recovery.timeout),
+                  record.faults.empty() ? "the main phase" : "the last fault was healed");
   for (const FailedStart& failed : recovery.failed_starts) {
     verdict.reasons.push_back(fmt::format(
         "{} cannot start from its own data: it ended with {} in each of {} in the {}{}{}",

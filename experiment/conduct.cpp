@@ -118,17 +118,17 @@ std::chrono::milliseconds length_of(const std::vector<ScriptedFault>& script) {
   return length;
 }
 
-// Request templates address the application's own data. The other clients make their own.
-bool uses_own_data(const RunPlan& plan, const TargetManifest& manifest) {
-  return plan.workload_script.empty() && has_user_setup(plan, manifest) &&
-         (manifest.client.has("read") || plan.client_options.has("read"));
-}
-
-TemplateFacts facts_of_templates(const RunPlan& plan, const TargetManifest& manifest) {
+// Nothing for the clients of databases, which make their own tables and keys.
+std::optional<ClientFacts> facts_of_user_client(const RunPlan& plan,
+                                                const TargetManifest& manifest) {
+  if (!plan.workload_script.empty() || !has_user_setup(plan, manifest)) return std::nullopt;
   Options client = manifest.client;
   client.take(plan.client_options);
-  return {max_setup_wait(plan), has_other_path(client.text("read", ""), client.text("write", "")),
-          !plan.fault_script.empty()};
+  const bool has_templates = client.has("read");
+  if (!has_templates && client.text("protocol", "json") != "json") return std::nullopt;
+  return ClientFacts{has_templates, max_setup_wait(plan),
+                     has_other_path(client.text("read", ""), client.text("write", "")),
+                     !plan.fault_script.empty()};
 }
 
 // In a replicated store, an update after healing may repair the very divergence that the final
@@ -329,10 +329,9 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
   GeneratorPtr faults =
       context.faults_ahead ? context.faults_ahead(nemesis.schedule) : nemesis.schedule;
   Workload& workload = script.workload;
+  const auto client = is_simulated ? std::nullopt : facts_of_user_client(plan, manifest);
   const auto existing_data =
-      !is_simulated && uses_own_data(plan, manifest)
-          ? avoid_existing_data(plan.workload, workload, facts_of_templates(plan, manifest))
-          : nullptr;
+      client ? avoid_existing_data(plan.workload, workload, *client) : nullptr;
   const bool updates_first = checks_updates_after_healing(plan, manifest);
   const bool resumes_load =
       !is_simulated && (updates_first || checks_updates_last(plan, manifest, workload));

@@ -29,6 +29,16 @@ void add_convergence(const Verdict& inside, std::vector<Verdict>& verdicts) {
                              inside.statistics.end());
 }
 
+// No order of transfers explains a wrong total, and saying so would only hide the simpler finding.
+void drop_implied_violation(const RunRecord& record, std::vector<Verdict>& verdicts) {
+  const bool has_wrong_balances = std::ranges::any_of(verdicts, [](const Verdict& verdict) {
+    return std::holds_alternative<BrokenBank>(verdict.evidence);
+  });
+  if (!has_wrong_balances || record.simulation || record.plan.expected_checker == "linearizable")
+    return;
+  std::erase_if(verdicts, [](const Verdict& verdict) { return verdict.checker == "linearizable"; });
+}
+
 }  // namespace
 
 Judgement judge(const History& history, std::span<const std::unique_ptr<Checker>> checkers,
@@ -43,6 +53,7 @@ Judgement judge(const History& history, std::span<const std::unique_ptr<Checker>
     judgement.verdicts.push_back(judge_limits(scripted->figures(), scripted->limits(), true));
   }
   if (record != nullptr) {
+    drop_implied_violation(*record, judgement.verdicts);
     if (record->simulation || record->traces || record->rules || record->terms_checked > 0 ||
         record->status || !record->broken_invariants.empty()) {
       // A check that saw no evidence has not passed. The run's warnings say why.

@@ -10,6 +10,7 @@
 #include "checkers/promises.hpp"
 #include "checkers/transactions/isolation.hpp"
 #include "experiment/targets.hpp"
+#include "harness/backend_traits.hpp"
 #include "harness/errors.hpp"
 #include "workloads/workload.hpp"
 
@@ -124,6 +125,14 @@ void allow_redelivery(RunPlan& plan, const TargetManifest& manifest,
   if (!options.has("quiet_ms") && quiet.count() > 0) options.set("quiet_ms", quiet.count());
 }
 
+// A strictly serializable bank is one linearizable object. A simulation has its invariants instead,
+// and with many clients the search for an order may not end.
+bool checks_order_of_transfers(const RunPlan& plan, const std::vector<std::string>& models) {
+  constexpr int max_clients = 20;
+  return plan.workload == "bank" && std::ranges::count(models, "strict-serializable") > 0 &&
+         plan.clients <= max_clients && !traits_of(plan.backend).is_simulated;
+}
+
 // What kind of a workload it is does not depend on its options.
 Workload usual_workload(const std::string& name) {
   RunPlan plan;
@@ -163,7 +172,8 @@ void promise_consistency(RunPlan& plan, const TargetManifest& manifest) {
     plan.promise = isolation_promised(models);
     return;
   }
-  const std::string promise = order_promised(models);
+  const std::string promise =
+      checks_order_of_transfers(plan, models) ? "linearizable" : order_promised(models);
   const bool judges_order = std::ranges::any_of(workload->promises, is_promise);
   const bool judges_pieces = judges_order && workload->promises.size() > 1;
   const bool is_usual_promised = unpromised(workload->promises, models).empty();

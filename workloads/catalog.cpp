@@ -6,6 +6,7 @@
 #include <iterator>
 
 #include "checkers/invariants/activity.hpp"
+#include "checkers/invariants/durability.hpp"
 #include "checkers/models/catalog.hpp"
 #include "checkers/promises.hpp"
 #include "checkers/transactions/isolation.hpp"
@@ -206,6 +207,10 @@ bool isolation_implies(const std::string& stronger, const std::string& weaker) {
 void refuse_promise(const RunPlan& plan, const Workload& usual) {
   if (plan.promise.empty() || plan.promise == "none" || usual.is_held_to_promise) return;
   const SourcePlace place = place_of(plan, "check.promise");
+  if (plan.promise == durable_writes_guarantee) {
+    throw place.error("`durable-writes` is checked beside a consistency model, not in its place",
+                      "list it under `consistency` in the manifest");
+  }
   if (!is_promise(plan.promise)) {
     std::vector<std::string> known = promise_names();
     known.emplace_back("none");

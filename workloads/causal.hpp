@@ -3,8 +3,10 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 
 #include "harness/generators/generator.hpp"
+#include "workloads/register.hpp"
 #include "workloads/workload.hpp"
 
 namespace faultrig {
@@ -36,10 +38,15 @@ struct CausalRegisterLoadOptions {
   std::uint64_t read_weight = 1, write_weight = 1;  // of who may write: who has read since its last
   // Writes that go to any key instead of the worker's own, so that they meet concurrent ones.
   int stray_percent = 30;
+  // A hot key hides a lost write, because the next one replaces it. So every fourth write of a
+  // worker, but at most one in this time, goes to a cold key, which only it writes, and only twice.
+  // Zero: there are no cold keys.
+  Duration cold_write_gap{};
 };
 
-// Endless; by any client worker, as fast as asked.
-GeneratorPtr causal_register_load(const CausalRegisterLoadOptions& options);
+// Endless; by any client worker, as fast as asked. Notes the cold keys in `used`, if there is one.
+GeneratorPtr causal_register_load(const CausalRegisterLoadOptions& options,
+                                  std::shared_ptr<UsedKeys> used = nullptr);
 
 // Workload `session`: a few hot registers, and sessions that write and look in the orders in which
 // a lost session guarantee shows itself.

@@ -1,8 +1,11 @@
 #include "workloads/causal.hpp"
 
+#include <algorithm>
+
 #include "checkers/causal/causal_checker.hpp"
 #include "checkers/invariants/activity.hpp"
 #include "checkers/invariants/durability.hpp"
+#include "harness/backend_traits.hpp"
 #include "harness/generators/combinators.hpp"
 #include "workloads/parts.hpp"
 #include "workloads/register.hpp"
@@ -10,7 +13,11 @@
 namespace faultrig {
 namespace {
 
-CausalRegisterLoadOptions read_causal_register_options(const Options& options) {
+constexpr Duration min_cold_write_gap = std::chrono::milliseconds(100);
+constexpr int max_cold_writes = 100;  // of a worker, since the final reads read every key
+
+CausalRegisterLoadOptions read_causal_register_options(const RunPlan& plan) {
+  const Options& options = plan.workload_options;
   expect_workload_options(options, {"keys", "read_weight", "write_weight", "stray_percent",
                                     "final_reads", durable_writes_option});
   CausalRegisterLoadOptions load;
@@ -23,21 +30,27 @@ CausalRegisterLoadOptions read_causal_register_options(const Options& options) {
     throw options.error("read_weight", "all weights are 0, so there is nothing to do",
                         "give read_weight or write_weight a value above 0");
   }
+  // A simulation sees a lost write inside the nodes.
+  if (options.boolean(durable_writes_option, false) && !options.has("keys") &&
+      !traits_of(plan.backend).is_simulated) {
+    load.cold_write_gap = std::max<Duration>(min_cold_write_gap, plan.duration / max_cold_writes);
+  }
   return load;
 }
 
 }  // namespace
 
 WorkloadMaker read_causal_register_workload(const RunPlan& plan) {
-  return [load = read_causal_register_options(plan.workload_options),
+  return [load = read_causal_register_options(plan),
           checks_durability = plan.workload_options.boolean(durable_writes_option, false),
           has_final_reads = read_final_reads(plan.workload_options),
           settings = read_workload_settings(plan, {"read", "write"})] {
+    const auto used = std::make_shared<UsedKeys>();
     Workload workload;
     workload.model = "register";
     workload.codec = std::make_unique<RegisterCodec>();
-    workload.main = main_phase(settings, causal_register_load(load));
-    if (has_final_reads) workload.final = clients(reads_after_agreement(load.keys, settings));
+    workload.main = main_phase(settings, causal_register_load(load, used));
+    if (has_final_reads) workload.final = clients(reads_after_agreement(load.keys, settings, used));
     workload.checkers.push_back(make_causal_checker(CausalLevel::causal_convergence));
     workload.checkers.push_back(std::make_unique<ActivityChecker>(
         required_kinds(settings, {{"read", load.read_weight}, {"write", load.write_weight}})));

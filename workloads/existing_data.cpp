@@ -22,6 +22,7 @@ struct ExistingData {
   enum class Kind { rows, count, keys };
 
   Kind kind;
+  bool has_templates;
   bool doubts_read_path;
   bool has_written = false;  // a write has succeeded
   bool is_unknown = false;   // the first read never succeeded
@@ -31,6 +32,7 @@ struct ExistingData {
   std::optional<std::int64_t> skipped_element = {};  // until a read has shown a new one
   bool has_read_number = false;
   std::set<Value> written = {};  // until then
+  std::int64_t highest_written = -1;
   std::int64_t initial_count = 0;
   bool has_values = false;          // some key had one before its first write
   std::set<Value> plain_keys = {};  // these were written before that was known
@@ -72,8 +74,15 @@ class WithoutExistingData final : public ClientCodec {
     if (data_->skipped_element && invocation.value == Value(*data_->skipped_element)) {
       data_->skipped_element.reset();  // `faultrig try` chooses its own elements
     }
-    if (invocation.f == "write" && !data_->has_read_number) data_->written.insert(invocation.value);
+    if (invocation.f == "write" && data_->has_templates && !data_->has_read_number) {
+      data_->written.insert(invocation.value);
+    }
     Value body = inner_->request(invocation);
+    for (const char* field : {"value", "to"}) {
+      const Value& sent = body.field_or_nil(field);
+      if (sent.is_integer())
+        data_->highest_written = std::max(data_->highest_written, sent.as_integer());
+    }
     const Value key = invocation.key.value_or(Value());
     if (data_->kind == DataKind::keys && invocation.f != "read" && !data_->has_values) {
       data_->plain_keys.insert(key);
@@ -91,6 +100,9 @@ class WithoutExistingData final : public ClientCodec {
     const Value key = invocation.key.value_or(Value());
     if (invocation.f == "read" && is_wrong_path(body)) return read_path_mistake();
     if (value == nullptr) return inner_->reply(invocation, body);
+    if (!data_->has_templates) {
+      return inner_->reply(invocation, with_field(body, "value", without_old_data(*value, key)));
+    }
     if (data_->skipped_element && value->is_list() &&
         shows_row_ids(*value, *data_->skipped_element)) {
       return row_ids_mistake(*data_->skipped_element);
@@ -109,6 +121,20 @@ class WithoutExistingData final : public ClientCodec {
   bool is_wrong_path(const Value& body) const {
     return data_->doubts_read_path && data_->has_written && !data_->has_read_number &&
            body.integer_or("code", 0) == static_cast<std::int64_t>(ErrorCode::key_does_not_exist);
+  }
+
+  // Unlike new_part_of, this converts nothing, and leaves a value that another key has got.
+  Value without_old_data(const Value& value, const Value& key) const {
+    if (data_->kind == DataKind::rows && value.is_list()) {
+      Value::List rows = value.as_list();
+      if (!data_->is_final && !rows.empty()) note_rows(rows);
+      std::erase_if(rows, [&](const Value& row) { return data_->rows.contains(row); });
+      return {std::move(rows)};
+    }
+    if (data_->kind == DataKind::count && value.is_integer()) return new_count(value.as_integer());
+    if (data_->kind != DataKind::keys || value.is_nil()) return value;
+    const bool is_foreign = value.is_integer() && value.as_integer() > data_->highest_written;
+    return data_->has_values || is_foreign || !data_->is_final ? new_value(value, key) : value;
   }
 
   Value new_part_of(const Value& value, const Value& key) const {
@@ -170,7 +196,7 @@ class WithoutExistingData final : public ClientCodec {
 // Makes the first reads one at a time, and then runs the load.
 class AfterFirstReads final : public Generator {
  public:
-  AfterFirstReads(GeneratorPtr load, std::shared_ptr<ExistingData> data, const TemplateFacts& facts,
+  AfterFirstReads(GeneratorPtr load, std::shared_ptr<ExistingData> data, const ClientFacts& facts,
                   bool reads_new_keys)
       : load_(std::move(load)),
         data_(std::move(data)),
@@ -212,7 +238,9 @@ class AfterFirstReads final : public Generator {
     deadline_ = deadline_.value_or(event.time + facts_.first_read_timeout);
     is_reading_ = event.type == EventType::invoke;
     if (is_reading_) return;
-    if (!should_repeat_first_read(event)) {
+    if (!facts_.has_templates) {
+      unread_.pop_back();  // a follower may never serve it
+    } else if (!should_repeat_first_read(event)) {
       if (!should_read_count_again(event)) unread_.pop_back();
     } else if (is_held_up_by_faults(context)) {
       unread_.clear();
@@ -257,7 +285,7 @@ class AfterFirstReads final : public Generator {
 
   GeneratorPtr load_;
   std::shared_ptr<ExistingData> data_;
-  TemplateFacts facts_;
+  ClientFacts facts_;
   bool reads_new_keys_;
   std::vector<OperationSpec> unread_ = {{"read"}};  // the next one is last
   std::map<Value, int> first_reads_;                // by key, up to `key_was_read`
@@ -270,21 +298,22 @@ class AfterFirstReads final : public Generator {
 std::optional<DataKind> kind_of_data(const std::string& workload) {
   if (workload == "set") return DataKind::rows;
   if (workload == "counter") return DataKind::count;
-  const bool has_keys = workload == "register" || workload == "delete";
+  const bool has_keys = workload == "register" || workload == "delete" ||
+                        workload == "causal_register" || workload == "session";
   return has_keys ? std::optional(DataKind::keys) : std::nullopt;
 }
 
 }  // namespace
 
 std::shared_ptr<const ExistingData> avoid_existing_data(const std::string& name, Workload& workload,
-                                                        const TemplateFacts& facts) {
+                                                        const ClientFacts& facts) {
   const std::optional<DataKind> kind = kind_of_data(name);
   if (!kind) return nullptr;
   auto data = std::make_shared<ExistingData>(
-      ExistingData{*kind, facts.reads_other_path && name == "register"});
+      ExistingData{*kind, facts.has_templates, facts.reads_other_path && name == "register"});
   workload.codec = std::make_unique<WithoutExistingData>(std::move(workload.codec), data);
-  workload.main = clients(
-      std::make_unique<AfterFirstReads>(std::move(workload.main), data, facts, name == "register"));
+  workload.main = clients(std::make_unique<AfterFirstReads>(
+      std::move(workload.main), data, facts, facts.has_templates && name == "register"));
   return data;
 }
 

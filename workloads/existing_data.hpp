@@ -21,7 +21,9 @@ struct ExistingData;
 // If the first read never succeeds, clients use numbers above this one, which old data hardly has.
 inline constexpr std::int64_t unlikely_number = 1'000'000;
 
-struct TemplateFacts {
+struct ClientFacts {
+  // Otherwise the system speaks our own protocol, and its responses are taken as they are.
+  bool has_templates = true;
   Duration first_read_timeout{};  // updates other than a counter's begin after it in any case
   bool reads_other_path = false;  // see has_other_path in application_replies.hpp
   bool has_fault_script = false;  // its faults do not wait for the first reads
@@ -30,7 +32,7 @@ struct TemplateFacts {
 // Requires an unscripted workload. Returns null, and changes nothing, for one that is not listed
 // above.
 std::shared_ptr<const ExistingData> avoid_existing_data(const std::string& name, Workload& workload,
-                                                        const TemplateFacts& facts);
+                                                        const ClientFacts& facts);
 
 // How the history differs from the requests and responses; empty if it does not.
 std::string describe_avoidance(const ExistingData& data);

@@ -45,6 +45,7 @@ GeneratorPtr probe_with(OperationSpec operation);
 // unrest, or as soon as nothing can be missing. A node that does not answer is waited for with the
 // patience of the phase, and nodes that go on changing for three times that. A node that has not
 // answered by then is not asked for the last word: it may have begun to serve a moment ago.
+// Nodes that disagree get the run's `divergence_timeout`, unless the phase has a `max_lag`.
 // Cost: an offer looks at each node.
 // Implemented in settling.cpp.
 

@@ -73,6 +73,8 @@ GeneratorPtr register_final_reads(std::shared_ptr<const UsedKeys> used, Duration
 // without a minority; what it sees may be old. Then there is time for what the target promises, and
 // the reads of the second round are marked as final. Without such a promise there is only the
 // first.
-GeneratorPtr reads_after_agreement(int keys, const WorkloadSettings& settings);
+GeneratorPtr reads_after_agreement(
+    int keys, const WorkloadSettings& settings,
+    const std::shared_ptr<UsedKeys>& used = std::make_shared<UsedKeys>());
 
 }  // namespace faultrig

@@ -171,8 +171,8 @@ GeneratorPtr register_final_reads(std::shared_ptr<const UsedKeys> used, Duration
   return final_operations(std::move(phase));
 }
 
-GeneratorPtr reads_after_agreement(int keys, const WorkloadSettings& settings) {
-  const auto used = std::make_shared<UsedKeys>();
+GeneratorPtr reads_after_agreement(int keys, const WorkloadSettings& settings,
+                                   const std::shared_ptr<UsedKeys>& used) {
   used->live = scripted_keys(settings);
   for (int key = 0; settings.script.empty() && key < keys; ++key) used->live.push_back(key);
   const GeneratorPtr first = register_final_reads(used, settings.settle);

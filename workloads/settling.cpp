@@ -1,7 +1,9 @@
 #include "workloads/final_operations.hpp"
 
 #include <algorithm>
+#include <map>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "harness/generators/run_facts.hpp"
@@ -30,19 +32,41 @@ struct Asker {
   }
 };
 
+// Lists are compared as sets.
+bool do_nodes_disagree(const std::vector<Asker>& askers) {
+  std::map<std::optional<Value>, Value> by_key;
+  for (const Asker& asker : askers) {
+    for (std::size_t i = 0; i < asker.reads.size(); ++i) {
+      const std::optional<Value>& last = asker.answers[i];
+      if (!last) continue;
+      Value answer = *last;
+      if (answer.is_list()) {
+        const std::set<Value> elements(answer.as_list().begin(), answer.as_list().end());
+        answer = Value(Value::List(elements.begin(), elements.end()));
+      }
+      if (by_key.try_emplace(asker.reads[i].key, answer).first->second != answer) return true;
+    }
+  }
+  return false;
+}
+
 class Settling final : public Generator {
  public:
   Settling(std::shared_ptr<const FinalPhase> phase, const GeneratorContext& context)
       : phase_(std::move(phase)),
         unrest_(context.facts->unrest),
+        divergence_timeout_(phase_->max_lag > Duration{} ? Duration{}
+                                                         : context.facts->divergence_timeout),
         earliest_(context.now + phase_->quiet),
         last_news_(context.now) {
     // What shows at the first look that nothing is missing need not be looked at before.
     const Time first = phase_->nothing_is_missing ? earliest_ : context.now;
     const Workers workers = context.all.clients();
     const std::size_t count = std::min(context.facts->nodes, workers.size());
+    // To compare the nodes, each has to be asked for every key.
+    const std::size_t sharers = divergence_timeout_ > Duration{} ? count : workers.size();
     for (std::size_t place = 0; place < count; ++place) {
-      Reads reads = phase_->steps(place, workers.size());
+      Reads reads = phase_->steps(place, sharers);
       for (OperationSpec& read : reads) read.value = without_final_mark(read.value);
       std::vector<std::optional<Value>> answers(reads.size());
       askers_.push_back({workers[place], std::move(reads), std::move(answers), 0, first});
@@ -100,6 +124,7 @@ class Settling final : public Generator {
     if (!nothing_is_missing_) nothing_is_missing_ = sees_everything();
     is_behind_ =
         phase_->max_lag > unrest_ && all_have_answered() && phase_->is_behind(last_answers());
+    has_diverged_ = divergence_timeout_ > Duration{} && do_nodes_disagree(askers_);
   }
 
   bool all_have_answered() const {
@@ -125,6 +150,10 @@ class Settling final : public Generator {
   Time rests_at() const {
     const Time latest = earliest_ + std::max(phase_->patience, phase_->max_lag) * max_timeouts;
     if (nothing_is_missing_) return earliest_;
+    if (has_diverged_) {
+      return std::clamp(last_news_ + divergence_timeout_, earliest_,
+                        std::max(latest, earliest_ + 2 * divergence_timeout_));
+    }
     const Duration unrest = is_behind_ ? phase_->max_lag : unrest_;
     const Duration silence = all_have_answered() ? unrest : std::max(unrest, phase_->patience);
     return std::clamp(last_news_ + silence, earliest_, latest);
@@ -145,9 +174,10 @@ class Settling final : public Generator {
 
   std::shared_ptr<const FinalPhase> phase_;
   Duration unrest_;
+  Duration divergence_timeout_;
   Time earliest_;   // for the last word
   Time last_news_;  // when a node said something new
-  bool nothing_is_missing_ = false, is_behind_ = false;
+  bool nothing_is_missing_ = false, is_behind_ = false, has_diverged_ = false;
   std::vector<Asker> askers_;
   GeneratorPtr last_word_;  // nullptr until the nodes are at rest
 };

@@ -51,6 +51,8 @@ struct RunFacts {
   // So long the nodes may say the same and still have something on its way to each other; zero
   // where nothing is, or the plan says how long it takes.
   Duration unrest{};
+  // The same while they disagree with each other; zero if that makes no difference.
+  Duration divergence_timeout{};
   // The mean time between requests, if the plan sets a rate and the harness could fall behind it.
   std::optional<Duration> request_gap = std::nullopt;
   bool has_silences = false;      // the load comes in bursts

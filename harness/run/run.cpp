@@ -33,6 +33,8 @@ using std::chrono::milliseconds;
 constexpr std::size_t log_lines = 20;
 constexpr Duration between_looks = milliseconds(5);
 constexpr Duration shortest_extra = milliseconds(5'000), longest_extra = milliseconds(30'000);
+// Replicas often repair each other once a minute.
+constexpr Duration max_gossip_interval = std::chrono::seconds(75);
 constexpr int most_settles = 4;  // where clients are served and nodes go on changing
 
 class RunInProgress {
@@ -130,6 +132,9 @@ class RunInProgress {
     interpreter_.emplace(nullptr, std::move(options), random,
                          [this](const Event& event) { note(event); });
     if (facts_.service) facts_.service->begin(now());
+    if (parts_.setup != nullptr && facts_.unrest > Duration{}) {
+      facts_.divergence_timeout = max_gossip_interval;
+    }
     interpreter_->tell(facts_, parts_.codec);
     attempt([&] { drive(main_load(), &RunWatch::look_for_enough); });
     record_.harness_delay = interpreter_->delay();
@@ -394,7 +399,7 @@ class RunInProgress {
     watch_.begin_phase(RunPhase::final_reads, now() + length);
     interpreter_->route(Routing::final_reads);
     history_->expect_ok();
-    const Duration longer = facts_.unrest + parts_.final_wait;
+    const Duration longer = facts_.unrest + parts_.final_wait + 2 * facts_.divergence_timeout;
     const Duration more = plan_.settle * most_settles + longer;
     bool is_extended = false;
     const auto goes_on = [&] {

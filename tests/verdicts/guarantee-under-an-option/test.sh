@@ -9,3 +9,5 @@ expect_exit 0 faultrig run dynamo --nodes 3 --set target.w=3 --faults none --dur
 expect_no_output 'progress'
 expect_exit 254 faultrig run dynamo --set target.conflict=siblings
 expect_output 'cannot read sets or siblings'
+expect_exit 0 faultrig run bank_2pc --faults none --duration 1s
+expect_output 'checks linearizable, bank'

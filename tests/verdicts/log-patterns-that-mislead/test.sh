@@ -12,3 +12,10 @@ sed -i '/leader_log/d; s/^\[roles\]$/[catch_up]/' snapshot.toml
 echo "log = 'applied index (\\d+)'" >>snapshot.toml
 expect_exit 2 faultrig run ./snapshot.toml --faults none --duration 1s --rate 40 --set target.mode=snapshot
 expect_output 'seems to have caught up by a snapshot'
+# A pattern that matches candidates, and a command that never succeeds, have checked no leader.
+sed 's/leader at term/state at term/' target.toml >candidates.toml
+expect_exit 2 faultrig run ./candidates.toml --faults none --duration 1s --rate 40 --set target.mode=candidates
+expect_output 'seems to match other nodes too: n. logged .entering candidate state'
+sed 's/^leader_log = .*/leader_command = ["false"]/' target.toml >command.toml
+expect_exit 0 faultrig run ./command.toml --faults none --duration 1s --rate 40
+expect_output 'leaders were not checked: .roles.leader_command. never succeeded'

@@ -14,6 +14,8 @@ journal = open("journal", "a+", buffering=1)
 journal.seek(0)
 items = dict(line.split() for line in journal)
 print(f"{node if mode == 'all-lead' else 'n1'} is the leader at term 1", flush=True)
+if mode == "candidates":
+    print("entering candidate state at term 2", flush=True)
 if mode == "snapshot":
     by_snapshot = "applied index 4\ninstalled snapshot: index=9"
     print(by_snapshot if node == "n3" else "applied index 9", flush=True)

@@ -1,4 +1,4 @@
-"""`shop.py store`, or `shop.py api MODE NODE`. The mode says what an API does after an outage."""
+"""`shop.py store MODE`, or `shop.py api MODE NODE`. Most modes say what an outage does to an API."""
 import json
 import sys
 import time
@@ -12,6 +12,9 @@ failed_at = None
 def store(method, path):
     with open("orders", "a+") as file:
         if method == "POST":
+            file.seek(0)
+            if sys.argv[2] == "has-a-limit" and len(file.readlines()) >= 40:
+                return 500, "no more seats"
             print(path[1:], file=file)
         file.seek(0)
         return 200, sorted({int(line) for line in file})

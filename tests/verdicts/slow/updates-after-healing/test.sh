@@ -11,3 +11,6 @@ expect_output 'INVALID: recovery The cluster served no final read'
 # A full store has recovered. The run is unknown unless an update completed just after the kill.
 faultrig run --plan plan.toml --set target.mode=fills-up >output.txt 2>&1 || [ $? = 2 ] || fail 'a full store is invalid'
 expect_no_output 'served none'
+# Whatever its error says, a store that fills up without faults has not failed to recover from them.
+expect_exit 2 faultrig run --plan plan.toml --set target.mode=has-a-limit -w set
+expect_output 'also stopped accepting updates in a control run without faults'
