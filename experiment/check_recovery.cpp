@@ -218,6 +218,11 @@ std::optional<Verdict> check_catch_up(const RunRecord& record) {
                 fmt::format("{} last logged position {}, and {}, but it seems to have caught up by "
                             "a snapshot; make `catch_up.log` match that line too",
                             replica.node, *replica.position, goal));
+    } else if (replica.may_be_buffered) {
+      add_doubt(verdict, {UnknownCause::silent_node, replica.node},
+                fmt::format("{} last logged position {}, and {}, but its log seems to be buffered; "
+                            "flush it after every line, or use `catch_up.command`",
+                            replica.node, *replica.position, goal));
     } else if (replica.reported > *wait.began + wait.timeout / 10) {
       add_doubt(verdict, {UnknownCause::no_recovery},
                 fmt::format("{} was still catching up after {}: it was at {}, and {}", replica.node,

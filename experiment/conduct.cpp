@@ -18,9 +18,11 @@
 #include "checkers/models/catalog.hpp"
 #include "experiment/log_watch.hpp"
 #include "experiment/misplaced_data.hpp"
+#include "experiment/position_batches.hpp"
 #include "experiment/progress_watch.hpp"
 #include "experiment/promises.hpp"
 #include "experiment/rule_watch.hpp"
+#include "experiment/shared_data.hpp"
 #include "experiment/status_watch.hpp"
 #include "experiment/varied_options.hpp"
 #include "harness/backend_traits.hpp"
@@ -62,6 +64,8 @@ class CatchUpWatch final : public RunObserver {
   std::string event_, field_;
   std::vector<NodeName> replicas_;
   std::map<NodeName, CatchUpRecord::Replica> positions_;
+  std::map<NodeName, PositionBatches> batches_;  // only where positions come from the logs
+  bool reads_logs_;
   std::map<NodeName, std::int64_t> snapshots_;  // the latest index, since the node's last position
   std::optional<CatchUpRecord> record_;
 };
@@ -186,7 +190,9 @@ void note_unmet_wait(const UnmetWait& unmet, const RunParts& parts, RunRecord& r
 }  // namespace
 
 CatchUpWatch::CatchUpWatch(const TargetManifest& manifest, const RunPlan& plan, bool has_logs)
-    : event_(manifest.catch_up.event), field_(manifest.catch_up.field) {
+    : event_(manifest.catch_up.event),
+      field_(manifest.catch_up.field),
+      reads_logs_(!manifest.catch_up.log.empty()) {
   if (event_.empty()) {
     if (!manifest.catch_up.is_given() || !has_logs) return;
     event_ = position_event;
@@ -224,6 +230,7 @@ void CatchUpWatch::take(const TraceEvent& event, Time now) {
   snapshots_.erase(event.node);
   const Value* const position = event.fields.find(field_);
   if (position == nullptr || !position->is_integer()) return;
+  if (reads_logs_) batches_[event.node].take(position->as_integer(), now);
   CatchUpRecord::Replica& known = positions_[event.node];
   if (known.position != position->as_integer()) known = {event.node, position->as_integer(), now};
 }
@@ -252,6 +259,8 @@ bool CatchUpWatch::has_caught_up(Cluster& cluster, Time now) {
       const auto snapshot = snapshots_.find(node);
       record.behind.back().has_logged_snapshot =
           snapshot != snapshots_.end() && snapshot->second >= record.furthest->position;
+      record.behind.back().may_be_buffered =
+          batches_[node].may_hide(record.furthest->position.value_or(0));
     }
   }
   return record.behind.empty();
@@ -405,6 +414,10 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
     log_clock.emplace(*context.folder, context.cluster.nodes()).follow(parts, callbacks);
     if (plan.capture) log_clock->note_wall_clock(context.driver.now());
   }
+  std::optional<SharedDataWatch> shared_data;
+  if (setup && plan.has_own_manifest() && traits_of(plan.backend).runs_in_namespaces) {
+    shared_data.emplace(manifest).follow(parts, callbacks);
+  }
   std::optional<StopOnAnomaly> stopping;
   if (plan.stop_on_anomaly && workload.online) stopping.emplace(workload).follow(parts, callbacks);
 
@@ -427,6 +440,7 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
   elections.note_in(record);
   progress.note_in(record);
   catch_up.note_in(record);
+  if (shared_data) shared_data->note_in(record);
   if (record.catch_up) record.catch_up->missed_lines = logs.has_fallen_behind();
   if (setup && context.folder != nullptr && traits_of(plan.backend).runs_in_namespaces) {
     note_misplaced_data(*context.folder, record);

@@ -54,16 +54,21 @@ void note_misplaced_data(const RunFolder& folder, RunRecord& record) {
 }
 
 void doubt_run_with_misplaced_data(const RunRecord& record, Judgement& judgement) {
-  if (!record.has_empty_data) return;
+  if (!record.has_empty_data && record.shared_file.empty()) return;
   const bool had_restart = had_fault(record, "kill", 1) || had_fault(record, "power", 1);
   const bool is_invalid = judgement.validity == Validity::invalid;
   std::string why;
-  if (is_invalid && had_restart && !record.discarded_file.empty()) {
+  if (is_invalid && !record.shared_file.empty()) {
     why = fmt::format(
-        "the system seems to keep its data in {}, but a node's /tmp is emptied at every start; "
+        "this run and another one at the same time seem to have used {}; keep the system's data in "
+        "{{data}}, which each run has for itself",
+        shown(record.shared_file));
+  } else if (is_invalid && had_restart && !record.discarded_file.empty()) {
+    why = fmt::format(
+        "the system seems to keep its data in {}, but that folder is emptied at every start; "
         "give it {{data}} as its folder",
         shown(record.discarded_file));
-  } else if (!is_invalid && record.reads_at_end &&
+  } else if (!is_invalid && record.has_empty_data && record.reads_at_end &&
              had_fault(record, "power", record.nodes.size())) {
     why =
         "the system's data outlived a power failure of all nodes, but is not in {data}, the only "

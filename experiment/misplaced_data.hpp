@@ -1,5 +1,6 @@
 // Finds a system that keeps its data outside {data}, where faults do not act as on a real host:
-// a restart empties /tmp, and a power failure spares the rest. The verdict is then unknown.
+// a restart empties /tmp, a power failure spares the rest, and concurrent runs share it
+// (shared_data.hpp). The verdict is then unknown.
 #pragma once
 
 #include "experiment/judge.hpp"

@@ -24,14 +24,6 @@ constexpr int min_unserved_requests = 3;
 // Measuring the host's load is expensive, and most waits are over sooner.
 constexpr Duration unmeasured_wait = std::chrono::seconds(1);
 
-// How Redis and SQL servers refuse a request whatever it asks for.
-bool says_unavailable(const std::string& error) {
-  constexpr std::string_view signs[] = {
-      "LOADING",  "READONLY",  "CLUSTERDOWN",         "MASTERDOWN", "MISCONF",   "NOREPLICAS",
-      "TRYAGAIN", "read-only", "the database system", "too many c", "Too many c"};
-  return std::ranges::any_of(signs, [&](auto sign) { return error.find(sign) != error.npos; });
-}
-
 }  // namespace
 
 ProgressWatch::ProgressWatch(const TargetManifest& manifest, const RunPlan& plan)

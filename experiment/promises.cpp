@@ -23,6 +23,8 @@ constexpr std::chrono::milliseconds shortest_progress{6'000};
 // In [[guarantees]], it makes [progress] depend on the options.
 constexpr const char* progress_guarantee = "progress";
 
+constexpr int max_clients_of_ordered_bank = 20;
+
 std::chrono::milliseconds length_of(const TimePromise& promise,
                                     const std::map<std::string, Value>& options) {
   if (promise.unit.empty()) return promise.fixed;
@@ -128,9 +130,28 @@ void allow_redelivery(RunPlan& plan, const TargetManifest& manifest,
 // A strictly serializable bank is one linearizable object. A simulation has its invariants instead,
 // and with many clients the search for an order may not end.
 bool checks_order_of_transfers(const RunPlan& plan, const std::vector<std::string>& models) {
-  constexpr int max_clients = 20;
   return plan.workload == "bank" && std::ranges::count(models, "strict-serializable") > 0 &&
-         plan.clients <= max_clients && !traits_of(plan.backend).is_simulated;
+         plan.clients <= max_clients_of_ordered_bank && !traits_of(plan.backend).is_simulated;
+}
+
+// A guarantee that the workload can test, but not in this live run; empty if there is none.
+std::string skipped_guarantee(const RunPlan& plan, const std::vector<std::string>& models) {
+  if (traits_of(plan.backend).is_simulated) return "";
+  const auto declares = [&](const char* model) { return std::ranges::count(models, model) > 0; };
+  if (plan.workload == "bank" && declares("strict-serializable") &&
+      plan.promise != "linearizable" && plan.clients > max_clients_of_ordered_bank) {
+    return fmt::format(
+        "`strict-serializable` was not checked, since that may not end with more than {} clients; "
+        "add --consistency linearizable to try it",
+        max_clients_of_ordered_bank);
+  }
+  if (plan.workload != "causal_register" && plan.workload != "session") return "";
+  for (const char* model : {durable_writes_guarantee, "convergent"}) {
+    if (declares(model) && plan.convergence.count() == 0) {
+      return fmt::format("`{}` was not checked: it needs [convergence] in the manifest", model);
+    }
+  }
+  return "";
 }
 
 // What kind of a workload it is does not depend on its options.
@@ -218,6 +239,7 @@ std::vector<std::string> promise_warnings(const RunPlan& plan, const Workload& w
         "use --consistency {} to check it anyway",
         plan.workload, fmt::join(usual, ", "), fmt::join(models, ", "), usual.front())};
   }
+  if (std::string gap = skipped_guarantee(plan, models); !gap.empty()) return {std::move(gap)};
   const std::vector<std::string> missing = unpromised(workload.needs, models);
   if (missing.empty()) return {};
   return {fmt::format(

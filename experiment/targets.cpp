@@ -94,7 +94,31 @@ void refuse_wild_clocks(const RunPlan& plan, const std::string& target,
   }
 }
 
+Surroundings surroundings_of(const RunPlan& plan) {
+  constexpr std::int64_t unlimited_rate = 10'000;
+  const std::int64_t seconds = std::chrono::ceil<std::chrono::seconds>(plan.duration).count();
+  Surroundings around{static_cast<std::size_t>(plan.nodes),
+                      {},
+                      !traits_of(plan.backend).is_simulated,
+                      plan.latency,
+                      seconds * (plan.rate > 0 ? plan.rate : unlimited_rate)};
+  for (const auto& [name, entry] : plan.workload_options.entries()) {
+    around.workload_options[name] = entry.value;
+  }
+  return around;
+}
+
 }  // namespace
+
+std::chrono::milliseconds convergence_delay(const RunPlan& plan, const TargetManifest& manifest) {
+  constexpr std::chrono::milliseconds max_delay = std::chrono::hours(1);
+  if (traits_of(plan.backend).is_simulated || !behind_stdio(manifest.command).empty()) return {};
+  const SimulatedTarget* const target = find_simulated_target(manifest);
+  if (target == nullptr || !target->convergence_delay) return {};
+  check_target(plan, manifest);
+  const NodeSettings settings{{}, target_options(plan, manifest), plan.workload};
+  return std::min(target->convergence_delay(settings, surroundings_of(plan)), max_delay);
+}
 
 void check_target(const RunPlan& plan, const TargetManifest& manifest) {
   // Whether a program can be simulated is no question of a live run.
@@ -107,11 +131,7 @@ void check_target(const RunPlan& plan, const TargetManifest& manifest) {
                            "all reference systems");
   }
   if (target == nullptr || !target->check) return;
-  Surroundings around{
-      static_cast<std::size_t>(plan.nodes), {}, !traits_of(plan.backend).is_simulated};
-  for (const auto& [name, entry] : plan.workload_options.entries()) {
-    around.workload_options[name] = entry.value;
-  }
+  const Surroundings around = surroundings_of(plan);
   const NodeSettings settings{{}, target_options(plan, manifest), plan.workload};
   try {
     target->check(settings, around);

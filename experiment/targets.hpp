@@ -29,5 +29,8 @@ std::map<std::string, Value> target_options(const RunPlan& plan, const TargetMan
 // Throws UsageError for options that the target, one of the table above, cannot run with: alone,
 // together, or with so many nodes, this workload and these clocks. The same on every backend.
 void check_target(const RunPlan& plan, const TargetManifest& manifest);
+// How much longer than its manifest says a reference system may take to converge in this live run.
+// Throws what check_target does.
+std::chrono::milliseconds convergence_delay(const RunPlan& plan, const TargetManifest& manifest);
 
 }  // namespace faultrig

@@ -24,12 +24,14 @@ std::string path_to_any(const std::set<Value>& wanted, const Value& within) {
   return "";
 }
 
-// What lies between the method and {key}; empty if the path has no key.
-std::string path_before_key(const std::string& request) {
+// The path up to the end of the segment that has {key}; empty if it has no key.
+std::string path_to_key(const std::string& request) {
   const std::size_t begin = request.find(" /"), key = request.find("{key}");
   const bool is_in_path =
       begin < key && key != request.npos && request.find_first_of(" ?", begin + 1) > key;
-  return is_in_path ? strings::lower_case(request.substr(begin + 1, key - begin - 1)) : "";
+  if (!is_in_path) return "";
+  const std::size_t end = std::min(request.find_first_of(" ?/", key), request.size());
+  return strings::lower_case(request.substr(begin + 1, end - begin - 1));
 }
 
 }  // namespace
@@ -72,8 +74,15 @@ Completion structure_mistake(const Value& read, const std::set<Value>& written) 
   return mistake;
 }
 
+Completion initial_balances_mistake(std::size_t accounts, std::int64_t total,
+                                    const Value& balances) {
+  return wrong_shape(fmt::format("initial balances with a total of {} in the accounts 0 to {}",
+                                 total, accounts - 1),
+                     balances);
+}
+
 bool has_other_path(const std::string& read, const std::string& write) {
-  const std::string from = path_before_key(read), to = path_before_key(write);
+  const std::string from = path_to_key(read), to = path_to_key(write);
   const auto names = [](const std::string& path, std::initializer_list<const char*> verbs) {
     return std::ranges::any_of(
         verbs, [&](const char* verb) { return path.find(fmt::format("/{}/", verb)) != path.npos; });

@@ -22,6 +22,10 @@ Completion row_ids_mistake(std::int64_t skipped);
 // written values, if there is one.
 Completion structure_mistake(const Value& read, const std::set<Value>& written);
 
+// For a bank that did not begin with these accounts and this total.
+Completion initial_balances_mistake(std::size_t accounts, std::int64_t total,
+                                    const Value& balances);
+
 // Whether two HTTP templates, such as "GET /item/{key}" and "PUT /items/{key} {value}", seem meant
 // to name one resource and do not. Paths that name an operation, such as /get/{key}, differ on
 // purpose.

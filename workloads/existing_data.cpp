@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <chrono>
 #include <map>
 #include <optional>
 #include <set>
@@ -10,16 +11,18 @@
 #include <vector>
 
 #include "checkers/history/whole.hpp"
+#include "checkers/invariants/bank.hpp"
 #include "harness/generators/basics.hpp"
 #include "harness/generators/combinators.hpp"
 #include "harness/generators/run_facts.hpp"
 #include "harness/run/service.hpp"
 #include "workloads/application_replies.hpp"
+#include "workloads/parts.hpp"
 
 namespace faultrig {
 
 struct ExistingData {
-  enum class Kind { rows, count, keys };
+  enum class Kind { rows, count, keys, balances };
 
   Kind kind;
   bool has_templates;
@@ -35,6 +38,7 @@ struct ExistingData {
   std::int64_t highest_written = -1;
   std::int64_t initial_count = 0;
   bool has_values = false;          // some key had one before its first write
+  std::int64_t offset = 0;          // of the values of this run, once `has_values` is set
   std::set<Value> plain_keys = {};  // these were written before that was known
 
   bool is_shifted(const Value& key) const { return has_values && !plain_keys.contains(key); }
@@ -53,9 +57,18 @@ constexpr Duration busy_count_gap = std::chrono::seconds(2);
 // A key that cannot be read so many times in a row is written all the same.
 constexpr int key_was_read = 20;
 
-bool is_above_old_data(const Value& value) {
-  return value.is_integer() && value.as_integer() > unlikely_number &&
-         value.as_integer() <= 2 * unlikely_number;
+bool is_in_range_above(std::int64_t offset, const Value& value) {
+  return value.is_integer() && value.as_integer() >= offset &&
+         value.as_integer() - offset < unlikely_number;
+}
+
+// The old data may be that of an earlier run, with the same seed too. So the offset follows the
+// clock, within 32 bits, and avoids the value that was found.
+std::int64_t offset_beside(const Value& old) {
+  constexpr std::int64_t ranges = 2'000;
+  const auto now = std::chrono::system_clock::now().time_since_epoch() / std::chrono::seconds(1);
+  const std::int64_t offset = (1 + now % ranges) * unlikely_number;
+  return is_in_range_above(offset, old) ? offset + unlikely_number : offset;
 }
 
 Value with_field(const Value& body, const std::string& name, Value value) {
@@ -90,7 +103,7 @@ class WithoutExistingData final : public ClientCodec {
     if (!data_->is_shifted(key)) return body;
     for (const char* field : {"value", "from", "to"}) {
       if (!body.field_or_nil(field).is_integer()) continue;
-      body = with_field(body, field, body.integer_or(field, 0) + unlikely_number);
+      body = with_field(body, field, body.integer_or(field, 0) + data_->offset);
     }
     return body;
   }
@@ -152,7 +165,8 @@ class WithoutExistingData final : public ClientCodec {
     for (Value& row : rows) row = as_number_if_possible(row);
     if (!data_->is_final) note_rows(rows);
     std::erase_if(rows, [&](const Value& row) {
-      return data_->is_unknown ? !is_above_old_data(row) : data_->rows.contains(row);
+      return data_->is_unknown ? !is_in_range_above(unlikely_number + 1, row)
+                               : data_->rows.contains(row);
     });
     if (!rows.empty()) data_->skipped_element.reset();
     return {std::move(rows)};
@@ -184,14 +198,69 @@ class WithoutExistingData final : public ClientCodec {
     // `value_bytes` pads a number to a string, such as "42:kdhb".
     const bool is_padded = value.is_string() && value.as_string().find_first_of("123456789") == 0;
     if (value.is_list() || value.is_map() || is_padded) return value;
-    data_->has_values = data_->has_values || !data_->plain_keys.contains(key);
+    if (!data_->has_values && !data_->plain_keys.contains(key)) {
+      data_->has_values = true;
+      data_->offset = offset_beside(value);
+    }
     if (!data_->is_shifted(key)) return value;
-    return is_above_old_data(value) ? Value(value.as_integer() - unlikely_number) : Value();
+    return is_in_range_above(data_->offset, value) ? Value(value.as_integer() - data_->offset)
+                                                   : Value();
   }
 
   std::unique_ptr<ClientCodec> inner_;
   std::shared_ptr<ExistingData> data_;
 };
+
+class WithCheckedBalances final : public ClientCodec {
+ public:
+  WithCheckedBalances(std::unique_ptr<ClientCodec> inner, BankRules rules, bool has_templates)
+      : inner_(std::move(inner)), rules_(std::move(rules)), has_templates_(has_templates) {}
+
+  Value request(const Invocation& invocation) const override {
+    has_sent_transfer_ = has_sent_transfer_ || invocation.f != "read";
+    return inner_->request(invocation);
+  }
+  Completion reply(const Invocation& invocation, const Value& body) const override {
+    Completion completion = inner_->reply(invocation, body);
+    if (invocation.f != "read" || completion.outcome != Outcome::ok) return completion;
+    Value::Map balances = completion.value.as_map();
+    bool are_numbers = true;
+    for (auto& [account, balance] : balances) {
+      if (has_templates_) balance = as_number_if_possible(balance);
+      are_numbers = are_numbers && balance.is_integer();
+    }
+    completion.value = Value(std::move(balances));
+    // A bank may still be creating its accounts.
+    was_right_ = was_right_ || are_possible_balances(rules_, completion.value);
+    if (was_right_) return completion;
+    began_wrong_ = began_wrong_ || !has_sent_transfer_;
+    if (!are_numbers)
+      return wrong_shape("a whole number for each account", body.field_or_nil("balances"));
+    return began_wrong_
+               ? initial_balances_mistake(rules_.accounts.size(), rules_.total, completion.value)
+               : completion;
+  }
+  bool is_idempotent(const Invocation& invocation) const override {
+    return inner_->is_idempotent(invocation);
+  }
+
+ private:
+  std::unique_ptr<ClientCodec> inner_;
+  BankRules rules_;
+  bool has_templates_;
+  mutable bool has_sent_transfer_ = false, began_wrong_ = false, was_right_ = false;
+};
+
+std::unique_ptr<ClientCodec> codec_for(Workload& workload,
+                                       const std::shared_ptr<ExistingData>& data) {
+  for (const auto& checker : workload.checkers) {
+    if (const auto* const bank = dynamic_cast<const BankChecker*>(checker.get())) {
+      return std::make_unique<WithCheckedBalances>(std::move(workload.codec), bank->rules(),
+                                                   data->has_templates);
+    }
+  }
+  return std::make_unique<WithoutExistingData>(std::move(workload.codec), data);
+}
 
 // Makes the first reads one at a time, and then runs the load.
 class AfterFirstReads final : public Generator {
@@ -271,8 +340,10 @@ class AfterFirstReads final : public Generator {
 
   void give_up() {
     unread_.clear();
+    if (data_->kind == DataKind::balances) return;
     data_->is_unknown = data_->is_final = true;
     data_->has_values = data_->kind == DataKind::keys;
+    data_->offset = offset_beside(Value());
     if (data_->kind == DataKind::rows) data_->first_unused_element = unlikely_number + 1;
   }
 
@@ -298,6 +369,7 @@ class AfterFirstReads final : public Generator {
 std::optional<DataKind> kind_of_data(const std::string& workload) {
   if (workload == "set") return DataKind::rows;
   if (workload == "counter") return DataKind::count;
+  if (workload == "bank") return DataKind::balances;
   const bool has_keys = workload == "register" || workload == "delete" ||
                         workload == "causal_register" || workload == "session";
   return has_keys ? std::optional(DataKind::keys) : std::nullopt;
@@ -310,8 +382,8 @@ std::shared_ptr<const ExistingData> avoid_existing_data(const std::string& name,
   const std::optional<DataKind> kind = kind_of_data(name);
   if (!kind) return nullptr;
   auto data = std::make_shared<ExistingData>(
-      ExistingData{*kind, facts.has_templates, facts.reads_other_path && name == "register"});
-  workload.codec = std::make_unique<WithoutExistingData>(std::move(workload.codec), data);
+      ExistingData{*kind, facts.has_templates, facts.reads_other_path && kind == DataKind::keys});
+  workload.codec = codec_for(workload, data);
   workload.main = clients(std::make_unique<AfterFirstReads>(
       std::move(workload.main), data, facts, facts.has_templates && name == "register"));
   return data;
@@ -321,7 +393,7 @@ std::string describe_avoidance(const ExistingData& data) {
   if (data.is_unknown) {
     return fmt::format(
         "the first read never succeeded, so clients sent numbers above {}, and ignored any others",
-        unlikely_number);
+        data.has_values ? data.offset : unlikely_number);
   }
   if (data.initial_count != 0) {
     return fmt::format("the counter began at {}, which the history subtracts from each read",
@@ -331,7 +403,7 @@ std::string describe_avoidance(const ExistingData& data) {
   return fmt::format(
       "a key had a value before any write, so clients added {} to the values of new keys; the "
       "history shows any other value of those as null",
-      unlikely_number);
+      data.offset);
 }
 
 bool should_repeat_first_read(const Event& completion) {

@@ -135,6 +135,10 @@ Verdict not_judged(Verdict verdict, std::string why) {
 
 }  // namespace
 
+bool are_possible_balances(const BankRules& rules, const Value& balances) {
+  return !BankJudge(rules).problem_of(balances);
+}
+
 BankChecker::BankChecker(BankRules rules) : rules_(std::move(rules)) {
   std::sort(rules_.accounts.begin(), rules_.accounts.end());
 }

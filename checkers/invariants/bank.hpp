@@ -25,11 +25,15 @@ struct BankRules {
   bool may_overdraw = false;
 };
 
+// Whether a read may return these balances. Requires the accounts of the rules in order.
+bool are_possible_balances(const BankRules& rules, const Value& balances);
+
 class BankChecker final : public Checker {
  public:
   explicit BankChecker(BankRules rules);
   std::string name() const override { return "bank"; }
   Verdict check(const History& history, const CheckBudget& budget) const override;
+  const BankRules& rules() const { return rules_; }
 
  private:
   BankRules rules_;  // accounts in order

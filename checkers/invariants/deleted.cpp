@@ -144,7 +144,10 @@ class OneKey {
     }
     const Operation* gone = gone_.ended_before(read.invoked_at);
     const bool is_excused = has_unknown_deletion_ && !options_.linearizable;
-    if (gone == nullptr || is_excused || !all_ended_before(origins, gone->invoked_at)) return;
+    // Without a deletion, the read that found nothing is reported as a loss.
+    if (gone == nullptr || is_excused || emptied_.empty() ||
+        !all_ended_before(origins, gone->invoked_at))
+      return;
     tell(read, origins, *gone,
          fmt::format("{} found nothing where value {} had been, and {} showed it {}",
                      who_answered(*gone), read.output.to_string(), who_answered(read),
@@ -164,7 +167,7 @@ class OneKey {
   void tell_unexpected(const Operation& read) {
     ++totals_.unexpected;
     findings_.add("unexpected", object_.key, [&] {
-      return Told(fmt::format("{} showed value {}, which no client had begun to write",
+      return Told(fmt::format("{} showed value {}, which no client had written or was writing",
                               who_answered(read), read.output.to_string()),
                   std::vector<Operation>{read});
     });

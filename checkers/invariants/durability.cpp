@@ -18,7 +18,10 @@ class WriteOrder {
   explicit WriteOrder(const ObjectOperations& object) {
     std::map<std::pair<ProcessId, std::string>, const Operation*> latest;  // by client and node
     for (const Operation* operation : object.operations) {
-      if (operation->outcome == Outcome::fail) continue;
+      if (operation->outcome == Outcome::fail) {
+        if (operation->f == "write") failed_.emplace(operation->input, operation);
+        continue;
+      }
       may_be_deleted_ = may_be_deleted_ || operation->f == "delete";
       if (operation->f != "write") continue;
       const auto [entry, is_new] = by_value_.try_emplace(operation->input, Write{operation});
@@ -48,7 +51,10 @@ class WriteOrder {
       return true;
     }
     const auto found = by_value_.find(read.output);
-    if (found == by_value_.end()) return false;
+    if (found == by_value_.end()) {
+      findings.add("unexpected", read.key, [&] { return explain_unexpected(read); });
+      return true;
+    }
     const Write& write = found->second;
     if (!write.is_unique || !precedes_read(write.next)) return false;
     findings.add("lost write", read.key, [&] {
@@ -62,12 +68,22 @@ class WriteOrder {
   }
 
  private:
+  Told explain_unexpected(const Operation& read) const {
+    const std::string words =
+        fmt::format("in the end {} returned {}", who_answered(read), read.output.to_string());
+    const auto failed = failed_.find(read.output);
+    if (failed == failed_.end())
+      return Told(words + ", which no client wrote to this key", std::vector{read});
+    return Told(words + ", although that write had failed", std::vector{*failed->second, read});
+  }
+
   struct Write {
     const Operation* operation;
     const Operation* next = nullptr;  // acknowledged; set only if this one was too
     bool is_unique = true;
   };
   std::map<Value, Write> by_value_;
+  std::map<Value, const Operation*> failed_;
   const Operation* first_acknowledged_ = nullptr;
   bool may_be_deleted_ = false;
 };

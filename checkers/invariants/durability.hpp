@@ -6,6 +6,7 @@
 //   lost         the read is empty, although a write was acknowledged and nothing may delete it
 //   lost write   it returns a value that the same client, through the same node, has since
 //                overwritten with an acknowledged write
+//   unexpected   it returns a value of no write, or of one that definitely failed
 //
 // Source: Kingsbury, "Jepsen: Cassandra" (2013), on last-write-wins with skewed clocks.
 // Cost: O(n log n).

@@ -150,6 +150,19 @@ bool is_lock_error(const CrashReport& report) {
   return names_one(report.message) || names_one(report.root_cause);
 }
 
+// A frame of a stack that a program or its runtime prints before it aborts, or a heading of one.
+bool is_part_of_stack(std::string_view line) {
+  const auto is_digit = [](unsigned char c) { return std::isdigit(c) != 0; };
+  const std::size_t end = line.find_last_not_of(") \t\r");
+  if (end == line.npos) return true;
+  const bool has_location =
+      is_digit(line[end]) &&
+      contains_any(
+          line, {".js:", "node:", ".c:", ".cc:", ".cpp:", ".h:", ".rs:", ".go:", ".py:", ".rb:"});
+  return has_location || line.starts_with(' ') || line.starts_with('\t') || line == "FROM" ||
+         contains_any(line, {"0x", "tack trace", "acktrace", "faultrig: fatal signal"});
+}
+
 bool mentions_port_in_use(std::string_view line) {
   return contains_any(line, {"ddress already in use", "EADDRINUSE", "eaddrinuse"});
 }
@@ -380,10 +393,13 @@ ProcessLog::Outcome ProcessLog::explain_exit(std::string_view how, Time at,
     }
   }
   if (is_bare_abort) {  // C has no exceptions: a program prints the error and aborts
-    const auto last = recent_.end() - std::min(std::ssize(recent_), std::ptrdiff_t{context_lines});
-    const bool names_disk_error = std::any_of(last, recent_.end(), [&](const Line& line) {
-      return line.at + report_window >= at && mentions_disk_error(line.text);
-    });
+    bool names_disk_error = false;
+    std::size_t lines = 0;
+    for (auto line = recent_.rbegin(); line != recent_.rend() && lines < context_lines; ++line) {
+      names_disk_error =
+          names_disk_error || (line->at + report_window >= at && mentions_disk_error(line->text));
+      if (!is_part_of_stack(line->text)) ++lines;
+    }
     if (faults.disk_failed && names_disk_error) return outcome(ExitCause::disk_fault);
   }
   Crash crash = crash_of(report.value_or(CrashReport()));

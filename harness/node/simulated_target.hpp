@@ -73,6 +73,8 @@ struct Surroundings {
   std::size_t nodes = 0;
   std::map<std::string, Value> workload_options;  // as the plan says them; no defaults
   bool is_live = false;                           // the verdict rests on what clients see
+  std::chrono::milliseconds latency{};            // that the plan adds to each message
+  std::int64_t max_operations = 0;                // that the clients may send, roughly
 };
 
 struct SimulatedTarget {
@@ -82,6 +84,10 @@ struct SimulatedTarget {
   // Throws UsageError for options that no cluster of this kind can run with, on whatever backend:
   // asked before anything is started.
   std::function<void(const NodeSettings&, const Surroundings&)> check;
+  // What a live run adds to [convergence] for options that are slower than the defaults. May be
+  // empty.
+  std::function<std::chrono::milliseconds(const NodeSettings&, const Surroundings&)>
+      convergence_delay;
   // May be empty: a target without invariants.
   std::function<std::unique_ptr<ClusterObserver>(const NodeSettings&)> make_observer;
   // How long the nodes are left alone at the end of a run before at_rest; 0: it is not called.

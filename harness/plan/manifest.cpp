@@ -108,6 +108,10 @@ TimePromise read_promise(const Options& table, const TargetManifest& manifest) {
     return {"", 0, read_length(table, "within", {})};
   }
   TimePromise promise{table.text("unit", ""), table.integer("within", 0, 0, 1'000'000)};
+  if (promise.unit.empty() && promise.within > 0) {
+    throw table.error("within", fmt::format("`{}.within` has no unit", table.table()),
+                      fmt::format("write a time, such as within = \"{}s\"", promise.within));
+  }
   if (promise.unit.empty()) return promise;
   const auto& options = manifest.options.entries();
   const auto unit = options.find(promise.unit);

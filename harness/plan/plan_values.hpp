@@ -81,7 +81,7 @@ inline constexpr PlanField plan_fields[] = {
     {"run", "progress_ms", "", &PlanValues::progress, "", 0, day_in_ms},
     {"run", "converge_ms", "", &PlanValues::convergence, "", 0, day_in_ms},
     {"run", "latency_ms", "--latency", &PlanValues::latency,
-     "Extra latency for messages between nodes, and to and from services", 0, day_in_ms},
+     "Extra latency for messages between nodes, and with Maelstrom's services", 0, day_in_ms},
     {"run", "settle_ms", "--settle", &PlanValues::settle,
      "How long the cluster may take to recover after faults are healed", 1, day_in_ms},
     {"run", "capture", "--capture", &PlanValues::capture, "Capture all packets in capture.pcapng"},

@@ -409,7 +409,12 @@ class RunInProgress {
       }
       return true;
     };
+    // Replicas can be compared only if each is read.
+    const bool lacks_clients = !parts_.is_simulated && plan_.convergence.count() > 0 &&
+                               plan_.clients < plan_.nodes && plan_.workload_script.empty();
+    if (lacks_clients) interpreter_->ask_in_turn(nodes_with_clients());
     attempt([&] { drive(time_limit(length, parts_.final, more, goes_on)); });
+    if (lacks_clients) interpreter_->ask_in_turn({});
     record_.recovered = history_->first_ok();
     record_.final_reads = last_word_.record();
   }

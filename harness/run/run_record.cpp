@@ -235,6 +235,7 @@ static void list_fields(StoredFields& fields, RunRecord& record) {
   fields("warnings", record.warnings);
   if (fields.is_reading() || record.has_empty_data) fields("has_empty_data", record.has_empty_data);
   fields.unless_empty("discarded_file", record.discarded_file);
+  fields.unless_empty("shared_file", record.shared_file);
   fields("interrupted", record.interrupted);
   fields("saw_enough", record.saw_enough);
   fields("environment_error", record.environment_error);

@@ -61,6 +61,7 @@ struct CatchUpRecord {
     std::optional<std::int64_t> position;  // nothing: it never reported one
     Time reported{};                       // when it first had that position
     bool has_logged_snapshot = false;      // since then, and one that covers the goal
+    bool may_be_buffered = false;          // its log has never advanced by less than the node lags
   };
 
   Duration timeout{};
@@ -245,6 +246,8 @@ struct RunRecord {
   bool reads_at_end = true;       // the workload has final reads, by which recovery is measured
   bool has_empty_data = false;  // no node had a file in {data} at the end, as far as that is known
   std::string discarded_file;   // then, one that a kill removed from a node's /tmp; may be empty
+  std::string
+      shared_file;  // a database that concurrent runs have used (experiment/shared_data.hpp)
   std::optional<Time> recovered;  // first successful operation after healing
   std::optional<Time> ended;
 

@@ -4,6 +4,7 @@
 #include <iterator>
 
 #include "checkers/history/short_text.hpp"
+#include "checkers/history/whole.hpp"
 #include "harness/faults/fault_catalog.hpp"
 #include "harness/node/message.hpp"
 #include "harness/stored_fields.hpp"
@@ -167,6 +168,19 @@ bool is_refusal(std::string_view error) {
   return std::any_of(std::begin(codes), std::end(codes), [&](ErrorCode code) {
     return word == error_name(static_cast<std::int64_t>(code));
   });
+}
+
+bool says_unavailable(std::string_view error) {
+  constexpr std::string_view signs[] = {
+      "LOADING",  "READONLY",  "CLUSTERDOWN",         "MASTERDOWN", "MISCONF",   "NOREPLICAS",
+      "TRYAGAIN", "read-only", "the database system", "too many c", "Too many c"};
+  return std::ranges::any_of(signs, [&](auto sign) { return error.find(sign) != error.npos; });
+}
+
+int http_status_in(std::string_view error) {
+  constexpr std::string_view prefix = ": status ";
+  error.remove_prefix(error_word(error).size());
+  return error.starts_with(prefix) ? whole<int>(error.substr(prefix.size(), 3)).value_or(0) : 0;
 }
 
 std::string awaited_effect(const std::vector<std::string>& words,

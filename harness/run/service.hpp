@@ -91,6 +91,10 @@ std::optional<TransportFailure> transport_failure_of(std::string_view error);
 // Whether the node did no work for the client: nothing was sent, the connection broke, or the node
 // said that it cannot serve. A timeout is no refusal, nor is an answer such as "another value".
 bool is_refusal(std::string_view error);
+// Whether the error is one with which Redis and SQL servers refuse a request whatever it asks for.
+bool says_unavailable(std::string_view error);
+// The status in an error of the HTTP client, or 0.
+int http_status_in(std::string_view error);
 
 // Whether a run should go on since faults that its plan asks for have had no effect yet.
 

@@ -7,7 +7,6 @@
 #include <cerrno>
 #include <cstring>
 
-#include "checkers/history/whole.hpp"
 #include "harness/client.hpp"
 #include "harness/node/message.hpp"
 #include "harness/plan/clock_speed.hpp"
@@ -32,13 +31,6 @@ enum class FailureKind {
   refused,      // the system says that the request itself is wrong
   unreadable,   // the response is not what the client expects
 };
-
-// The status in an error of the HTTP client, or 0.
-int http_status_in(std::string_view error) {
-  constexpr std::string_view prefix = ": status ";
-  error.remove_prefix(error_word(error).size());
-  return error.starts_with(prefix) ? whole<int>(error.substr(prefix.size(), 3)).value_or(0) : 0;
-}
 
 bool has_error_code(std::string_view error, std::initializer_list<ErrorCode> codes) {
   return std::ranges::any_of(codes, [&](ErrorCode code) {
@@ -81,6 +73,14 @@ bool has_user_setup(const RunPlan& plan, const TargetManifest& manifest) {
 std::string advice_on_error(const std::string& error, const std::string& operation, bool is_http) {
   const auto says = [&](std::string_view words) { return error.find(words) != std::string::npos; };
   if (says("expected a number")) return "Set `client.answer` to the field that holds the value.";
+  if (says("initial balances")) {
+    return "Number the accounts from 0, and set `workload.accounts` and `workload.total` to what "
+           "the bank starts with.";
+  }
+  if (says("for each account")) {
+    return "Return the balances as a list or by account. Over HTTP, `client.answer` can select "
+           "them, as in \"*.balance\".";
+  }
   if (says("from another path")) return "Check that both requests address the same data.";
   if (says("row IDs")) {
     return "Have `client.read` and `client.answer` return the column or field that holds "

@@ -7,6 +7,7 @@
 
 #include "checkers/strings.hpp"
 #include "harness/run/run_record.hpp"
+#include "harness/run/service.hpp"
 
 namespace faultrig {
 namespace {
@@ -19,6 +20,13 @@ bool is_out_of_capacity(const Event& event) {
   return std::ranges::any_of(signs, [&](auto sign) { return error.find(sign) != error.npos; });
 }
 
+// Unlike a conflict or a lack of funds, such a rejection has nothing to do with the update.
+bool refuses_every_update(const Event& event) {
+  const std::string error = event.error.value_or("");
+  constexpr int statuses[] = {401, 403, 405, 423};
+  return says_unavailable(error) || std::ranges::count(statuses, http_status_in(error)) > 0;
+}
+
 }  // namespace
 
 void UpdateRecovery::see(const Event& event, Period period, const ClientCodec& codec) {
@@ -29,7 +37,8 @@ void UpdateRecovery::see(const Event& event, Period period, const ClientCodec& c
   }
   if (updating_.erase(event.process) == 0) return;
   if (period == Period::after_healing) {
-    if (shows_service(event) || is_out_of_capacity(event)) served_after_healing_.insert(event.node);
+    if ((shows_service(event) && !refuses_every_update(event)) || is_out_of_capacity(event))
+      served_after_healing_.insert(event.node);
   } else if (event.type == EventType::ok) {
     ever_served_.insert(event.node);
     if (period == Period::before_faults) served_before_faults_.insert(event.node);

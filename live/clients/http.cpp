@@ -168,6 +168,7 @@ class HttpConversation final : public Conversation {
     HttpRequest request = first;
     std::vector<Value::List> pages;
     std::set<std::string> visited;
+    const std::uint64_t version = templates_->pages->version();
     while (true) {
       const HttpAnswer answer = co_await fetch_value(node, request);
       const Value body = answer_of("read", answer);
@@ -183,7 +184,7 @@ class HttpConversation final : public Conversation {
       pages_read_ = pages.size();
       co_await wire_.connect(address);
     }
-    const Value elements = templates_->pages->join(std::move(pages));
+    const Value elements = templates_->pages->join(std::move(pages), version);
     co_return workload_answer(settings_.workload, "read", elements);
   }
 

@@ -74,8 +74,9 @@ std::string next_page_of(const HttpAnswer& answer, const std::string& target) {
   return url.starts_with('?') ? path + url : path.substr(0, path.rfind('/') + 1) + url;
 }
 
-Value::List PageJoiner::join(std::vector<Value::List> pages) {
-  const bool is_stable = pages == previous_;
+Value::List PageJoiner::join(std::vector<Value::List> pages, std::uint64_t version_at_start) {
+  if (pages != previous_) ++version_;
+  const bool is_stable = version_ == version_at_start;
   Value::List elements;
   std::set<Value> on_earlier_pages;
   for (const Value::List& page : pages) {

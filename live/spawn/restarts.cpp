@@ -25,12 +25,34 @@ bool append_text(const Descriptor& file, const std::string& text) {
 }
 
 // Runtimes unpack libraries and keep caches in /tmp, and programs put their logs and locks there.
+// Processes share memory through /dev/shm.
 bool looks_like_data(const std::string& path) {
   const auto has = [&](std::string_view part) { return path.find(part) != std::string::npos; };
   if (has("hsperfdata") || has("-cache") || has("__pycache__") || has("/tmp/.")) return false;
+  if (has("/shm/sem.") || has("/shm/psm_") || has("/shm/PostgreSQL.")) return false;
   if (path.ends_with(".log")) return has("wal") || has("journal") || has("data");
   constexpr std::string_view endings[] = {".pid", ".lock", ".lck", ".so", ".jar", ".conf", ".out"};
   return std::ranges::none_of(endings, [&](auto ending) { return path.ends_with(ending); });
+}
+
+// Empty if there is none.
+std::string find_data_in(const char* folder) {
+  struct stat top {};
+  if (::stat(folder, &top) != 0) return "";
+  std::error_code error;
+  fs::recursive_directory_iterator entry(folder, error);
+  for (int seen = 0; !error && entry != end(entry) && seen < max_temporary_entries; ++seen) {
+    std::string path = entry->path();
+    struct stat about {};
+    // What the node shares with the host is on another file system.
+    if (::lstat(path.c_str(), &about) != 0 || about.st_dev != top.st_dev) {
+      entry.disable_recursion_pending();
+    } else if (S_ISREG(about.st_mode) && about.st_size > 0 && looks_like_data(path)) {
+      return path;
+    }
+    entry.increment(error);
+  }
+  return "";
 }
 
 }  // namespace
@@ -54,22 +76,13 @@ void RestartNotes::skip_earlier_pids() const {
 }
 
 void RestartNotes::note_temporary_data() const {
-  struct stat temporary {};
-  if (!node_folder_.is_open() || ::stat("/tmp", &temporary) != 0) return;
-  std::error_code error;
-  fs::recursive_directory_iterator entry("/tmp", error);
-  for (int seen = 0; !error && entry != end(entry) && seen < max_temporary_entries; ++seen) {
-    const std::string path = entry->path();
-    struct stat about {};
-    // What the node shares with the host is on another file system.
-    if (::lstat(path.c_str(), &about) != 0 || about.st_dev != temporary.st_dev) {
-      entry.disable_recursion_pending();
-    } else if (S_ISREG(about.st_mode) && about.st_size > 0 && looks_like_data(path)) {
-      const int flags = O_CREAT | O_EXCL | O_WRONLY | O_CLOEXEC;
-      append_text(Descriptor(::openat(node_folder_.get(), discarded_file_note, flags, 0644)), path);
-      return;
-    }
-    entry.increment(error);
+  if (!node_folder_.is_open()) return;
+  for (const char* folder : {"/tmp", "/dev/shm", "/run"}) {
+    const std::string path = find_data_in(folder);
+    if (path.empty()) continue;
+    const int flags = O_CREAT | O_EXCL | O_WRONLY | O_CLOEXEC;
+    append_text(Descriptor(::openat(node_folder_.get(), discarded_file_note, flags, 0644)), path);
+    return;
   }
 }
 

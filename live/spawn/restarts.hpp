@@ -18,8 +18,8 @@ class RestartNotes {
   // In the first process of a PID namespace: makes later processes get other IDs than after the
   // node's earlier starts, if the kernel allows that. It affects only this namespace.
   void skip_earlier_pids() const;
-  // Before a kill: names a file of the node's private /tmp that looks like data, if there is one,
-  // in `discarded_file_note` (harness/stored_files.hpp).
+  // Before a kill: names a file of the node's private /tmp, /dev/shm or /run that looks like data,
+  // if there is one, in `discarded_file_note` (harness/stored_files.hpp).
   void note_temporary_data() const;
 
  private:

@@ -68,7 +68,7 @@ constexpr std::array<Meaning, 43> meanings = {{
     {"long-fork", "All readers see independent writes in one order."},
     {"cart", "An item that was added to a cart and never removed is still there at the end."},
     {"durability", "An acknowledged write is kept until a later one replaces it."},
-    {"deleted", "What was deleted stays deleted."},
+    {"deleted", "What was deleted stays deleted, and nothing else disappears."},
     {"convergence", "Once the faults are healed, the nodes converge within the time limit."},
     {"progress", "A healthy majority serves its clients within the time limit."},
     {"invariants",

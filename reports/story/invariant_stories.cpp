@@ -389,7 +389,10 @@ void tell_of(const BrokenBank& evidence, const Verdict& /*verdict*/, const Repor
   const Operation& first = evidence.first.read;
   chapter.headline =
       title_of(evidence.first) + (first.node.empty() ? "" : ", returned by " + first.node);
-  chapter.pitfall = pitfall_of_totals();
+  using enum BrokenBank::Kind;
+  if (evidence.first.kind != not_balances && evidence.first.kind != unknown_account) {
+    chapter.pitfall = pitfall_of_totals();
+  }
   const std::array<std::pair<const char*, const BrokenBank::BadRead*>, 3> reads = {
       {{"First", &evidence.first}, {"Worst", &evidence.worst}, {"Last", &evidence.last}}};
   for (const auto& [which, bad] : reads) {

@@ -282,10 +282,22 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
     return one.checker == checks::activity && one.why.cause == UnknownCause::nothing_shown;
   };
   const bool is_about_reads = verdict.checker == "linearizable" || verdict.checker == "counter" ||
-                              verdict.checker.starts_with("set");
+                              verdict.checker.starts_with("set") || verdict.checker == "deleted" ||
+                              verdict.checker == "durability" ||
+                              verdict.checker.starts_with("causal");
   if (is_about_reads && std::ranges::any_of(report.verdicts, saw_no_write)) {
     return "No read returned any value that was written. Either the system keeps no writes, or "
            "the requests under [client] have a wrong field, path or query.";
+  }
+  const auto* const broken = std::get_if<BrokenProperties>(&verdict.evidence);
+  if (verdict.checker == "counter" && broken != nullptr && !broken->findings.empty()) {
+    const std::vector<FaultRecord>& faults = report.record->faults;
+    const auto precedes_faults = [&](const Operation& operation) {
+      return faults.empty() || ended_at(operation) < faults.front().started;
+    };
+    if (!std::ranges::all_of(broken->findings.front().operations, precedes_faults)) return "";
+    return "No fault was needed. Either the system counts wrongly, or the requests under [client] "
+           "have a wrong field or query.";
   }
   if (verdict.checker != "unique-ids") return "";
   std::set<Value> ids;

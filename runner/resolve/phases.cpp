@@ -87,7 +87,11 @@ void leave_out_idle(RunPlan& plan) {
 // simulated network slow, each round takes a question and an answer more.
 std::chrono::milliseconds delay_of(const TimePromise& promise, const RunPlan& plan) {
   const auto sim = plan.backend_options.find("sim");
-  if (!traits_of(plan.backend).is_simulated || sim == plan.backend_options.end()) return {};
+  if (!traits_of(plan.backend).is_simulated) {
+    return std::min<std::chrono::milliseconds>(2 * plan.latency * promise.within,
+                                               std::chrono::hours(1));
+  }
+  if (sim == plan.backend_options.end()) return {};
   const std::int64_t latency_us =  // what is out of bounds is refused elsewhere
       std::clamp<std::int64_t>(sim->second.integer("latency_max_us", 0, INT64_MIN, INT64_MAX), 0,
                                day_in_ms);
@@ -339,7 +343,7 @@ void fill_in(Experiment& experiment, PlanSource source, std::uint64_t fresh_seed
   if (traits_of(plan.backend).is_simulated && !settles_progress) promise_progress(plan, manifest);
   promise_convergence(plan, manifest);
   if (!is_given && plan.convergence.count() > 0) {
-    plan.convergence += delay_of(manifest.convergence, plan);
+    plan.convergence += delay_of(manifest.convergence, plan) + convergence_delay(plan, manifest);
   }
 }
 

@@ -26,6 +26,13 @@ SimulatedTarget simulated_target() {
   SimulatedTarget target =
       simulated_target_of<CausalNode, Invariants>("causal_kv", config_options(), bugs_named);
   target.topics = topics_of;
+  // A node that has missed every write gets one batch in each round.
+  target.convergence_delay = [](const NodeSettings& settings, const Surroundings& around) {
+    const auto config = config_from(settings, config_options(), "causal_kv");
+    if (config.batch_writes >= decltype(config)().batch_writes) return std::chrono::milliseconds();
+    return (std::chrono::milliseconds(config.sync_ms) + 2 * around.latency) *
+           (around.max_operations / config.batch_writes);
+  };
   return target;
 }
 

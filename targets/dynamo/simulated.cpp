@@ -46,6 +46,15 @@ static void check(const NodeSettings& settings, const Surroundings& around) {
     throw UsageError(fmt::format("workload `{}` cannot read sets or siblings", settings.workload),
                      "use conflict = \"lww\", or the workload `cart` with conflict = \"merge\"");
   }
+  constexpr std::int64_t usual_round_trip_ms = 20;
+  const bool may_read_substitutes =
+      config.quorum == Quorum::sloppy && config.r == 1 && config.n < nodes;
+  if (around.is_live && may_read_substitutes &&
+      config.hint_ms < 2 * around.latency.count() + usual_round_trip_ms) {
+    throw UsageError(
+        "with r = 1 and hint_ms below a round trip, nodes that lack a key answer its reads",
+        "raise target.hint_ms, or use r = 2");
+  }
   const auto cas = around.workload_options.find("cas_weight");
   const bool has_cas = cas == around.workload_options.end() || cas->second != Value(0);
   if (settings.workload == "register" && has_cas) {
@@ -65,6 +74,12 @@ static std::vector<std::string> topics_of(std::string_view, const Value& body) {
 SimulatedTarget simulated_target() {
   auto target = simulated_target_of<DynamoNode, Invariants>("dynamo", config_options(), bugs_named);
   target.check = check;
+  target.convergence_delay = [](const NodeSettings& settings, const Surroundings&) {
+    constexpr int deliveries = 3;  // one may be under way, and one may meet a broken connection
+    const DynamoConfig config = config_from(settings, config_options(), "dynamo");
+    return std::chrono::milliseconds(
+        deliveries * std::max<std::int64_t>(config.handoff_ms - DynamoConfig().handoff_ms, 0));
+  };
   target.topics = topics_of;
   return target;
 }

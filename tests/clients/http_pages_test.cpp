@@ -26,8 +26,11 @@ TEST(HttpPages, the_next_page_is_on_the_same_node) {
 
 TEST(HttpPages, a_repeat_on_two_pages_counts_once_the_list_is_stable) {
   PageJoiner joiner;
-  EXPECT_EQ(joiner.join({{3, 3, 2}, {2, 1}}), (Value::List{3, 3, 2, 1}));
-  EXPECT_EQ(joiner.join({{3, 3, 2}, {2, 1}}), (Value::List{3, 3, 2, 2, 1}));
+  const auto before = joiner.version();
+  EXPECT_EQ(joiner.join({{3, 3, 2}, {2, 1}}, before), (Value::List{3, 3, 2, 1}));
+  // A concurrent read may have seen the same insert.
+  EXPECT_EQ(joiner.join({{3, 3, 2}, {2, 1}}, before), (Value::List{3, 3, 2, 1}));
+  EXPECT_EQ(joiner.join({{3, 3, 2}, {2, 1}}, joiner.version()), (Value::List{3, 3, 2, 2, 1}));
 }
 
 }  // namespace

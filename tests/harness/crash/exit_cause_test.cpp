@@ -352,6 +352,12 @@ TEST(ExitCause, stopping_on_a_disk_error_is_the_same_in_every_language) {
       "{ code: 5, message: \"Input/output error\" }\n";
   const std::pair<std::string, std::string> stops[] = {
       {"fsync: Input/output error\n", "signal 6"},
+      {"fsync: Input/output error\n./kv(+0x12)[0x5512]\n./kv(+0x34)[0x5534]\n"
+       "libc.so.6(+0x27)[0x7f27]\n./kv(+0x56)[0x5556]\n",
+       "signal 6"},
+      {"Uncaught Error: EIO: i/o error, write\n\nFROM\nput (/kv.js:10:18)\nend (/kv.js:35:1)\n"
+       "IncomingMessage.emit (node:events:524:28)\n",
+       "signal 5"},
       {"fsync: Input/output error\nfaultrig: fatal signal 6\nfaultrig: at f+0x1 (kv)\n",
        "signal 6"},
       {cpp_uncaught("std::system_error", "fsync: Input/output error"), "signal 6"},

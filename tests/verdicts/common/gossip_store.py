@@ -1,6 +1,7 @@
 """An eventually consistent store: `gossip_store.py NODE PEERS MODE GOSSIP_SECONDS`.
 
-Modes: `correct`; `seeded` holds old data; `memory` forgets everything when it is killed.
+Modes: `correct`; `seeded` holds old data; `memory` forgets everything when it is killed; `garbles`
+changes values; `denies` reports writes as failed; in `deaf`, n3 finds no key.
 """
 import asyncio
 import json
@@ -22,8 +23,13 @@ def merge(entries):
 def answer(request):
     key = str(request["key"])
     if request["type"] == "read":
-        return {"type": "read_ok", "value": items.get(key, [0, "", None])[2]}
+        value = None if (mode, node) == ("deaf", "n3") else items.get(key, [0, "", None])[2]
+        return {"type": "read_ok", "value": value}
+    if mode == "garbles":
+        request["value"] = -request["value"]
     merge({key: [items.get(key, [0])[0] + 1, node, request.get("value")]})
+    if mode == "denies" and request["value"] % 2:
+        return {"type": "error", "code": 11}
     return {"type": request["type"] + "_ok"}
 
 

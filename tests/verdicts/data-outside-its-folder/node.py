@@ -4,6 +4,7 @@ import sys
 
 import register_store
 
-register_store.data = {"tmp": "/tmp/store", "var": "/var/tmp/store"}[sys.argv[2]]
+folders = {"tmp": "/tmp", "shm": "/dev/shm", "var": "/var/tmp"}
+register_store.data = folders[sys.argv[2]] + "/store"
 os.makedirs(register_store.data, exist_ok=True)
 register_store.serve()

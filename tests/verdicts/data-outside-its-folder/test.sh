@@ -3,6 +3,8 @@
 require python3
 expect_exit 2 faultrig run --plan plan.toml --set target.mode=tmp
 expect_output 'seems to keep its data in /tmp/store/log'
+expect_exit 2 faultrig run --plan plan.toml --set target.mode=shm
+expect_output 'seems to keep its data in /dev/shm/store/log'
 expect_exit 0 faultrig run --plan plan.toml --set target.mode=var
 [ -w /dev/fuse ] || exit 77
 sed -i s/kill-one/power-one/ plan.toml

@@ -7,6 +7,8 @@ from web import serve
 
 mode, lock = sys.argv[1], threading.Lock()
 items = {"1": 3, "4": 2} if mode in ("seeded", "warms-up") else {}
+if mode == "earlier-run":
+    items = {str(key): 1000000 + key % 5 for key in range(100)}
 if mode == "later-keys":
     items = {str(key): 2 for key in range(2, 100)}
 count, started = 42, time.monotonic()
@@ -15,7 +17,7 @@ count, started = 42, time.monotonic()
 def route(method, path):
     global count
     _, key, *argument = path.split("/")
-    if key == "old":
+    if key == "old" or key.endswith(".json"):
         return 404, "no such route"
     if mode == "warms-up" and method == "GET" and time.monotonic() < started + 1.5:
         return 503, "loading"

@@ -10,3 +10,4 @@ expect_exit 1 "${run[@]}" --set target.mode=constant
 expect_exit 0 "${run[@]}" -w counter --set target.mode=text --set workload.consistency=linearizable --set 'client.read=GET /count' --set 'client.add=PUT /count/{delta}'
 expect_output 'the counter began at 42'
 expect_exit 0 "${run[@]}" --set target.mode=later-keys
+expect_exit 0 "${run[@]}" --set target.mode=earlier-run

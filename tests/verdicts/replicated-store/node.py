@@ -3,12 +3,13 @@ import json
 import os
 import sys
 import threading
+import time
 from urllib.request import Request, urlopen
 
 from web import serve
 
 node, mode = sys.argv[1:]
-lock, errors = threading.Lock(), []
+lock, first_request, errors = threading.Lock(), threading.Lock(), []
 is_restarted = os.path.exists("journal")
 journal = open("journal", "a+", buffering=1)
 journal.seek(0)
@@ -19,6 +20,14 @@ if mode == "candidates":
 if mode == "snapshot":
     by_snapshot = "applied index 4\ninstalled snapshot: index=9"
     print(by_snapshot if node == "n3" else "applied index 9", flush=True)
+
+
+def log_positions():
+    """n3 logs one batch less than the others. Only if it is stuck is its log unbuffered."""
+    for batch in [range(1, 2)] * (mode == "stuck") + [range(2, 22), range(22, 42)]:
+        time.sleep(0.4)
+        if node != "n3" or batch[0] < 22:
+            print("\n".join(f"applied index {index}" for index in batch), flush=True)
 
 
 def forward(method, path):
@@ -33,12 +42,14 @@ def forward(method, path):
 
 
 def route(method, path):
+    if mode in ("buffered", "stuck") and first_request.acquire(blocking=False):
+        threading.Thread(target=log_positions).start()
     if node != "n1":
         return forward(method, path)
     _, key, *value = path.split("/")
     if method == "PUT":
-        if mode == "read-only-after-restart" and is_restarted:
-            return 500, "the log is closed"
+        if mode.endswith("-after-restart") and is_restarted:
+            return {"forbidden": 403, "unauthorized": 401}.get(mode.split("-")[0], 500), "closed"
         with lock:
             print(key, value[0], file=journal)
             items[key] = value[0]

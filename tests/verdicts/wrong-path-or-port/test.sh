@@ -4,6 +4,8 @@ require python3
 run=(faultrig run ./target.toml --faults none --duration 1s --rate 100 --seed 1)
 expect_exit 3 "${run[@]}" --set target.mode=strict --set 'client.read=GET /old/{key}'
 expect_output 'from another path'
+expect_exit 3 "${run[@]}" --set target.mode=strict --set 'client.read=GET /{key}.json'
+expect_output 'from another path'
 expect_exit 3 faultrig run ./target.toml --set 'client.write=PATCH /{key}/{value}'
 expect_output 'status 501'
 expect_exit 3 "${run[@]}" --set client.port=8081 --settle 1s

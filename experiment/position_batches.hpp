@@ -1,0 +1,52 @@
+// Tells a replica that has stayed behind from one whose log is buffered. Such a log arrives in
+// batches of many lines and never in small ones, and holds back about one batch.
+//
+// Cost: constant for each line.
+#pragma once
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <optional>
+
+#include "checkers/history/event.hpp"
+
+namespace faultrig {
+
+class PositionBatches {
+ public:
+  // For each position in one node's log, with the time at which it was read.
+  void take(std::int64_t position, Time now) {
+    if (last_line_ && now - *last_line_ > max_gap) {
+      smallest_ = smallest();
+      current_ = {};
+    }
+    if (last_line_) current_.advance += std::max(static_cast<double>(position) - position_, 0.0);
+    ++current_.lines;
+    position_ = static_cast<double>(position);
+    last_line_ = now;
+  }
+
+  // Whether the node may have reached the goal without its log showing that.
+  bool may_hide(std::int64_t goal) const {
+    const Batch batch = smallest();
+    return batch.lines >= min_lines && static_cast<double>(goal) - position_ <= 2 * batch.advance;
+  }
+
+ private:
+  struct Batch {
+    std::int64_t lines = 0;
+    double advance = 0;
+  };
+  static constexpr Duration max_gap = std::chrono::milliseconds(20);
+  static constexpr std::int64_t min_lines = 5;
+
+  Batch smallest() const { return smallest_ && smallest_->lines < current_.lines ? *smallest_ : current_; }
+
+  Batch current_ = {0, 0};
+  std::optional<Batch> smallest_;  // of those before it
+  std::optional<Time> last_line_;
+  double position_ = 0;
+};
+
+}  // namespace faultrig

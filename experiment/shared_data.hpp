@@ -1,0 +1,33 @@
+// Finds concurrent runs of one manifest whose nodes write to one database beside it. Each run then
+// reads the updates of the others, so its anomalies say nothing about the system.
+//
+// Every run holds a read lock on its manifest, and looks for those of others four times a second.
+#pragma once
+
+#include <filesystem>
+#include <vector>
+
+#include "harness/descriptor.hpp"
+#include "harness/plan/manifest.hpp"
+#include "harness/run/run_observer.hpp"
+
+namespace faultrig {
+
+class SharedDataWatch final : public RunObserver {
+ public:
+  explicit SharedDataWatch(const TargetManifest& manifest);
+  void follow(RunParts& parts, RunCallbacks& callbacks) override;
+  // Sets `shared_file`.
+  void note_in(RunRecord& record) override;
+
+ private:
+  void look_for_other_runs();
+
+  Descriptor manifest_;
+  std::vector<std::filesystem::path> folders_;
+  std::filesystem::file_time_type started_ = std::filesystem::file_time_type::clock::now();
+  Time next_look_{};
+  bool has_overlapped_ = false;
+};
+
+}  // namespace faultrig
