@@ -41,7 +41,9 @@ class PositionBatches {
   static constexpr Duration max_gap = std::chrono::milliseconds(20);
   static constexpr std::int64_t min_lines = 5;
 
-  Batch smallest() const { return smallest_ && smallest_->lines < current_.lines ? *smallest_ : current_; }
+  Batch smallest() const {
+    return smallest_ && smallest_->lines < current_.lines ? *smallest_ : current_;
+  }
 
   Batch current_ = {0, 0};
   std::optional<Batch> smallest_;  // of those before it

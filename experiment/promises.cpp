@@ -73,15 +73,10 @@ std::vector<std::string> declared_models(const RunPlan& plan, const TargetManife
   return models;
 }
 
-// The check needs reads that come after the replicas have converged.
-void require_durable_writes(RunPlan& plan, const TargetManifest& manifest,
-                            const std::vector<std::string>& models) {
+void require_durable_writes(RunPlan& plan, const std::vector<std::string>& models) {
   Options& options = plan.workload_options;
-  const bool converges = plan.convergence.count() > 0 || manifest.convergence.within > 0 ||
-                         manifest.convergence.fixed.count() > 0;
-  const bool has_final_reads =
-      (plan.workload == "delete" || (plan.workload == "causal_register" && converges)) &&
-      options.boolean("final_reads", true);
+  const bool has_final_reads = (plan.workload == "delete" || plan.workload == "causal_register") &&
+                               options.boolean("final_reads", true);
   if (has_final_reads && plan.promise.empty() && !options.has(durable_writes_option) &&
       std::ranges::count(models, durable_writes_guarantee) > 0) {
     options.set(durable_writes_option, true);
@@ -146,12 +141,9 @@ std::string skipped_guarantee(const RunPlan& plan, const std::vector<std::string
         max_clients_of_ordered_bank);
   }
   if (plan.workload != "causal_register" && plan.workload != "session") return "";
-  for (const char* model : {durable_writes_guarantee, "convergent"}) {
-    if (declares(model) && plan.convergence.count() == 0) {
-      return fmt::format("`{}` was not checked: it needs [convergence] in the manifest", model);
-    }
-  }
-  return "";
+  return declares("convergent") && plan.convergence.count() == 0
+             ? "`convergent` was not checked: it needs [convergence] in the manifest"
+             : "";
 }
 
 // What kind of a workload it is does not depend on its options.
@@ -183,7 +175,7 @@ void promise_convergence(RunPlan& plan, const TargetManifest& manifest) {
 void promise_consistency(RunPlan& plan, const TargetManifest& manifest) {
   const std::vector<std::string> models = declared_models(plan, manifest);
   allow_redelivery(plan, manifest, models);
-  require_durable_writes(plan, manifest, models);
+  require_durable_writes(plan, models);
   if (!plan.promise.empty() || models.empty()) return;
   refuse_misspelt_promises(manifest);
   const WorkloadDescription* workload = find_workload(plan.workload);
@@ -229,9 +221,7 @@ std::vector<std::string> promise_warnings(const RunPlan& plan, const Workload& w
   const std::vector<std::string> usual = unpromised(known->promises, models);
   if (!workload.judges_answers && plan.workload == "causal_register" &&
       std::ranges::count(models, durable_writes_guarantee) > 0) {
-    return {
-        "no response was checked: `durable-writes` needs final reads, and [convergence] in the "
-        "manifest"};
+    return {"no response was checked: `durable-writes` needs final reads"};
   }
   if (!usual.empty() && !workload.judges_answers) {
     return {fmt::format(

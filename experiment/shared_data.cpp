@@ -23,18 +23,20 @@ int lock_whole_file(const Descriptor& file, int command, short type) {
 
 // Logs and redirected output also change beside a manifest, so only these names count.
 bool is_database(const std::string& name) {
-  constexpr std::string_view endings[] = {".db",  ".sqlite", ".sqlite3", "-wal", "-journal", ".wal",
-                                          ".rdb", ".aof",    ".mdb",     ".ldb", ".dat",     ".dbm",
-                                          ".bolt", "db.json", "data.json", "store.json"};
+  constexpr std::string_view endings[] = {
+      ".db",  ".sqlite", ".sqlite3", "-wal", "-journal", ".wal",    ".rdb",      ".aof",
+      ".mdb", ".ldb",    ".dat",     ".dbm", ".bolt",    "db.json", "data.json", "store.json"};
   return std::ranges::any_of(endings, [&](auto ending) { return name.ends_with(ending); });
 }
 
 // Looks in the folder and in its subfolders, which does not reach the data of stored runs.
 std::string database_changed_in(const fs::path& folder, fs::file_time_type since) {
   std::error_code error, gone;
-  fs::recursive_directory_iterator entry(folder, fs::directory_options::skip_permission_denied, error);
+  fs::recursive_directory_iterator entry(folder, fs::directory_options::skip_permission_denied,
+                                         error);
   for (int seen = 0; !error && entry != end(entry) && seen < max_entries; ++seen) {
-    if (entry.depth() > 0 || entry->path().filename() == "node_modules") entry.disable_recursion_pending();
+    if (entry.depth() > 0 || entry->path().filename() == "node_modules")
+      entry.disable_recursion_pending();
     if (is_database(entry->path().filename()) && entry->last_write_time(gone) >= since) {
       return entry->path().lexically_normal();
     }
@@ -55,7 +57,8 @@ SharedDataWatch::SharedDataWatch(const TargetManifest& manifest)
   for (const Service& service : manifest.services) {
     const std::string& directory = service.node.directory;
     if (directory.starts_with('/')) folders_.emplace_back(directory);
-    if (directory.starts_with(placeholder)) folders_.push_back(beside / directory.substr(placeholder.size()));
+    if (directory.starts_with(placeholder))
+      folders_.push_back(beside / directory.substr(placeholder.size()));
   }
 }
 
@@ -76,7 +79,8 @@ void SharedDataWatch::look_for_other_runs() {
 void SharedDataWatch::note_in(RunRecord& record) {
   look_for_other_runs();
   for (const fs::path& folder : folders_) {
-    if (has_overlapped_ && record.shared_file.empty()) record.shared_file = database_changed_in(folder, started_);
+    if (has_overlapped_ && record.shared_file.empty())
+      record.shared_file = database_changed_in(folder, started_);
   }
 }
 

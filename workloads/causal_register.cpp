@@ -7,6 +7,7 @@
 #include "checkers/invariants/durability.hpp"
 #include "harness/backend_traits.hpp"
 #include "harness/generators/combinators.hpp"
+#include "workloads/eventual.hpp"
 #include "workloads/parts.hpp"
 #include "workloads/register.hpp"
 
@@ -14,6 +15,7 @@ namespace faultrig {
 namespace {
 
 constexpr Duration min_cold_write_gap = std::chrono::milliseconds(100);
+constexpr Duration min_quiet_time = std::chrono::seconds(2);
 constexpr int max_cold_writes = 100;  // of a worker, since the final reads read every key
 
 CausalRegisterLoadOptions read_causal_register_options(const RunPlan& plan) {
@@ -50,7 +52,13 @@ WorkloadMaker read_causal_register_workload(const RunPlan& plan) {
     workload.model = "register";
     workload.codec = std::make_unique<RegisterCodec>();
     workload.main = main_phase(settings, causal_register_load(load, used));
-    if (has_final_reads) workload.final = clients(reads_after_agreement(load.keys, settings, used));
+    if (has_final_reads && checks_durability && settings.convergence.count() == 0) {
+      used->live = scripted_keys(settings);
+      if (settings.script.empty()) used->begun = load.keys;
+      workload.final = final_reads_on_every_node(used, settings, min_quiet_time);
+    } else if (has_final_reads) {
+      workload.final = clients(reads_after_agreement(load.keys, settings, used));
+    }
     workload.checkers.push_back(make_causal_checker(CausalLevel::causal_convergence));
     workload.checkers.push_back(std::make_unique<ActivityChecker>(
         required_kinds(settings, {{"read", load.read_weight}, {"write", load.write_weight}})));

@@ -46,9 +46,11 @@ std::vector<OperationSpec> final_reads_of(const UsedKeys& used, std::size_t node
   return reads;
 }
 
+}  // namespace
+
 // The first round shows that clients are served, also without a minority; what it sees may be old.
-GeneratorPtr final_reads(const std::shared_ptr<const UsedKeys>& used,
-                         const WorkloadSettings& settings, Duration quiet) {
+GeneratorPtr final_reads_on_every_node(const std::shared_ptr<const UsedKeys>& used,
+                                       const WorkloadSettings& settings, Duration quiet) {
   FinalPhase first;
   first.steps = [](std::size_t, std::size_t) {
     return std::vector<OperationSpec>{{"read", Value(), Value(0)}};
@@ -64,8 +66,6 @@ GeneratorPtr final_reads(const std::shared_ptr<const UsedKeys>& used,
   return phases({final_operations(std::move(first)), final_operations(std::move(last))});
 }
 
-}  // namespace
-
 WorkloadMaker read_delete_workload(const RunPlan& plan) {
   const Options& options = plan.workload_options;
   return [load = read_delete_load(options), promise = read_promise(options, Promise::eventual),
@@ -80,7 +80,7 @@ WorkloadMaker read_delete_workload(const RunPlan& plan) {
     workload.is_hard_to_order = true;  // a register has no deletions
     workload.codec = std::make_unique<RegisterCodec>();
     workload.main = main_phase(settings, delete_load(load, used));
-    if (has_final_reads) workload.final = final_reads(used, settings, quiet);
+    if (has_final_reads) workload.final = final_reads_on_every_node(used, settings, quiet);
     workload.checkers.push_back(make_invariant_checker("deleted", promise));
     judge_agreement(settings, workload);
     if (checks_durability) workload.checkers.push_back(make_durability_checker());

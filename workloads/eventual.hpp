@@ -9,6 +9,7 @@
 #include "harness/generators/generator.hpp"
 #include "workloads/parts.hpp"
 #include "workloads/register.hpp"
+#include "workloads/settings.hpp"
 #include "workloads/workload.hpp"
 
 namespace faultrig {
@@ -83,5 +84,9 @@ struct DeleteLoadOptions {
 
 // Endless; by any client worker, as fast as asked. Every value is new.
 GeneratorPtr delete_load(const DeleteLoadOptions& options, std::shared_ptr<UsedKeys> used);
+
+// Reads every used key on every node, once the nodes have had time to agree.
+GeneratorPtr final_reads_on_every_node(const std::shared_ptr<const UsedKeys>& used,
+                                       const WorkloadSettings& settings, Duration quiet);
 
 }  // namespace faultrig

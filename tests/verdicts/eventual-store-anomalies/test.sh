@@ -12,6 +12,5 @@ sed -i 's/"2s"/2/' target.toml
 expect_exit 254 "${run[@]}"
 expect_output 'target.toml:7.*.convergence.within. has no unit'
 sed -i '/^convergence/d; s/"convergent"/"causal-convergence", &/' target.toml
-sed -i 's/^nodes = 3/nodes = 1/' target.toml
-expect_exit 0 "${run[@]}"
-expect_output '.durable-writes. was not checked'
+expect_exit 0 "${run[@]}" --set workload.durable_writes=false
+expect_output '.convergent. was not checked'
