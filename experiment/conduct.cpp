@@ -122,9 +122,16 @@ std::chrono::milliseconds length_of(const std::vector<ScriptedFault>& script) {
   return length;
 }
 
+// By the file system's clock, since that is when the run's folder got its files.
+std::filesystem::file_time_type start_of(const RunFolder* folder) {
+  std::error_code missing;
+  return folder != nullptr ? std::filesystem::last_write_time(folder->path(), missing)
+                           : std::filesystem::file_time_type();
+}
+
 // Nothing for the clients of databases, which make their own tables and keys.
-std::optional<ClientFacts> facts_of_user_client(const RunPlan& plan,
-                                                const TargetManifest& manifest) {
+std::optional<ClientFacts> facts_of_user_client(const RunPlan& plan, const TargetManifest& manifest,
+                                                std::filesystem::file_time_type start) {
   if (!plan.workload_script.empty() || !has_user_setup(plan, manifest)) return std::nullopt;
   Options client = manifest.client;
   client.take(plan.client_options);
@@ -132,7 +139,8 @@ std::optional<ClientFacts> facts_of_user_client(const RunPlan& plan,
   if (!has_templates && client.text("protocol", "json") != "json") return std::nullopt;
   return ClientFacts{has_templates, max_setup_wait(plan),
                      has_other_path(client.text("read", ""), client.text("write", "")),
-                     !plan.fault_script.empty()};
+                     !plan.fault_script.empty(),
+                     start.time_since_epoch() / std::chrono::seconds(1)};
 }
 
 // In a replicated store, an update after healing may repair the very divergence that the final
@@ -338,7 +346,8 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
   GeneratorPtr faults =
       context.faults_ahead ? context.faults_ahead(nemesis.schedule) : nemesis.schedule;
   Workload& workload = script.workload;
-  const auto client = is_simulated ? std::nullopt : facts_of_user_client(plan, manifest);
+  const auto start = start_of(is_simulated ? nullptr : context.folder);
+  const auto client = is_simulated ? std::nullopt : facts_of_user_client(plan, manifest, start);
   const auto existing_data =
       client ? avoid_existing_data(plan.workload, workload, *client) : nullptr;
   const bool updates_first = checks_updates_after_healing(plan, manifest);
@@ -415,8 +424,9 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
     if (plan.capture) log_clock->note_wall_clock(context.driver.now());
   }
   std::optional<SharedDataWatch> shared_data;
-  if (setup && plan.has_own_manifest() && traits_of(plan.backend).runs_in_namespaces) {
-    shared_data.emplace(manifest).follow(parts, callbacks);
+  if (setup && context.folder != nullptr && plan.has_own_manifest() &&
+      traits_of(plan.backend).runs_in_namespaces) {
+    shared_data.emplace(manifest, start).follow(parts, callbacks);
   }
   std::optional<StopOnAnomaly> stopping;
   if (plan.stop_on_anomaly && workload.online) stopping.emplace(workload).follow(parts, callbacks);

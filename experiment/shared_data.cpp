@@ -47,8 +47,8 @@ std::string database_changed_in(const fs::path& folder, fs::file_time_type since
 
 }  // namespace
 
-SharedDataWatch::SharedDataWatch(const TargetManifest& manifest)
-    : manifest_(::open(fs::path(manifest.file).c_str(), O_RDONLY | O_CLOEXEC)) {
+SharedDataWatch::SharedDataWatch(const TargetManifest& manifest, fs::file_time_type started)
+    : manifest_(::open(fs::path(manifest.file).c_str(), O_RDONLY | O_CLOEXEC)), started_(started) {
   if (!manifest_.is_open()) return;
   lock_whole_file(manifest_, F_OFD_SETLK, F_RDLCK);
   const fs::path beside = fs::absolute(manifest.file).parent_path();

@@ -15,7 +15,7 @@ namespace faultrig {
 
 class SharedDataWatch final : public RunObserver {
  public:
-  explicit SharedDataWatch(const TargetManifest& manifest);
+  SharedDataWatch(const TargetManifest& manifest, std::filesystem::file_time_type started);
   void follow(RunParts& parts, RunCallbacks& callbacks) override;
   // Sets `shared_file`.
   void note_in(RunRecord& record) override;
@@ -25,7 +25,7 @@ class SharedDataWatch final : public RunObserver {
 
   Descriptor manifest_;
   std::vector<std::filesystem::path> folders_;
-  std::filesystem::file_time_type started_ = std::filesystem::file_time_type::clock::now();
+  std::filesystem::file_time_type started_;
   Time next_look_{};
   bool has_overlapped_ = false;
 };

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <chrono>
 #include <map>
 #include <optional>
 #include <set>
@@ -62,13 +61,11 @@ bool is_in_range_above(std::int64_t offset, const Value& value) {
          value.as_integer() - offset < unlikely_number;
 }
 
-// The old data may be that of an earlier run, with the same seed too. So the offset follows the
-// clock, within 32 bits, and avoids the value that was found.
-std::int64_t offset_beside(const Value& old) {
-  constexpr std::int64_t ranges = 2'000;
-  const auto now = std::chrono::system_clock::now().time_since_epoch() / std::chrono::seconds(1);
-  const std::int64_t offset = (1 + now % ranges) * unlikely_number;
-  return is_in_range_above(offset, old) ? offset + unlikely_number : offset;
+// The old data may be that of an earlier run, so each run has its own offset, within 32 bits.
+std::int64_t offset_of_run(std::int64_t start_second) {
+  constexpr std::uint64_t ranges = 2'000;
+  return static_cast<std::int64_t>(1 + static_cast<std::uint64_t>(start_second) % ranges) *
+         unlikely_number;
 }
 
 Value with_field(const Value& body, const std::string& name, Value value) {
@@ -200,7 +197,7 @@ class WithoutExistingData final : public ClientCodec {
     if (value.is_list() || value.is_map() || is_padded) return value;
     if (!data_->has_values && !data_->plain_keys.contains(key)) {
       data_->has_values = true;
-      data_->offset = offset_beside(value);
+      if (is_in_range_above(data_->offset, value)) data_->offset += unlikely_number;
     }
     if (!data_->is_shifted(key)) return value;
     return is_in_range_above(data_->offset, value) ? Value(value.as_integer() - data_->offset)
@@ -343,7 +340,6 @@ class AfterFirstReads final : public Generator {
     if (data_->kind == DataKind::balances) return;
     data_->is_unknown = data_->is_final = true;
     data_->has_values = data_->kind == DataKind::keys;
-    data_->offset = offset_beside(Value());
     if (data_->kind == DataKind::rows) data_->first_unused_element = unlikely_number + 1;
   }
 
@@ -383,6 +379,7 @@ std::shared_ptr<const ExistingData> avoid_existing_data(const std::string& name,
   if (!kind) return nullptr;
   auto data = std::make_shared<ExistingData>(
       ExistingData{*kind, facts.has_templates, facts.reads_other_path && kind == DataKind::keys});
+  data->offset = offset_of_run(facts.start_second);
   workload.codec = codec_for(workload, data);
   workload.main = clients(std::make_unique<AfterFirstReads>(
       std::move(workload.main), data, facts, facts.has_templates && name == "register"));

@@ -29,6 +29,8 @@ struct ClientFacts {
   Duration first_read_timeout{};  // updates other than a counter's begin after it in any case
   bool reads_other_path = false;  // see has_other_path in application_replies.hpp
   bool has_fault_script = false;  // its faults do not wait for the first reads
+  std::int64_t start_second =
+      0;  // of the run; unlike the seed, it differs from that of earlier runs
 };
 
 // Requires an unscripted workload. Returns null, and changes nothing, for one that is not listed

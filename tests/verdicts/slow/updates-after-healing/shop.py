@@ -1,4 +1,4 @@
-"""`shop.py store MODE`, or `shop.py api MODE NODE`. Most modes say what an outage does to an API."""
+"""`shop.py store MODE`, or `shop.py api MODE NODE`. Most modes say what an outage does."""
 import json
 import sys
 import time
