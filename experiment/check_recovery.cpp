@@ -220,8 +220,8 @@ std::optional<Verdict> check_catch_up(const RunRecord& record) {
                             replica.node, *replica.position, goal));
     } else if (replica.may_be_buffered) {
       add_doubt(verdict, {UnknownCause::silent_node, replica.node},
-                fmt::format("{} last logged position {}, and {}, but its log seems to be buffered; "
-                            "flush it after every line, or use `catch_up.command`",
+                fmt::format("{} last logged position {}, and {}, but its log seems to be buffered "
+                            "or sparse; log and flush every change, or use `catch_up.command`",
                             replica.node, *replica.position, goal));
     } else if (replica.reported > *wait.began + wait.timeout / 10) {
       add_doubt(verdict, {UnknownCause::no_recovery},

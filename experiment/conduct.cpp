@@ -135,7 +135,7 @@ std::optional<ClientFacts> facts_of_user_client(const RunPlan& plan, const Targe
   if (!plan.workload_script.empty() || !has_user_setup(plan, manifest)) return std::nullopt;
   Options client = manifest.client;
   client.take(plan.client_options);
-  const bool has_templates = client.has("read");
+  const bool has_templates = client.has("read") || client.has("dequeue");
   if (!has_templates && client.text("protocol", "json") != "json") return std::nullopt;
   return ClientFacts{has_templates, max_setup_wait(plan),
                      has_other_path(client.text("read", ""), client.text("write", "")),

@@ -19,7 +19,10 @@ bool has_files(const fs::path& folder) {
   std::error_code error;
   for (fs::recursive_directory_iterator entry(folder, error); !error && entry != end(entry);
        entry.increment(error)) {
-    if (entry->is_regular_file(error)) return true;
+    const fs::path name = entry->path().filename();
+    const bool is_marker =
+        name.extension() == ".pid" || name.extension() == ".lock" || name == "pid";
+    if (!is_marker && entry->is_regular_file(error)) return true;
   }
   return static_cast<bool>(error);  // a folder that cannot be read may have some
 }

@@ -1,5 +1,6 @@
 // Tells a replica that has stayed behind from one whose log is buffered. Such a log arrives in
-// batches of many lines and never in small ones, and holds back about one batch.
+// batches of many lines and never in small ones, and holds back about one batch. A log that has
+// only every tenth position hides a few as well.
 //
 // Cost: constant for each line.
 #pragma once
@@ -22,6 +23,10 @@ class PositionBatches {
       current_ = {};
     }
     if (last_line_) current_.advance += std::max(static_cast<double>(position) - position_, 0.0);
+    const double step = static_cast<double>(position) - position_;
+    if (last_line_ && step > 0) {
+      min_step_ = ++steps_ == 1 ? step : std::min(min_step_, step);
+    }
     ++current_.lines;
     position_ = static_cast<double>(position);
     last_line_ = now;
@@ -30,7 +35,9 @@ class PositionBatches {
   // Whether the node may have reached the goal without its log showing that.
   bool may_hide(std::int64_t goal) const {
     const Batch batch = smallest();
-    return batch.lines >= min_lines && static_cast<double>(goal) - position_ <= 2 * batch.advance;
+    const double lag = static_cast<double>(goal) - position_;
+    return (batch.lines >= min_lines && lag <= 2 * batch.advance) ||
+           (steps_ >= min_lines && lag < min_step_);
   }
 
  private:
@@ -48,7 +55,8 @@ class PositionBatches {
   Batch current_ = {0, 0};
   std::optional<Batch> smallest_;  // of those before it
   std::optional<Time> last_line_;
-  double position_ = 0;
+  double position_ = 0, min_step_ = 0;
+  std::int64_t steps_ = 0;
 };
 
 }  // namespace faultrig

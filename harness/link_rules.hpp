@@ -34,6 +34,9 @@ struct LinkRule {
   std::uint64_t rate_bits_per_second = 0;  // 0: unlimited
   std::uint32_t queue_packets = 1000;      // bound of what waits on the link; the rest is dropped
   std::uint32_t queue_bytes = 1u << 20;
+  // With `reject`, the receiver's end of the connection is reset too. Otherwise it stays half open,
+  // and may wait for a reply for hours. Only the live switch does this.
+  bool resets_receiver = false;
 
   bool is_clear() const { return *this == LinkRule{}; }
   friend bool operator==(const LinkRule&, const LinkRule&) = default;

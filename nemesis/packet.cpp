@@ -136,7 +136,11 @@ constexpr PacketEffect effects[] = {
      nullptr, &LinkCounters::lost_replies, "lost"},
     {"link-cut", [](const Amounts&, LinkRule& rule) { rule.block = LinkRule::Block::drop; },
      nullptr, &LinkCounters::dropped_by_cut, "dropped"},
-    {"link-reset", [](const Amounts&, LinkRule& rule) { rule.block = LinkRule::Block::reject; },
+    {"link-reset",
+     [](const Amounts&, LinkRule& rule) {
+       rule.block = LinkRule::Block::reject;
+       rule.resets_receiver = true;
+     },
      nullptr, &LinkCounters::rejected, "rejected"},
     {"link-slow",
      [](const Amounts& amounts, LinkRule& rule) { rule.delay = length_of(amounts, "delay_ms"); },
@@ -161,6 +165,7 @@ LinkRule compose(const LinkRule& a, const LinkRule& b) {
   both.duplicate = either(a.duplicate, b.duplicate);
   both.reorder = either(a.reorder, b.reorder);
   both.corrupt = either(a.corrupt, b.corrupt);
+  both.resets_receiver = a.resets_receiver || b.resets_receiver;
   both.reply_loss = either(a.reply_loss, b.reply_loss);
   both.rate_bits_per_second = lower_rate(a.rate_bits_per_second, b.rate_bits_per_second);
   both.queue_packets = std::min(a.queue_packets, b.queue_packets);

@@ -276,7 +276,8 @@ void StruckProcesses::wake_node(const std::string& node, int stopped) {
   int woken = cluster_.resume(node);
   const NodeState state = cluster_.status(node).state;
   if (state == NodeState::stopped || state == NodeState::exited) return;
-  if (woken < stopped) {
+  constexpr int max_counts = 4;
+  for (int count = 0; count < max_counts && woken < stopped; ++count) {
     // One that ended as it woke is not missing: those that are left are counted anew.
     stopped = cluster_.pause(node);
     woken = cluster_.resume(node);

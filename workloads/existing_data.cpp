@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <utility>
 #include <vector>
@@ -21,7 +22,7 @@
 namespace faultrig {
 
 struct ExistingData {
-  enum class Kind { rows, count, keys, balances };
+  enum class Kind { rows, count, keys, balances, items };
 
   Kind kind;
   bool has_templates;
@@ -36,6 +37,8 @@ struct ExistingData {
   std::set<Value> written = {};  // until then
   std::int64_t highest_written = -1;
   std::int64_t initial_count = 0;
+  std::map<std::string, std::int64_t> counts_by_node = {};  // before the first update
+  std::int64_t old_items = 0;
   bool has_values = false;          // some key had one before its first write
   std::int64_t offset = 0;          // of the values of this run, once `has_values` is set
   std::set<Value> plain_keys = {};  // these were written before that was known
@@ -55,17 +58,19 @@ constexpr Duration steady_count_gap = std::chrono::milliseconds(250);
 constexpr Duration busy_count_gap = std::chrono::seconds(2);
 // A key that cannot be read so many times in a row is written all the same.
 constexpr int key_was_read = 20;
+constexpr std::int64_t offset_step = 10'000;
+constexpr const char* old_item_error = "abort: this item was in the queue before the run";
 
-bool is_in_range_above(std::int64_t offset, const Value& value) {
-  return value.is_integer() && value.as_integer() >= offset &&
-         value.as_integer() - offset < unlikely_number;
+bool is_between(const Value& value, std::int64_t first, std::int64_t last) {
+  return value.is_integer() && value.as_integer() >= first && value.as_integer() <= last;
 }
 
-// The old data may be that of an earlier run, so each run has its own offset, within 32 bits.
+// The old data may be that of an earlier run, so each run has its own offset. All of them leave
+// room below 2^24, up to which a column of floats keeps every integer.
 std::int64_t offset_of_run(std::int64_t start_second) {
-  constexpr std::uint64_t ranges = 2'000;
-  return static_cast<std::int64_t>(1 + static_cast<std::uint64_t>(start_second) % ranges) *
-         unlikely_number;
+  constexpr std::uint64_t offsets = 1'400;
+  const auto step = static_cast<std::int64_t>(static_cast<std::uint64_t>(start_second) % offsets);
+  return unlikely_number + step * offset_step;
 }
 
 Value with_field(const Value& body, const std::string& name, Value value) {
@@ -110,6 +115,7 @@ class WithoutExistingData final : public ClientCodec {
     const Value key = invocation.key.value_or(Value());
     if (invocation.f == "read" && is_wrong_path(body)) return read_path_mistake();
     if (value == nullptr) return inner_->reply(invocation, body);
+    node_ = invocation.node;
     if (!data_->has_templates) {
       return inner_->reply(invocation, with_field(body, "value", without_old_data(*value, key)));
     }
@@ -162,7 +168,7 @@ class WithoutExistingData final : public ClientCodec {
     for (Value& row : rows) row = as_number_if_possible(row);
     if (!data_->is_final) note_rows(rows);
     std::erase_if(rows, [&](const Value& row) {
-      return data_->is_unknown ? !is_in_range_above(unlikely_number + 1, row)
+      return data_->is_unknown ? !is_between(row, unlikely_number + 1, 2 * unlikely_number)
                                : data_->rows.contains(row);
     });
     if (!rows.empty()) data_->skipped_element.reset();
@@ -170,9 +176,9 @@ class WithoutExistingData final : public ClientCodec {
   }
 
   void note_rows(const Value::List& rows) const {
+    data_->rows.insert(rows.begin(), rows.end());
     std::int64_t highest = 0;
-    for (const Value& row : rows) {
-      data_->rows.insert(row);
+    for (const Value& row : data_->rows) {
       if (row.is_integer() && row.as_integer() < max_reachable_row) {
         highest = std::max(highest, row.as_integer());
       }
@@ -182,7 +188,15 @@ class WithoutExistingData final : public ClientCodec {
   }
 
   Value new_count(std::int64_t count) const {
-    if (!data_->is_final) data_->initial_count = count;
+    if (!data_->is_final) {  // a replica may not have the old count yet
+      data_->counts_by_node[node_] = count;
+      data_->initial_count = std::ranges::max(data_->counts_by_node | std::views::values);
+    }
+    const auto first = data_->counts_by_node.find(node_);
+    if (first != data_->counts_by_node.end() &&
+        std::max(first->second, count) < data_->initial_count) {
+      return 0;  // it still lacks the old count
+    }
     std::int64_t added = 0;
     return __builtin_sub_overflow(count, data_->initial_count, &added) ? count : added;
   }
@@ -197,13 +211,42 @@ class WithoutExistingData final : public ClientCodec {
     if (value.is_list() || value.is_map() || is_padded) return value;
     if (!data_->has_values && !data_->plain_keys.contains(key)) {
       data_->has_values = true;
-      if (is_in_range_above(data_->offset, value)) data_->offset += unlikely_number;
+      if (is_between(value, data_->offset, data_->offset + offset_step - 1))
+        data_->offset += offset_step;
     }
     if (!data_->is_shifted(key)) return value;
-    return is_in_range_above(data_->offset, value) ? Value(value.as_integer() - data_->offset)
-                                                   : Value();
+    return is_between(value, data_->offset, data_->offset + data_->highest_written)
+               ? Value(value.as_integer() - data_->offset)
+               : Value();
   }
 
+  std::unique_ptr<ClientCodec> inner_;
+  std::shared_ptr<ExistingData> data_;
+  mutable std::string node_;  // of the reply that is being read
+};
+
+// What is dequeued before the first enqueue was there before.
+class WithoutOldItems final : public ClientCodec {
+ public:
+  WithoutOldItems(std::unique_ptr<ClientCodec> inner, std::shared_ptr<ExistingData> data)
+      : inner_(std::move(inner)), data_(std::move(data)) {}
+
+  Value request(const Invocation& invocation) const override {
+    data_->is_final = data_->is_final || invocation.f == "enqueue";
+    return inner_->request(invocation);
+  }
+  Completion reply(const Invocation& invocation, const Value& body) const override {
+    Completion completion = inner_->reply(invocation, body);
+    if (data_->is_final || completion.outcome != Outcome::ok || completion.value.is_nil())
+      return completion;
+    ++data_->old_items;
+    return {Outcome::fail, Value(), old_item_error};
+  }
+  bool is_idempotent(const Invocation& invocation) const override {
+    return inner_->is_idempotent(invocation);
+  }
+
+ private:
   std::unique_ptr<ClientCodec> inner_;
   std::shared_ptr<ExistingData> data_;
 };
@@ -250,6 +293,8 @@ class WithCheckedBalances final : public ClientCodec {
 
 std::unique_ptr<ClientCodec> codec_for(Workload& workload,
                                        const std::shared_ptr<ExistingData>& data) {
+  if (data->kind == DataKind::items)
+    return std::make_unique<WithoutOldItems>(std::move(workload.codec), data);
   for (const auto& checker : workload.checkers) {
     if (const auto* const bank = dynamic_cast<const BankChecker*>(checker.get())) {
       return std::make_unique<WithCheckedBalances>(std::move(workload.codec), bank->rules(),
@@ -272,13 +317,17 @@ class AfterFirstReads final : public Generator {
     if (data_->kind == DataKind::keys) {
       unread_ = {{"read", {}, Value(1)}, {"read", {}, Value(0)}};
     }
+    if (data_->kind == DataKind::items) unread_ = {{"dequeue"}};
   }
 
   Offer offer(const GeneratorContext& context) override {
     if (!unread_.empty()) {
       if (is_reading_) return Pending{};
       if (context.now < next_read_) return Pending{next_read_};
-      return offer_now(unread_.back(), context);
+      Offer first = offer_now(unread_.back(), context);
+      auto* const read = std::get_if<OfferedOperation>(&first);
+      if (read != nullptr && replica_ > 0) read->worker = context.all.clients()[replica_];
+      return first;
     }
     Offer offer = load_.offer(context);
     auto* const operation = std::get_if<OfferedOperation>(&offer);
@@ -304,10 +353,12 @@ class AfterFirstReads final : public Generator {
     deadline_ = deadline_.value_or(event.time + facts_.first_read_timeout);
     is_reading_ = event.type == EventType::invoke;
     if (is_reading_) return;
-    if (!facts_.has_templates) {
-      unread_.pop_back();  // a follower may never serve it
+    if (data_->kind == DataKind::items) {
+      if (event.error != old_item_error || event.time >= deadline_) unread_.pop_back();
+    } else if (!facts_.has_templates || replica_ > 0) {
+      read_next(context);  // a follower may never serve it
     } else if (!should_repeat_first_read(event)) {
-      if (!should_read_count_again(event)) unread_.pop_back();
+      if (!should_read_count_again(event)) read_next(context);
     } else if (is_held_up_by_faults(context)) {
       unread_.clear();
     } else if (event.time >= deadline_ && data_->kind != DataKind::count) {
@@ -321,6 +372,14 @@ class AfterFirstReads final : public Generator {
   }
 
  private:
+  // Rows and counts are read from each replica, since one may lag.
+  void read_next(const GeneratorContext& context) {
+    const bool is_whole = data_->kind == DataKind::rows || data_->kind == DataKind::count;
+    const std::size_t replicas =
+        context.facts == nullptr ? 1 : std::min(context.facts->nodes, context.all.clients().size());
+    if (!is_whole || facts_.has_fault_script || ++replica_ >= replicas) unread_.pop_back();
+  }
+
   bool awaits_first_read(const Value& key) const {
     if (!reads_new_keys_ || data_->has_values || data_->plain_keys.contains(key)) return false;
     const auto reads = first_reads_.find(key);
@@ -357,6 +416,7 @@ class AfterFirstReads final : public Generator {
   std::vector<OperationSpec> unread_ = {{"read"}};  // the next one is last
   std::map<Value, int> first_reads_;                // by key, up to `key_was_read`
   std::optional<std::int64_t> last_count_;
+  std::size_t replica_ = 0;  // the place of the client that reads next, or 0 for any
   bool is_reading_ = false;
   std::optional<Time> deadline_;
   Time next_read_{};
@@ -365,6 +425,7 @@ class AfterFirstReads final : public Generator {
 std::optional<DataKind> kind_of_data(const std::string& workload) {
   if (workload == "set") return DataKind::rows;
   if (workload == "counter") return DataKind::count;
+  if (workload == "queue") return DataKind::items;
   if (workload == "bank") return DataKind::balances;
   const bool has_keys = workload == "register" || workload == "delete" ||
                         workload == "causal_register" || workload == "session";
@@ -395,6 +456,11 @@ std::string describe_avoidance(const ExistingData& data) {
   if (data.initial_count != 0) {
     return fmt::format("the counter began at {}, which the history subtracts from each read",
                        data.initial_count);
+  }
+  if (data.old_items > 0) {
+    return fmt::format(
+        "the queue held {} items before the run, whose dequeues the history shows as failed",
+        data.old_items);
   }
   if (!data.has_values) return "";
   return fmt::format(

@@ -197,8 +197,16 @@ void SetupCheck::note_failure(const Event& event, const Event& request, bool has
   if (kind.has_succeeded && failure == FailureKind::refused) return;
   kind.is_suspect = true;
   if (failure == FailureKind::unreadable) kind.has_succeeded = false;
-  if (has_faults) return;
   Rejections& rejections = kind.rejections;
+  if (has_faults) {
+    // A short run need not wait for a recovery if its responses were unreadable from the start.
+    if (failure == FailureKind::unreadable && is_always_rejected(kind) &&
+        kind_of_failure(rejections.last) == failure &&
+        event.time - rejections.first >= short_timeout_) {
+      reject_request(rejections);
+    }
+    return;
+  }
   if (rejections.count++ == 0) rejections.first = event.time;
   rejections.nodes.insert(request.node);
   rejections.last = event;

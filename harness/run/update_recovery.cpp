@@ -23,7 +23,7 @@ bool is_out_of_capacity(const Event& event) {
 // Unlike a conflict or a lack of funds, such a rejection has nothing to do with the update.
 bool refuses_every_update(const Event& event) {
   const std::string error = event.error.value_or("");
-  constexpr int statuses[] = {401, 403, 405, 423};
+  constexpr int statuses[] = {400, 401, 403, 404, 405, 423};
   return says_unavailable(error) || std::ranges::count(statuses, http_status_in(error)) > 0;
 }
 

@@ -80,6 +80,7 @@ AgentLinks::CutPlace AgentLinks::place_of(const std::string& from, const std::st
 void AgentLinks::set_link(const std::string& from, const std::string& to, const LinkRule& rule) {
   LinkRule rest = rule;
   rest.block = LinkRule::Block::none;
+  rest.resets_receiver = false;
   std::string why = cannot(has_client(from, to) ? Capability::client_links : Capability::cut);
   if (!rest.is_clear()) {
     why = has_client(from, to) ? "packets to and from clients are not shaped"

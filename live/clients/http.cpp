@@ -271,7 +271,9 @@ class HttpConversation final : public Conversation {
     }
     if (const std::string& path = templates_->answers.at(type); !path.empty()) {
       const Value sign = pick(Value(answer.body), path).value_or(Value());
-      if (sign.is_nil() || sign == Value(false)) return rejection(ErrorCode::crash, answer);
+      const bool has_changed_no_row = type == "cas" && sign == Value(0);
+      if (sign.is_nil() || sign == Value(false) || has_changed_no_row)
+        return rejection(ErrorCode::crash, answer);
     } else if (reports_failure(answer.body)) {
       return rejection(ErrorCode::crash, answer);
     }
@@ -312,6 +314,11 @@ class HttpConversation final : public Conversation {
       value = Value(text);
     }
     const std::string& path = templates_->answers.at(type);
+    // The IDs "1.1" and "1.10" differ, although they are one number.
+    const bool is_number = value.is_integer() || value.kind() == Value::Kind::real;
+    const std::string_view bare = strings::trim(text, " \r\n");
+    if (type == "generate" && is_number && (!value.is_integer() || value.to_string() != bare))
+      value = std::string(bare);
     if (std::optional<Value> picked = pick(value, path)) return *std::move(picked);
     throw StrangeAnswer(fmt::format("expected field `{}` in {}", path, shown_body(text)));
   }

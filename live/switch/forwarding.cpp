@@ -109,6 +109,10 @@ void Forwarding::block(PortId from, PortId to, std::span<const std::byte> packet
   }
   if (output_.watches()) see_sent(from, packet, fmt::format("{} {}", comment, arrow(from, to)));
   if (link.rule.block != LinkRule::Block::reject) return;
+  if (const auto segment = parse_tcp(packet);
+      link.rule.resets_receiver && segment && !segment->opens) {
+    output_.deliver(to, reset_in_place_of(packet));
+  }
   if (const auto refusal = refusal_of(packet)) {
     output_.deliver(from, *refusal);  // from the switch itself: no link's counters
     if (output_.watches()) output_.see(Sighting{from, false, *refusal, "refusal by the switch"});

@@ -265,6 +265,21 @@ TEST_F(ForwardingTest, a_rejected_stream_is_reset_in_the_name_of_its_peer) {
   expect_balanced();
 }
 
+TEST_F(ForwardingTest, a_link_that_resets_connections_leaves_none_half_open) {
+  set({.block = LinkRule::Block::reject, .resets_receiver = true});
+  constexpr std::uint8_t reset = 4, ack = 16;
+  Bytes reply = tcp_packet(address_of(0), address_of(1),
+                           {.sequence = 9, .acknowledged = 5, .flags = ack, .data = 3});
+  forwarding.accept(0, reply, 0s);
+  ASSERT_EQ(out.packets.size(), 2u);
+  EXPECT_EQ(out.packets[0].first, 1u);
+  EXPECT_EQ(read_tcp(out.packets[0].second).flags, reset | ack);
+  EXPECT_EQ(read_tcp(out.packets[0].second).sequence, 9u);
+  EXPECT_EQ(out.packets[1].first, 0u);
+  EXPECT_EQ(read_tcp(out.packets[1].second).sequence, 5u);
+  expect_balanced();
+}
+
 TEST_F(ForwardingTest, jitter_keeps_order_unless_told_otherwise) {
   const auto order_with = [&](bool reorders) {
     set({.delay = 10ms, .jitter = 9ms, .jitter_reorders = reorders});

@@ -10,7 +10,7 @@ def serve(route):
                 status, body, *headers = route(self.command, self.path)
             except OSError as error:
                 status, body, headers = 503, str(error), []
-            content = json.dumps(body).encode()
+            content = body if isinstance(body, bytes) else json.dumps(body).encode()
             self.send_response(status)
             for header in [("Content-Length", len(content)), *headers]:
                 self.send_header(*header)

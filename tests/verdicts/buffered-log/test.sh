@@ -7,3 +7,5 @@ expect_exit 2 "${run[@]}" --set target.mode=buffered
 expect_output 'n3 last logged position 21, .* its log seems to be buffered'
 expect_exit 1 "${run[@]}" --set target.mode=stuck
 expect_output 'n3 did not catch up'
+expect_exit 2 "${run[@]}" --set target.mode=sparse
+expect_output 'last logged position 70, .* buffered or sparse'

@@ -4,6 +4,7 @@ import sys
 
 import register_store
 
+open(sys.argv[1] + "/store.pid", "w").close()
 folders = {"tmp": "/tmp", "shm": "/dev/shm", "var": "/var/tmp"}
 register_store.data = folders[sys.argv[2]] + "/store"
 os.makedirs(register_store.data, exist_ok=True)

@@ -8,6 +8,7 @@ from urllib.request import Request, urlopen
 
 from web import serve
 
+STATUSES = {"forbidden": 403, "unauthorized": 401, "missing": 404}
 node, mode = sys.argv[1:]
 lock, first_request, errors = threading.Lock(), threading.Lock(), []
 is_restarted = os.path.exists("journal")
@@ -17,6 +18,9 @@ items = dict(line.split() for line in journal)
 print(f"{node if mode == 'all-lead' else 'n1'} is the leader at term 1", flush=True)
 if mode == "candidates":
     print("entering candidate state at term 2", flush=True)
+if mode == "sparse":
+    for index in range(0, 74, 1 if node == "n1" else 10):
+        print("applied index", index, flush=True)
 if mode == "snapshot":
     by_snapshot = "applied index 4\ninstalled snapshot: index=9"
     print(by_snapshot if node == "n3" else "applied index 9", flush=True)
@@ -49,7 +53,7 @@ def route(method, path):
     _, key, *value = path.split("/")
     if method == "PUT":
         if mode.endswith("-after-restart") and is_restarted:
-            return {"forbidden": 403, "unauthorized": 401}.get(mode.split("-")[0], 500), "closed"
+            return STATUSES.get(mode.split("-")[0], 500), "closed"
         with lock:
             print(key, value[0], file=journal)
             items[key] = value[0]

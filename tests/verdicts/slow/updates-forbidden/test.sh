@@ -5,3 +5,5 @@ expect_exit 1 faultrig run --plan plan.toml --set target.mode=forbidden-after-re
 expect_output 'INVALID: recovery .* status 403'
 expect_exit 3 faultrig run --plan plan.toml --set target.mode=unauthorized-after-restart
 expect_output 'Cannot log in to n1'
+expect_exit 1 faultrig run --plan plan.toml --set target.mode=missing-after-restart
+expect_output 'INVALID: recovery .* status 404'
