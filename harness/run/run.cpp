@@ -410,7 +410,9 @@ class RunInProgress {
       return true;
     };
     // Replicas can be compared only if each is read.
-    const bool lacks_clients = !parts_.is_simulated && plan_.convergence.count() > 0 &&
+    const bool compares_replicas = plan_.convergence.count() > 0 || plan_.workload == "delete" ||
+                                   plan_.workload_options.has("durable_writes");
+    const bool lacks_clients = !parts_.is_simulated && compares_replicas &&
                                plan_.clients < plan_.nodes && plan_.workload_script.empty();
     if (lacks_clients) interpreter_->ask_in_turn(nodes_with_clients());
     attempt([&] { drive(time_limit(length, parts_.final, more, goes_on)); });

@@ -46,11 +46,11 @@ static void check(const NodeSettings& settings, const Surroundings& around) {
     throw UsageError(fmt::format("workload `{}` cannot read sets or siblings", settings.workload),
                      "use conflict = \"lww\", or the workload `cart` with conflict = \"merge\"");
   }
-  constexpr std::int64_t usual_round_trip_ms = 20;
+  constexpr std::int64_t min_round_trip_ms = 20;
   const bool may_read_substitutes =
       config.quorum == Quorum::sloppy && config.r == 1 && config.n < nodes;
   if (around.is_live && may_read_substitutes &&
-      config.hint_ms < 2 * around.latency.count() + usual_round_trip_ms) {
+      config.hint_ms < 2 * around.latency.count() + min_round_trip_ms) {
     throw UsageError(
         "with r = 1 and hint_ms below a round trip, nodes that lack a key answer its reads",
         "raise target.hint_ms, or use r = 2");

@@ -12,5 +12,7 @@ sed -i 's/"2s"/2/' target.toml
 expect_exit 254 "${run[@]}"
 expect_output 'target.toml:7.*.convergence.within. has no unit'
 sed -i '/^convergence/d; s/"convergent"/"causal-convergence", &/' target.toml
+expect_exit 1 "${run[@]}" -w delete --set workload.quiet_ms=1000 --set target.mode=deaf --clients 2
+expect_output 'n3 found nothing'
 expect_exit 0 "${run[@]}" --set workload.durable_writes=false
 expect_output '.convergent. was not checked'
