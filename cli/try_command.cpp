@@ -26,6 +26,7 @@
 #include "live/clients/client_run.hpp"
 #include "reports/words.hpp"
 #include "runner/live_runner.hpp"
+#include "workloads/forwarding_codec.hpp"
 
 namespace faultrig {
 
@@ -294,25 +295,21 @@ class Tryout final : public RunObserver {
   std::vector<std::string> silent_;  // other nodes that did not serve their request
 };
 
-class TappedCodec final : public ClientCodec {
+class TappedCodec final : public ForwardingCodec {
  public:
   TappedCodec(std::unique_ptr<ClientCodec> inner, Tryout& tryout)
-      : inner_(std::move(inner)), tryout_(tryout) {}
+      : ForwardingCodec(std::move(inner)), tryout_(tryout) {}
   Value request(const Invocation& invocation) const override {
-    Value body = inner_->request(invocation);
+    Value body = ForwardingCodec::request(invocation);
     tryout_.note_request(invocation.process, body);
     return body;
   }
   Completion reply(const Invocation& invocation, const Value& body) const override {
     tryout_.note_response(invocation.process, body);
-    return inner_->reply(invocation, body);
-  }
-  bool is_idempotent(const Invocation& invocation) const override {
-    return inner_->is_idempotent(invocation);
+    return ForwardingCodec::reply(invocation, body);
   }
 
  private:
-  std::unique_ptr<ClientCodec> inner_;
   Tryout& tryout_;
 };
 

@@ -9,6 +9,7 @@
 #include <set>
 
 #include "checkers/built_in_checks.hpp"
+#include "checkers/strings.hpp"
 #include "experiment/evidence.hpp"
 #include "harness/faults/fault_catalog.hpp"
 #include "harness/run/service.hpp"
@@ -65,6 +66,22 @@ void excuse(Verdict& verdict, WhyUnknown why, const std::string& because) {
   verdict.validity = Validity::unknown;
   verdict.why = std::move(why);
   verdict.reasons.push_back(because);
+}
+
+// The doubt becomes the first reason, which the headline shows.
+void blame_setup(Verdict& verdict, const std::string& doubt) {
+  if (doubt.empty() || verdict.validity != Validity::invalid) return;
+  excuse(verdict, {UnknownCause::no_recovery}, doubt);
+  std::rotate(verdict.reasons.begin(), verdict.reasons.end() - 1, verdict.reasons.end());
+}
+
+// A system may forget its sessions when it restarts, and the clients do not log in again.
+bool has_lost_session(const Operation& operation) {
+  const std::string error = strings::lower_case(operation.error.value_or(""));
+  constexpr std::string_view signs[] = {"session",   "csrf",   "token", "cookie",
+                                        "logged in", "log in", "login"};
+  return http_status_in(error) / 100 == 4 &&
+         std::ranges::any_of(signs, [&](auto sign) { return error.find(sign) != error.npos; });
 }
 
 void excuse_starvation(Verdict& verdict, const RunRecord& record) {
@@ -171,9 +188,18 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
            "operator");
   }
   const bool is_only_unserved = recovery.failed_starts.empty() && recovery.not_listening.empty();
-  if (is_only_unserved && !recovery.setup_doubt.empty()) {
-    excuse(verdict, {UnknownCause::no_recovery}, recovery.setup_doubt);
-    std::rotate(verdict.reasons.begin(), verdict.reasons.end() - 1, verdict.reasons.end());
+  if (is_only_unserved) blame_setup(verdict, recovery.setup_doubt);
+  const auto is_unserved_update = [](const Operation& operation) {
+    return operation.f != "read" && operation.outcome != Outcome::ok &&
+           http_status_in(operation.error.value_or("")) != 0;
+  };
+  const auto last =
+      std::ranges::find_if(operations.rbegin(), operations.rend(), is_unserved_update);
+  if (is_only_unserved && recovery.unresponsive.empty() && last != operations.rend() &&
+      last->invoke_time >= record.connected && has_lost_session(*last)) {
+    blame_setup(verdict,
+                "the system no longer accepts the clients' session; give them credentials that "
+                "outlast a restart");
   }
   excuse_starvation(verdict, record);
   if (is_slow) {
@@ -236,6 +262,7 @@ std::optional<Verdict> check_catch_up(const RunRecord& record) {
                       seconds(replica.reported), goal));
     }
   }
+  blame_setup(verdict, wait.setup_doubt);
   excuse_starvation(verdict, record);
   if (wait.missed_lines) {
     excuse(

@@ -24,6 +24,7 @@
 #include "experiment/rule_watch.hpp"
 #include "experiment/shared_data.hpp"
 #include "experiment/status_watch.hpp"
+#include "experiment/targets.hpp"
 #include "experiment/varied_options.hpp"
 #include "harness/backend_traits.hpp"
 #include "harness/faults/roles.hpp"
@@ -37,8 +38,10 @@
 #include "harness/stored_files.hpp"
 #include "nemesis/nemesis.hpp"
 #include "nemesis/waits.hpp"
+#include "reports/words.hpp"
 #include "workloads/application_replies.hpp"
 #include "workloads/applications.hpp"
+#include "workloads/client_timeouts.hpp"
 #include "workloads/existing_data.hpp"
 #include "workloads/lua/named_script.hpp"
 #include "workloads/stop_on_anomaly.hpp"
@@ -58,6 +61,7 @@ class CatchUpWatch final : public RunObserver {
   void note_in(RunRecord& record) override;
 
  private:
+  std::string setup_doubt(const RunRecord& record) const;
   void take(const TraceEvent& event, Time now);
   bool has_caught_up(Cluster& cluster, Time now);
 
@@ -65,7 +69,8 @@ class CatchUpWatch final : public RunObserver {
   std::vector<NodeName> replicas_;
   std::map<NodeName, CatchUpRecord::Replica> positions_;
   std::map<NodeName, PositionBatches> batches_;  // only where positions come from the logs
-  bool reads_logs_;
+  bool reads_logs_, has_user_setup_;
+  std::map<NodeName, Time> first_advances_;
   std::map<NodeName, std::int64_t> snapshots_;  // the latest index, since the node's last position
   std::optional<CatchUpRecord> record_;
 };
@@ -200,7 +205,8 @@ void note_unmet_wait(const UnmetWait& unmet, const RunParts& parts, RunRecord& r
 CatchUpWatch::CatchUpWatch(const TargetManifest& manifest, const RunPlan& plan, bool has_logs)
     : event_(manifest.catch_up.event),
       field_(manifest.catch_up.field),
-      reads_logs_(!manifest.catch_up.log.empty()) {
+      reads_logs_(!manifest.catch_up.log.empty()),
+      has_user_setup_(has_user_setup(plan, manifest)) {
   if (event_.empty()) {
     if (!manifest.catch_up.is_given() || !has_logs) return;
     event_ = position_event;
@@ -240,6 +246,8 @@ void CatchUpWatch::take(const TraceEvent& event, Time now) {
   if (position == nullptr || !position->is_integer()) return;
   if (reads_logs_) batches_[event.node].take(position->as_integer(), now);
   CatchUpRecord::Replica& known = positions_[event.node];
+  if (position->as_integer() > known.position.value_or(0))
+    first_advances_.try_emplace(event.node, now);
   if (known.position != position->as_integer()) known = {event.node, position->as_integer(), now};
 }
 
@@ -274,7 +282,29 @@ bool CatchUpWatch::has_caught_up(Cluster& cluster, Time now) {
   return record.behind.empty();
 }
 
-void CatchUpWatch::note_in(RunRecord& record) { record.catch_up = record_; }
+void CatchUpWatch::note_in(RunRecord& record) {
+  record.catch_up = record_;
+  if (record_ && has_user_setup_) record.catch_up->setup_doubt = setup_doubt(record);
+}
+
+// Replication that did not work before the first fault either may never have been set up.
+std::string CatchUpWatch::setup_doubt(const RunRecord& record) const {
+  constexpr Duration min_time_to_follow = std::chrono::milliseconds(300);
+  const Time first_fault = record.faults.empty() ? Time::max() : record.faults.front().started;
+  const bool had_time = std::ranges::any_of(first_advances_, [&](const auto& advance) {
+    return advance.second + min_time_to_follow <= first_fault;
+  });
+  std::vector<NodeName> nodes;
+  for (const CatchUpRecord::Replica& replica : record_->behind) {
+    if (first_advances_.contains(replica.node)) return "";
+    nodes.push_back(replica.node);
+  }
+  if (!had_time || nodes.empty()) return "";
+  return fmt::format(
+      "{} never left position 0, even without faults, so the setup may be wrong; check the "
+      "addresses and ports by which the nodes find each other",
+      listed(nodes));
+}
 
 LogClock::LogClock(const RunFolder& folder, const std::vector<NodeName>& nodes)
     : file_(folder.file(log_times_file)), lines_(file_) {
@@ -350,6 +380,10 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
   const auto client = is_simulated ? std::nullopt : facts_of_user_client(plan, manifest, start);
   const auto existing_data =
       client ? avoid_existing_data(plan.workload, workload, *client) : nullptr;
+  const bool has_client_program =
+      manifest.client.has("command") || plan.client_options.has("command");
+  const auto misreported_timeouts =
+      client && has_client_program ? treat_timeouts_as_unknown(workload) : nullptr;
   const bool updates_first = checks_updates_after_healing(plan, manifest);
   const bool resumes_load =
       !is_simulated && (updates_first || checks_updates_last(plan, manifest, workload));
@@ -394,8 +428,7 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
   cluster.follow(parts);
   parts.is_simulated = is_simulated;
   // A client program is started for one node, and finds other servers by itself.
-  parts.follows_leader = context.driver.reports_leader_hints() && !manifest.client.has("command") &&
-                         !plan.client_options.has("command");
+  parts.follows_leader = context.driver.reports_leader_hints() && !has_client_program;
   RunCallbacks callbacks;
   for (RunObserver* observer : observers) observer->follow(parts, callbacks);
   rules.follow(parts, callbacks);
@@ -450,17 +483,17 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
   elections.note_in(record);
   progress.note_in(record);
   catch_up.note_in(record);
-  if (shared_data) shared_data->note_in(record);
   if (record.catch_up) record.catch_up->missed_lines = logs.has_fallen_behind();
   if (setup && context.folder != nullptr && traits_of(plan.backend).runs_in_namespaces) {
     note_misplaced_data(*context.folder, record);
   }
+  if (shared_data) shared_data->note_in(record);
   record.target_summary = manifest.summary;
-  if (std::string text = existing_data ? describe_avoidance(*existing_data) : ""; !text.empty()) {
-    record.warnings.push_back(std::move(text));
-  }
-  if (std::string text = unchecked_consistency(manifest); !text.empty()) {
-    record.warnings.push_back(std::move(text));
+  for (const std::string& text :
+       {existing_data ? describe_avoidance(*existing_data) : "",
+        misreported_timeouts ? describe_misreported_timeouts(*misreported_timeouts) : "",
+        unchecked_consistency(manifest), skipped_deadlines(plan, manifest)}) {
+    if (!text.empty()) record.warnings.push_back(text);
   }
   note_varied_options(manifest, record);
   for (NodeRecord& node : record.nodes) {

@@ -240,6 +240,41 @@ std::string why_nothing_succeeded(std::span<const Operation> operations) {
   return fmt::format("no operation succeeded: {}", fmt::join(words, ", "));
 }
 
+// The other keys' reads show that the system has recovered, but not what became of this key.
+void doubt_unreadable_keys(std::span<const Operation> operations, const RunRecord& record,
+                           Verdict& verdict) {
+  constexpr std::size_t min_reads = 5;
+  constexpr Duration min_time = std::chrono::milliseconds(500);
+  const auto damages_files = [](const FaultRecord& fault) {
+    return fault.kind == "disk-flip" || fault.kind == "disk-truncate" ||
+           fault.kind == "disk-restore";
+  };
+  if (record.simulation || !record.connected || !record.plan.workload_script.empty() ||
+      std::ranges::any_of(record.faults, damages_files)) {
+    return;
+  }
+  std::map<Value, std::vector<const Operation*>> failed;
+  std::set<Value> read;
+  for (const Operation& operation : operations) {
+    if (operation.f != "read" || !operation.key || operation.invoke_time < *record.connected)
+      continue;
+    if (operation.outcome == Outcome::ok) {
+      read.insert(*operation.key);
+    } else if (!read.empty() && error_word(operation.error.value_or("")) != cut_off_word) {
+      failed[*operation.key].push_back(&operation);
+    }
+  }
+  for (const auto& [key, reads] : failed) {
+    const bool has_lasted = reads.back()->invoke_time - reads.front()->invoke_time >= min_time;
+    if (read.contains(key) || reads.size() < min_reads || !has_lasted) continue;
+    return add_doubt(verdict, {UnknownCause::no_success, "final read"},
+                     fmt::format("unlike other keys, key {} could not be read after healing, so "
+                                 "its value was not checked: {} reads failed, the last with {}",
+                                 printable(key.to_string()), reads.size(),
+                                 printable(reads.back()->error.value_or(""))));
+  }
+}
+
 // A promise that nobody tried was not kept. What is seen without clients stands.
 void doubt_what_saw_nothing(const History& history, std::vector<Verdict>& verdicts) {
   const std::string why = why_nothing_succeeded(history.operations());
@@ -338,6 +373,7 @@ std::optional<ServiceRecord> check_evidence(const History& history, const Client
     if (service.validity == Validity::valid && !little.empty()) {
       add_doubt(service, {UnknownCause::too_few_changes}, little);
     }
+    doubt_unreadable_keys(history.operations(), record, service);
     const auto activity =
         std::find_if(judgement.verdicts.begin(), judgement.verdicts.end(),
                      [&](const Verdict& verdict) { return verdict.checker == service.checker; });

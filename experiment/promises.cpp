@@ -175,7 +175,7 @@ void promise_convergence(RunPlan& plan, const TargetManifest& manifest) {
 void promise_consistency(RunPlan& plan, const TargetManifest& manifest) {
   const std::vector<std::string> models = declared_models(plan, manifest);
   allow_redelivery(plan, manifest, models);
-  require_durable_writes(plan, models);
+  if (skipped_deadlines(plan, manifest).empty()) require_durable_writes(plan, models);
   if (!plan.promise.empty() || models.empty()) return;
   refuse_misspelt_promises(manifest);
   const WorkloadDescription* workload = find_workload(plan.workload);

@@ -89,6 +89,9 @@ std::vector<Rule> read_rules(const TargetManifest& manifest, const RunPlan& plan
       if (!why_skipped(text, manifest).empty()) continue;
       add_rules(text, manifest.live_rules_place, rules);
     }
+    if (!skipped_deadlines(plan, manifest).empty()) {
+      std::erase_if(rules, [](const Rule& rule) { return rule.of_healing; });
+    }
   }
   std::ranges::move(read_rules(plan.rules, place_of(plan, "check.rules")),
                     std::back_inserter(rules));

@@ -1,10 +1,14 @@
 #include "experiment/shared_data.hpp"
 
 #include <fcntl.h>
+#include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <string>
 #include <string_view>
+
+#include "checkers/history/shown_text.hpp"
 
 namespace faultrig {
 namespace {
@@ -26,11 +30,13 @@ bool is_database(const std::string& name) {
   constexpr std::string_view endings[] = {
       ".db",  ".sqlite", ".sqlite3", "-wal", "-journal", ".wal",    ".rdb",      ".aof",
       ".mdb", ".ldb",    ".dat",     ".dbm", ".bolt",    "db.json", "data.json", "store.json"};
-  return std::ranges::any_of(endings, [&](auto ending) { return name.ends_with(ending); });
+  return name == "wal" || name == "journal" ||
+         std::ranges::any_of(endings, [&](auto ending) { return name.ends_with(ending); });
 }
 
 // Looks in the folder and in its subfolders, which does not reach the data of stored runs.
-std::string database_changed_in(const fs::path& folder, fs::file_time_type since) {
+void add_databases_changed_in(const fs::path& folder, fs::file_time_type since,
+                              std::set<fs::path>& found) {
   std::error_code error, gone;
   fs::recursive_directory_iterator entry(folder, fs::directory_options::skip_permission_denied,
                                          error);
@@ -38,11 +44,10 @@ std::string database_changed_in(const fs::path& folder, fs::file_time_type since
     if (entry.depth() > 0 || entry->path().filename() == "node_modules")
       entry.disable_recursion_pending();
     if (is_database(entry->path().filename()) && entry->last_write_time(gone) >= since) {
-      return entry->path().lexically_normal();
+      found.insert(entry->path().lexically_normal());
     }
     entry.increment(error);
   }
-  return "";
 }
 
 }  // namespace
@@ -78,9 +83,17 @@ void SharedDataWatch::look_for_other_runs() {
 
 void SharedDataWatch::note_in(RunRecord& record) {
   look_for_other_runs();
-  for (const fs::path& folder : folders_) {
-    if (has_overlapped_ && record.shared_file.empty())
-      record.shared_file = database_changed_in(folder, started_);
+  const bool has_replicas = record.catch_up && record.has_empty_data && record.nodes.size() > 1;
+  if (!has_overlapped_ && !has_replicas) return;
+  std::set<fs::path> databases;
+  for (const fs::path& folder : folders_) add_databases_changed_in(folder, started_, databases);
+  if (databases.empty()) return;
+  if (has_overlapped_) record.shared_file = *databases.begin();
+  if (has_replicas && databases.size() < record.nodes.size()) {
+    record.catch_up->setup_doubt =
+        fmt::format("the replicas seem to share {}; give each of them {{data}} as its folder",
+                    shown(databases.begin()->string()));
+    record.warnings.push_back(record.catch_up->setup_doubt);
   }
 }
 

@@ -1,5 +1,6 @@
 // Finds concurrent runs of one manifest whose nodes write to one database beside it. Each run then
-// reads the updates of the others, so its anomalies say nothing about the system.
+// reads the updates of the others, so its anomalies say nothing about the system. Likewise
+// finds replicas of one run that have a single database there.
 //
 // Every run holds a read lock on its manifest, and looks for those of others four times a second.
 #pragma once
@@ -17,7 +18,7 @@ class SharedDataWatch final : public RunObserver {
  public:
   SharedDataWatch(const TargetManifest& manifest, std::filesystem::file_time_type started);
   void follow(RunParts& parts, RunCallbacks& callbacks) override;
-  // Sets `shared_file`.
+  // Sets `shared_file` and `catch_up->setup_doubt`. Call it after note_misplaced_data.
   void note_in(RunRecord& record) override;
 
  private:

@@ -120,6 +120,16 @@ std::chrono::milliseconds convergence_delay(const RunPlan& plan, const TargetMan
   return std::min(target->convergence_delay(settings, surroundings_of(plan)), max_delay);
 }
 
+std::string skipped_deadlines(const RunPlan& plan, const TargetManifest& manifest) {
+  if (traits_of(plan.backend).is_simulated || !behind_stdio(manifest.command).empty()) return "";
+  const SimulatedTarget* const target = find_simulated_target(manifest);
+  if (target == nullptr || !target->why_no_deadlines) return "";
+  check_target(plan, manifest);
+  const NodeSettings settings{{}, target_options(plan, manifest), plan.workload};
+  const std::string why = target->why_no_deadlines(settings, surroundings_of(plan));
+  return why.empty() ? "" : "the system's own deadlines after healing were not checked: " + why;
+}
+
 void check_target(const RunPlan& plan, const TargetManifest& manifest) {
   // Whether a program can be simulated is no question of a live run.
   if (!traits_of(plan.backend).is_simulated && !behind_stdio(manifest.command).empty()) return;

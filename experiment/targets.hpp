@@ -32,5 +32,9 @@ void check_target(const RunPlan& plan, const TargetManifest& manifest);
 // How much longer than its manifest says a reference system may take to converge in this live run.
 // Throws what check_target does.
 std::chrono::milliseconds convergence_delay(const RunPlan& plan, const TargetManifest& manifest);
+// A warning if the options of a reference system keep this live run from checking its manifest's
+// [convergence] and its rules that count from healing; usually empty. Throws what check_target
+// does.
+std::string skipped_deadlines(const RunPlan& plan, const TargetManifest& manifest);
 
 }  // namespace faultrig

@@ -17,6 +17,7 @@
 #include "harness/generators/run_facts.hpp"
 #include "harness/run/service.hpp"
 #include "workloads/application_replies.hpp"
+#include "workloads/forwarding_codec.hpp"
 #include "workloads/parts.hpp"
 
 namespace faultrig {
@@ -79,10 +80,10 @@ Value with_field(const Value& body, const std::string& name, Value value) {
   return {std::move(fields)};
 }
 
-class WithoutExistingData final : public ClientCodec {
+class WithoutExistingData final : public ForwardingCodec {
  public:
   WithoutExistingData(std::unique_ptr<ClientCodec> inner, std::shared_ptr<ExistingData> data)
-      : inner_(std::move(inner)), data_(std::move(data)) {}
+      : ForwardingCodec(std::move(inner)), data_(std::move(data)) {}
 
   Value request(const Invocation& invocation) const override {
     data_->is_final = data_->is_final || invocation.f != "read";
@@ -92,7 +93,7 @@ class WithoutExistingData final : public ClientCodec {
     if (invocation.f == "write" && data_->has_templates && !data_->has_read_number) {
       data_->written.insert(invocation.value);
     }
-    Value body = inner_->request(invocation);
+    Value body = ForwardingCodec::request(invocation);
     for (const char* field : {"value", "to"}) {
       const Value& sent = body.field_or_nil(field);
       if (sent.is_integer())
@@ -114,10 +115,11 @@ class WithoutExistingData final : public ClientCodec {
     data_->has_written = data_->has_written || body.string_or("type", "") == "write_ok";
     const Value key = invocation.key.value_or(Value());
     if (invocation.f == "read" && is_wrong_path(body)) return read_path_mistake();
-    if (value == nullptr) return inner_->reply(invocation, body);
+    if (value == nullptr) return ForwardingCodec::reply(invocation, body);
     node_ = invocation.node;
     if (!data_->has_templates) {
-      return inner_->reply(invocation, with_field(body, "value", without_old_data(*value, key)));
+      return ForwardingCodec::reply(invocation,
+                                    with_field(body, "value", without_old_data(*value, key)));
     }
     if (data_->skipped_element && value->is_list() &&
         shows_row_ids(*value, *data_->skipped_element)) {
@@ -127,10 +129,7 @@ class WithoutExistingData final : public ClientCodec {
     if (data_->kind == DataKind::keys && is_structure && !data_->has_read_number) {
       return structure_mistake(*value, data_->written);
     }
-    return inner_->reply(invocation, with_field(body, "value", new_part_of(*value, key)));
-  }
-  bool is_idempotent(const Invocation& invocation) const override {
-    return inner_->is_idempotent(invocation);
+    return ForwardingCodec::reply(invocation, with_field(body, "value", new_part_of(*value, key)));
   }
 
  private:
@@ -220,48 +219,45 @@ class WithoutExistingData final : public ClientCodec {
                : Value();
   }
 
-  std::unique_ptr<ClientCodec> inner_;
   std::shared_ptr<ExistingData> data_;
   mutable std::string node_;  // of the reply that is being read
 };
 
 // What is dequeued before the first enqueue was there before.
-class WithoutOldItems final : public ClientCodec {
+class WithoutOldItems final : public ForwardingCodec {
  public:
   WithoutOldItems(std::unique_ptr<ClientCodec> inner, std::shared_ptr<ExistingData> data)
-      : inner_(std::move(inner)), data_(std::move(data)) {}
+      : ForwardingCodec(std::move(inner)), data_(std::move(data)) {}
 
   Value request(const Invocation& invocation) const override {
     data_->is_final = data_->is_final || invocation.f == "enqueue";
-    return inner_->request(invocation);
+    return ForwardingCodec::request(invocation);
   }
   Completion reply(const Invocation& invocation, const Value& body) const override {
-    Completion completion = inner_->reply(invocation, body);
+    Completion completion = ForwardingCodec::reply(invocation, body);
     if (data_->is_final || completion.outcome != Outcome::ok || completion.value.is_nil())
       return completion;
     ++data_->old_items;
     return {Outcome::fail, Value(), old_item_error};
   }
-  bool is_idempotent(const Invocation& invocation) const override {
-    return inner_->is_idempotent(invocation);
-  }
 
  private:
-  std::unique_ptr<ClientCodec> inner_;
   std::shared_ptr<ExistingData> data_;
 };
 
-class WithCheckedBalances final : public ClientCodec {
+class WithCheckedBalances final : public ForwardingCodec {
  public:
   WithCheckedBalances(std::unique_ptr<ClientCodec> inner, BankRules rules, bool has_templates)
-      : inner_(std::move(inner)), rules_(std::move(rules)), has_templates_(has_templates) {}
+      : ForwardingCodec(std::move(inner)),
+        rules_(std::move(rules)),
+        has_templates_(has_templates) {}
 
   Value request(const Invocation& invocation) const override {
     has_sent_transfer_ = has_sent_transfer_ || invocation.f != "read";
-    return inner_->request(invocation);
+    return ForwardingCodec::request(invocation);
   }
   Completion reply(const Invocation& invocation, const Value& body) const override {
-    Completion completion = inner_->reply(invocation, body);
+    Completion completion = ForwardingCodec::reply(invocation, body);
     if (invocation.f != "read" || completion.outcome != Outcome::ok) return completion;
     Value::Map balances = completion.value.as_map();
     bool are_numbers = true;
@@ -280,12 +276,8 @@ class WithCheckedBalances final : public ClientCodec {
                ? initial_balances_mistake(rules_.accounts.size(), rules_.total, completion.value)
                : completion;
   }
-  bool is_idempotent(const Invocation& invocation) const override {
-    return inner_->is_idempotent(invocation);
-  }
 
  private:
-  std::unique_ptr<ClientCodec> inner_;
   BankRules rules_;
   bool has_templates_;
   mutable bool has_sent_transfer_ = false, began_wrong_ = false, was_right_ = false;

@@ -26,6 +26,8 @@ constexpr Duration shortest_outage = milliseconds(200);
 constexpr int silences_of_an_outage = 10;  // as long as so many usual ones
 // A system that has been silent for so long may need a fault's end, which starts nodes again.
 constexpr Duration max_timeout = milliseconds(20'000);
+constexpr Duration max_wait_for_updates = milliseconds(2'000);  // while reads succeed
+constexpr std::int64_t min_updates_before_faults = 5, min_updates_since_first_fault = 20;
 
 }  // namespace
 
@@ -51,7 +53,8 @@ ServiceSoFar::ServiceSoFar(Duration normal_silence)
 
 void ServiceSoFar::begin(Time now) { last_ = now; }
 
-void ServiceSoFar::note(Time now) {
+void ServiceSoFar::note(Time now, bool is_update) {
+  if (is_update) ++(is_disturbed_ ? since_first_fault_ : before_faults_);
   const Duration silence = now - last_.value_or(now);
   last_ = now;
   if (!is_disturbed_) max_normal_silence_ = std::max(max_normal_silence_, silence * 2);
@@ -64,7 +67,7 @@ void ServiceSoFar::note(Time now) {
 }
 
 void ServiceSoFar::note_idle(Time now) {
-  if (last_ && now - *last_ <= max_normal_silence_) note(now);
+  if (last_ && now - *last_ <= max_normal_silence_) note(now, false);
 }
 
 // A quarter more than half, since the next outage may be longer than those before.
@@ -79,8 +82,16 @@ bool ServiceSoFar::can_bear_a_fault(Time now) const {
 bool ServiceSoFar::is_starved(Time now) const {
   const Duration silence = now - last_.value_or(now);
   if (silence > max_timeout) return false;
+  if (!is_disturbed_ && before_faults_ < min_updates_before_faults &&
+      served_ < max_wait_for_updates)
+    return true;
   const Duration outage = silence > max_normal_silence_ ? silence : Duration{};
   return served_ * 3 < silent_ + outage;
+}
+
+bool ServiceSoFar::needs_more_time(Time now) const {
+  if (!is_disturbed_ || now - last_.value_or(now) > max_timeout) return false;
+  return since_first_fault_ < min_updates_since_first_fault || is_starved(now);
 }
 
 }  // namespace faultrig

@@ -25,7 +25,7 @@ class ServiceSoFar {
   // From now on clients ask.
   void begin(Time now);
   // Somebody got something done. Times ascend.
-  void note(Time now);
+  void note(Time now, bool is_update = true);
   // No client has a request to send. A system that was serving counts as serving still.
   void note_idle(Time now);
   // A fault is injected: from the first one on silences may be outages.
@@ -34,14 +34,17 @@ class ServiceSoFar {
   bool can_bear_a_fault(Time now) const;
   // A weaker test, which lets faults follow each other within an outage: whether clients have been
   // served for less than a quarter of the time. It too gives up on a system that stays silent.
+  // So it is before the first fault, until a few updates have succeeded that a fault could lose.
   bool is_starved(Time now) const;
+  // Whether a run that ended now would have too few updates to judge its faults by.
+  bool needs_more_time(Time now) const;
 
  private:
   Duration max_normal_silence_;  // a longer silence is an outage
   bool is_disturbed_ = false;
   std::optional<Time> last_;
   Duration served_{}, silent_{};  // between answers: usual silences, and outages that are over
-  std::int64_t outages_ = 0;
+  std::int64_t outages_ = 0, before_faults_ = 0, since_first_fault_ = 0;
 };
 
 struct RunFacts {

@@ -88,6 +88,9 @@ struct SimulatedTarget {
   // empty.
   std::function<std::chrono::milliseconds(const NodeSettings&, const Surroundings&)>
       convergence_delay;
+  // Why a live run with these options cannot check [convergence] and the rules with a deadline
+  // after healing; empty if it can. May be empty.
+  std::function<std::string(const NodeSettings&, const Surroundings&)> why_no_deadlines;
   // May be empty: a target without invariants.
   std::function<std::unique_ptr<ClusterObserver>(const NodeSettings&)> make_observer;
   // How long the nodes are left alone at the end of a run before at_rest; 0: it is not called.

@@ -18,6 +18,22 @@
 namespace faultrig {
 namespace {
 
+constexpr std::size_t max_number_bytes = 26;
+
+// Reads "1,088" as 1088, also if the group has captured only the "1".
+std::optional<std::int64_t> number_with_separators(const std::string& group,
+                                                   const std::string& after) {
+  static const RE2 grouped(R"((\d{1,3}(?:,\d{3})+)(?:\D|$))");
+  const std::string text = group + after;
+  re2::StringPiece rest(text);
+  std::string digits;
+  if (!RE2::Consume(&rest, grouped, &digits) || digits.size() < group.size()) {
+    return whole<std::int64_t>(group);
+  }
+  std::erase(digits, ',');
+  return whole<std::int64_t>(digits);
+}
+
 // std::regex compiles by recursion.
 constexpr std::size_t max_pattern_bytes = 20'000;
 constexpr std::size_t max_open_groups = 500;
@@ -193,6 +209,7 @@ struct LogExpression::Compiled {
   struct Match {
     bool is_found = false, gave_up = false;
     std::vector<std::optional<std::string>> groups = {};  // from the first group on
+    std::string after_first_group = {};                   // as much as a number can have
   };
 
   // The line as it was written comes second, for patterns that spell out its control characters.
@@ -215,6 +232,10 @@ struct LogExpression::Compiled {
     for (std::size_t i = 1; i < groups.size(); ++i) {
       auto& group = found.groups.emplace_back();
       if (groups[i].data() != nullptr) group.emplace(groups[i].data(), groups[i].size());
+    }
+    if (found.is_found && groups.size() > 1 && groups[1].data() != nullptr) {
+      const auto end = static_cast<std::size_t>(groups[1].data() - line.data()) + groups[1].size();
+      found.after_first_group = line.substr(end, max_number_bytes);
     }
     return found;
   }
@@ -281,7 +302,7 @@ std::optional<std::int64_t> LogExpression::number_in(std::string_view line,
 std::optional<std::int64_t> LogExpression::whole_number_in(std::string_view line) const {
   const Compiled::Match match = compiled_->match(line);
   if (match.groups.empty()) return std::nullopt;
-  return whole<std::int64_t>(match.groups[0].value_or(""));
+  return number_with_separators(match.groups[0].value_or(""), match.after_first_group);
 }
 
 bool LogExpression::has_group() const { return !compiled_->names.empty(); }

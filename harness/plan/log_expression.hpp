@@ -28,7 +28,7 @@ class LogExpression {
   // Nothing if it is not in the line; else the number with which its first group begins, and
   // `otherwise` for an expression without a group or a group without a number.
   std::optional<std::int64_t> number_in(std::string_view line, std::int64_t otherwise) const;
-  // The first group if it is a whole number and nothing else.
+  // The first group if it is a whole number and nothing else. Commas may separate its thousands.
   std::optional<std::int64_t> whole_number_in(std::string_view line) const;
   bool has_group() const;
   // Nothing if it is not in the line; else a map of its named groups that took part, numbers as

@@ -109,8 +109,8 @@ TimePromise read_promise(const Options& table, const TargetManifest& manifest) {
   }
   TimePromise promise{table.text("unit", ""), table.integer("within", 0, 0, 1'000'000)};
   if (promise.unit.empty() && promise.within > 0) {
-    throw table.error("within", fmt::format("`{}.within` has no unit", table.table()),
-                      fmt::format("write a time, such as within = \"{}s\"", promise.within));
+    const bool is_seconds = promise.within < 1'000;
+    return {"", 0, std::chrono::milliseconds(promise.within * (is_seconds ? 1'000 : 1))};
   }
   if (promise.unit.empty()) return promise;
   const auto& options = manifest.options.entries();

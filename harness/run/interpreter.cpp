@@ -237,7 +237,8 @@ void Interpreter::note_service(const Event& event) {
   done.value = event.value;
   const bool is_update = !codec_->is_idempotent(done);
   has_updates_ = has_updates_ || is_update;
-  if (is_update || !has_updates_ || facts_->has_rare_updates) facts_->service->note(event.time);
+  if (is_update || !has_updates_ || facts_->has_rare_updates)
+    facts_->service->note(event.time, is_update || facts_->has_rare_updates);
 }
 
 void Interpreter::abandon(std::string_view why, Time now) {

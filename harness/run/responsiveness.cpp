@@ -30,17 +30,23 @@ std::vector<NodeName> Responsiveness::silent_since(Time since) const {
 void take_stacks_if_stuck(RunParts& parts, RunRecord& record) {
   if (parts.is_simulated || parts.folder == nullptr) return;
   std::vector<NodeName> stuck = parts.stuck_nodes();
-  bool serves_nobody = record.progress && !record.progress->reached;
+  const bool lacks_progress = record.progress && !record.progress->reached;
+  bool serves_nobody = false;
   if (const auto& recovery = record.recovery) {
     stuck.insert(stuck.end(), recovery->unresponsive.begin(), recovery->unresponsive.end());
     stuck.insert(stuck.end(), recovery->not_listening.begin(), recovery->not_listening.end());
     stuck.insert(stuck.end(), recovery->without_updates.begin(), recovery->without_updates.end());
     serves_nobody = serves_nobody || recovery->unserved_since;
   }
-  if (stuck.empty() && !serves_nobody) return;
+  // The nodes outside the healed majority were down or cut off then, so their stacks say nothing.
+  const auto is_left_out = [&](const NodeName& node) {
+    return lacks_progress && !serves_nobody && std::ranges::count(record.progress->core, node) == 0;
+  };
+  if (stuck.empty() && !serves_nobody && !lacks_progress) return;
   for (const bool is_stuck : {true, false}) {
     for (NodeRecord& node : record.nodes) {
       if ((std::ranges::count(stuck, node.name) > 0) != is_stuck) continue;
+      if (!is_stuck && is_left_out(node.name)) continue;
       if (parts.cluster.status(node.name).state != NodeState::running) continue;
       const std::string dump = parts.cluster.kill_with_stacks(node.name);
       if (dump.empty()) continue;

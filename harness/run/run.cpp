@@ -175,16 +175,22 @@ class RunInProgress {
   }
 
   // A run whose faults took no effect has shown nothing, so the next ones are waited for: as long
-  // again at most, and some seconds in any case. A script says itself what happens when.
+  // again at most, and some seconds in any case. With `keep_service`, so are updates between the
+  // faults. A script says itself what happens when.
   GeneratorPtr main_load() {
-    if (is_scripted(plan_) || !plan_.workload_script.empty() || !requires_all_faults(plan_)) {
+    const bool awaits_faults = requires_all_faults(plan_);
+    const bool awaits_updates =
+        !parts_.is_simulated && plan_.nemesis_options.boolean("keep_service", false);
+    if (is_scripted(plan_) || !plan_.workload_script.empty() ||
+        (!awaits_faults && !awaits_updates)) {
       return time_limit(plan_.duration, parts_.main);
     }
     const Duration more = std::clamp<Duration>(plan_.duration, shortest_extra, longest_extra);
-    return time_limit(plan_.duration, parts_.main, more, [this] {
-      const std::string missing = awaited_effect(plan_.faults, injector_.records(), now());
+    return time_limit(plan_.duration, parts_.main, more, [this, awaits_faults, awaits_updates] {
+      const std::string missing =
+          awaits_faults ? awaited_effect(plan_.faults, injector_.records(), now()) : "";
       if (!missing.empty()) waited_for_ = missing;
-      return !missing.empty();
+      return !missing.empty() || (awaits_updates && interpreter_->needs_more_time(now()));
     });
   }
 

@@ -69,6 +69,7 @@ struct CatchUpRecord {
   std::optional<Replica> furthest = {};        // when the wait began
   std::vector<Replica> behind = {};            // when it ended
   bool missed_lines = false;                   // a node logged faster than its log was read
+  std::string setup_doubt = {};  // why the setup may be to blame for those behind; usually empty
 };
 
 // `recovery.within` of the manifest. The default is a minute, or the time that the plan allows for

@@ -7,6 +7,7 @@
 #include <cerrno>
 #include <cstring>
 
+#include "checkers/strings.hpp"
 #include "harness/client.hpp"
 #include "harness/node/message.hpp"
 #include "harness/plan/clock_speed.hpp"
@@ -22,6 +23,7 @@ constexpr Duration evident_mistake_timeout = std::chrono::seconds(5);
 constexpr int min_rejections = 3;
 // By then a node that would accept the request has very probably been asked.
 constexpr int rejections_of_any_node = 30;
+constexpr int min_adds_to_read_back = 5;
 constexpr std::size_t worker_log_lines = 5;
 
 enum class FailureKind {
@@ -36,6 +38,13 @@ bool has_error_code(std::string_view error, std::initializer_list<ErrorCode> cod
   return std::ranges::any_of(codes, [&](ErrorCode code) {
     return error_word(error) == error_name(static_cast<std::int64_t>(code));
   });
+}
+
+bool says_starting(const std::string& error) {
+  const std::string lower = strings::lower_case(error);
+  constexpr std::string_view signs[] = {"warming",   "starting",  "initializing", "loading",
+                                        "not ready", "read-only", "read only",    "migrat"};
+  return std::ranges::any_of(signs, [&](auto sign) { return lower.find(sign) != lower.npos; });
 }
 
 FailureKind kind_of_failure(const Event& event) {
@@ -53,7 +62,7 @@ FailureKind kind_of_failure(const Event& event) {
     return FailureKind::unavailable;
   }
   if (status / 100 == 4 || has_error_code(error, {not_supported, malformed_request})) {
-    return FailureKind::refused;
+    return says_starting(error) ? FailureKind::rejected : FailureKind::refused;
   }
   const bool is_unreadable =
       error.starts_with("malformed") || error.find(": expected field `") != error.npos;
@@ -75,7 +84,8 @@ std::string advice_on_error(const std::string& error, const std::string& operati
   if (says("expected a number")) return "Set `client.answer` to the field that holds the value.";
   if (says("initial balances")) {
     return "Number the accounts from 0, and set `workload.accounts` and `workload.total` to what "
-           "the bank starts with.";
+           "the bank starts with. A query must return the balances as its first column, ordered by "
+           "account.";
   }
   if (says("for each account")) {
     return "Return the balances as a list or by account. Over HTTP, `client.answer` can select "
@@ -133,7 +143,8 @@ SetupCheck::SetupCheck(const RunPlan& plan, const TargetManifest& manifest,
       max_wait_(max_setup_wait(plan)),
       short_timeout_(evident_mistake_timeout * clock_speed(plan)),
       long_timeout_(std::max(plan.settle, plan.ready) * clock_speed(plan)),
-      can_confirm_(plan.duration > short_timeout_) {
+      can_confirm_(plan.duration > short_timeout_),
+      is_counter_(plan.workload == "counter") {
   client_.take(plan.client_options);
   for (const std::string& kind : kinds) kinds_[kind];
   for (const Service& service : manifest.services) {
@@ -172,6 +183,9 @@ void SetupCheck::note_success(const Event& event, const Event& request) {
   for (auto& [name, other] : kinds_) {
     other.is_suspect = other.is_suspect || (other.has_failed && !other.has_succeeded);
   }
+  if (event.type == EventType::ok && event.f != "read" && ++updates_ == min_adds_to_read_back) {
+    read_back_from_ = event.time;
+  }
   has_update_ = has_update_ || (event.type == EventType::ok && event.f != "read");
   const Value& value = event.value;
   const bool is_empty = value.is_nil() || (value.is_list() && value.as_list().empty());
@@ -181,6 +195,8 @@ void SetupCheck::note_success(const Event& event, const Event& request) {
     kind.rejections = {};
   }
   if (event.f != "read" || is_empty || has_read_back_) return;
+  // A counter reads as 0 from the start, and a single add of 1 does not show a misnamed amount.
+  if (is_counter_ && (request.time < read_back_from_ || value == Value(0))) return;
   has_read_back_ = !value.is_list() || std::ranges::any_of(value.as_list(), [&](const Value& one) {
     return written_.contains(one);
   });

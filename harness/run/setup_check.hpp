@@ -91,6 +91,9 @@ class SetupCheck {
   Options client_;
   Duration max_wait_, short_timeout_, long_timeout_;
   bool can_confirm_;  // the run is long enough to tell a rejection from a slow start
+  bool is_counter_;
+  std::int64_t updates_ = 0;
+  Time read_back_from_ = Time::max();  // for a counter
   std::map<std::string, Kind> kinds_;
   std::vector<Worker> workers_;
   std::map<ProcessId, Event> in_flight_;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "harness/backend_traits.hpp"
 #include "reports/story/application_story.hpp"
@@ -13,6 +14,21 @@ namespace {
 
 constexpr int min_attempts = 20;
 constexpr int max_attempts = 10'000;
+
+// Without `client.answer`, an ID is the whole body, and a timestamp in it makes each one unique.
+std::string repeated_id_field(const Report& report) {
+  if (report.record->plan.workload != "unique_ids") return "";
+  std::set<Value> ids;
+  for (const Operation& operation : report.operations) {
+    const Value* const id = operation.outcome == Outcome::ok && operation.output.is_map()
+                                ? operation.output.find("id")
+                                : nullptr;
+    if (id == nullptr || ids.insert(*id).second) continue;
+    return "whole responses were compared, and their field `id` has duplicates; if that field "
+           "alone is the ID, set `answer = \"id\"` under [client]";
+  }
+  return "";
+}
 
 bool repeats_exactly(const RunRecord& record) {
   return record.simulation.has_value() || traits_of(record.plan.backend).is_deterministic;
@@ -74,6 +90,8 @@ std::vector<std::string> remarks_on_valid(const Report& report) {
   std::vector<std::string> remarks = report.record->hints;
   std::string unanswered = unanswered_in_peace(report);
   if (!unanswered.empty()) remarks.insert(remarks.begin(), std::move(unanswered));
+  std::string repeated = repeated_id_field(report);
+  if (!repeated.empty()) remarks.insert(remarks.begin(), std::move(repeated));
   std::string untested = missing_long_faults(*report.record);
   if (!untested.empty()) remarks.push_back(std::move(untested));
   return remarks;

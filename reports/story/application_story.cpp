@@ -92,9 +92,9 @@ bool add_attempts(const RunRecord& record, const RequestHistory& request,
   return has_lost_reply;
 }
 
-Sentence read_step(const Operation& read, const std::string& element, bool was_shown) {
+Sentence read_step(const Operation& read, const std::string& element,
+                   const char* missing = "still did not show") {
   const std::size_t count = read.output.as_list().size();
-  const char* const missing = was_shown ? "no longer showed" : "still did not show";
   return {fmt::format("At {}, a read from {} {}.", seconds(read.invoke_time), read.node,
                       count == 0   ? fmt::format("{} {}", missing, element)
                       : count == 1 ? fmt::format("showed {}", element)
@@ -177,10 +177,22 @@ SuspectPeriod explain_missing(const Report& report, const RequestHistory& reques
   const std::string element = value_words(request.attempts.front().input);
   SuspectPeriod period{request.attempts.front().invoke_time, ended_at(last)};
   const bool was_shown = request.reads.size() > 1;
+  const bool is_apart =
+      was_shown &&
+      std::ranges::none_of(
+          report.operations,
+          [&](const Operation& read) {
+            return read.f == "read" && read.node == last.node && read.output.is_list() &&
+                   std::ranges::count(read.output.as_list(), request.attempts.front().input) > 0;
+          }) &&
+      request.reads.front().node != last.node;
   if (was_shown) {
     const Operation& shown = request.reads.front();
     period = {shown.invoke_time, ended_at(first_read_without(report, request))};
-    chapter.steps.push_back(read_step(shown, element, false));
+    const auto later = std::ranges::find_if(chapter.steps, [&](const Sentence& step) {
+      return !step.operations.empty() && step.operations.front() > shown.invoked_at;
+    });
+    chapter.steps.insert(later, read_step(shown, element));
     if (const FaultRecord* const kill = fault_during(record, "kill", period)) {
       chapter.steps.push_back({fmt::format("Then {} (fault #{}).", fault_clause(*kill), kill->id)});
       chapter.pitfall = fmt::format(
@@ -188,8 +200,22 @@ SuspectPeriod explain_missing(const Report& report, const RequestHistory& reques
           "durably. If that service is only a fake, spare it with `faults = false`.",
           listed(kill->targets));
     }
+    if (is_apart) {
+      chapter.pitfall = fmt::format(
+          "{} never showed it, though {} did. Check that the replicas use the same database: each "
+          "has its own {{data}} and /tmp.",
+          last.node, shown.node);
+    } else if (active_faults(record, std::span(&shown, 1), period).empty() &&
+               chapter.pitfall.empty()) {
+      chapter.pitfall =
+          "It disappeared while no fault was active. If the list has only recent rows, or finished "
+          "ones are removed on purpose, have `client.read` return all of them.";
+    }
   }
-  chapter.steps.push_back(read_step(last, element, was_shown));
+  chapter.steps.push_back(read_step(last, element,
+                                    is_apart    ? "did not show"
+                                    : was_shown ? "no longer showed"
+                                                : "still did not show"));
   const Operation* const newest = property == "stalled" ? last_processed(report, last) : nullptr;
   if (newest != nullptr) {
     period.from = newest->invoke_time;
@@ -225,7 +251,7 @@ void explain_request(const Report& report, const BrokenProperties::Finding& find
   if (request.effects() == 0) {
     period = explain_missing(report, request, finding.property, chapter);
   } else {
-    chapter.steps.push_back(read_step(request.reads.back(), value_words(first.input), false));
+    chapter.steps.push_back(read_step(request.reads.back(), value_words(first.input)));
   }
   if (finding.property == "applied-but-rejected") {
     chapter.pitfall =

@@ -341,7 +341,7 @@ void fill_in(Experiment& experiment, PlanSource source, std::uint64_t fresh_seed
   const bool settles_progress =
       plan.is_given(&RunPlan::progress) && !is_set_by_flag(plan, "run.backend");
   if (traits_of(plan.backend).is_simulated && !settles_progress) promise_progress(plan, manifest);
-  promise_convergence(plan, manifest);
+  if (skipped_deadlines(plan, manifest).empty()) promise_convergence(plan, manifest);
   if (!is_given && plan.convergence.count() > 0) {
     plan.convergence += delay_of(manifest.convergence, plan) + convergence_delay(plan, manifest);
   }

@@ -38,12 +38,12 @@ SimulatedTarget simulated_target() {
   target.check = [](const NodeSettings& settings, const Surroundings& around) {
     const Config config = config_from(settings, config_options(), "bank_2pc");
     check_accounts(Accounts::of(config), settings, around);
+  };
+  target.why_no_deadlines = [](const NodeSettings& settings, const Surroundings&) {
     constexpr std::int64_t max_doubt_ms = 2'000;
-    if (around.is_live && config.doubt_ms > max_doubt_ms) {
-      throw UsageError(
-          "a transaction must end within 5 s of healing, which doubt_ms does not allow",
-          fmt::format("use a doubt_ms of at most {}", max_doubt_ms));
-    }
+    return config_from(settings, config_options(), "bank_2pc").doubt_ms > max_doubt_ms
+               ? fmt::format("doubt_ms is above {}", max_doubt_ms)
+               : "";
   };
   target.topics = topics_of;
   return target;

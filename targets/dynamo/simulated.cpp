@@ -46,15 +46,6 @@ static void check(const NodeSettings& settings, const Surroundings& around) {
     throw UsageError(fmt::format("workload `{}` cannot read sets or siblings", settings.workload),
                      "use conflict = \"lww\", or the workload `cart` with conflict = \"merge\"");
   }
-  constexpr std::int64_t min_round_trip_ms = 20;
-  const bool may_read_substitutes =
-      config.quorum == Quorum::sloppy && config.r == 1 && config.n < nodes;
-  if (around.is_live && may_read_substitutes &&
-      config.hint_ms < 2 * around.latency.count() + min_round_trip_ms) {
-    throw UsageError(
-        "with r = 1 and hint_ms below a round trip, nodes that lack a key answer its reads",
-        "raise target.hint_ms, or use r = 2");
-  }
   const auto cas = around.workload_options.find("cas_weight");
   const bool has_cas = cas == around.workload_options.end() || cas->second != Value(0);
   if (settings.workload == "register" && has_cas) {
@@ -79,6 +70,16 @@ SimulatedTarget simulated_target() {
     const DynamoConfig config = config_from(settings, config_options(), "dynamo");
     return std::chrono::milliseconds(
         deliveries * std::max<std::int64_t>(config.handoff_ms - DynamoConfig().handoff_ms, 0));
+  };
+  target.why_no_deadlines = [](const NodeSettings& settings,
+                               const Surroundings& around) -> std::string {
+    constexpr std::int64_t min_round_trip_ms = 20;
+    const DynamoConfig config = config_from(settings, config_options(), "dynamo");
+    const bool may_read_substitutes =
+        config.quorum == Quorum::sloppy && config.r == 1 && std::cmp_less(config.n, around.nodes);
+    return may_read_substitutes && config.hint_ms < 2 * around.latency.count() + min_round_trip_ms
+               ? "with r = 1 and hint_ms below a round trip, nodes that lack a key answer its reads"
+               : "";
   };
   target.topics = topics_of;
   return target;

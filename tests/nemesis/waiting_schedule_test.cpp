@@ -113,6 +113,27 @@ TEST(WaitingSchedule, FrequentFaultsOfASearchLeaveSomeService) {
   }
 }
 
+TEST(WaitingSchedule, ARunNeedsUpdatesBeforeAndAfterItsFirstFault) {
+  ServiceSoFar service(milliseconds(10));
+  Time now{};
+  service.begin(now);
+  const auto serve = [&](int count, bool is_update) {
+    for (int i = 0; i < count; ++i) service.note(now += milliseconds(100), is_update);
+  };
+  serve(5, false);
+  EXPECT_TRUE(service.is_starved(now));
+  serve(5, true);
+  EXPECT_FALSE(service.is_starved(now));
+  EXPECT_FALSE(service.needs_more_time(now));
+  service.disturb();
+  serve(19, true);
+  EXPECT_TRUE(service.needs_more_time(now));
+  EXPECT_FALSE(service.needs_more_time(now + seconds(21)));  // it may never serve again
+  serve(1, true);
+  EXPECT_FALSE(service.needs_more_time(now));
+  EXPECT_TRUE(service.needs_more_time(now + seconds(10)));
+}
+
 TEST(WaitingSchedule, AFaultThatCameLateLastsAsLongAsItWasToLast) {
   for (std::uint64_t seed = 0; seed < 10; ++seed) {
     const StruckSystem struck({waiting_stream("kill", "kill-one")}, seed, seconds(2));

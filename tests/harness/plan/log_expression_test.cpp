@@ -37,6 +37,17 @@ TEST(LogExpression, SearchesWhatATerminalShows) {
             Value::map({{"for", "n2"}}));
 }
 
+TEST(LogExpression, ReadsNumbersWithThousandsSeparators) {
+  for (const char* pattern : {R"(index (\d+))", R"(index ([\d,]+))"}) {
+    EXPECT_EQ(LogExpression(pattern).whole_number_in("12:00:01,500 index 1,088 of 9"), 1088);
+    EXPECT_EQ(LogExpression(pattern).whole_number_in("index 12,345,678"), 12'345'678);
+  }
+  const LogExpression expression(R"(index (\d+))");
+  EXPECT_EQ(expression.whole_number_in("index 1,08"), 1);
+  EXPECT_EQ(expression.whole_number_in("index 1,0888"), 1);
+  EXPECT_EQ(expression.whole_number_in("index 1088,123"), 1088);
+}
+
 TEST(LogExpression, MaySpellOutControlCharacters) {
   EXPECT_EQ(LogExpression(R"(term \x1b\[36m(\d+)\r$)").whole_number_in("term \033[36m7\r"), 7);
 }

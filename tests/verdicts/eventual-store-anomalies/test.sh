@@ -9,8 +9,8 @@ expect_output 'although that write had failed'
 expect_exit 1 "${run[@]}" --set target.mode=deaf --clients 2
 expect_output 'n3 found nothing'
 sed -i 's/"2s"/2/' target.toml
-expect_exit 254 "${run[@]}"
-expect_output 'target.toml:7.*.convergence.within. has no unit'
+expect_exit 0 "${run[@]}"
+grep -qx 'converge_ms = 2000' runs/latest/plan.toml || fail "a number without a unit is not seconds"
 sed -i '/^convergence/d; s/"convergent"/"causal-convergence", &/' target.toml
 expect_exit 1 "${run[@]}" -w delete --set workload.quiet_ms=1000 --set target.mode=deaf --clients 2
 expect_output 'n3 found nothing'

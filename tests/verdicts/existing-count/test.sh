@@ -9,3 +9,6 @@ expect_exit 0 "${run[@]}" --duration 6s --set target.mode=backlog
 expect_output 'the counter began at 62'
 # A request without {delta} adds one.
 expect_exit 0 "${run[@]}" --duration 2s --set 'client.add=PUT /count'
+# `try` reads the count back.
+try=(faultrig try ./target.toml -w counter --set 'client.read=GET /count')
+expect_exit 0 "${try[@]}" --set 'client.add=PUT /count/{delta}'
