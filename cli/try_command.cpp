@@ -53,6 +53,12 @@ std::string advice_on_value(const Value& expected, const Value& read, bool is_ht
     return "The number came back as a string. Remove any quotes around the placeholder, and have "
            "the system return the JSON value that it was given.";
   }
+  const bool has_rows =
+      read.is_list() && !read.as_list().empty() && read.as_list().front().is_map();
+  if (is_http && (read.is_map() || has_rows)) {
+    return "Set `client.answer` to the field that holds the value, such as \"value\", or \"*.id\" "
+           "for a list.";
+  }
   if (expected.is_nil()) {
     return fmt::format("Where there is no value, the response must be null or {}.",
                        is_http ? "status 404" : "error 20");
@@ -108,7 +114,8 @@ class Tryout final : public RunObserver {
       : manifest_(experiment.manifest),
         steps_(with_other_nodes(experiment.plan)),
         workers_(std::min(experiment.plan.nodes, experiment.plan.clients)),
-        is_script_(is_script_name(experiment.plan.workload)) {
+        is_script_(is_script_name(experiment.plan.workload)),
+        is_counter_(experiment.plan.workload == "counter") {
     const Options client =
         live::merged_client_options(experiment.manifest.client, experiment.plan.client_options);
     is_http_ = client.text("protocol", "") == "http" && !client.has("command");
@@ -157,6 +164,11 @@ class Tryout final : public RunObserver {
       return ExitCode::environment;
     }
     std::string problem = problem_;
+    if (problem.empty() && !record.broken_invariants.empty()) {
+      const BrokenInvariant& broken = record.broken_invariants.front();
+      problem = fmt::format("The invariant `{}` is already broken without faults, so check it: {}",
+                            broken.property, broken.what);
+    }
     if (problem.empty() && (!has_success_ || !is_done_)) {
       problem = "Too few requests succeeded. Check `client.protocol`, the port and the logs.";
     }
@@ -240,10 +252,27 @@ class Tryout final : public RunObserver {
     const std::string_view word = event.error ? error_word(*event.error) : "";
     if (word == cut_off_word) return;
     if (is_mistake) problem_ = problem_with({}, event, is_http_);
-    is_done_ = is_mistake || setup_->has_passed();
+    is_done_ = is_mistake || (setup_->has_passed() && (!is_counter_ || event.f == "read"));
+    if (is_counter_ && event.type == EventType::ok && event.value.is_integer()) see_count(event);
     if (printed_outcomes_.emplace(event.f, word).second || is_done_) {
       print(event, wire.empty() ? decoded_[event.process] : wire);
     }
+  }
+
+  // A count may lag, so it is only compared with what the adds so far have summed to.
+  void see_count(const Event& event) {
+    const std::int64_t number = event.value.as_integer();
+    if (event.f != "read") return sums_.push_back(sums_.back() + number);
+    const std::int64_t adds = std::ssize(sums_) - 1;
+    if (!is_done_ || number != adds || number == sums_.back()) return;
+    is_done_ = std::ranges::count(sums_, number) == 0;  // else a later read decides
+    if (!is_done_) return;
+    problem_ = fmt::format(
+        "The count rose by {0} after {0} adds that sum to {1}, so their amount seems to be "
+        "ignored. "
+        "Check the field that holds {{delta}} in `client.add`, or remove it if each request adds "
+        "one.",
+        adds, sums_.back());
   }
 
   std::string shown_safely(const std::string& line) const {
@@ -278,8 +307,9 @@ class Tryout final : public RunObserver {
   const TargetManifest& manifest_;
   const std::vector<TryStep> steps_;
   const int workers_;  // each has a node of its own
-  const bool is_script_;
-  const SetupCheck* setup_ = nullptr;  // valid while the run lasts; may be null
+  const bool is_script_, is_counter_;
+  std::vector<std::int64_t> sums_ = {0};  // of a counter, after each add
+  const SetupCheck* setup_ = nullptr;     // valid while the run lasts; may be null
   std::set<std::pair<std::string, std::string>> printed_outcomes_;
   int first_worker_ = 0;
   Time moved_{};  // to that worker

@@ -30,6 +30,27 @@ void doubt_fickle_nodes(const RunRecord& record, Judgement& judgement) {
   }
 }
 
+// If `client.refusals` lists the redirect that follows a success, no update seems to work, and the
+// setup error says so.
+void doubt_misread_redirects(const RunRecord& record, Judgement& judgement) {
+  if (record.environment_error.empty()) return;
+  const auto is_redirected = [](const BrokenProperties::Finding& finding) {
+    return finding.property == "applied-but-rejected" && !finding.operations.empty() &&
+           http_status_in(finding.operations.front().error.value_or("")) / 100 == 3;
+  };
+  const auto is_explained = [&](const Verdict& verdict) {
+    const auto* const broken = std::get_if<BrokenProperties>(&verdict.evidence);
+    return verdict.validity != Validity::invalid ||
+           (broken != nullptr && std::ranges::all_of(broken->findings, is_redirected));
+  };
+  if (judgement.validity != Validity::invalid ||
+      !std::ranges::all_of(judgement.verdicts, is_explained))
+    return;
+  doubt_anomalies(
+      "redirected requests took effect; move their status from `client.refusals` to `client.done`",
+      judgement, UnknownCause::undecided);
+}
+
 // Final requests that a node declines for a reason show too little, but not that it is unavailable.
 void note_declined_final_reads(JudgedRun& run) {
   const auto is_declined = [&](const Operation& operation) {
@@ -155,6 +176,7 @@ JudgedRun judge_run(RunRecord record, History history, const Workload& workload)
   doubt_losses_before_final_reads(run.record, run.judgement);
   note_declined_final_reads(run);
   doubt_fickle_nodes(run.record, run.judgement);
+  doubt_misread_redirects(run.record, run.judgement);
   doubt_run_with_misplaced_data(run.record, run.judgement);
   check_goals(run);
   if (const ScriptedJudge* const scripted = scripted_judge_of(workload.checkers)) {
@@ -187,13 +209,13 @@ void doubt_losses_before_final_reads(const RunRecord& record, Judgement& judgeme
   }
 }
 
-void doubt_anomalies(const std::string& why, Judgement& judgement) {
+void doubt_anomalies(const std::string& why, Judgement& judgement, UnknownCause cause) {
   judgement.validity = Validity::unknown;
   for (Verdict& verdict : judgement.verdicts) {
     if (verdict.validity != Validity::invalid) continue;
     verdict.validity = Validity::unknown;
     verdict.reasons.insert(verdict.reasons.begin(), why);
-    verdict.why = {UnknownCause::not_deterministic};
+    verdict.why = {cause};
     verdict.evidence = {};
   }
 }

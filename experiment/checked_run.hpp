@@ -37,7 +37,8 @@ JudgedRun judge_run(RunRecord record, History history, const Workload& workload)
 void doubt_losses_before_final_reads(const RunRecord& record, Judgement& judgement);
 
 // No anomaly of this run stands, and `why` is the cause: its verdict is unknown.
-void doubt_anomalies(const std::string& why, Judgement& judgement);
+void doubt_anomalies(const std::string& why, Judgement& judgement,
+                     UnknownCause cause = UnknownCause::not_deterministic);
 
 CheckBudget budget_of(const RunPlan& plan);
 

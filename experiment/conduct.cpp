@@ -141,7 +141,9 @@ std::optional<ClientFacts> facts_of_user_client(const RunPlan& plan, const Targe
   Options client = manifest.client;
   client.take(plan.client_options);
   const bool has_templates = client.has("read") || client.has("dequeue");
-  if (!has_templates && client.text("protocol", "json") != "json") return std::nullopt;
+  // The clients of databases create the accounts themselves.
+  const bool is_json = client.text("protocol", "json") == "json";
+  if (!has_templates && !is_json && plan.workload == "bank") return std::nullopt;
   return ClientFacts{has_templates, max_setup_wait(plan),
                      has_other_path(client.text("read", ""), client.text("write", "")),
                      !plan.fault_script.empty(),

@@ -65,11 +65,27 @@ Completion row_ids_mistake(std::int64_t skipped) {
                   skipped)};
 }
 
-Completion structure_mistake(const Value& read, const std::set<Value>& written) {
+Completion structure_mistake(const Value& read, const std::set<Value>& written,
+                             std::string_view key) {
   const std::string path = path_to_any(written, read);
   Completion mistake = wrong_shape("a number", read);
   if (path.empty()) return mistake;
-  mistake.error = fmt::format("{}; set `answer = \"{}\"`, or add that to `answer` after a dot",
+  mistake.error = fmt::format("{0}; set `{1} = \"{2}\"`, or add that to `{1}` after a dot",
+                              mistake.error.value_or(""), key, printable(path));
+  return mistake;
+}
+
+std::optional<Completion> whole_rows_mistake(const Value& list, const std::set<Value>& old_rows,
+                                             const std::set<Value>& written) {
+  if (written.empty()) return std::nullopt;
+  const auto row = std::ranges::find_if(list.as_list(), [&](const Value& one) {
+    return (one.is_map() || one.is_list()) && !old_rows.contains(one);
+  });
+  if (row == list.as_list().end()) return std::nullopt;
+  const std::string path = path_to_any(written, *row);
+  Completion mistake = wrong_shape("a list of numbers", Value::list({*row}));
+  if (path.empty()) return mistake;
+  mistake.error = fmt::format("{}; set `answer = \"*.{}\"`, or add that to `answer` after a dot",
                               mistake.error.value_or(""), printable(path));
   return mistake;
 }

@@ -3,8 +3,10 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 
 #include "harness/client.hpp"
 
@@ -18,9 +20,13 @@ Value as_number_if_possible(const Value& value);
 bool shows_row_ids(const Value& list, std::int64_t skipped);
 Completion row_ids_mistake(std::int64_t skipped);
 
-// For a read of one key that returned a list or an object. Names the field that has one of the
-// written values, if there is one.
-Completion structure_mistake(const Value& read, const std::set<Value>& written);
+// For a read of one key, or a dequeue, that returned a list or an object. Names the field that has
+// one of the written values, if there is one, as the value for `key` under [client].
+Completion structure_mistake(const Value& read, const std::set<Value>& written,
+                             std::string_view key);
+// The same for a list whose new rows are objects, if it is one.
+std::optional<Completion> whole_rows_mistake(const Value& list, const std::set<Value>& old_rows,
+                                             const std::set<Value>& written);
 
 // For a bank that did not begin with these accounts and this total.
 Completion initial_balances_mistake(std::size_t accounts, std::int64_t total,

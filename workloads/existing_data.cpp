@@ -90,7 +90,8 @@ class WithoutExistingData final : public ForwardingCodec {
     if (data_->skipped_element && invocation.value == Value(*data_->skipped_element)) {
       data_->skipped_element.reset();  // `faultrig try` chooses its own elements
     }
-    if (invocation.f == "write" && data_->has_templates && !data_->has_read_number) {
+    if (invocation.f != "read" && invocation.value.is_integer() && data_->has_templates &&
+        !data_->has_read_number) {
       data_->written.insert(invocation.value);
     }
     Value body = ForwardingCodec::request(invocation);
@@ -125,9 +126,12 @@ class WithoutExistingData final : public ForwardingCodec {
         shows_row_ids(*value, *data_->skipped_element)) {
       return row_ids_mistake(*data_->skipped_element);
     }
+    if (data_->kind == DataKind::rows && value->is_list() && !data_->has_read_number) {
+      if (auto mistake = whole_rows_mistake(*value, data_->rows, data_->written)) return *mistake;
+    }
     const bool is_structure = value->is_list() || value->is_map();
     if (data_->kind == DataKind::keys && is_structure && !data_->has_read_number) {
-      return structure_mistake(*value, data_->written);
+      return structure_mistake(*value, data_->written, "answer");
     }
     return ForwardingCodec::reply(invocation, with_field(body, "value", new_part_of(*value, key)));
   }
@@ -171,6 +175,8 @@ class WithoutExistingData final : public ForwardingCodec {
                                : data_->rows.contains(row);
     });
     if (!rows.empty()) data_->skipped_element.reset();
+    data_->has_read_number =
+        data_->has_read_number || std::ranges::any_of(rows, &Value::is_integer);
     return {std::move(rows)};
   }
 
@@ -231,12 +237,21 @@ class WithoutOldItems final : public ForwardingCodec {
 
   Value request(const Invocation& invocation) const override {
     data_->is_final = data_->is_final || invocation.f == "enqueue";
+    if (invocation.value.is_integer() && !data_->has_read_number)
+      data_->written.insert(invocation.value);
     return ForwardingCodec::request(invocation);
   }
   Completion reply(const Invocation& invocation, const Value& body) const override {
     Completion completion = ForwardingCodec::reply(invocation, body);
-    if (data_->is_final || completion.outcome != Outcome::ok || completion.value.is_nil())
+    const Value& item = completion.value;
+    if (invocation.f != "dequeue" || completion.outcome != Outcome::ok || item.is_nil())
       return completion;
+    if (data_->is_final) {
+      data_->has_read_number = data_->has_read_number || item.is_integer();
+      const bool is_mistake = data_->has_templates && !data_->has_read_number &&
+                              !data_->written.empty() && (item.is_map() || item.is_list());
+      return is_mistake ? structure_mistake(item, data_->written, "dequeue_answer") : completion;
+    }
     ++data_->old_items;
     return {Outcome::fail, Value(), old_item_error};
   }

@@ -141,7 +141,7 @@ class RunInProgress {
     record_.without_clients = parts_.liars;
     watch_.look_at_everything();
     record_.main_ended = now();
-    if (waited_for_.empty()) return;
+    if (waited_for_.empty() || !record_.environment_error.empty()) return;
     const bool was_in_vain =
         std::ranges::none_of(injector_.records(),
                              [&](const FaultRecord& one) {

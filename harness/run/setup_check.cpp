@@ -53,8 +53,10 @@ FailureKind kind_of_failure(const Event& event) {
   const int status = http_status_in(error);
   const bool needs_no_key = event.f == "read" || event.f == "write" || event.f == "add" ||
                             event.f == "enqueue" || event.f == "generate";
+  // One 404 may be right for these, but a path that is right also gives something else.
+  const bool may_lack_path = status == 404 && (event.f == "dequeue" || event.f == "delete");
   if (has_error_code(error, {precondition_failed, txn_conflict, key_already_exists}) ||
-      (has_error_code(error, {key_does_not_exist}) && !needs_no_key)) {
+      (has_error_code(error, {key_does_not_exist}) && !needs_no_key && !may_lack_path)) {
     return FailureKind::declined;
   }
   if (transport_failure_of(error) || has_error_code(error, {timeout, temporarily_unavailable}) ||
@@ -67,6 +69,17 @@ FailureKind kind_of_failure(const Event& event) {
   const bool is_unreadable =
       error.starts_with("malformed") || error.find(": expected field `") != error.npos;
   return is_unreadable ? FailureKind::unreadable : FailureKind::rejected;
+}
+
+// A sentence, after a space; empty if the end of the log names no error.
+std::string last_logged_error(const std::filesystem::path& log) {
+  constexpr std::size_t max_lines = 60;
+  const std::vector<std::string> lines = last_lines(log, max_lines);
+  const auto line = std::ranges::find_if(lines.rbegin(), lines.rend(), [](const std::string& one) {
+    return one.find("rror:") != one.npos || one.find("ERROR:") != one.npos ||
+           one.find("Exception") != one.npos;
+  });
+  return line == lines.rend() ? "" : fmt::format(" The node logged: {}.", printable(*line));
 }
 
 bool is_clear_mistake(const Event& event) { return kind_of_failure(event) >= FailureKind::refused; }
@@ -108,9 +121,10 @@ std::string advice_on_error(const std::string& error, const std::string& operati
            "\"orders.*.id\" for a list.";
   }
   if (says("redirected to")) {
-    return "If a redirected request has no effect, add its status to `client.refusals`.";
+    return "If this redirect means success, as after a form, list its status in `client.done`. If "
+           "the request has no effect, list it in `client.refusals`.";
   }
-  if (error_word(error) == "not-supported") {
+  if (error_word(error) == "not-supported" || (operation == "cas" && says("unknown command"))) {
     return fmt::format("Add `unsupported = [\"{}\"]` at the top of the manifest.", operation);
   }
   if (says(std::strerror(ECONNREFUSED))) return "Check the port that the clients use.";
@@ -189,7 +203,7 @@ void SetupCheck::note_success(const Event& event, const Event& request) {
   has_update_ = has_update_ || (event.type == EventType::ok && event.f != "read");
   const Value& value = event.value;
   const bool is_empty = value.is_nil() || (value.is_list() && value.as_list().empty());
-  kind.has_worked = kind.has_worked || event.f != "read" || !is_empty;
+  kind.has_worked = kind.has_worked || (event.f != "read" && event.f != "dequeue") || !is_empty;
   if (kind.rejections.count > 0 &&
       kind_of_failure(kind.rejections.last) != FailureKind::unreadable) {
     kind.rejections = {};
@@ -330,6 +344,9 @@ void SetupCheck::reject_request(const Rejections& rejections) {
   const bool is_http = client_.text("protocol", "") == "http" && !client_.has("command");
   const std::string text = is_http ? client_.text(last.f, "") : "";
   std::string advice = advice_on_error(error, last.f, is_http);
+  if (folder_ != nullptr && http_status_in(error) / 100 == 5) {
+    advice += last_logged_error(folder_->file(fmt::format("nodes/{}/log.txt", last.node)));
+  }
   if (!is_evident(kinds_.at(last.f))) {
     advice += " If the system was still starting, raise --ready.";
   }

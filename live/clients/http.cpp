@@ -89,14 +89,31 @@ bool reports_errors(const std::string& text) {
   }
 }
 
-// An envelope such as {"ok": false}, unless it says that the request had been done before.
+bool is_no_error(const std::string& text) {
+  constexpr std::string_view words[] = {"",    "0",        "ok",      "none", "null",
+                                        "nil", "no error", "success", "false"};
+  return std::ranges::count(words, text) > 0;
+}
+
+// An envelope such as {"ok": false} or {"status": "error"}, unless it says that the request had
+// been done before.
 bool reports_failure(const std::string& text) {
   const std::string lower = strings::lower_case(text);
   const auto has = [&](const char* word) { return lower.find(word) != lower.npos; };
-  if (!has("false") || has("duplicate") || has("already") || has("exists")) return false;
+  if (has("duplicate") || has("already") || has("exists")) return false;
+  if (!has("false") && !has("error") && !has("fail")) return false;
   try {
-    const Value body = parse_json(text);
-    return body.field_or_nil("ok") == Value(false) || body.field_or_nil("success") == Value(false);
+    const Value body = parse_json(lower);
+    const auto names_failure = [&](const char* field) {
+      const Value& word = body.field_or_nil(field);
+      return word == Value("error") || (word.is_string() && word.as_string().starts_with("fail"));
+    };
+    const Value& error = body.field_or_nil("error");
+    const bool has_error = error == Value(true) || (error.is_map() && !error.as_map().empty()) ||
+                           (error.is_string() && !is_no_error(error.as_string()));
+    return body.field_or_nil("ok") == Value(false) ||
+           body.field_or_nil("success") == Value(false) || names_failure("status") ||
+           names_failure("result") || has_error;
   } catch (const JsonError&) {
     return false;
   }

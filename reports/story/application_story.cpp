@@ -8,6 +8,7 @@
 
 #include "checkers/history/shown_text.hpp"
 #include "checkers/invariants/applications.hpp"
+#include "harness/run/service.hpp"
 #include "reports/story/chapters.hpp"
 #include "reports/words.hpp"
 
@@ -253,7 +254,11 @@ void explain_request(const Report& report, const BrokenProperties::Finding& find
   } else {
     chapter.steps.push_back(read_step(request.reads.back(), value_words(first.input)));
   }
-  if (finding.property == "applied-but-rejected") {
+  if (finding.property == "applied-but-rejected" &&
+      http_status_in(first.error.value_or("")) / 100 == 3) {
+    chapter.pitfall =
+        "If this redirect means success, move its status from `client.refusals` to `client.done`.";
+  } else if (finding.property == "applied-but-rejected") {
     chapter.pitfall =
         "A status such as 400 or 409 promises that nothing happened. After a timeout, the outcome "
         "is unknown.";

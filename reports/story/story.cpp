@@ -19,6 +19,7 @@
 #include "reports/story/application_story.hpp"
 #include "reports/story/chapters.hpp"
 #include "reports/story/crash_story.hpp"
+#include "reports/story/manifest_hints.hpp"
 #include "reports/story/operation_text.hpp"
 #include "reports/story/sent_requests.hpp"
 #include "reports/story/unanswered.hpp"
@@ -270,43 +271,6 @@ std::string moment_of(const Chapter& chapter) {
                        is_final ? "the final reads at " : "", seconds(it.invoke_time));
   }
   return (is_final ? "in the final reads at " : "at ") + seconds(it.invoke_time);
-}
-
-// A system that is wrong in every response looks just like a request with a wrong field.
-std::string possible_template_mistake(const Report& report, const Verdict& verdict) {
-  if (verdict.validity != Validity::invalid || report.record == nullptr ||
-      report.record->simulation || !report.record->plan.has_own_manifest()) {
-    return "";
-  }
-  const auto saw_no_write = [](const Verdict& one) {
-    return one.checker == checks::activity && one.why.cause == UnknownCause::nothing_shown;
-  };
-  const bool is_about_reads = verdict.checker == "linearizable" || verdict.checker == "counter" ||
-                              verdict.checker.starts_with("set") || verdict.checker == "deleted" ||
-                              verdict.checker == "durability" ||
-                              verdict.checker.starts_with("causal");
-  if (is_about_reads && std::ranges::any_of(report.verdicts, saw_no_write)) {
-    return "No read returned any value that was written. Either the system keeps no writes, or "
-           "the requests under [client] have a wrong field, path or query.";
-  }
-  const auto* const broken = std::get_if<BrokenProperties>(&verdict.evidence);
-  if (verdict.checker == "counter" && broken != nullptr && !broken->findings.empty()) {
-    const std::vector<FaultRecord>& faults = report.record->faults;
-    const auto precedes_faults = [&](const Operation& operation) {
-      return faults.empty() || ended_at(operation) < faults.front().started;
-    };
-    if (!std::ranges::all_of(broken->findings.front().operations, precedes_faults)) return "";
-    return "No fault was needed. Either the system counts wrongly, or the requests under [client] "
-           "have a wrong field or query.";
-  }
-  if (verdict.checker != "unique-ids") return "";
-  std::set<Value> ids;
-  for (const Operation& operation : report.operations) {
-    if (operation.outcome == Outcome::ok) ids.insert(operation.output);
-  }
-  return ids.size() != 1 ? ""
-                         : "Every response had the same ID. If the system is spoken to over HTTP, "
-                           "check that `client.answer` names the field that holds it.";
 }
 
 Chapter chapter_of(const Report& report, const Verdict& verdict) {

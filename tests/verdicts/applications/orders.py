@@ -43,8 +43,10 @@ def route(method, path):
     if method == "POST":
         if mode == "error-envelope" and path.endswith("7"):
             return 200, {"ok": False}
+        if mode == "error-envelope" and path.endswith(("3", "5")):
+            return 200, {"status": "error"} if path.endswith("3") else {"error": "no connection"}
         add(path.split("/")[2])
-        return 201, {}
+        return (303, {}, ("Location", "/orders")) if mode == "redirects" else (201, {})
     if mode.endswith("pages"):
         return page(int(path.partition("from=")[2] or 0))
     pages = {"newest-17": orders[-17:], "oldest-17": orders[:17], "oldest-20": orders[:20]}

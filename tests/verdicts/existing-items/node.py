@@ -32,6 +32,10 @@ def route(method, path):
             return 200, counter(method, path, number)
         if key == "id":
             return 200, b"1.%d" % next(ids)
+        if key == "wrapped":
+            return 200, {"item": queue.pop(0)} if queue else None
+        if key == "gone":
+            return 404, "no such route"
         if key == "queue":
             return 200, queue.append(number) if argument else queue.pop(0) if queue else None
         if argument:

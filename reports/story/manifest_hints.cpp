@@ -1,0 +1,106 @@
+#include "reports/story/manifest_hints.hpp"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <set>
+#include <span>
+#include <utility>
+
+#include "checkers/built_in_checks.hpp"
+
+namespace faultrig {
+namespace {
+
+constexpr int min_reads = 10;  // fewer may fit a pattern by chance
+
+bool has_read_value(const Operation& operation) {
+  return operation.f == "read" && operation.outcome == Outcome::ok && !operation.output.is_nil();
+}
+
+bool returns_only_keys(std::span<const Operation> operations) {
+  int reads = 0;
+  for (const Operation& operation : operations) {
+    if (!has_read_value(operation)) continue;
+    if (operation.key != operation.output) return false;
+    ++reads;
+  }
+  return reads >= min_reads;
+}
+
+// Whether several nodes returned values, and each only those that were sent to it.
+bool are_nodes_separate(std::span<const Operation> operations) {
+  using Item = std::pair<std::optional<Value>, Value>;
+  std::map<std::string, std::set<Item>> sent;
+  std::set<std::string> readers;
+  int reads = 0;
+  for (const Operation& operation : operations) {
+    std::set<Item>& own = sent[operation.node];
+    const Value& input = operation.input;
+    if (operation.f == "cas" && input.is_list() && input.as_list().size() == 2) {
+      own.emplace(operation.key, input.as_list().back());
+    } else if (operation.f != "read") {
+      own.emplace(operation.key, input);
+    }
+  }
+  for (const Operation& operation : operations) {
+    if (!has_read_value(operation)) continue;
+    const Value::List values =
+        operation.output.is_list() ? operation.output.as_list() : Value::List{operation.output};
+    for (const Value& value : values) {
+      if (!sent[operation.node].contains({operation.key, value})) return false;
+      readers.insert(operation.node);
+      ++reads;
+    }
+  }
+  return reads >= min_reads && readers.size() > 1;
+}
+
+}  // namespace
+
+std::string possible_template_mistake(const Report& report, const Verdict& verdict) {
+  if (verdict.validity != Validity::invalid || report.record == nullptr ||
+      report.record->simulation || !report.record->plan.has_own_manifest()) {
+    return "";
+  }
+  const auto saw_no_write = [](const Verdict& one) {
+    return one.checker == checks::activity && one.why.cause == UnknownCause::nothing_shown;
+  };
+  const bool is_about_reads = verdict.checker == "linearizable" || verdict.checker == "counter" ||
+                              verdict.checker.starts_with("set") || verdict.checker == "deleted" ||
+                              verdict.checker == "durability" ||
+                              verdict.checker.starts_with("causal");
+  if (is_about_reads && std::ranges::any_of(report.verdicts, saw_no_write)) {
+    return "No read returned any value that was written. Either the system keeps no writes, or "
+           "the requests under [client] have a wrong field, path or query.";
+  }
+  if (is_about_reads && returns_only_keys(report.operations)) {
+    return "Every read returned its own key. Check that `client.answer` names the field that holds "
+           "the value.";
+  }
+  if (is_about_reads && are_nodes_separate(report.operations)) {
+    return "No node ever returned what was written through another one. If they are separate "
+           "stores, set `nodes = 1` or give them one database; otherwise check how they find each "
+           "other.";
+  }
+  const auto* const broken = std::get_if<BrokenProperties>(&verdict.evidence);
+  if (verdict.checker == "counter" && broken != nullptr && !broken->findings.empty()) {
+    const std::vector<FaultRecord>& faults = report.record->faults;
+    const auto precedes_faults = [&](const Operation& operation) {
+      return faults.empty() || ended_at(operation) < faults.front().started;
+    };
+    if (!std::ranges::all_of(broken->findings.front().operations, precedes_faults)) return "";
+    return "No fault was needed. Either the system counts wrongly, or the requests under [client] "
+           "have a wrong field or query.";
+  }
+  if (verdict.checker != "unique-ids") return "";
+  std::set<Value> ids;
+  for (const Operation& operation : report.operations) {
+    if (operation.outcome == Outcome::ok) ids.insert(operation.output);
+  }
+  return ids.size() != 1 ? ""
+                         : "Every response had the same ID. If the system is spoken to over HTTP, "
+                           "check that `client.answer` names the field that holds it.";
+}
+
+}  // namespace faultrig

@@ -1,0 +1,14 @@
+// A system that is wrong in every response looks just like a request with a wrong field, so the
+// report then names the manifest as a possible cause.
+#pragma once
+
+#include <string>
+
+#include "reports/story/story.hpp"
+
+namespace faultrig {
+
+// Empty unless the history has the pattern of such a mistake.
+std::string possible_template_mistake(const Report& report, const Verdict& verdict);
+
+}  // namespace faultrig

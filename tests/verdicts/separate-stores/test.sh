@@ -1,0 +1,9 @@
+# shellcheck shell=bash
+# The report names the manifest if no node shows another's writes, and `try` notices an ignored amount.
+require python3
+sed -i '/^nodes/d' target.toml
+expect_exit 1 faultrig run ./target.toml --nodes 3 --faults none --duration 2s --rate 100 --seed 1 --set target.mode=empty
+expect_output 'No node ever returned what was written through another one'
+try=(faultrig try ./target.toml --nodes 1 -w counter --set 'client.read=GET /count')
+expect_exit 1 "${try[@]}" --set 'client.add=PUT /count {"amount": {delta}}'
+expect_output 'their amount seems to be ignored'

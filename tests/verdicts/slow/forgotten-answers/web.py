@@ -1,0 +1,1 @@
+../../existing-items/web.py
