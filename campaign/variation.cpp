@@ -375,8 +375,13 @@ void PlanVariation::add_group(RunPlan& plan, const FaultGroup& group, Random& ra
 }
 
 void PlanVariation::vary_timing(RunPlan& plan, Random random) const {
+  if (is_scripted(plan)) return;
+  // Otherwise a slow system may never serve a client, and the run would show nothing.
+  if (!plan.faults.empty() && !plan.nemesis_options.has("interval_ms")) {
+    set_unless_given(plan.nemesis_options, "keep_service", true);
+  }
   // By default a fault waits until clients are served again, which suits slow systems.
-  if (is_scripted(plan) || random.chance({1, 3})) return;
+  if (random.chance({1, 3})) return;
   std::set<std::string> families;
   for (const std::string& word : plan.faults) {
     if (word == "stall") continue;  // it stays active, so that it meets the other faults
@@ -393,10 +398,6 @@ void PlanVariation::vary_timing(RunPlan& plan, Random random) const {
     }
   }
   if (families.empty()) return;
-  // Otherwise a slow system may never serve a client, and the run would show nothing.
-  if (!plan.nemesis_options.has("interval_ms")) {
-    set_unless_given(plan.nemesis_options, "keep_service", true);
-  }
   if (!random.chance({1, 3})) return;
   try_change(plan, [](RunPlan& changed) {
     set_unless_given(changed.nemesis_options, "trigger", "leader");

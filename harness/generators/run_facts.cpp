@@ -26,7 +26,7 @@ constexpr Duration shortest_outage = milliseconds(200);
 constexpr int silences_of_an_outage = 10;  // as long as so many usual ones
 // A system that has been silent for so long may need a fault's end, which starts nodes again.
 constexpr Duration max_timeout = milliseconds(20'000);
-constexpr Duration max_wait_for_updates = milliseconds(2'000);  // while reads succeed
+constexpr Duration max_wait_for_updates = milliseconds(5'000);  // while reads succeed
 constexpr std::int64_t min_updates_before_faults = 5, min_updates_since_first_fault = 20;
 
 }  // namespace
@@ -54,6 +54,7 @@ ServiceSoFar::ServiceSoFar(Duration normal_silence)
 void ServiceSoFar::begin(Time now) { last_ = now; }
 
 void ServiceSoFar::note(Time now, bool is_update) {
+  is_failing_ = false;
   if (is_update) ++(is_disturbed_ ? since_first_fault_ : before_faults_);
   const Duration silence = now - last_.value_or(now);
   last_ = now;
@@ -67,11 +68,12 @@ void ServiceSoFar::note(Time now, bool is_update) {
 }
 
 void ServiceSoFar::note_idle(Time now) {
-  if (last_ && now - *last_ <= max_normal_silence_) note(now, false);
+  if (!is_failing_ && last_ && now - *last_ <= max_normal_silence_) note(now, false);
 }
 
 // A quarter more than half, since the next outage may be longer than those before.
 bool ServiceSoFar::can_bear_a_fault(Time now) const {
+  if (is_overtime_) return false;
   if (!last_) return true;
   const Duration silence = now - *last_;
   if (silence > max_normal_silence_) return silence > max_timeout;
@@ -80,6 +82,7 @@ bool ServiceSoFar::can_bear_a_fault(Time now) const {
 }
 
 bool ServiceSoFar::is_starved(Time now) const {
+  if (is_overtime_) return true;
   const Duration silence = now - last_.value_or(now);
   if (silence > max_timeout) return false;
   if (!is_disturbed_ && before_faults_ < min_updates_before_faults &&
@@ -89,9 +92,11 @@ bool ServiceSoFar::is_starved(Time now) const {
   return served_ * 3 < silent_ + outage;
 }
 
+// A verdict needs updates in more than one second of ten.
 bool ServiceSoFar::needs_more_time(Time now) const {
-  if (!is_disturbed_ || now - last_.value_or(now) > max_timeout) return false;
-  return since_first_fault_ < min_updates_since_first_fault || is_starved(now);
+  const Duration outage = silence(now) > max_normal_silence_ ? silence(now) : Duration{};
+  return is_disturbed_ &&
+         (since_first_fault_ < min_updates_since_first_fault || served_ * 7 < silent_ + outage);
 }
 
 }  // namespace faultrig

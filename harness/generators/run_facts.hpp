@@ -26,8 +26,10 @@ class ServiceSoFar {
   void begin(Time now);
   // Somebody got something done. Times ascend.
   void note(Time now, bool is_update = true);
-  // No client has a request to send. A system that was serving counts as serving still.
+  // No client has a request to send. A system that was serving counts as serving still,
+  // unless a request has been refused or has timed out since.
   void note_idle(Time now);
+  void note_failure() { is_failing_ = true; }
   // A fault is injected: from the first one on silences may be outages.
   void disturb() { is_disturbed_ = true; }
   // Whether a fault may strike: see above. A system that stays silent is not waited for for ever.
@@ -38,10 +40,13 @@ class ServiceSoFar {
   bool is_starved(Time now) const;
   // Whether a run that ended now would have too few updates to judge its faults by.
   bool needs_more_time(Time now) const;
+  // From now on no fault that waits for service may strike, however long the silence.
+  void set_overtime() { is_overtime_ = true; }
+  Duration silence(Time now) const { return now - last_.value_or(now); }
 
  private:
   Duration max_normal_silence_;  // a longer silence is an outage
-  bool is_disturbed_ = false;
+  bool is_disturbed_ = false, is_overtime_ = false, is_failing_ = false;
   std::optional<Time> last_;
   Duration served_{}, silent_{};  // between answers: usual silences, and outages that are over
   std::int64_t outages_ = 0, before_faults_ = 0, since_first_fault_ = 0;

@@ -9,6 +9,7 @@
 
 #include "checkers/history/invariant.hpp"
 #include "harness/run/leader_routing.hpp"
+#include "harness/run/run_record.hpp"
 #include "harness/run/service.hpp"
 
 namespace faultrig {
@@ -230,7 +231,9 @@ void Interpreter::hold_faults(bool is_checking_setup) {
 }
 
 void Interpreter::note_service(const Event& event) {
-  if (!facts_ || !facts_->service || event.type != EventType::ok) return;
+  if (!facts_ || !facts_->service || event.type == EventType::invoke) return;
+  if (!shows_service(event)) facts_->service->note_failure();
+  if (event.type != EventType::ok) return;
   Invocation done;
   done.f = event.f;
   done.key = event.key;

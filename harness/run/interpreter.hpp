@@ -107,10 +107,8 @@ class Interpreter {
   // What generators are told from now on. Where `facts` has a service, the interpreter notes in it
   // what succeeds: updates by `codec`, which must outlive this, or anything where there are none.
   void tell(RunFacts facts, const ClientCodec& codec);
-  // See ServiceSoFar.
-  bool needs_more_time(Time now) const {
-    return facts_ && facts_->service && facts_->service->needs_more_time(now);
-  }
+  // Null unless tell() was given one.
+  ServiceSoFar* service() { return facts_ && facts_->service ? &*facts_->service : nullptr; }
   // Sets RunFacts::is_checking_setup. Requires tell().
   void hold_faults(bool is_checking_setup);
   // From now on every worker asks each of these nodes in turn; none: its own, as in the beginning.

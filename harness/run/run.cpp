@@ -35,6 +35,7 @@ constexpr Duration between_looks = milliseconds(5);
 constexpr Duration shortest_extra = milliseconds(5'000), longest_extra = milliseconds(30'000);
 // Replicas often repair each other once a minute.
 constexpr Duration max_gossip_interval = std::chrono::seconds(75);
+constexpr Duration max_fast_silence = std::chrono::seconds(5);
 constexpr int most_settles = 4;  // where clients are served and nodes go on changing
 
 class RunInProgress {
@@ -190,8 +191,18 @@ class RunInProgress {
       const std::string missing =
           awaits_faults ? awaited_effect(plan_.faults, injector_.records(), now()) : "";
       if (!missing.empty()) waited_for_ = missing;
-      return !missing.empty() || (awaits_updates && interpreter_->needs_more_time(now()));
+      return !missing.empty() || (awaits_updates && goes_on_for_updates());
     });
+  }
+
+  // No new fault is injected meanwhile. A restart is mostly computing, which fast clocks do not
+  // speed up, so they go back to normal if it takes long.
+  bool goes_on_for_updates() {
+    ServiceSoFar* const service = interpreter_->service();
+    if (service == nullptr || !service->needs_more_time(now())) return false;
+    service->set_overtime();
+    if (service->silence(now()) > max_fast_silence) watch_.slow_down();
+    return true;
   }
 
   void check_setup() {

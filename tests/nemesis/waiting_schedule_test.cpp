@@ -128,10 +128,28 @@ TEST(WaitingSchedule, ARunNeedsUpdatesBeforeAndAfterItsFirstFault) {
   service.disturb();
   serve(19, true);
   EXPECT_TRUE(service.needs_more_time(now));
-  EXPECT_FALSE(service.needs_more_time(now + seconds(21)));  // it may never serve again
   serve(1, true);
   EXPECT_FALSE(service.needs_more_time(now));
-  EXPECT_TRUE(service.needs_more_time(now + seconds(10)));
+  EXPECT_TRUE(service.needs_more_time(now + seconds(30)));
+  // A silent system gets more faults, since their end may restart it, but not in the extra time.
+  EXPECT_FALSE(service.is_starved(now + seconds(30)));
+  service.set_overtime();
+  EXPECT_TRUE(service.is_starved(now + seconds(30)));
+  EXPECT_FALSE(service.can_bear_a_fault(now + seconds(30)));
+}
+
+// A node that is down refuses requests at once, so the clients are idle nearly all the time.
+TEST(WaitingSchedule, IdleTimeCountsAsServiceOnlyWhileRequestsSucceed) {
+  for (const bool is_down : {false, true}) {
+    ServiceSoFar service(milliseconds(10));
+    service.begin({});
+    service.disturb();
+    service.note(milliseconds(10));
+    if (is_down) service.note_failure();
+    for (Time now = milliseconds(20); now <= seconds(5); now += milliseconds(10))
+      service.note_idle(now);
+    EXPECT_EQ(service.is_starved(seconds(5)), is_down);
+  }
 }
 
 TEST(WaitingSchedule, AFaultThatCameLateLastsAsLongAsItWasToLast) {
