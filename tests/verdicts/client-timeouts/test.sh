@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# A timeout that a client program reports as a definite failure is not held against the system.
+# A timeout that a client program reports as a definite failure does not make the run invalid.
 require python3
 run=(faultrig run ./target.toml --faults none --duration 2s --rate 80 --clients 1 --seed 1)
 expect_exit 0 "${run[@]}"
