@@ -29,10 +29,13 @@ class KnownBug:
     symptom: str
     evidence: str
     checkers: list[str]
-    pattern: str
+    pattern: str = ""
+    needs_unsynced_reads: bool = False
 
     def matches(self, system: str, finding: Finding) -> bool:
         is_ours = system in self.systems and finding.checker in self.checkers
+        if self.needs_unsynced_reads and not finding.is_from_unsynced_reads:
+            return False
         return is_ours and bool(re.search(self.pattern, finding.reason))
 
 

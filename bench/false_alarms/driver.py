@@ -14,13 +14,14 @@ import signal
 import subprocess
 import sys
 import time
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from catalog import SOURCES, BuildError, System, build, build_times, fingerprint
 from catalog import read_known_bugs, read_systems
 from outcomes import Journal, Outcome, delete_valid_runs, read_outcome
 from summary import has_alarm, summary
+from unsynced_reads import is_explained_by_unsynced_reads
 
 RUNS_PER_ROUND = 36  # For each system. A search needs this many to try most families of faults.
 RUNS_PER_SINGLE_RUN = 6
@@ -157,6 +158,18 @@ class Measurement:
             self.make_searches(goal - singles)
 
 
+def note_unsynced_reads(outcome: Outcome, options: argparse.Namespace) -> None:
+    step = options.output / outcome.folder
+    explained = {
+        folder
+        for folder in {finding.folder for finding in outcome.findings}
+        if is_explained_by_unsynced_reads(options.faultrig, step / folder)
+    }
+    outcome.findings = [
+        replace(one, is_from_unsynced_reads=one.folder in explained) for one in outcome.findings
+    ]
+
+
 def positive(text: str) -> int:
     if int(text) <= 0:
         raise argparse.ArgumentTypeError("must be positive")
@@ -218,6 +231,9 @@ def main() -> int:
     finally:
         measurement.stop()
     results = {system.name: measurement.outcomes(system) for system in systems}
+    for name in {name for bug in bugs if bug.needs_unsynced_reads for name in bug.systems}:
+        for outcome in results.get(name, []):
+            note_unsynced_reads(outcome, options)
     print(summary(results, bugs, measurement.broken, options.output))
     outcomes = [outcome for some in results.values() for outcome in some]
     if has_alarm(outcomes, bugs):

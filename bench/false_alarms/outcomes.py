@@ -21,6 +21,7 @@ class Finding:
     reason: str
     folder: str  # Of one such run, relative to the step's folder.
     runs: int = 1
+    is_from_unsynced_reads: bool = False
 
 
 @dataclass

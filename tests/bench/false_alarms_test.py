@@ -1,6 +1,7 @@
 """./dev false-alarms counts what a fake faultrig reports, and resumes where it stopped."""
 
 import re
+import runpy
 import shutil
 import signal
 import subprocess
@@ -142,6 +143,14 @@ class Driver(unittest.TestCase):
         self.assertEqual(self.row("shop"), [6, 5, 5, 0, 0, 1])
         named = re.findall(r"(out/\S+): revisioned-kv", self.text)
         self.assertEqual([self.folder / path for path in named[:2]], self.kept_runs())
+
+    def test_only_reads_during_an_unknown_update_are_suspect(self) -> None:
+        steps = ["0 invoke write", "0 ok write", "1 invoke read", "1 ok read", "0 invoke write",
+                 "1 invoke read", "1 ok read", "0 info write", "1 invoke read", "1 ok read"]
+        events = [dict(zip(["process", "type", "f"], step.split())) for step in steps]
+        module = runpy.run_path(str(SOURCES / "unsynced_reads.py"))
+        reads = [one["type"] for one in module["without_suspect_reads"](events)[3::3]]
+        self.assertEqual(reads, ["ok", "fail", "ok"])
 
     def test_a_search_that_ends_early_is_followed_by_another(self) -> None:
         self.script("valid", "valid", "short")
