@@ -191,7 +191,9 @@ void LiveSearch::note_coverage(const Trial& trial) {
   if (result.validity != Validity::unknown) {
     checked_workloads_.insert(result.workload);
   } else if (trial.unconfirmed.empty()) {
-    ++unknowns_.try_emplace(result.why(), Group{0, trial, result.reason()}).first->second.runs;
+    const std::string why =
+        result.environment_error.empty() ? result.reason() : result.environment_error;
+    ++unknowns_.try_emplace(result.why(), Group{0, trial, why}).first->second.runs;
   }
   for (const FaultRecord& fault : trial.run.record.faults) {
     FaultCount& count = faults_[fault.kind];

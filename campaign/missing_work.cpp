@@ -44,6 +44,10 @@ struct Arrivals {
   Time full_since{};               // when a list first had that length
   bool has_lost_elements = false;  // the last read lacks one that an earlier read showed
 
+  bool has_only_one() const {
+    return std::ranges::count_if(requests,
+                                 [](const Request& one) { return one.arrived.has_value(); }) == 1;
+  }
   bool has_stopped() const {
     return std::ssize(requests) > min_trailing_requests && max_length > 0 &&
            std::none_of(requests.end() - min_trailing_requests, requests.end(),
@@ -242,11 +246,16 @@ std::string MissingWorkControls::harmless_cause(const Finding& finding, const Tr
   if (!may_have_pages && !has_effects(plan)) return "";
   const Arrivals arrivals = arrivals_in(trial);
   const std::lock_guard lock(mutex_);
-  if (may_have_pages && arrivals.has_stopped() && !arrivals.has_lost_elements) {
+  if ((may_have_pages || arrivals.has_only_one()) && arrivals.has_stopped() &&
+      !arrivals.has_lost_elements) {
     if (!is_cap_.contains(arrivals.max_length)) {
       is_cap_[arrivals.max_length] = stops_at_same_length(trial, arrivals, plain, make);
     }
     if (!is_cap_.at(arrivals.max_length)) return "";
+    if (arrivals.has_only_one()) {
+      return "only one request took effect, as in a control run with a restart; check that each "
+             "has its own idempotency key, and that `client.read` returns all rows";
+    }
     return fmt::format(
         "the list also stopped at {} in a control run, even after a restart, so it seems to have "
         "pages; make `client.read` return the whole list, or set `workload.whole_reads = true` if "

@@ -2,7 +2,8 @@
 // harmless causes from a loss, so each has an experiment:
 //
 // - The list is cut off at a page size. It then stops at the same length without the faults, and a
-//   restart of the services, which revives a stuck worker, does not make it grow.
+//   restart of the services, which revives a stuck worker, does not make it grow. The same
+//   holds if all requests share an idempotency key, so that only the first takes effect.
 // - A queue holds an interrupted job for a lease of minutes or hours. The jobs that the faults
 //   leave behind then arrive once all clocks are set ahead.
 //

@@ -216,6 +216,12 @@ class Tryout final : public RunObserver {
     has_success_ = has_success_ || event.type == EventType::ok;
     not_before_ = event.time + (event.type == EventType::ok ? Duration() : try_pause);
     if (steps_.empty() && setup_ != nullptr) return see_checked(event, wire, is_mistake);
+    // The dequeue after the enqueue shows whether the path is right.
+    if (event.f == "dequeue" && step_ == 0 && word == "key-does-not-exist") {
+      print(event, wire.empty() ? decoded_[event.process] : wire);
+      ++step_;
+      return;
+    }
     const bool is_starting = !has_success_ && event.time < *began_ + try_warm_up;
     if (is_starting && !is_mistake && word != cut_off_word) {
       // Only the leader may serve, and the others need not name it.
@@ -381,7 +387,12 @@ std::vector<TryStep> try_steps(const RunPlan& plan) {
   if (workload == "set" && !plan.workload_options.has("bodies")) {
     return {{{"read"}}, {{"add", 17}}, {{"read"}, Value::list({17})}};
   }
-  if (workload == "queue") return {{{"dequeue"}}, {{"enqueue", 17}}, {{"dequeue"}, 17}};
+  if (workload == "queue") {
+    std::vector<TryStep> steps = {{{"dequeue"}}, {{"enqueue", 17}}, {{"dequeue"}, 17}};
+    const bool may_redeliver = plan.workload_options.boolean("at_least_once", false);
+    if (!may_redeliver) steps.push_back({{"dequeue"}, Value()});
+    return steps;
+  }
   if (workload == "unique_ids") return {{{"generate"}}, {{"generate"}}};
   if ((workload != "register" && workload != "delete") || !is_on("write")) return {};
   std::vector<TryStep> steps = {read({}), {{"write", 17, key}}, read(17)};
@@ -397,18 +408,26 @@ std::vector<TryStep> try_steps(const RunPlan& plan) {
 
 std::string problem_with(const TryStep& step, const Event& outcome, bool is_http) {
   const std::string error = outcome.error.value_or("");
-  if (step.must_fail && outcome.type == EventType::fail) return "";
+  // If the body says that nothing changed, the next read shows whether that is so.
+  const bool is_declined = outcome.type == EventType::fail || http_status_in(error) / 100 == 2;
+  if (step.must_fail && is_declined) return "";
   if (step.must_fail) {
     return fmt::format(
         "A compare-and-set from a value that is no longer there must fail. Check that the request "
         "carries its condition, and that the system rejects it with {}.",
-        is_http ? "status 409 or 412, or one in `client.refusals`" : "error 22");
+        is_http
+            ? "status 409 or 412, or one in `client.refusals`. If a field of the response tells "
+              "whether it succeeded, name that field in `client.cas_answer`"
+            : "error 22");
   }
   if (outcome.type != EventType::ok) {
     return fmt::format("The `{}` request did not succeed. {}", outcome.f,
                        advice_on_error(error, outcome.f, is_http));
   }
   if (!step.expected || outcome.value == *step.expected) return "";
+  if (outcome.f == "dequeue" && outcome.value == Value(17)) {
+    return "The `dequeue` request returned the same item again. It must remove what it returns.";
+  }
   return fmt::format("The `{}` request returned {} instead of {}. {}", outcome.f,
                      printable(outcome.value.to_string()), step.expected->to_string(),
                      advice_on_value(*step.expected, outcome.value, is_http));

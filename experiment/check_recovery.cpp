@@ -78,10 +78,9 @@ void blame_setup(Verdict& verdict, const std::string& doubt) {
 // A system may forget its sessions when it restarts, and the clients do not log in again.
 bool has_lost_session(const Operation& operation) {
   const std::string error = strings::lower_case(operation.error.value_or(""));
-  constexpr std::string_view signs[] = {"session",   "csrf",   "token", "cookie",
-                                        "logged in", "log in", "login"};
   return http_status_in(error) / 100 == 4 &&
-         std::ranges::any_of(signs, [&](auto sign) { return error.find(sign) != error.npos; });
+         strings::contains_any(
+             error, {"session", "csrf", "token", "cookie", "logged in", "log in", "login"});
 }
 
 void excuse_starvation(Verdict& verdict, const RunRecord& record) {

@@ -1,6 +1,7 @@
 // Tells a replica that has stayed behind from one whose log is buffered. Such a log arrives in
 // batches of many lines and never in small ones, and holds back about one batch. A log that has
-// only every tenth position hides a few as well.
+// only every tenth position hides a few as well, but its steps are regular, unlike those of a node
+// that applies entries in batches.
 //
 // Cost: constant for each line.
 #pragma once
@@ -8,6 +9,8 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <deque>
+#include <numeric>
 #include <optional>
 
 #include "checkers/history/event.hpp"
@@ -25,7 +28,9 @@ class PositionBatches {
     if (last_line_) current_.advance += std::max(static_cast<double>(position) - position_, 0.0);
     const double step = static_cast<double>(position) - position_;
     if (last_line_ && step > 0) {
-      min_step_ = ++steps_ == 1 ? step : std::min(min_step_, step);
+      recent_steps_.push_back(static_cast<std::int64_t>(std::min(step, max_step)));
+      if (recent_steps_.size() > max_recent_steps) recent_steps_.pop_front();
+      min_step_ = min_step_ == 0 ? step : std::min(min_step_, step);
     }
     ++current_.lines;
     position_ = static_cast<double>(position);
@@ -37,7 +42,7 @@ class PositionBatches {
     const Batch batch = smallest();
     const double lag = static_cast<double>(goal) - position_;
     return (batch.lines >= min_lines && lag <= 2 * batch.advance) ||
-           (steps_ >= min_lines && lag < min_step_);
+           (lag < min_step_ && has_regular_steps());
   }
 
  private:
@@ -47,6 +52,19 @@ class PositionBatches {
   };
   static constexpr Duration max_gap = std::chrono::milliseconds(20);
   static constexpr std::int64_t min_lines = 5;
+  static constexpr std::size_t max_recent_steps = 32;
+  static constexpr double max_step = 1e18;
+
+  // They have a common divisor, or most are close to the smallest.
+  bool has_regular_steps() const {
+    std::int64_t divisor = 0, small = 0;
+    for (const std::int64_t step : recent_steps_) {
+      divisor = std::gcd(divisor, step);
+      small += static_cast<double>(step) < 1.5 * min_step_ ? 1 : 0;
+    }
+    const std::int64_t steps = std::ssize(recent_steps_);
+    return steps >= min_lines && (divisor > 1 || 2 * small > steps);
+  }
 
   Batch smallest() const {
     return smallest_ && smallest_->lines < current_.lines ? *smallest_ : current_;
@@ -56,7 +74,7 @@ class PositionBatches {
   std::optional<Batch> smallest_;  // of those before it
   std::optional<Time> last_line_;
   double position_ = 0, min_step_ = 0;
-  std::int64_t steps_ = 0;
+  std::deque<std::int64_t> recent_steps_;
 };
 
 }  // namespace faultrig

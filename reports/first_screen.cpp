@@ -65,8 +65,11 @@ bool says_the_same(std::string_view lead, std::string_view step) {
 void print_chapter(const Chapter& chapter, std::string_view lead, ScreenText& text) {
   if (!chapter.excerpt.empty()) text.line("");
   for (const std::string& line : chapter.excerpt) text.line("    " + visible_line(line));
-  // The headline may be the first step. A list of independent reasons is still printed in full.
-  const bool is_list = chapter.steps.size() > 1 && !checks::is_about_liveness(chapter.checker);
+  // The headline may be the first step. A list of short, independent reasons is still printed in
+  // full.
+  constexpr std::size_t max_repeated_length = 160;
+  const bool is_list = chapter.steps.size() > 1 && !checks::is_about_liveness(chapter.checker) &&
+                       lead.size() <= max_repeated_length;
   const bool has_lead =
       !chapter.steps.empty() && !is_list && says_the_same(lead, chapter.steps[0].text);
   if (!has_lead || chapter.steps.size() > 1) text.line("");

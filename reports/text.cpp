@@ -1,4 +1,5 @@
 #include "reports/text.hpp"
+#include "harness/run/service.hpp"
 #include "reports/story/crash_story.hpp"
 
 #include <fmt/format.h>
@@ -233,8 +234,9 @@ std::vector<std::string> frequent_errors(std::span<const Operation> operations) 
   std::map<std::string, Group> groups;
   for (const Operation& operation : operations) {
     if (operation.outcome == Outcome::ok || !operation.error) continue;
-    const std::string text = shown(*operation.error, longest_error);
-    const std::string plain = shown(without_numbers(*operation.error), longest_error);
+    const std::string error(error_for_users(*operation.error));
+    const std::string text = shown(error, longest_error);
+    const std::string plain = shown(without_numbers(error), longest_error);
     Group& group = groups[plain];
     if (++group.count == 1) group.text = text;
     if (group.text != text) group.text = plain;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "checkers/history/whole.hpp"
 #include "checkers/strings.hpp"
@@ -24,6 +25,17 @@ std::string path_to_any(const std::set<Value>& wanted, const Value& within) {
   return "";
 }
 
+// "1,012" gives "1012". Any other text stays as it is.
+std::string without_thousands_separators(const std::string& text) {
+  const std::vector<std::string_view> groups = strings::split(text, ',');
+  const auto has_three_digits = [](std::string_view group) {
+    return group.size() == 3 && whole<unsigned>(group).has_value();
+  };
+  const bool is_grouped = groups.size() > 1 && whole<int>(groups.front()).has_value() &&
+                          std::all_of(groups.begin() + 1, groups.end(), has_three_digits);
+  return is_grouped ? strings::replace_all(text, ",", "") : text;
+}
+
 // The path up to the end of the segment that has {key}; empty if it has no key.
 std::string path_to_key(const std::string& request) {
   const std::size_t begin = request.find(" /"), key = request.find("{key}");
@@ -39,7 +51,8 @@ std::string path_to_key(const std::string& request) {
 Value as_number_if_possible(const Value& value) {
   if (!value.is_string()) return value;
   constexpr const char* digits = "0123456789";
-  std::string_view text = value.as_string();
+  const std::string plain = without_thousands_separators(value.as_string());
+  std::string_view text = plain;
   if (const auto number = whole<std::int64_t>(text)) return *number;
   text.remove_prefix(std::min(text.find_first_of(digits), text.size()));
   const std::size_t length = std::min(text.find_first_not_of(digits), text.size());

@@ -12,7 +12,7 @@
 
 namespace faultrig {
 
-// Many applications keep keys and amounts as strings, such as "17", "17.00" or "order-17".
+// Many applications keep keys and amounts as strings, such as "17", "1,700", "17.00" or "order-17".
 Value as_number_if_possible(const Value& value);
 
 // Row IDs count up as elements do, so a read of the wrong column would seem to work until a request

@@ -39,6 +39,13 @@ class EffectCodec final : public SetCodec {
         skipped && shows_row_ids(completion.value, *skipped)) {
       return row_ids_mistake(*skipped);
     }
+    const auto is_structure = [](const Value& one) { return one.is_map() || one.is_list(); };
+    if (ledger_->arrived() == 0 && !elements.empty() &&
+        std::ranges::all_of(elements, is_structure)) {
+      const auto mistake =
+          whole_rows_mistake(completion.value, ledger_->existing(), ledger_->sent());
+      if (mistake) return *mistake;
+    }
     ledger_->note_read(invocation.process, elements);
     completion.value = std::move(elements);
     return completion;

@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <string_view>
 #include <utility>
 
 #include "checkers/strings.hpp"
@@ -16,10 +14,8 @@ namespace {
 // connection was made was never sent.
 bool is_indefinite_timeout(const std::string& text) {
   const std::string lower = strings::lower_case(text);
-  const auto has = [&](std::string_view words) { return lower.find(words) != lower.npos; };
-  constexpr std::string_view timeouts[] = {"timed out", "timeout", "timedout", "deadline exceeded"};
-  constexpr std::string_view definite[] = {"lock", "statement timeout", "connect ", "connecting"};
-  return std::ranges::any_of(timeouts, has) && std::ranges::none_of(definite, has);
+  return strings::contains_any(lower, {"timed out", "timeout", "timedout", "deadline exceeded"}) &&
+         !strings::contains_any(lower, {"lock", "statement timeout", "connect ", "connecting"});
 }
 
 class WithUnknownTimeouts final : public ForwardingCodec {

@@ -326,6 +326,12 @@ std::int64_t RequestLedger::unused_after(std::int64_t last) const {
   return next;
 }
 
+std::set<Value> RequestLedger::sent() const {
+  std::set<Value> elements;
+  for (const auto& [element, is_accepted] : sent_) elements.insert(elements.end(), element);
+  return elements;
+}
+
 std::vector<Value> RequestLedger::unresolved(std::size_t max_others) const {
   std::vector<Value> elements, others;
   for (const auto& [element, is_accepted] : sent_) {

@@ -37,6 +37,8 @@ class RequestLedger {
   std::optional<std::int64_t> skipped() const { return arrived_.empty() ? skipped_ : std::nullopt; }
   // Requests that were never acknowledged: all that a read has shown, and the newest of the others.
   std::vector<Value> unresolved(std::size_t max_others) const;
+  std::set<Value> sent() const;
+  const std::set<Value>& existing() const { return existing_; }
   const std::vector<Value>& accepted() const { return accepted_; }  // in that order
 
   std::size_t arrived() const { return arrived_.size(); }  // requests that some read has shown

@@ -74,6 +74,10 @@ std::int64_t offset_of_run(std::int64_t start_second) {
   return unlikely_number + step * offset_step;
 }
 
+bool is_not_found(const Value& body) {
+  return body.integer_or("code", 0) == static_cast<std::int64_t>(ErrorCode::key_does_not_exist);
+}
+
 Value with_field(const Value& body, const std::string& name, Value value) {
   Value::Map fields = body.as_map();
   std::ranges::find(fields, name, &Value::Map::value_type::first)->second = std::move(value);
@@ -139,7 +143,7 @@ class WithoutExistingData final : public ForwardingCodec {
  private:
   bool is_wrong_path(const Value& body) const {
     return data_->doubts_read_path && data_->has_written && !data_->has_read_number &&
-           body.integer_or("code", 0) == static_cast<std::int64_t>(ErrorCode::key_does_not_exist);
+           is_not_found(body);
   }
 
   // Unlike new_part_of, this converts nothing, and leaves a value that another key has got.
@@ -229,7 +233,8 @@ class WithoutExistingData final : public ForwardingCodec {
   mutable std::string node_;  // of the reply that is being read
 };
 
-// What is dequeued before the first enqueue was there before.
+// What is dequeued before the first enqueue was there before. That also shows how the empty queue
+// responds: if with status 404, then this means null once the same request has returned an item.
 class WithoutOldItems final : public ForwardingCodec {
  public:
   WithoutOldItems(std::unique_ptr<ClientCodec> inner, std::shared_ptr<ExistingData> data)
@@ -243,6 +248,11 @@ class WithoutOldItems final : public ForwardingCodec {
   }
   Completion reply(const Invocation& invocation, const Value& body) const override {
     Completion completion = ForwardingCodec::reply(invocation, body);
+    if (invocation.f == "dequeue" && is_not_found(body)) {
+      is_empty_not_found_ = is_empty_not_found_ || !data_->is_final;
+      if (is_empty_not_found_ && data_->has_read_number)
+        return {Outcome::ok, Value(), std::nullopt};
+    }
     const Value& item = completion.value;
     if (invocation.f != "dequeue" || completion.outcome != Outcome::ok || item.is_nil())
       return completion;
@@ -258,6 +268,7 @@ class WithoutOldItems final : public ForwardingCodec {
 
  private:
   std::shared_ptr<ExistingData> data_;
+  mutable bool is_empty_not_found_ = false;
 };
 
 class WithCheckedBalances final : public ForwardingCodec {

@@ -6,19 +6,20 @@
 #include <utility>
 
 #include "harness/random.hpp"
+#include "workloads/forwarding_codec.hpp"
 
 namespace faultrig {
 namespace {
 
 constexpr std::int64_t max_value_size = 1 << 20;
 
-class LargeValues final : public ClientCodec {
+class LargeValues final : public ForwardingCodec {
  public:
   LargeValues(std::unique_ptr<ClientCodec> codec, std::size_t bytes)
-      : codec_(std::move(codec)), bytes_(bytes) {}
+      : ForwardingCodec(std::move(codec)), bytes_(bytes) {}
 
   Value request(const Invocation& invocation) const override {
-    Value::Map fields = codec_->request(invocation).as_map();
+    Value::Map fields = ForwardingCodec::request(invocation).as_map();
     for (auto& [name, value] : fields) {
       if (name == "value" || name == "from" || name == "to" || name == "msg") value = padded(value);
       if (name == "txn") value = padded_transaction(value);
@@ -26,10 +27,7 @@ class LargeValues final : public ClientCodec {
     return Value(std::move(fields));
   }
   Completion reply(const Invocation& invocation, const Value& body) const override {
-    return codec_->reply(invocation, unpadded(body));
-  }
-  bool is_idempotent(const Invocation& invocation) const override {
-    return codec_->is_idempotent(invocation);
+    return ForwardingCodec::reply(invocation, unpadded(body));
   }
 
  private:
@@ -77,7 +75,6 @@ class LargeValues final : public ClientCodec {
     return parsed.ec == std::errc() && text == text_of(number) ? Value(number) : value;
   }
 
-  std::unique_ptr<ClientCodec> codec_;
   std::size_t bytes_;
 };
 

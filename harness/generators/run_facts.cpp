@@ -27,6 +27,8 @@ constexpr int silences_of_an_outage = 10;  // as long as so many usual ones
 // A system that has been silent for so long may need a fault's end, which starts nodes again.
 constexpr Duration max_timeout = milliseconds(20'000);
 constexpr Duration max_wait_for_updates = milliseconds(5'000);  // while reads succeed
+// A longer wait for the first response is a slow start, which each restart may bring again.
+constexpr Duration max_first_latency = milliseconds(1'000);
 constexpr std::int64_t min_updates_before_faults = 5, min_updates_since_first_fault = 20;
 
 }  // namespace
@@ -58,8 +60,12 @@ void ServiceSoFar::note(Time now, bool is_update) {
   if (is_update) ++(is_disturbed_ ? since_first_fault_ : before_faults_);
   const Duration silence = now - last_.value_or(now);
   last_ = now;
-  if (!is_disturbed_) max_normal_silence_ = std::max(max_normal_silence_, silence * 2);
-  if (silence <= max_normal_silence_) {
+  const bool was_starting = !is_disturbed_ && served_ == Duration{};
+  if (!is_disturbed_) {
+    const Duration normal = was_starting ? std::min(silence, max_first_latency) : silence;
+    max_normal_silence_ = std::max(max_normal_silence_, normal * 2);
+  }
+  if (was_starting || silence <= max_normal_silence_) {
     served_ += silence;
     return;
   }

@@ -392,11 +392,14 @@ std::vector<std::string> service_links(const TargetManifest& manifest) {
 }
 
 bool is_application(const TargetManifest& manifest) {
-  const auto is_behind = [&](const std::string& name) {
-    return !find_service(manifest, name)->gets_clients;
-  };
+  const bool has_templates = manifest.client.text("protocol", "") == "http";
   return std::ranges::any_of(manifest.services, [&](const Service& service) {
-    return service.gets_clients && std::ranges::any_of(service.depends_on, is_behind);
+    return std::ranges::any_of(service.depends_on, [&](const std::string& name) {
+      const Service& needed = *find_service(manifest, name);
+      if (service.gets_clients) return !needed.gets_clients;
+      // The clients put jobs straight into the database of a worker.
+      return has_templates && needed.gets_clients && protocol_of(needed) != "http";
+    });
   });
 }
 

@@ -49,7 +49,8 @@ std::string protocol_of(const Service& service);
 // Who calls whom, as in "clients -> api" and "api -> db". Empty if no service is known to get
 // clients, as in a compose file of a database.
 std::vector<std::string> service_links(const TargetManifest& manifest);
-// Whether the clients use a service that depends on one without clients.
+// Whether the clients use a service that depends on one without clients, or send statements to the
+// database of a worker.
 bool is_application(const TargetManifest& manifest);
 
 }  // namespace faultrig

@@ -643,6 +643,7 @@ class RunInProgress {
   }
 
   void stop_nodes() {
+    if (parts_.supervisor != nullptr) attempt([&] { parts_.supervisor->begin_shutdown(); });
     for (const NodeName& node : parts_.cluster.nodes()) {
       attempt([&] { parts_.cluster.release(node); });
     }

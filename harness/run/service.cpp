@@ -5,6 +5,7 @@
 
 #include "checkers/history/short_text.hpp"
 #include "checkers/history/whole.hpp"
+#include "checkers/strings.hpp"
 #include "harness/faults/fault_catalog.hpp"
 #include "harness/node/message.hpp"
 #include "harness/stored_fields.hpp"
@@ -171,10 +172,20 @@ bool is_refusal(std::string_view error) {
 }
 
 bool says_unavailable(std::string_view error) {
-  constexpr std::string_view signs[] = {
-      "LOADING",  "READONLY",  "CLUSTERDOWN",         "MASTERDOWN", "MISCONF",   "NOREPLICAS",
-      "TRYAGAIN", "read-only", "the database system", "too many c", "Too many c"};
-  return std::ranges::any_of(signs, [&](auto sign) { return error.find(sign) != error.npos; });
+  return strings::contains_any(
+      error, {"LOADING", "READONLY", "CLUSTERDOWN", "MASTERDOWN", "MISCONF", "NOREPLICAS",
+              "TRYAGAIN", "read-only", "the database system", "too many c", "Too many c"});
+}
+
+bool is_unreadable_response(std::string_view error) {
+  return (error.starts_with("malformed") && error_word(error) != "malformed-request") ||
+         strings::contains_any(error, {": expected field `", ": expected one row"});
+}
+
+std::string_view error_for_users(std::string_view error) {
+  const bool is_crash =
+      error_word(error) == error_name(static_cast<std::int64_t>(ErrorCode::crash));
+  return is_crash && http_status_in(error) != 0 ? error.substr(error.find("status")) : error;
 }
 
 int http_status_in(std::string_view error) {

@@ -93,6 +93,10 @@ std::optional<TransportFailure> transport_failure_of(std::string_view error);
 bool is_refusal(std::string_view error);
 // Whether the error is one with which Redis and SQL servers refuse a request whatever it asks for.
 bool says_unavailable(std::string_view error);
+// Whether a response came, but was not what the client expects.
+bool is_unreadable_response(std::string_view error);
+// Without the code `crash` before an HTTP status, where it only means that the outcome is unknown.
+std::string_view error_for_users(std::string_view error);
 // The status in an error of the HTTP client, or 0.
 int http_status_in(std::string_view error);
 

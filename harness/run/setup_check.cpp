@@ -41,10 +41,9 @@ bool has_error_code(std::string_view error, std::initializer_list<ErrorCode> cod
 }
 
 bool says_starting(const std::string& error) {
-  const std::string lower = strings::lower_case(error);
-  constexpr std::string_view signs[] = {"warming",   "starting",  "initializing", "loading",
-                                        "not ready", "read-only", "read only",    "migrat"};
-  return std::ranges::any_of(signs, [&](auto sign) { return lower.find(sign) != lower.npos; });
+  return strings::contains_any(strings::lower_case(error),
+                               {"warming", "starting", "initializing", "loading", "not ready",
+                                "read-only", "read only", "migrat"});
 }
 
 FailureKind kind_of_failure(const Event& event) {
@@ -66,9 +65,7 @@ FailureKind kind_of_failure(const Event& event) {
   if (status / 100 == 4 || has_error_code(error, {not_supported, malformed_request})) {
     return says_starting(error) ? FailureKind::rejected : FailureKind::refused;
   }
-  const bool is_unreadable =
-      error.starts_with("malformed") || error.find(": expected field `") != error.npos;
-  return is_unreadable ? FailureKind::unreadable : FailureKind::rejected;
+  return is_unreadable_response(error) ? FailureKind::unreadable : FailureKind::rejected;
 }
 
 // A sentence, after a space; empty if the end of the log names no error.
@@ -105,6 +102,7 @@ std::string advice_on_error(const std::string& error, const std::string& operati
            "them, as in \"*.balance\".";
   }
   if (says("from another path")) return "Check that both requests address the same data.";
+  if (says("expected one row")) return "Select the column itself, without an aggregate.";
   if (says("row IDs")) {
     return "Have `client.read` and `client.answer` return the column or field that holds "
            "{element}.";
@@ -177,6 +175,7 @@ void SetupCheck::see(const Event& event, bool has_faults) {
   }
   const auto request = in_flight_.extract(event.process);
   if (request.empty() || error_word(event.error.value_or("")) == cut_off_word) return;
+  unreadable_kind_ = is_unreadable_response(event.error.value_or("")) ? event.f : "";
   if (event.error.value_or("").ends_with(std::strerror(ECONNREFUSED))) {
     refusals_.count += has_faults ? 0 : 1;
     refusals_.last = event;
@@ -319,6 +318,13 @@ void SetupCheck::conclude(RunRecord& record) {
           name);
     }
   }
+  if (record.recovery && record.recovery->setup_doubt.empty() && !unreadable_kind_.empty() &&
+      client_.text("protocol", "") == "http") {
+    record.recovery->setup_doubt = fmt::format(
+        "the system responds to `{}`, but the client cannot read the response; either "
+        "`client.answer` does not fit it, or the data is damaged",
+        unreadable_kind_);
+  }
   for (Worker& worker : workers_) {
     const bool never_worked = worker.first_exit && awaits_read_back();
     if (never_worked && record.crashes) {
@@ -355,7 +361,7 @@ void SetupCheck::reject_request(const Rejections& rejections) {
       fmt::format("the `{}` request{} failed {} times before any fault, and never worked. The last "
                   "attempt, on {}, ended with: {}. {}",
                   last.f, text.empty() ? "" : fmt::format(" ({})", printable(text)),
-                  rejections.count, last.node, error, advice),
+                  rejections.count, last.node, error_for_users(error), advice),
       0);
 }
 

@@ -102,6 +102,7 @@ class SetupCheck {
   std::optional<Time> began_, first_success_;
   Time next_poll_{};
   std::string last_failed_kind_;
+  std::string unreadable_kind_;  // of the last response, if that could not be read
   Rejections refusals_;  // of connections, for all kinds; they count only if there is nothing else
   bool has_connected_ = false, has_update_ = false, has_read_back_ = false;
   std::optional<EnvironmentError> error_;

@@ -293,6 +293,13 @@ void Supervisor::begin_recovery() {
   for (Node& node : nodes_) node.backoff = {};
 }
 
+void Supervisor::begin_shutdown() {
+  for (Node& node : nodes_) {
+    if (node.is_service) end_process(node);
+  }
+  is_shutting_down_ = true;
+}
+
 void Supervisor::poll() {
   if (!startup_time_) return;
   for (Node& node : nodes_) {
@@ -343,6 +350,8 @@ void Supervisor::read_assertions_again(Node& node) {
 }
 
 void Supervisor::take_line(Node& node, std::string_view line) {
+  // A service may log errors once its dependencies have been stopped.
+  if (is_shutting_down_ && node.is_service) return;
   for (const std::string& prefix : log_prefixes_) {
     if (line.starts_with(prefix)) line.remove_prefix(prefix.size());
   }

@@ -64,6 +64,9 @@ class Supervisor final : public ForwardingCluster, public DiskControl, public Me
   void poll();
   // The faults are about to be healed. Failed starts count from now on.
   void begin_recovery();
+  // The nodes are about to be stopped one by one, so what a service then does is no finding.
+  // Throws EnvironmentError if the backend does.
+  void begin_shutdown();
   // Whether a node waits for its restart, or has not yet outlived its last failed start.
   bool is_restarting() const;
   void stop_restarting() { restarts_ = false; }
@@ -152,9 +155,10 @@ class Supervisor final : public ForwardingCluster, public DiskControl, public Me
   Time ready_{};
   std::optional<Time> recovery_began_;
   const FaultInjector* injector_ = nullptr;
-  const SetupCheck* setup_ = nullptr;      // may stay null
-  std::map<ProcessId, Time> invoked_;      // the requests in flight, if there are services
-  bool has_filled_disk_ = false;           // by a fault
+  const SetupCheck* setup_ = nullptr;  // may stay null
+  std::map<ProcessId, Time> invoked_;  // the requests in flight, if there are services
+  bool has_filled_disk_ = false;       // by a fault
+  bool is_shutting_down_ = false;
   std::optional<EnvironmentError> error_;  // the first one; poll() throws it
   std::vector<NodeName> restarted_after_disk_errors_;
   CrashList crashes_, tracebacks_;

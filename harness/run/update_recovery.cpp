@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <iterator>
 #include <string>
-#include <string_view>
 
 #include "checkers/strings.hpp"
 #include "harness/run/run_record.hpp"
@@ -14,10 +13,9 @@ namespace {
 
 // A quota or a store that is full stays so for longer than any run, and no fault is to blame.
 bool is_out_of_capacity(const Event& event) {
-  const std::string error = strings::lower_case(event.error.value_or(""));
-  constexpr std::string_view signs[] = {": status 429",   ": status 507", "quota",
-                                        "space exceeded", "maxmemory",    "is full"};
-  return std::ranges::any_of(signs, [&](auto sign) { return error.find(sign) != error.npos; });
+  return strings::contains_any(
+      strings::lower_case(event.error.value_or("")),
+      {": status 429", ": status 507", "quota", "space exceeded", "maxmemory", "is full"});
 }
 
 // Unlike a conflict or a lack of funds, such a rejection has nothing to do with the update.

@@ -8,6 +8,7 @@
 #include <random>
 
 #include "checkers/history/text_lines.hpp"
+#include "checkers/strings.hpp"
 #include "harness/backend_traits.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/secret.hpp"
@@ -149,6 +150,18 @@ void expect_client_options(const Options& options, const std::string& client,
   options.expect_only(joined_options({own, {"port", "ports", "hosts"}}));
 }
 
+void refuse_templates(const Options& options) {
+  for (const std::string& operation : http_operations()) {
+    if (!options.has(operation)) continue;
+    throw options.error(
+        operation,
+        fmt::format(R"(`client.{}` is a request template, which needs protocol = "http")",
+                    operation),
+        "that holds for SQL and Redis statements too, which begin with the name of one of the "
+        "[services], as in \"db: SELECT id FROM orders\"");
+  }
+}
+
 void refuse_environment_in_vm(const Options& options, const RunPlan& plan) {
   const std::string name = option_from_environment(options);
   if (name.empty() || !traits_of(plan.backend).runs_in_vm) return;
@@ -252,6 +265,7 @@ ClientSetup read_clients(const TargetManifest& manifest, const RunPlan& plan,
   const std::string name = options.has("command") ? "" : options.text("protocol", "json");
   expect_own_keys(settings, name);
   if (options.has("command")) return read_program(manifest, plan, settings);
+  if (name != "http") refuse_templates(options);
   if (name == "json") {
     expect_client_options(options, "a JSON-lines client",
                           joined_options({{"protocol"}, tls_options()}));
@@ -266,6 +280,13 @@ ClientSetup read_clients(const TargetManifest& manifest, const RunPlan& plan,
                                         tls_options()}));
   const std::vector<std::string>& workloads = protocol.workloads;
   const bool takes_raw_requests = name == "http" || name == "postgres" || name == "mysql";
+  constexpr std::string_view beyond_redis[] = {"lock", "fencing",   "kafka",     "watch",
+                                               "echo", "predicate", "word_count"};
+  if (name == "redis" && strings::is_among(plan.workload, beyond_redis)) {
+    throw options.error(
+        "protocol", fmt::format("the redis client does not support workload `{}`", plan.workload),
+        "use a Lua workload or a client program");
+  }
   if (!workloads.empty() && std::ranges::count(workloads, plan.workload) == 0 &&
       !(settings.sends_raw_requests && takes_raw_requests)) {
     throw options.error(

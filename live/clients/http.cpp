@@ -99,9 +99,8 @@ bool is_no_error(const std::string& text) {
 // been done before.
 bool reports_failure(const std::string& text) {
   const std::string lower = strings::lower_case(text);
-  const auto has = [&](const char* word) { return lower.find(word) != lower.npos; };
-  if (has("duplicate") || has("already") || has("exists")) return false;
-  if (!has("false") && !has("error") && !has("fail")) return false;
+  if (strings::contains_any(lower, {"duplicate", "already", "exists"})) return false;
+  if (!strings::contains_any(lower, {"false", "error", "fail"})) return false;
   try {
     const Value body = parse_json(lower);
     const auto names_failure = [&](const char* field) {
@@ -117,6 +116,28 @@ bool reports_failure(const std::string& text) {
   } catch (const JsonError&) {
     return false;
   }
+}
+
+// A conditional request may be declined with status 200, as in {"swapped": false} or {"updated":
+// 0}.
+bool reports_no_change(const std::string& type, const std::string& text) {
+  if (type != "cas" && type != "release") return false;
+  Value body;
+  try {
+    body = parse_json(strings::lower_case(text));
+  } catch (const JsonError&) {
+    return false;
+  }
+  if (!body.is_map()) return body == Value(false);
+  return std::ranges::any_of(body.as_map(), [](const Value::Field& field) {
+    const auto& [name, value] = field;
+    if (strings::contains_any(name, {"unchanged", "unmodified", "mismatch", "not"})) return false;
+    const bool names_effect = strings::contains_any(
+        name, {"swapped", "succeeded", "applied", "updated", "changed", "matched", "modified",
+               "affected", "written", "stored", "committed", "released", "unlocked"});
+    if (value == Value(false)) return names_effect || name == "result";
+    return names_effect && value == Value(0) && !name.ends_with("at");  // as in updated_at
+  });
 }
 
 class HttpConversation final : public Conversation {
@@ -177,6 +198,12 @@ class HttpConversation final : public Conversation {
   bool reads_whole_list() const {
     const std::string& workload = settings_.workload;
     return workload == "set" || workload == "exactly_once" || workload == "delivery";
+  }
+
+  bool may_find_nothing(const std::string& type) const {
+    const std::string& workload = settings_.workload;
+    const bool has_keys = workload == "register" || workload == "delete" || workload == "cache";
+    return type == "dequeue" || (type == "read" && has_keys);
   }
 
   // All pages are one operation, with one timeout.
@@ -291,7 +318,7 @@ class HttpConversation final : public Conversation {
       const bool has_changed_no_row = type == "cas" && sign == Value(0);
       if (sign.is_nil() || sign == Value(false) || has_changed_no_row)
         return rejection(ErrorCode::crash, answer);
-    } else if (reports_failure(answer.body)) {
+    } else if (reports_failure(answer.body) || reports_no_change(type, answer.body)) {
       return rejection(ErrorCode::crash, answer);
     }
     return workload_answer(settings_.workload, type, Value());
@@ -337,6 +364,7 @@ class HttpConversation final : public Conversation {
     if (type == "generate" && is_number && (!value.is_integer() || value.to_string() != bare))
       value = std::string(bare);
     if (std::optional<Value> picked = pick(value, path)) return *std::move(picked);
+    if (may_find_nothing(type) && ends_in_nothing(value, path) && !reports_failure(text)) return {};
     throw StrangeAnswer(fmt::format("expected field `{}` in {}", path, shown_body(text)));
   }
 

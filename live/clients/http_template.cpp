@@ -226,6 +226,15 @@ std::optional<Value> pick(const Value& value, std::string_view path) {
   return is_list ? Value(std::move(found)) : found.front();
 }
 
+bool ends_in_nothing(const Value& value, std::string_view path) {
+  for (std::size_t end = 0; end != path.npos; end = path.find('.', end + 1)) {
+    const std::optional<Value> part = pick(value, path.substr(0, end));
+    if (!part) return false;
+    if (part->is_nil() || *part == Value::list({}) || *part == Value::map({})) return true;
+  }
+  return false;
+}
+
 bool returns_value(const std::string& type) {
   return type == "read" || type == "dequeue" || type == "generate" || type == "acquire";
 }

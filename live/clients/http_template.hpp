@@ -57,6 +57,9 @@ class HttpTemplate {
 // The part of a value that a path such as "data.items.0.id" names. A `*` stands for every element
 // of a list or map, and makes the result one flat list. Nothing if a field or index is missing.
 std::optional<Value> pick(const Value& value, std::string_view path);
+// Whether the path meets null, an empty list or an empty map before its end, as "items.0.id" does
+// in {"items": []}.
+bool ends_in_nothing(const Value& value, std::string_view path);
 
 // Whether the answer to such a request has a value.
 bool returns_value(const std::string& type);

@@ -8,6 +8,7 @@
 #include <map>
 #include <utility>
 
+#include "checkers/strings.hpp"
 #include "harness/plan/manifest_services.hpp"
 #include "harness/plan/plan.hpp"
 #include "live/clients/catalog.hpp"
@@ -79,6 +80,17 @@ std::function<Value(const Value&)> answer_picker(const ClientSettings& settings,
   };
 }
 
+void expect_unquoted(const std::string& sql, const std::vector<std::string>& names,
+                     SqlDialect dialect) {
+  try {
+    bind_parameters(sql, Value::List(names.size()), dialect, nullptr);
+  } catch (const UnusedParameter& unused) {
+    throw UsageError(
+        fmt::format("{{{}}} must not stand in quotes or in a comment", names.at(unused.index)),
+        fmt::format("for a text, write CONCAT('order-', {{{}}})", names.at(unused.index)));
+  }
+}
+
 // A read returns the first column, or its first row if the workload expects one value.
 void translate_to_sql(const std::string& text, const ClientSettings& settings,
                       const std::string& type, SqlDialect dialect, ServiceRoute& route) {
@@ -87,19 +99,35 @@ void translate_to_sql(const std::string& text, const ClientSettings& settings,
   for (const std::string& name : names)
     numbers.emplace(name, fmt::format("${}", numbers.size() + 1));
   const std::string sql = substitute(with_braces_escaped(text), numbers);
-  bind_parameters(sql, Value::List(names.size()), dialect, nullptr);  // refuses quoted ones
+  expect_unquoted(sql, names, dialect);
   route.encode = [sql, names, type](const Value& request) {
     Value::List values;
     for (const std::string& name : names) values.push_back(request.field_or_nil(name));
     return Value::map({{"type", type}, {"sql", sql}, {"params", std::move(values)}});
   };
-  route.decode = [type, is_list = reads_list(settings.workload, type),
+  const bool is_list = reads_list(settings.workload, type);
+  const bool may_aggregate =
+      is_list && !settings.options.has(type + "_answer") &&
+      strings::contains_any(strings::lower_case(text), {"agg(", "group_concat(", "array("});
+  route.decode = [type, is_list, may_aggregate,
                   picker = answer_picker(settings, type)](const Value& answer) {
     if (!returns_value(type) && answer.integer_or("changed", 0) == 0) {
       return refusal(ErrorCode::crash, "the statement reported no changed row");
     }
+    const Value fields = pick(answer, "rows.*.0").value_or(Value::list({}));
+    if (may_aggregate && fields.as_list().size() == 1) {
+      const Value& all = fields.as_list().front();
+      if (all.is_nil() || all.is_list()) {
+        return picker(all.is_nil() ? Value::list({}) : with_numbers(all));
+      }
+      // A server may cut such a text short without an error.
+      if (all.is_string()) {
+        return refusal(ErrorCode::crash,
+                       "expected one row for each element, but they are joined into one text");
+      }
+    }
     // The workloads write integers, which an application may store in a text column.
-    const Value column = with_numbers(pick(answer, "rows.*.0").value_or(Value::list({})));
+    const Value column = with_numbers(fields);
     return picker(is_list ? column : pick(column, "0").value_or(Value()));
   };
 }

@@ -73,7 +73,9 @@ std::string offending_rows(const Value::List& rows) {
 class SqlInvariantWatch final : public RunObserver {
  public:
   SqlInvariantWatch(const TargetManifest& manifest, const RunPlan& plan, ClientNetwork& network)
-      : settle_(time_to_settle(plan)), has_deadline_(states_deadline(plan)) {
+      : settle_(time_to_settle(plan)),
+        has_deadline_(states_deadline(plan)),
+        has_faults_(!plan.faults.empty() || !plan.fault_script.empty()) {
     const auto run = std::make_shared<ClientRun>();
     for (const SqlInvariant& invariant : manifest.invariants) {
       if (changes_rows(invariant.sql)) {
@@ -90,9 +92,10 @@ class SqlInvariantWatch final : public RunObserver {
   void follow(RunParts& parts, RunCallbacks& callbacks) override {
     driver_ = &parts.driver;
     callbacks.progress.join([this](const RunProgress& progress) {
-      if (std::exchange(phase_, progress.phase) == RunPhase::starting && phase_ == RunPhase::main) {
-        check_before_load();
-      }
+      const RunPhase before = std::exchange(phase_, progress.phase);
+      if (before == RunPhase::starting && phase_ == RunPhase::main) check_before_load();
+      // Without faults, the run may be a try, which has no checks after healing.
+      if (before == RunPhase::main && phase_ == RunPhase::healing && !has_faults_) check_now();
     });
     callbacks.should_stop.join([this] {
       if (phase_ == RunPhase::main) send_due_queries();
@@ -225,13 +228,23 @@ class SqlInvariantWatch final : public RunObserver {
     return last_check_ >= *query.last_progress + max_idle_time;
   }
 
-  void check_before_load() {
-    is_before_load_ = true;
+  void await_results() {
     const Time deadline = driver_->now() + invariant_interval;
-    send_due_queries();
     while (std::ranges::any_of(queries_, &Query::is_in_flight) && driver_->now() < deadline) {
       loop_.run_one_for(std::chrono::milliseconds(20));
     }
+  }
+
+  void check_now() {
+    await_results();
+    for (Query& query : queries_) query.due = {};
+    send_due_queries();
+    await_results();
+  }
+
+  void check_before_load() {
+    is_before_load_ = true;
+    check_now();
     is_before_load_ = false;
   }
 
@@ -253,6 +266,7 @@ class SqlInvariantWatch final : public RunObserver {
   std::uint64_t results_ = 0;
   Duration settle_;
   bool has_deadline_;  // the user has said how long an eventual invariant may take
+  bool has_faults_;
   Driver* driver_ = nullptr;
   RunPhase phase_ = RunPhase::starting;
   bool is_before_load_ = false;

@@ -105,8 +105,9 @@ BoundSql bind_parameters(std::string_view sql, const Value::List& parameters, Sq
     is_used[*number - 1] = true;
     bound.text += fmt::format(" {} ", sql_literal(parameters[*number - 1], quote));
   }
-  if (std::ranges::count(is_used, false) > 0) {
-    throw std::invalid_argument("a parameter is not used; it must not stand in quotes");
+  const auto unused = std::find(is_used.begin(), is_used.end(), false);
+  if (unused != is_used.end()) {
+    throw UnusedParameter(static_cast<std::size_t>(unused - is_used.begin()));
   }
   return bound;
 }

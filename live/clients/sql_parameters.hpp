@@ -3,7 +3,9 @@
 // parameter. Cost: linear.
 #pragma once
 
+#include <cstddef>
 #include <functional>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 
@@ -16,6 +18,13 @@ enum class SqlDialect { postgres, mysql };
 struct BoundSql {
   std::string text;
   bool has_several_statements = false;
+};
+
+struct UnusedParameter : std::invalid_argument {
+  explicit UnusedParameter(std::size_t from_zero)
+      : std::invalid_argument("a parameter is not used; it must not stand in quotes"),
+        index(from_zero) {}
+  std::size_t index;
 };
 
 // Lists and maps are bound as JSON text. Throws std::invalid_argument unless the statement uses

@@ -20,15 +20,20 @@
 namespace faultrig {
 namespace {
 
-// What was asked and answered, one operation after the other. A long core fails at its end.
+// What was asked and answered, one operation after the other.
 Anomaly unexplained(const NotLinearizable& evidence) {
   Anomaly anomaly;
   anomaly.title = "An impossible order";
-  constexpr std::size_t most = 40;
-  std::span<const Operation> told = evidence.core;
-  if (told.size() > most) {
-    anomaly.sentences.emplace_back(fmt::format("These are the last {} of them.", most));
-    told = told.last(most);
+  const std::span<const Operation> told = operations_near_failure(evidence);
+  if (told.size() < evidence.core.size()) {
+    if (!evidence.refused.empty()) {
+      const NotLinearizable::Refused& refused = evidence.refused.front();
+      anomaly.sentences.push_back(fate_of(refused.operation));
+      anomaly.sentences.emplace_back(
+          fmt::format("No order got past this operation: {}.", shown(refused.reason, 400)));
+    }
+    anomaly.sentences.emplace_back(
+        fmt::format("These are the {} operations up to that point.", told.size()));
   }
   for (const Operation& operation : told) anomaly.sentences.push_back(fate_of(operation));
   return anomaly;
@@ -514,6 +519,18 @@ Anomaly recognise(const NotLinearizable& evidence, std::span<const Operation> op
     if (found.shape != Shape::unexplained) return found;
   }
   return unexplained(evidence);
+}
+
+std::span<const Operation> operations_near_failure(const NotLinearizable& evidence) {
+  constexpr std::size_t max_operations = 40;
+  std::span<const Operation> near = evidence.core;
+  if (near.size() <= max_operations) return near;
+  if (!evidence.refused.empty()) {
+    const auto end = std::ranges::upper_bound(near, evidence.refused.front().operation.invoked_at,
+                                              {}, &Operation::invoked_at);
+    near = near.first(std::max(max_operations, static_cast<std::size_t>(end - near.begin())));
+  }
+  return near.last(max_operations);
 }
 
 std::string difference_in_type(const Value& value, const std::vector<Value>& written) {

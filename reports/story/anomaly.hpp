@@ -46,6 +46,9 @@ struct Anomaly {
 // `operations`: all of the history (any key); may be empty.
 Anomaly recognise(const NotLinearizable& evidence, std::span<const Operation> operations);
 
+// The whole core if it is short, and else the part that ends where the search got no further.
+std::span<const Operation> operations_near_failure(const NotLinearizable& evidence);
+
 // For objects of one kind; `unexplained` without sentences for others and for what fits no shape.
 Anomaly recognise_in_collection(const NotLinearizable& evidence,
                                 std::span<const Operation> operations);

@@ -233,6 +233,10 @@ SuspectPeriod explain_missing(const Report& report, const RequestHistory& reques
     const bool has_deadline = record.plan.workload_options.has("within_ms");
     chapter.helps.emplace_back(fmt::format("If this work may take longer, {} `workload.within_ms`.",
                                            has_deadline ? "raise" : "state its deadline in"));
+    if (record.faults.empty()) {
+      chapter.helps.emplace_back(
+          "No fault was needed, so check that `client.read` returns all rows.");
+    }
   }
   return period;
 }

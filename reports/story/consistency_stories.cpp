@@ -380,8 +380,10 @@ void tell_of(const NotLinearizable& evidence, const Verdict& /*verdict*/, const 
   chapter.operations_too = told_beside(core, chapter.steps, report.operations);
   if (culprit != nullptr) chapter.impossible = culprit->invoked_at;
   if (report.record != nullptr) {
-    chapter.in_force = active_faults(*report.record, core,
-                                     period_before(culprit, core, report.operations), culprit);
+    const bool is_unexplained = anomaly.shape == Shape::unexplained;
+    chapter.in_force = active_faults(
+        *report.record, is_unexplained ? operations_near_failure(evidence) : std::span(core),
+        period_before(culprit, core, report.operations), culprit);
   }
   ClientCauses causes = causes_of(anomaly.shape);
   causes.misreported_failure =

@@ -8,6 +8,7 @@
 
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/shown_text.hpp"
+#include "checkers/strings.hpp"
 #include "harness/crash/crash_scanner.hpp"
 #include "reports/words.hpp"
 
@@ -112,6 +113,15 @@ void explain_crashes(const CrashList& failures, const RunRecord& record, Chapter
   moment.complete_time = first.at;
   moment.node = first.node;
   chapter.in_force = active_faults(record, std::span(&moment, 1));
+  const bool is_service = std::ranges::any_of(record.nodes, [&](const NodeRecord& node) {
+    return node.name == first.node && !node.service.empty();
+  });
+  if (has_exited && is_service && !suggests_programming_error(first.message) &&
+      strings::contains(strings::lower_case(first.message), "conn")) {
+    chapter.helps.emplace_back(
+        "If this service is meant to exit when it loses a connection, add the message to "
+        "`crashes.allow_patterns`.");
+  }
   chapter.doubts = {
       has_exited
           ? FalseAlarm{"A deliberate exit",

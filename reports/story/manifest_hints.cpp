@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "checkers/built_in_checks.hpp"
+#include "harness/run/service.hpp"
 
 namespace faultrig {
 namespace {
@@ -56,6 +57,25 @@ bool are_nodes_separate(std::span<const Operation> operations) {
   return reads >= min_reads && readers.size() > 1;
 }
 
+bool is_query_broken_without_faults(const RunRecord& record) {
+  if (record.broken_invariants.empty()) return false;
+  const BrokenInvariant& broken = record.broken_invariants.front();
+  return broken.what.starts_with("the query `") &&
+         (record.faults.empty() || broken.at < record.faults.front().started);
+}
+
+bool accepts_every_cas(std::span<const Operation> operations) {
+  int accepted = 0;
+  for (const Operation& operation : operations) {
+    if (operation.f != "cas") continue;
+    const std::string error = operation.error.value_or("");
+    if (error_word(error) == "precondition-failed" || http_status_in(error) / 100 == 2)
+      return false;
+    accepted += operation.outcome == Outcome::ok ? 1 : 0;
+  }
+  return accepted >= 2 * min_reads;
+}
+
 }  // namespace
 
 std::string possible_template_mistake(const Report& report, const Verdict& verdict) {
@@ -76,12 +96,16 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
   }
   if (is_about_reads && returns_only_keys(report.operations)) {
     return "Every read returned its own key. Check that `client.answer` names the field that holds "
-           "the value.";
+           "the value, or that the value is the first column of the query.";
   }
   if (is_about_reads && are_nodes_separate(report.operations)) {
     return "No node ever returned what was written through another one. If they are separate "
            "stores, set `nodes = 1` or give them one database; otherwise check how they find each "
            "other.";
+  }
+  if (verdict.checker == "linearizable" && accepts_every_cas(report.operations)) {
+    return "No compare-and-set was ever declined. Either the system ignores the condition, or it "
+           "declines in the body of an HTTP response; then name that field in `client.cas_answer`.";
   }
   const auto* const broken = std::get_if<BrokenProperties>(&verdict.evidence);
   if (verdict.checker == "counter" && broken != nullptr && !broken->findings.empty()) {
@@ -92,6 +116,10 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
     if (!std::ranges::all_of(broken->findings.front().operations, precedes_faults)) return "";
     return "No fault was needed. Either the system counts wrongly, or the requests under [client] "
            "have a wrong field or query.";
+  }
+  if (verdict.checker == checks::invariants && is_query_broken_without_faults(*report.record)) {
+    return "No fault was needed. Either these rows are wrong, or the query selects correct ones "
+           "too.";
   }
   if (verdict.checker != "unique-ids") return "";
   std::set<Value> ids;

@@ -221,6 +221,10 @@ void tell_of(const Inactivity& evidence, const Verdict& verdict, const Report& r
                             verdict.why.cause == UnknownCause::fault_without_effect;
   if (verdict.checker == checks::faults && !lacks_faults) return;
   if (verdict.why == WhyUnknown{UnknownCause::nothing_shown, unchecked_subject}) return;
+  if (verdict.checker == checks::activity && report.record->faults.empty() &&
+      report.record->plan.has_own_manifest()) {
+    chapter.helps.emplace_back("No fault was injected, so check the requests with faultrig try.");
+  }
   chapter.helps.emplace_back(
       verdict.checker == checks::activity
           ? advice_on_failures(report.operations)

@@ -139,7 +139,7 @@ std::string dominant_failure(std::span<const Operation> operations) {
     const Operation& example = *std::ranges::find(operations, reason, reason_of);
     const bool is_throttled = example.error->find(": status 429") != std::string::npos;
     return fmt::format("{} of {} requests failed for the same reason: {}{}", count,
-                       operations.size(), shown(*example.error, max_error_length),
+                       operations.size(), shown(error_for_users(*example.error), max_error_length),
                        is_throttled ? "; lower --rate to stay within the rate limit" : "");
   }
   return "";
@@ -158,7 +158,13 @@ std::string nothing_succeeded(std::span<const Operation> operations) {
     was_answered = was_answered || words.empty();
     ++unanswered[words];
   }
-  if (!was_answered) return "No request was answered: " + counts_of(unanswered);
+  if (!was_answered) {
+    const bool was_always_closed = std::ranges::all_of(operations, [](const Operation& operation) {
+      return code_of(operation) == word_of(TransportFailure::broken);
+    });
+    return "No request was answered: " + counts_of(unanswered) +
+           (was_always_closed ? "; check `client.protocol` and the port with faultrig try" : "");
+  }
   std::vector<std::string> errors = frequent_errors(operations);
   constexpr std::string_view conjunction = "and ";  // `listed` adds its own
   if (!errors.empty() && errors.back().starts_with(conjunction)) {

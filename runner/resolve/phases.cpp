@@ -20,6 +20,7 @@
 #include "experiment/targets.hpp"
 #include "harness/backend_traits.hpp"
 #include "harness/errors.hpp"
+#include "harness/plan/log_expression.hpp"
 #include "harness/plan/manifest_services.hpp"
 #include "live/clients/catalog.hpp"
 #include "live/clients/service_requests.hpp"
@@ -170,6 +171,33 @@ void decide_on_pages(const TargetManifest& manifest, RunPlan& plan) {
   plan.workload_options.set("whole_reads", is_statement(manifest, read) && !has_bound);
 }
 
+// Whether the SQL returns each value of its first column once, however many rows have it.
+bool merges_equal_rows(const std::string& statement) {
+  static const LogExpression first_column(R"(^\S+: +select\s+(?<column>[\w."`]+)[\s,])");
+  static const LogExpression grouping(
+      R"(\bgroup\s+by\s+(?<column>[\w."`]+)\s*(?:order\b[^)]*|;)?$)");
+  const std::string sql = strings::lower_case(strings::trim(statement));
+  const auto column_of = [&](const LogExpression& expression) {
+    return expression.fields_in(sql).value_or(Value()).field_or_nil("column");
+  };
+  const Value first = column_of(first_column), group = column_of(grouping);
+  if (first == Value("distinct")) return !strings::contains_any(sql, {"distinct on", ","});
+  return !group.is_nil() && (group == Value(1) || group == first);
+}
+
+// Otherwise the check for duplicates could not fail. An invariant may look for them instead.
+void expect_visible_duplicates(const TargetManifest& manifest, const RunPlan& plan) {
+  const std::string read = request_template(manifest, plan, "read");
+  if (plan.workload != "exactly_once" || !manifest.invariants.empty() ||
+      !is_statement(manifest, read) || !merges_equal_rows(read)) {
+    return;
+  }
+  throw live::merged_client_options(manifest.client, plan.client_options)
+      .error(
+          "read", "`client.read` merges equal rows, so it cannot show a duplicate",
+          "select one row for each effect, or use workload `delivery` if duplicates are allowed");
+}
+
 // An application may apply an update in the background. The wait ends once none is missing.
 void allow_for_background_work(const TargetManifest& manifest, RunPlan& plan) {
   Options& options = plan.workload_options;
@@ -317,6 +345,7 @@ void fill_in(Experiment& experiment, PlanSource source, std::uint64_t fresh_seed
   decide_on_copies(manifest, plan);
   decide_on_pages(manifest, plan);
   fit_to_templates(manifest, plan);
+  expect_visible_duplicates(manifest, plan);
   allow_for_background_work(manifest, plan);
   if (!plan.seed) plan.seed = fresh_seed;
   refuse_unknown_backend(plan.backend, place_of(plan, "run.backend"));  // it has defaults, too

@@ -148,17 +148,14 @@ TEST(HttpEtag, makes_the_write_conditional) {
 
 TEST(HttpEtag, fails_definitely_before_the_write) {
   const std::vector<std::pair<std::string, std::int64_t>> cases = {
-      {tagged(6, "\"a\""), 22},
-      {http_answer(404, ""), 20},
-      {http_answer(500, ""), 14},
-      {tagged(7, "W/\"a\""), 14},
-      {http_answer(200, "{\"v\":7}"), 14}};
+      {tagged(6, "\"a\""), 22},   {http_answer(404, ""), 20}, {http_answer(200, "{}"), 22},
+      {http_answer(500, ""), 14}, {tagged(7, "W/\"a\""), 14}, {http_answer(200, "{\"v\":7}"), 14}};
   for (const auto& [response, code] : cases) {
     const EtagCas cas({response});
     EXPECT_EQ(parse_code(cas.result), code) << response;
     EXPECT_EQ(cas.sent.size(), 1u) << response;
   }
-  for (const std::string& response : {std::string(), http_answer(200, "{}")}) {
+  for (const std::string& response : {std::string(), http_answer(200, "{\"other\":7}")}) {
     EXPECT_EQ(EtagCas({response}).result, "not sent") << response;
   }
 }

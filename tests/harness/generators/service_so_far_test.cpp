@@ -58,6 +58,15 @@ TEST(ServiceSoFar, SilenceIsMeasuredByTheUsualOne) {
   EXPECT_TRUE(seen.can_bear_a_fault(seconds(10)));
 }
 
+TEST(ServiceSoFar, ASlowStartIsNoNormalSilence) {
+  ServiceSoFar service(milliseconds(10));
+  service.begin({});
+  service.note(seconds(4));
+  EXPECT_TRUE(service.can_bear_a_fault(seconds(4)));
+  service.disturb();
+  EXPECT_FALSE(service.can_bear_a_fault(seconds(7)));
+}
+
 // The law, for systems that take long to serve again: struck as soon as they can bear it, they
 // serve for half of the time at least, and are struck all the same.
 TEST(ServiceSoFar, HalfOfTheTimeIsServed) {

@@ -19,6 +19,8 @@ def add(order):
     with nullcontext() if mode == "check-then-insert" else lock:
         if order in keys and not mode.startswith("no-keys"):
             return
+        if mode == "one-key" and orders:
+            return
         if mode == "check-then-insert":
             time.sleep(0.1)
         if mode == "stuck-after-17" and len(orders) >= orders_at_start + 17:

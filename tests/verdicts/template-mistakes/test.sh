@@ -10,3 +10,5 @@ for workload in exactly_once set; do
   orders 3 correct -w $workload --set 'client.answer=orders.*.row' --duration 8s
   expect_output 'seems to hold row IDs'
 done
+expect_exit 1 faultrig try ./applications/orders.toml --set client.answer=orders
+expect_output 'expected a list of numbers'

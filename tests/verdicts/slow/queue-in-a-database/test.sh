@@ -1,0 +1,26 @@
+# shellcheck shell=bash
+# Clients that send their statements straight to a worker's database, and the ways to read it.
+run() { expect_exit "$1" faultrig run ./target.toml --faults none --duration "${duration:-2s}" --rate 20 --seed 1 "${@:2}"; }
+run 0 --set 'client.read=db: SELECT json_agg(n) FROM jobs'
+faultrig run ./target.toml --duration 3s --seed 1 >output.txt 2>&1 || true
+grep -q '"link"' runs/latest/plan.toml || fail "the default faults are not those of an application"
+for read in 'array_agg(n)' "string_agg(n::text, ',')"; do
+  duration=8s run 3 --set "client.read=db: SELECT $read FROM jobs"
+  expect_output 'without an aggregate'
+done
+for read in 'DISTINCT n FROM jobs' 'n, count(*) FROM jobs GROUP BY n' 'n FROM jobs GROUP BY 1 ORDER BY 1;'; do
+  run 254 --set "client.read=db: SELECT $read"
+  expect_output 'cannot show a duplicate'
+done
+run 0 --set 'client.read=db: SELECT n FROM (SELECT n, count(*) FROM jobs GROUP BY n) AS t, generate_series(1, t.count)'
+run 0 --set 'client.read=db: SELECT DISTINCT n FROM jobs' -w delivery
+run 254 --set "client.add=db: INSERT INTO jobs VALUES ('{element}')"
+expect_output '.element. must not stand in quotes'
+run 254 --set client.protocol=postgres
+expect_output 'needs protocol = "http"'
+
+printf '[invariants]\nonce = "SELECT n FROM jobs GROUP BY n HAVING count(*) >= 1"\n' >>target.toml
+expect_exit 1 faultrig try ./target.toml
+expect_output 'already broken without faults'
+run 1
+expect_output 'the query selects correct ones too'
