@@ -118,8 +118,7 @@ bool reports_failure(const std::string& text) {
   }
 }
 
-// A conditional request may be declined with status 200, as in {"swapped": false} or {"updated":
-// 0}.
+// A conditional request may be declined with status 200, as in {"swapped": false}.
 bool reports_no_change(const std::string& type, const std::string& text) {
   if (type != "cas" && type != "release") return false;
   Value body;
