@@ -14,6 +14,11 @@
 namespace faultrig {
 namespace {
 
+bool has_failed_setup(const RunResult& result) {
+  return result.operations.empty() ||
+         (result.validity == Validity::unknown && result.exit_code == ExitCode::environment);
+}
+
 constexpr std::size_t max_kinds_of_warnings = 20;  // each keeps a run folder
 // Threads wait for each other at the end of a batch, so it is large.
 constexpr std::uint64_t runs_per_batch = 4'096;
@@ -141,7 +146,7 @@ RunRole LiveSearch::inspect(std::size_t index, Trial& trial) {
     speed_->learn_from_probe(trial);
   } else if (is_sync_test) {
     learn_from_sync_test(result);
-  } else if (phase_ == Phase::opening && result.operations.empty()) {
+  } else if (phase_ == Phase::opening && has_failed_setup(result)) {
     failed_smoke_test_ = trial;
     return RunRole::variant;
   } else if (phase_ == Phase::opening) {

@@ -38,7 +38,7 @@ std::string describe_settings(const RunPlan& plan, const TargetManifest& manifes
   if (clock_speed(plan) > 1) text += fmt::format(", clocks x{}", clock_speed(plan));
   for (const auto& [name, option] : plan.workload_options.entries()) {
     // These follow from the manifest's unsupported operations and its requests.
-    if (name.ends_with("_weight") || name == "whole_reads") continue;
+    if (name.ends_with("_weight") || name == "whole_reads" || name == "merged_reads") continue;
     text += fmt::format(", {} = {}", name, option.value.to_string());
   }
   const auto& defaults = manifest.options.entries();

@@ -57,8 +57,8 @@ class EffectCodec final : public SetCodec {
 
 WorkloadMaker read_effect_workload(const RunPlan& plan, bool at_least_once) {
   const Options& options = plan.workload_options;
-  expect_workload_options(options, {"retries", "copies", "within_ms", "whole_reads", "add_weight",
-                                    "read_weight", "final_reads"});
+  expect_workload_options(options, {"retries", "copies", "within_ms", "whole_reads", "merged_reads",
+                                    "add_weight", "read_weight", "final_reads"});
   EffectLoad load{.kinds = read_weights(options, {{"add", 99}, {"read", 1}}),
                   .max_retries = options.integer("retries", at_least_once ? 0 : 3, 0, 100),
                   .rules = {.at_least_once = at_least_once},
@@ -69,6 +69,7 @@ WorkloadMaker read_effect_workload(const RunPlan& plan, bool at_least_once) {
   load.rules.needs_copies = options.boolean("copies", false) && !at_least_once &&
                             load.max_retries > 0 && !load.is_scripted;
   load.rules.whole_reads = options.boolean("whole_reads", false);
+  load.rules.merged_reads = options.boolean("merged_reads", false) && !at_least_once;
   if (options.has("within_ms")) {
     load.rules.within =
         options.milliseconds("within_ms", {}, milliseconds(0), milliseconds(600'000));

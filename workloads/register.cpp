@@ -3,6 +3,7 @@
 #include "checkers/invariants/activity.hpp"
 #include "checkers/linearizability/linearizability_checker.hpp"
 #include "checkers/linearizability/online_register.hpp"
+#include "harness/backend_traits.hpp"
 #include "harness/generators/combinators.hpp"
 #include "workloads/parts.hpp"
 
@@ -69,6 +70,8 @@ Completion RegisterCodec::reply(const Invocation& invocation, const Value& body)
 WorkloadMaker read_register_workload(const RunPlan& plan) {
   RegisterLoadOptions load = read_register_options(plan.workload_options, plan.clients);
   load.reread_after = plan.keep_last;
+  // A deterministic run keeps the operations that its seed has always given.
+  load.sends_stale_cas = !traits_of(plan.backend).is_deterministic;
   return [load, kept = KeptKeys(plan, load.operations_per_key),
           has_final_reads = read_final_reads(plan.workload_options),
           is_sifted = plan.keep_last.count() > 0,

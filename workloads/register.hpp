@@ -47,6 +47,7 @@ struct RegisterLoadOptions {
   int readers = 0;  // workers 0 ... readers - 1 only read
   // In a long run, a retired key is read once more after this long, before it may be dropped.
   Duration reread_after{};
+  bool sends_stale_cas = false;  // one for each key, with a value that was replaced
 };
 
 // The keys there were when the last operation of the main phase was invoked. The one thing that

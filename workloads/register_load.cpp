@@ -4,6 +4,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <utility>
 
 #include "harness/generators/combinators.hpp"
 #include "workloads/final_operations.hpp"
@@ -16,7 +17,9 @@ struct LiveKey {
   std::int64_t key = 0;
   int issued = 0;
   std::int64_t next_value = 1;
-  std::optional<std::int64_t> seen;  // the value most recently acknowledged or read
+  std::optional<std::int64_t> seen;           // the value most recently acknowledged or read
+  std::optional<std::int64_t> replaced = {};  // what `seen` was before that
+  int comparisons = 0;
 };
 
 class RegisterLoad : public Generator {
@@ -68,7 +71,8 @@ class RegisterLoad : public Generator {
                             : event.value;
     if (!seen.is_integer()) return;
     const auto live = std::ranges::find(live_, event.key->as_integer(), &LiveKey::key);
-    if (live != live_.end()) live->seen = seen.as_integer();
+    if (live == live_.end() || live->seen == seen.as_integer()) return;
+    live->replaced = std::exchange(live->seen, seen.as_integer());
   }
   std::unique_ptr<Generator> clone() const override {
     return std::make_unique<RegisterLoad>(*this);
@@ -110,7 +114,10 @@ class RegisterLoad : public Generator {
       operation.value = fresh_value(at, random);
     } else {
       operation.f = "cas";
-      operation.value = Value::list({Value(*at.seen), Value(fresh_value(at, random))});
+      // With the newest value alone, a fast system would hardly ever have to decline.
+      const bool is_stale = options_.sends_stale_cas && at.replaced && ++at.comparisons == 3;
+      const std::int64_t expected = is_stale ? *at.replaced : *at.seen;
+      operation.value = Value::list({Value(expected), Value(fresh_value(at, random))});
     }
   }
 

@@ -151,6 +151,11 @@ class ExactlyOnceChecker final : public Checker {
                             *request.first_read);
       });
     }
+    if (rules_.merged_reads) {
+      findings.leave_open(
+          "`client.read` merges equal rows, so it cannot show a duplicate; select one row for each "
+          "effect, or use workload `delivery` if duplicates are allowed");
+    }
     if (rules_.needs_copies && copies == 0) {
       findings.leave_open("no repeated request was answered, so idempotency was not tested");
     }

@@ -42,6 +42,7 @@ struct EffectRules {
   std::optional<Duration> within = {};
   bool needs_copies = false;  // the verdict is unknown unless a repeated request was answered
   bool whole_reads = false;   // reads are known to return the whole list
+  bool merged_reads = false;  // reads return each element once, so duplicates cannot be checked
 };
 
 std::unique_ptr<Checker> make_exactly_once_checker(EffectRules rules);

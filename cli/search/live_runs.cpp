@@ -116,7 +116,8 @@ ExitCode run_hunt(Experiment experiment, const RunFlags& flags) {
   ExitCode code = report_errors([&] { tally = live_search.explore({threads, exploring}); });
   if (!flags.quiet && on_terminal(stderr)) fmt::print(stderr, "\r\033[K");
   if (const std::optional<Trial>& failed = live_search.failed_smoke_test()) {
-    fmt::print("The search stopped because its first run, without faults, did not start:\n\n{}",
+    fmt::print("The search stopped because its first run, without faults, {}:\n\n{}",
+               failed->result.operations.empty() ? "did not start" : "had a setup error",
                output_of(runner->keep(*failed)));
     tally.doubt = failed->result.reason();
     tally.first_failure.reset();

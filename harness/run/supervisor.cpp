@@ -294,9 +294,7 @@ void Supervisor::begin_recovery() {
 }
 
 void Supervisor::begin_shutdown() {
-  for (Node& node : nodes_) {
-    if (node.is_service) end_process(node);
-  }
+  for (Node& node : nodes_) end_process(node);
   is_shutting_down_ = true;
 }
 
@@ -350,8 +348,8 @@ void Supervisor::read_assertions_again(Node& node) {
 }
 
 void Supervisor::take_line(Node& node, std::string_view line) {
-  // A service may log errors once its dependencies have been stopped.
-  if (is_shutting_down_ && node.is_service) return;
+  // A node may log errors once its peers or dependencies have been stopped.
+  if (is_shutting_down_) return;
   for (const std::string& prefix : log_prefixes_) {
     if (line.starts_with(prefix)) line.remove_prefix(prefix.size());
   }

@@ -64,7 +64,7 @@ class Supervisor final : public ForwardingCluster, public DiskControl, public Me
   void poll();
   // The faults are about to be healed. Failed starts count from now on.
   void begin_recovery();
-  // The nodes are about to be stopped one by one, so what a service then does is no finding.
+  // The nodes are about to be stopped one by one, so what they then do is no finding.
   // Throws EnvironmentError if the backend does.
   void begin_shutdown();
   // Whether a node waits for its restart, or has not yet outlived its last failed start.

@@ -11,6 +11,7 @@
 #include "checkers/strings.hpp"
 #include "live/clients/client_settings.hpp"
 #include "live/clients/conversation.hpp"
+#include "live/clients/declined_requests.hpp"
 #include "live/clients/http_pages.hpp"
 #include "live/clients/http_template.hpp"
 #include "live/clients/node_lookup.hpp"
@@ -33,6 +34,7 @@ struct HttpTemplates {
   Outcomes outcomes;
   bool lists_202 = false;  // the manifest says what that status means
   std::shared_ptr<PageJoiner> pages = std::make_shared<PageJoiner>();  // of all clients
+  std::shared_ptr<CasResponses> cas = std::make_shared<CasResponses>();
 };
 
 HttpTemplates templates_of(const ClientSettings& settings) {
@@ -116,27 +118,6 @@ bool reports_failure(const std::string& text) {
   } catch (const JsonError&) {
     return false;
   }
-}
-
-// A conditional request may be declined with status 200, as in {"swapped": false}.
-bool reports_no_change(const std::string& type, const std::string& text) {
-  if (type != "cas" && type != "release") return false;
-  Value body;
-  try {
-    body = parse_json(strings::lower_case(text));
-  } catch (const JsonError&) {
-    return false;
-  }
-  if (!body.is_map()) return body == Value(false);
-  return std::ranges::any_of(body.as_map(), [](const Value::Field& field) {
-    const auto& [name, value] = field;
-    if (strings::contains_any(name, {"unchanged", "unmodified", "mismatch", "not"})) return false;
-    const bool names_effect = strings::contains_any(
-        name, {"swapped", "succeeded", "applied", "updated", "changed", "matched", "modified",
-               "affected", "written", "stored", "committed", "released", "unlocked"});
-    if (value == Value(false)) return names_effect || name == "result";
-    return names_effect && value == Value(0) && !name.ends_with("at");  // as in updated_at
-  });
 }
 
 class HttpConversation final : public Conversation {
@@ -317,10 +298,15 @@ class HttpConversation final : public Conversation {
       const bool has_changed_no_row = type == "cas" && sign == Value(0);
       if (sign.is_nil() || sign == Value(false) || has_changed_no_row)
         return rejection(ErrorCode::crash, answer);
-    } else if (reports_failure(answer.body) || reports_no_change(type, answer.body)) {
+    } else if (reports_failure(answer.body) || may_be_declined(type, answer.body)) {
       return rejection(ErrorCode::crash, answer);
     }
     return workload_answer(settings_.workload, type, Value());
+  }
+
+  bool may_be_declined(const std::string& type, const std::string& body) const {
+    if (type != "cas" && type != "release") return false;
+    return reports_no_change(body) || (type == "cas" && templates_->cas->is_unusual(body));
   }
 
   Value rejection(ErrorCode code, const HttpAnswer& answer) const {

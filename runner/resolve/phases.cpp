@@ -180,22 +180,30 @@ bool merges_equal_rows(const std::string& statement) {
   const auto column_of = [&](const LogExpression& expression) {
     return expression.fields_in(sql).value_or(Value()).field_or_nil("column");
   };
+  const bool is_union = !strings::contains_any(sql, {"(", ",", "union all"}) &&
+                        strings::contains_any(sql, {" union "});
+  if (is_union) return true;
   const Value first = column_of(first_column), group = column_of(grouping);
   if (first == Value("distinct")) return !strings::contains_any(sql, {"distinct on", ","});
   return !group.is_nil() && (group == Value(1) || group == first);
 }
 
-// Otherwise the check for duplicates could not fail. An invariant may look for them instead.
-void expect_visible_duplicates(const TargetManifest& manifest, const RunPlan& plan) {
+// If the read hides duplicates, their check cannot fail. An invariant may look for them instead.
+void decide_on_merged_reads(const TargetManifest& manifest, RunPlan& plan) {
   const std::string read = request_template(manifest, plan, "read");
   if (plan.workload != "exactly_once" || !manifest.invariants.empty() ||
-      !is_statement(manifest, read) || !merges_equal_rows(read)) {
+      !is_statement(manifest, read) || plan.workload_options.has("merged_reads")) {
     return;
   }
-  throw live::merged_client_options(manifest.client, plan.client_options)
-      .error(
-          "read", "`client.read` merges equal rows, so it cannot show a duplicate",
-          "select one row for each effect, or use workload `delivery` if duplicates are allowed");
+  const bool merges = merges_equal_rows(read);
+  const std::initializer_list<std::string_view> signs = {"distinct", "group by", "union select",
+                                                         "smembers", "zrange",   "hkeys"};
+  if (!merges && !strings::contains_any(strings::lower_case(read), signs)) return;
+  plan.workload_options.set("merged_reads", merges);
+  fmt::print(stderr,
+             "warning: `client.read` {} equal rows, and then cannot show a request that took "
+             "effect twice; it should return one row for each effect\n",
+             merges ? "merges" : "may merge");
 }
 
 // An application may apply an update in the background. The wait ends once none is missing.
@@ -345,7 +353,7 @@ void fill_in(Experiment& experiment, PlanSource source, std::uint64_t fresh_seed
   decide_on_copies(manifest, plan);
   decide_on_pages(manifest, plan);
   fit_to_templates(manifest, plan);
-  expect_visible_duplicates(manifest, plan);
+  decide_on_merged_reads(manifest, plan);
   allow_for_background_work(manifest, plan);
   if (!plan.seed) plan.seed = fresh_seed;
   refuse_unknown_backend(plan.backend, place_of(plan, "run.backend"));  // it has defaults, too

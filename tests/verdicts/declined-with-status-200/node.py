@@ -13,7 +13,7 @@ def route(method, path, body):
             values[path] = body
         if method != "POST":
             return 200, values.get(path)
-        matches = values.get(path) == body["from"]
+        matches = mode == "unconditional" or values.get(path) == body["from"]
         if matches:
             values[path] = body["to"]
         return 200, {mode: int(matches) if mode.endswith("Count") else matches}

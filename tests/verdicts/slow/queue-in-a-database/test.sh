@@ -8,11 +8,13 @@ for read in 'array_agg(n)' "string_agg(n::text, ',')"; do
   duration=8s run 3 --set "client.read=db: SELECT $read FROM jobs"
   expect_output 'without an aggregate'
 done
-for read in 'DISTINCT n FROM jobs' 'n, count(*) FROM jobs GROUP BY n' 'n FROM jobs GROUP BY 1 ORDER BY 1;'; do
-  run 254 --set "client.read=db: SELECT $read"
+for read in 'DISTINCT n FROM jobs' 'n, count(*) FROM jobs GROUP BY n' 'n FROM jobs GROUP BY 1 ORDER BY 1;' \
+  'n FROM jobs UNION SELECT n FROM jobs'; do
+  run 2 --set "client.read=db: SELECT $read"
   expect_output 'cannot show a duplicate'
 done
 run 0 --set 'client.read=db: SELECT n FROM (SELECT n, count(*) FROM jobs GROUP BY n) AS t, generate_series(1, t.count)'
+expect_output 'may merge equal rows'
 run 0 --set 'client.read=db: SELECT DISTINCT n FROM jobs' -w delivery
 run 254 --set "client.add=db: INSERT INTO jobs VALUES ('{element}')"
 expect_output '.element. must not stand in quotes'

@@ -1,0 +1,1 @@
+../declined-with-status-200/node.py

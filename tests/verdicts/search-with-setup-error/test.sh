@@ -1,0 +1,6 @@
+# shellcheck shell=bash
+# A search does not spend its budget on a manifest whose responses cannot be read.
+require python3
+expect_exit 3 faultrig run ./target.toml --search --budget 10m --set client.answer=missing
+expect_output 'The search stopped because its first run, without faults, had a setup error'
+expect_output 'expected field .missing.'
