@@ -14,6 +14,7 @@
 #include "campaign/search_findings.hpp"
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/shown_text.hpp"
+#include "checkers/promises.hpp"
 #include "harness/plan/clock_speed.hpp"
 #include "reports/words.hpp"
 #include "runner/backend.hpp"
@@ -336,8 +337,16 @@ void ControlRuns::review_missing_work(Trial& trial) {
   const Finding explained = std::move(*finding);
   result.findings.erase(finding);
   const std::string reason = fmt::format("`{}` is unconfirmed: {}", explained.name(), cause);
-  doubt_checks(result.verdicts, {}, {{explained.check, reason}});
-  doubt_checks(trial.run.judgement.verdicts, {}, {{explained.check, reason}});
+  std::map<std::string, std::string> reasons = {{explained.check, reason}};
+  // Elements that a page leaves out also make its reads stale, and break any consistency model.
+  if (explained.check.starts_with("set")) {
+    std::erase_if(result.findings, [&](const Finding& other) {
+      if (is_promise(other.check)) reasons.emplace(other.check, reason);
+      return is_promise(other.check) || (other.check == explained.check && other.detail == "stale");
+    });
+  }
+  doubt_checks(result.verdicts, {}, reasons);
+  doubt_checks(trial.run.judgement.verdicts, {}, reasons);
   if (result.findings.empty()) become_unknown(trial);
 
   const std::lock_guard lock(mutex_);

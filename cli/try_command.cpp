@@ -185,6 +185,9 @@ class Tryout final : public RunObserver {
       return ExitCode::valid;
     }
     fmt::print("{}\n", visible(clients_->secrets.masked(problem)));
+    for (const std::string& warning : record.warnings) {
+      fmt::print("Warning: {}.\n", visible_line(clients_->secrets.masked(warning)));
+    }
     if (!clients_->has_response && !clients_->likely_cause.empty()) {
       fmt::print("The likely cause: {}.\n", clients_->likely_cause);
     }

@@ -23,7 +23,7 @@ constexpr std::chrono::milliseconds shortest_progress{6'000};
 // In [[guarantees]], it makes [progress] depend on the options.
 constexpr const char* progress_guarantee = "progress";
 
-constexpr int max_clients_of_ordered_bank = 20;
+constexpr int max_clients_to_order = 20;
 
 std::chrono::milliseconds length_of(const TimePromise& promise,
                                     const std::map<std::string, Value>& options) {
@@ -126,7 +126,23 @@ void allow_redelivery(RunPlan& plan, const TargetManifest& manifest,
 // and with many clients the search for an order may not end.
 bool checks_order_of_transfers(const RunPlan& plan, const std::vector<std::string>& models) {
   return plan.workload == "bank" && std::ranges::count(models, "strict-serializable") > 0 &&
-         plan.clients <= max_clients_of_ordered_bank && !traits_of(plan.backend).is_simulated;
+         plan.clients <= max_clients_to_order && !traits_of(plan.backend).is_simulated;
+}
+
+// Why the order of a queue's operations is not checked; empty if it is.
+std::string obstacle_to_ordered_queue(const RunPlan& plan) {
+  if (plan.workload_options.boolean("at_least_once", false))
+    return "the queue may deliver an element twice";
+  if (plan.keep_last.count() > 0) return "a long run does not keep the whole history";
+  return plan.clients <= max_clients_to_order
+             ? ""
+             : fmt::format("that may not end with more than {} clients", max_clients_to_order);
+}
+
+bool has_linearizable_queue(const RunPlan& plan, const std::vector<std::string>& models) {
+  return plan.workload == "queue" && plan.has_own_manifest() &&
+         !traits_of(plan.backend).is_simulated && order_promised(models) == "linearizable" &&
+         std::ranges::count(models, "redelivery") == 0;
 }
 
 // A guarantee that the workload can test, but not in this live run; empty if there is none.
@@ -134,11 +150,14 @@ std::string skipped_guarantee(const RunPlan& plan, const std::vector<std::string
   if (traits_of(plan.backend).is_simulated) return "";
   const auto declares = [&](const char* model) { return std::ranges::count(models, model) > 0; };
   if (plan.workload == "bank" && declares("strict-serializable") &&
-      plan.promise != "linearizable" && plan.clients > max_clients_of_ordered_bank) {
+      plan.promise != "linearizable" && plan.clients > max_clients_to_order) {
     return fmt::format(
         "`strict-serializable` was not checked, since that may not end with more than {} clients; "
         "add --consistency linearizable to try it",
-        max_clients_of_ordered_bank);
+        max_clients_to_order);
+  }
+  if (has_linearizable_queue(plan, models) && plan.promise.empty()) {
+    return "`linearizable` was not checked, since " + obstacle_to_ordered_queue(plan);
   }
   if (plan.workload != "causal_register" && plan.workload != "session") return "";
   return declares("convergent") && plan.convergence.count() == 0
@@ -194,6 +213,9 @@ void promise_consistency(RunPlan& plan, const TargetManifest& manifest) {
   if (made.has_promise_option && promise == "linearizable" &&
       !plan.workload_options.has("promise")) {
     plan.workload_options.set("promise", promise);
+  }
+  if (has_linearizable_queue(plan, models) && obstacle_to_ordered_queue(plan).empty()) {
+    plan.promise = promise;
   }
   // A long run cannot keep what an order of all transfers would need.
   if (made.is_hard_to_order || (plan.keep_last.count() > 0 && made.model == "bank")) return;

@@ -6,6 +6,7 @@
 #include <iterator>
 
 #include "checkers/invariants/activity.hpp"
+#include "checkers/invariants/capped_list.hpp"
 #include "checkers/invariants/durability.hpp"
 #include "checkers/models/catalog.hpp"
 #include "checkers/promises.hpp"
@@ -231,8 +232,9 @@ void hold_to(const std::string& promise, Workload& workload) {
   std::erase_if(workload.checkers, [](const auto& checker) { return is_promise(checker->name()); });
   if (promise != "linearizable") workload.online.reset();
   if (promise == "none") return;
-  workload.checkers.insert(workload.checkers.begin(),
-                           make_promise_checker(promise, workload.model));
+  std::unique_ptr<Checker> checker = make_promise_checker(promise, workload.model);
+  if (workload.may_have_pages) checker = allowing_for_pages(std::move(checker));
+  workload.checkers.insert(workload.checkers.begin(), std::move(checker));
   // An order of a bank's operations needs every transfer since the start.
   if (workload.model == "bank") workload.sieve = nullptr;
 }

@@ -39,6 +39,7 @@ struct ExistingData {
   std::int64_t highest_written = -1;
   std::int64_t initial_count = 0;
   std::map<std::string, std::int64_t> counts_by_node = {};  // before the first update
+  bool is_count_changing = false;                           // although no client has added yet
   std::int64_t old_items = 0;
   bool has_values = false;          // some key had one before its first write
   std::int64_t offset = 0;          // of the values of this run, once `has_values` is set
@@ -146,12 +147,17 @@ class WithoutExistingData final : public ForwardingCodec {
            is_not_found(body);
   }
 
+  bool is_old_row(const Value& row) const {
+    return data_->is_unknown ? !is_between(row, unlikely_number + 1, 2 * unlikely_number)
+                             : data_->rows.contains(row);
+  }
+
   // Unlike new_part_of, this converts nothing, and leaves a value that another key has got.
   Value without_old_data(const Value& value, const Value& key) const {
     if (data_->kind == DataKind::rows && value.is_list()) {
       Value::List rows = value.as_list();
       if (!data_->is_final && !rows.empty()) note_rows(rows);
-      std::erase_if(rows, [&](const Value& row) { return data_->rows.contains(row); });
+      std::erase_if(rows, [&](const Value& row) { return is_old_row(row); });
       return {std::move(rows)};
     }
     if (data_->kind == DataKind::count && value.is_integer()) return new_count(value.as_integer());
@@ -174,10 +180,7 @@ class WithoutExistingData final : public ForwardingCodec {
   Value new_rows(Value::List rows) const {
     for (Value& row : rows) row = as_number_if_possible(row);
     if (!data_->is_final) note_rows(rows);
-    std::erase_if(rows, [&](const Value& row) {
-      return data_->is_unknown ? !is_between(row, unlikely_number + 1, 2 * unlikely_number)
-                               : data_->rows.contains(row);
-    });
+    std::erase_if(rows, [&](const Value& row) { return is_old_row(row); });
     if (!rows.empty()) data_->skipped_element.reset();
     data_->has_read_number =
         data_->has_read_number || std::ranges::any_of(rows, &Value::is_integer);
@@ -373,10 +376,10 @@ class AfterFirstReads final : public Generator {
     if (is_reading_) return;
     if (data_->kind == DataKind::items) {
       if (event.error != old_item_error || event.time >= deadline_) unread_.pop_back();
-    } else if (!facts_.has_templates || replica_ > 0) {
+    } else if (replica_ > 0 || (!facts_.has_templates && facts_.has_fault_script)) {
       read_next(context);  // a follower may never serve it
     } else if (!should_repeat_first_read(event)) {
-      if (!should_read_count_again(event)) read_next(context);
+      if (!should_read_count_again(event, context)) read_next(context);
     } else if (is_held_up_by_faults(context)) {
       unread_.clear();
     } else if (event.time >= deadline_ && data_->kind != DataKind::count) {
@@ -404,10 +407,16 @@ class AfterFirstReads final : public Generator {
     return reads == first_reads_.end() || reads->second < key_was_read;
   }
 
-  bool should_read_count_again(const Event& read) {
-    if (data_->kind != DataKind::count || read.type != EventType::ok) return false;
+  bool should_read_count_again(const Event& read, const GeneratorContext& context) {
+    if (data_->kind != DataKind::count || read.type != EventType::ok || !facts_.has_templates) {
+      return false;
+    }
     const auto earlier = std::exchange(last_count_, data_->initial_count);
-    if (earlier == last_count_ || facts_.has_fault_script) return false;
+    // Once faults have begun, equal counts no longer show that it has come to rest.
+    const bool has_faults = context.facts != nullptr && context.facts->faults_started > 0;
+    const bool is_steady = earlier == last_count_ && !(data_->is_count_changing && has_faults);
+    data_->is_count_changing = earlier && !is_steady && !facts_.has_fault_script;
+    if (is_steady || facts_.has_fault_script) return false;
     next_read_ = read.time + (earlier ? busy_count_gap : steady_count_gap);
     return true;
   }
@@ -470,6 +479,10 @@ std::string describe_avoidance(const ExistingData& data) {
     return fmt::format(
         "the first read never succeeded, so clients sent numbers above {}, and ignored any others",
         data.has_values ? data.offset : unlikely_number);
+  }
+  if (data.is_count_changing) {
+    return "the count kept changing by itself, so no client added to it; check that `client.read` "
+           "and `client.answer` lead to the count, and that nothing else adds to it";
   }
   if (data.initial_count != 0) {
     return fmt::format("the counter began at {}, which the history subtracts from each read",

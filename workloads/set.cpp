@@ -127,6 +127,7 @@ WorkloadMaker read_set_workload(const RunPlan& plan) {
     Workload workload;
     workload.has_promise_option = true;
     workload.model = "set";
+    workload.may_have_pages = !set.whole_reads;
     workload.codec = std::make_unique<SetCodec>(set.is_broadcast ? "messages" : "value", known);
     workload.main = main_phase(settings, set_load(set));
     workload.probe = probe_with({"read"});

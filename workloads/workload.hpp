@@ -22,6 +22,7 @@ struct Workload {
   // A search for an order of all operations would seldom end, or there is none to look for: by
   // default the workload is held to its target's promise by its own checkers alone.
   bool is_hard_to_order = false;
+  bool may_have_pages = false;      // a read may return only a part of the list
   bool has_promise_option = false;  // `promise` of [workload], as in workloads/parts.hpp
   // Its checkers are those of the plan's promise already: a level of isolation, say.
   bool is_held_to_promise = false;

@@ -215,8 +215,8 @@ class ExactlyOnceChecker final : public Checker {
     }
     if (!last_arrival) {
       return findings.leave_open(
-          "no read returned anything that a client had sent; check `client.read`, "
-          "`client.answer` and the workers with faultrig try");
+          "no read returned anything that a client had sent; check `client.add`, "
+          "`client.read`, `client.answer` and the workers with faultrig try");
     }
     if (missing.empty()) return;
     const Duration idle =
@@ -249,9 +249,11 @@ class ExactlyOnceChecker final : public Checker {
                              const std::vector<const RequestFate*>& missing, bool is_draining,
                              PropertyFindings& findings) {
     std::int64_t newest_arrived = -1;
+    Time newest_sent{};
     for (const auto& [element, request] : requests) {
       if (request.first_read == nullptr) continue;
       newest_arrived = std::max(newest_arrived, request.attempts.front()->invoked_at);
+      newest_sent = std::max(newest_sent, request.attempts.front()->invoke_time);
     }
     const auto is_newer = [&](const RequestFate* request) {
       return request->attempts.front()->invoked_at > newest_arrived;
@@ -259,7 +261,10 @@ class ExactlyOnceChecker final : public Checker {
     const bool has_backlog = std::ranges::count_if(missing, is_newer) >= min_stalled_requests;
     const std::string waited = short_time(reads.length());
     for (const RequestFate* request : missing) {
-      const bool is_lost = request->first_read != nullptr || !has_backlog;
+      // The backlog is not ahead of a request that much later ones have overtaken.
+      const bool is_overtaken =
+          is_draining && request->acknowledged->invoke_time + std::chrono::seconds(1) < newest_sent;
+      const bool is_lost = request->first_read != nullptr || !has_backlog || is_overtaken;
       const auto make = [&] {
         const char* const why = is_lost       ? ""
                                 : is_draining ? ", behind a backlog that was still draining"
@@ -373,8 +378,8 @@ class FreshnessChecker final : public Checker {
     if (!has_read_a_write) {
       findings = {};
       findings.leave_open(
-          "no read returned anything that a client had written; check `client.read` and "
-          "`client.answer` with faultrig try");
+          "no read returned anything that a client had written; check `client.write`, "
+          "`client.read` and `client.answer` with faultrig try");
     } else if (tested == 0) {
       findings.leave_open(
           fmt::format("no read began more than {} after a value that had been read was replaced; "

@@ -96,7 +96,10 @@ class PageAwareChecker final : public Checker {
     const auto is_about_absence = [](const auto& count) {
       return count.first != "duplicated" && count.first != "unexpected";
     };
-    if (broken == nullptr || !std::ranges::all_of(broken->counts, is_about_absence)) return verdict;
+    if (verdict.validity != Validity::invalid ||
+        (broken != nullptr && !std::ranges::all_of(broken->counts, is_about_absence))) {
+      return verdict;
+    }
     std::map<std::string, const Operation*> final_reads;
     for (const Operation& read : history.operations()) {
       if (is_list_read(read) && is_final_read(read)) final_reads[read.node] = &read;

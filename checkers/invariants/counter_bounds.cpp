@@ -203,6 +203,10 @@ class OneCounter {
   std::string sums_of(const Range& range) const {
     const Prefix& certain = ended_prefixes_[range.certain];
     const std::int64_t sum = options_.initial + certain.positive + certain.negative;
+    if (range.certain == 0 && range.choices() > 0) {
+      return fmt::format("the counter began at {}, and {} may have taken effect", sum,
+                         count_of(range.choices(), "add"));
+    }
     return fmt::format("{} was certain when it began, and {} more may have taken effect", sum,
                        count_of(range.choices(), "add"));
   }

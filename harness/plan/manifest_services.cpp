@@ -161,6 +161,14 @@ ServiceNames services_under_test(const TomlTable& root, const TargetManifest& ma
       names.push_back(service.name);
     }
   }
+  // A worker may depend on the API, so what it depends on is ruled out only if there is a choice.
+  if (names.size() > 1) {
+    std::erase_if(names, [&](const std::string& name) {
+      return std::ranges::any_of(manifest.services, [&](const Service& other) {
+        return std::ranges::count(other.depends_on, name) > 0;
+      });
+    });
+  }
   return names.size() == 1 ? names : ServiceNames();
 }
 

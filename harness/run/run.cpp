@@ -143,6 +143,9 @@ class RunInProgress {
     watch_.look_at_everything();
     record_.main_ended = now();
     if (waited_for_.empty() || !record_.environment_error.empty()) return;
+    const bool waited_for_setup =
+        parts_.setup != nullptr && !parts_.setup->has_passed() && injector_.records().empty();
+    if (waited_for_setup) return;
     const bool was_in_vain =
         std::ranges::none_of(injector_.records(),
                              [&](const FaultRecord& one) {

@@ -68,15 +68,15 @@ FailureKind kind_of_failure(const Event& event) {
   return is_unreadable_response(error) ? FailureKind::unreadable : FailureKind::rejected;
 }
 
-// A sentence, after a space; empty if the end of the log names no error.
-std::string last_logged_error(const std::filesystem::path& log) {
+// Empty if the end of the log names no error.
+std::string last_logged_error(const RunFolder& folder, const NodeName& node) {
   constexpr std::size_t max_lines = 60;
-  const std::vector<std::string> lines = last_lines(log, max_lines);
+  const std::vector<std::string> lines =
+      last_lines(folder.file(fmt::format("nodes/{}/log.txt", node)), max_lines);
   const auto line = std::ranges::find_if(lines.rbegin(), lines.rend(), [](const std::string& one) {
-    return one.find("rror:") != one.npos || one.find("ERROR:") != one.npos ||
-           one.find("Exception") != one.npos;
+    return strings::contains_any(one, {"rror:", "ERROR", "Exception", "onnection refused"});
   });
-  return line == lines.rend() ? "" : fmt::format(" The node logged: {}.", printable(*line));
+  return line == lines.rend() ? "" : printable(*line);
 }
 
 bool is_clear_mistake(const Event& event) { return kind_of_failure(event) >= FailureKind::refused; }
@@ -102,6 +102,9 @@ std::string advice_on_error(const std::string& error, const std::string& operati
            "them, as in \"*.balance\".";
   }
   if (says("from another path")) return "Check that both requests address the same data.";
+  if (says("compressed with")) {
+    return "Add `Accept-Encoding = \"identity\"` to `client.headers`, or turn compression off.";
+  }
   if (says("expected one row")) return "Select the column itself, without an aggregate.";
   if (says("row IDs")) {
     return "Have `client.read` and `client.answer` return the column or field that holds "
@@ -340,6 +343,11 @@ void SetupCheck::conclude(RunRecord& record) {
       if (never_starts) failed.erase(start);
     }
     if (never_worked || never_starts) reject_worker(worker);
+    if (error_ || !awaits_read_back() || folder_ == nullptr) continue;
+    if (const std::string logged = last_logged_error(*folder_, worker.name); !logged.empty()) {
+      record.warnings.push_back(
+          fmt::format("no work was seen, and {} logged: {}", worker.name, logged));
+    }
   }
 }
 
@@ -351,7 +359,8 @@ void SetupCheck::reject_request(const Rejections& rejections) {
   const std::string text = is_http ? client_.text(last.f, "") : "";
   std::string advice = advice_on_error(error, last.f, is_http);
   if (folder_ != nullptr && http_status_in(error) / 100 == 5) {
-    advice += last_logged_error(folder_->file(fmt::format("nodes/{}/log.txt", last.node)));
+    const std::string logged = last_logged_error(*folder_, last.node);
+    if (!logged.empty()) advice += fmt::format(" The node logged: {}.", logged);
   }
   if (!is_evident(kinds_.at(last.f))) {
     advice += " If the system was still starting, raise --ready.";

@@ -102,7 +102,7 @@ bool is_no_error(const std::string& text) {
 bool reports_failure(const std::string& text) {
   const std::string lower = strings::lower_case(text);
   if (strings::contains_any(lower, {"duplicate", "already", "exists"})) return false;
-  if (!strings::contains_any(lower, {"false", "error", "fail"})) return false;
+  if (!strings::contains_any(lower, {"false", "error", "fail", "code"})) return false;
   try {
     const Value body = parse_json(lower);
     const auto names_failure = [&](const char* field) {
@@ -112,9 +112,12 @@ bool reports_failure(const std::string& text) {
     const Value& error = body.field_or_nil("error");
     const bool has_error = error == Value(true) || (error.is_map() && !error.as_map().empty()) ||
                            (error.is_string() && !is_no_error(error.as_string()));
+    const bool has_error_code =
+        body.field_or_nil("message").is_string() &&
+        (body.integer_or("code", 0) / 100 == 4 || body.integer_or("code", 0) / 100 == 5);
     return body.field_or_nil("ok") == Value(false) ||
            body.field_or_nil("success") == Value(false) || names_failure("status") ||
-           names_failure("result") || has_error;
+           names_failure("result") || has_error || has_error_code;
   } catch (const JsonError&) {
     return false;
   }
@@ -336,6 +339,7 @@ class HttpConversation final : public Conversation {
   // JSON where it is JSON, else the text itself; an empty body is null.
   Value value_in(const std::string& text, const std::string& type) const {
     if (text.empty()) return Value();
+    if (text.starts_with("\x1f\x8b")) throw StrangeAnswer("the response is compressed with gzip");
     Value value;
     try {
       value = parse_json(text);

@@ -119,6 +119,10 @@ std::string cause_of_duplicate(const RunRecord& record, const RequestHistory& re
   const std::vector<Operation>& attempts = request.attempts;
   const auto may_have_effect = [](const Operation& one) { return one.outcome != Outcome::fail; };
   if (std::cmp_less(std::ranges::count_if(attempts, may_have_effect), request.effects())) {
+    if (record.faults.empty() || ended_at(request.reads.back()) < record.faults.front().started) {
+      return "No fault or retry was needed. Either the application does this work twice, or "
+             "`client.read` returns a row twice, as a join can.";
+    }
     if (!has_lost_reply) return "";
     return "The application retried a write whose reply was lost. Such a write may have taken "
            "effect, so it must be idempotent.";
@@ -236,6 +240,10 @@ SuspectPeriod explain_missing(const Report& report, const RequestHistory& reques
     if (record.faults.empty()) {
       chapter.helps.emplace_back(
           "No fault was needed, so check that `client.read` returns all rows.");
+    } else if (ended_at(request.attempts.back()) < record.faults.front().started) {
+      chapter.helps.emplace_back(
+          "It was accepted before the first fault, so check that `client.read` returns all rows, "
+          "for example with --faults none.");
     }
   }
   return period;

@@ -470,6 +470,9 @@ void tell_of(const BrokenProperties& evidence, const Verdict& verdict, const Rep
     }
   }
   chapter.certain = {why_certain(evidence)};
+  if (evidence.reads_are_projected && evidence.stands_alone_for.empty()) {
+    chapter.certain.emplace_back("Read results show only the relevant element.");
+  }
   if (report.record != nullptr) {
     chapter.in_force = active_faults(*report.record, first.operations,
                                      period_of_loss(evidence, report.operations));

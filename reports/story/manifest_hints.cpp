@@ -57,6 +57,33 @@ bool are_nodes_separate(std::span<const Operation> operations) {
   return reads >= min_reads && readers.size() > 1;
 }
 
+// Unlike the check of activity, this does not count a successful compare-and-set as a read.
+bool reads_show_no_write(std::span<const Operation> operations) {
+  std::set<Value> written;
+  std::optional<Time> first_write;
+  for (const Operation& write : operations) {
+    if (write.f != "write" && write.f != "cas") continue;
+    const bool is_pair = write.input.is_list() && write.input.as_list().size() == 2;
+    written.insert(write.f == "cas" && is_pair ? write.input.as_list().back() : write.input);
+    if (!first_write && write.outcome == Outcome::ok) first_write = ended_at(write);
+  }
+  int reads = 0;
+  for (const Operation& read : operations) {
+    if (read.f != "read" || read.outcome != Outcome::ok) continue;
+    if (written.contains(read.output)) return false;
+    reads += first_write && read.invoke_time > *first_write ? 1 : 0;
+  }
+  return reads >= min_reads;
+}
+
+bool repeats_one_item(std::span<const Operation> operations) {
+  std::map<Value, int> counts;
+  return std::ranges::any_of(operations, [&](const Operation& one) {
+    return one.f == "dequeue" && one.outcome == Outcome::ok && !one.output.is_nil() &&
+           ++counts[one.output] >= min_reads;
+  });
+}
+
 bool is_query_broken_without_faults(const RunRecord& record) {
   if (record.broken_invariants.empty()) return false;
   const BrokenInvariant& broken = record.broken_invariants.front();
@@ -90,13 +117,25 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
                               verdict.checker.starts_with("set") || verdict.checker == "deleted" ||
                               verdict.checker == "durability" ||
                               verdict.checker.starts_with("causal");
-  if (is_about_reads && std::ranges::any_of(report.verdicts, saw_no_write)) {
-    return "No read returned any value that was written. Either the system keeps no writes, or "
-           "the requests under [client] have a wrong field, path or query.";
+  const bool shows_no_write = std::ranges::any_of(report.verdicts, saw_no_write);
+  if (report.record->plan.workload == "queue" &&
+      (is_about_reads || verdict.checker == "total-queue")) {
+    if (shows_no_write) {
+      return "No dequeue returned anything that was enqueued. Either the queue keeps nothing, or "
+             "`client.enqueue` and `client.dequeue` lead to different queues or fields.";
+    }
+    return !repeats_one_item(report.operations)
+               ? ""
+               : "The same value was dequeued again and again. Either the queue does not remove "
+                 "it, or `client.dequeue` only peeks, or `client.answer` names another field.";
   }
   if (is_about_reads && returns_only_keys(report.operations)) {
     return "Every read returned its own key. Check that `client.answer` names the field that holds "
            "the value, or that the value is the first column of the query.";
+  }
+  if (is_about_reads && (shows_no_write || reads_show_no_write(report.operations))) {
+    return "No read returned any value that was written. Either the system keeps no writes, or "
+           "the requests under [client] have a wrong field, path or query.";
   }
   if (is_about_reads && are_nodes_separate(report.operations)) {
     return "No node ever returned what was written through another one. If they are separate "

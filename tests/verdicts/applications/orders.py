@@ -1,4 +1,5 @@
 """An API that stores each order once, unless its mode says otherwise."""
+import gzip
 import os
 import sys
 import threading
@@ -47,12 +48,16 @@ def route(method, path):
             return 200, {"ok": False}
         if mode == "error-envelope" and path.endswith(("3", "5")):
             return 200, {"status": "error"} if path.endswith("3") else {"error": "no connection"}
+        if mode == "error-envelope" and path.endswith("9"):
+            return 200, {"code": 400, "message": "order is required"}
         add(path.split("/")[2])
         return (303, {}, ("Location", "/orders")) if mode == "redirects" else (201, {})
+    if mode == "gzip":
+        return 200, gzip.compress(b"{}"), ("Content-Encoding", "gzip")
     if mode.endswith("pages"):
         return page(int(path.partition("from=")[2] or 0))
     pages = {"newest-17": orders[-17:], "oldest-17": orders[:17], "oldest-20": orders[:20]}
-    shown = pages.get(mode, list(orders))
+    shown = pages.get(mode, orders * (2 if mode == "joined" else 1))
     numbers = [int(order) if order.isdigit() else order for order in shown]
     return 200, {"orders": [{"id": order, "row": row} for row, order in enumerate(numbers, 1)]}
 

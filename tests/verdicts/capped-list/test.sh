@@ -9,3 +9,5 @@ done
 orders 2 oldest-20 -w set --rate 50 --set workload.quiet_ms=100
 expect_output 'seems to have pages'
 orders 1 oldest-20 -w set --rate 50 --set workload.quiet_ms=100 --set workload.whole_reads=true
+orders 2 oldest-20 -w set --rate 50 --set workload.quiet_ms=100 --consistency linearizable
+expect_output 'seems to have pages'

@@ -15,7 +15,7 @@ NOTHING = {
 
 def response(value):
     if value is None:
-        return NOTHING[mode.removeprefix("lossy-")]
+        return NOTHING[mode.rpartition("-")[2]]
     return 200, {"items": [{"value": value}]}
 
 
@@ -27,6 +27,9 @@ def route(method, path, body):
             return 200, {}
         if path == "/peek":
             return response(queue[0] if queue else None)
+        if path == "/dequeue" and mode.startswith("shy") and queue and "refused" not in values:
+            values["refused"] = True
+            return response(None)
         if path == "/dequeue":
             return response(queue.pop(0) if queue else None)
         if not path.startswith("/keys/"):

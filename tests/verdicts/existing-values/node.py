@@ -24,7 +24,7 @@ def route(method, path):
     with lock:
         if key == "count":
             count += int(argument[0]) if argument else int(method == "PUT")
-            backlog = 20 if mode == "backlog" else 0
+            backlog = {"backlog": 20, "restless": 10**6}.get(mode, 0)
             earlier_jobs = min(int((time.monotonic() - started) * 20), backlog)
             return 200, f"{count}.00" if mode == "text" else count + earlier_jobs
         if method == "PUT":

@@ -1,0 +1,1 @@
+../empty-responses/node.py

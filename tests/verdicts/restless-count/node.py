@@ -1,0 +1,1 @@
+../existing-count/node.py
