@@ -219,8 +219,11 @@ class Tryout final : public RunObserver {
     has_success_ = has_success_ || event.type == EventType::ok;
     not_before_ = event.time + (event.type == EventType::ok ? Duration() : try_pause);
     if (steps_.empty() && setup_ != nullptr) return see_checked(event, wire, is_mistake);
-    // The dequeue after the enqueue shows whether the path is right.
-    if (event.f == "dequeue" && step_ == 0 && word == "key-does-not-exist") {
+    // The same request after the update shows whether the path and the field are right.
+    const bool may_be_empty =
+        event.error.value_or("").find("expected field") != std::string::npos ||
+        (event.f == "dequeue" && word == "key-does-not-exist");
+    if (may_be_empty && step_ == 0 && !steps_.empty() && event.f != "generate") {
       print(event, wire.empty() ? decoded_[event.process] : wire);
       ++step_;
       return;

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "checkers/built_in_checks.hpp"
+#include "checkers/invariants/applications.hpp"
 #include "checkers/invariants/findings.hpp"
 #include "experiment/challenges.hpp"
 #include "experiment/evidence.hpp"
@@ -48,6 +49,31 @@ void doubt_misread_redirects(const RunRecord& record, Judgement& judgement) {
     return;
   doubt_anomalies(
       "redirected requests took effect; move their status from `client.refusals` to `client.done`",
+      judgement, UnknownCause::undecided);
+}
+
+// If no work was ever seen, rows that remain say as little as the requests that are missing.
+void doubt_backlog_without_work(const RunRecord& record, Judgement& judgement) {
+  const auto is_backlog = [](const BrokenInvariant& broken) {
+    return broken.what.find("` still returned ") != std::string::npos;
+  };
+  const auto saw_no_work = [](const Verdict& verdict) {
+    return verdict.checker == checks::activity
+               ? verdict.why.cause == UnknownCause::nothing_shown
+               : std::ranges::count(verdict.reasons, no_effect_seen) > 0;
+  };
+  const auto is_explained = [](const Verdict& verdict) {
+    return verdict.validity != Validity::invalid || verdict.checker == checks::invariants;
+  };
+  if (record.broken_invariants.empty() ||
+      !std::ranges::all_of(record.broken_invariants, is_backlog) ||
+      std::ranges::none_of(judgement.verdicts, saw_no_work) ||
+      !std::ranges::all_of(judgement.verdicts, is_explained)) {
+    return;
+  }
+  doubt_anomalies(
+      "an eventual invariant never held, but no work was seen either; check that every "
+      "worker runs, and try the requests with faultrig try",
       judgement, UnknownCause::undecided);
 }
 
@@ -177,6 +203,7 @@ JudgedRun judge_run(RunRecord record, History history, const Workload& workload)
   note_declined_final_reads(run);
   doubt_fickle_nodes(run.record, run.judgement);
   doubt_misread_redirects(run.record, run.judgement);
+  doubt_backlog_without_work(run.record, run.judgement);
   doubt_run_with_misplaced_data(run.record, run.judgement);
   check_goals(run);
   if (const ScriptedJudge* const scripted = scripted_judge_of(workload.checkers)) {

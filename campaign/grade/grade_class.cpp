@@ -245,7 +245,7 @@ constexpr Cause causes[] = {
     {"by itself: busy loop",
      "A goroutine looped without blocking. Sleep, or wait on a channel or a condition variable."},
     {"by itself: out of memory", "Your program ran out of memory."},
-    {node_ended, "Your program exited in the middle of a run. Its last output is below."},
+    {node_ended, "Your program exited in the middle of a run, or never became ready."},
     {too_slow, "Your program was still computing or sleeping when its time ran out."},
     {floods,
      "Your nodes keep sending each other the same messages. Look for a reply that makes a node "

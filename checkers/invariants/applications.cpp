@@ -214,9 +214,7 @@ class ExactlyOnceChecker final : public Checker {
       if (request.acknowledged != nullptr && !reads.shows(request)) missing.push_back(&request);
     }
     if (!last_arrival) {
-      return findings.leave_open(
-          "no read returned anything that a client had sent; check `client.add`, "
-          "`client.read`, `client.answer` and the workers with faultrig try");
+      return findings.leave_open(no_effect_seen);
     }
     if (missing.empty()) return;
     const Duration idle =
@@ -346,6 +344,32 @@ class WritesOfKey {
   bool has_repeats_ = false;
 };
 
+// Reads of a wrong field, such as an age or a constant, may return a written value by chance.
+class ReadValues {
+ public:
+  void add(const Operation& read, bool is_of_write) {
+    if (read.output.is_nil()) return;
+    ++(is_of_write ? written_ : foreign_);
+    values_.insert(read.output);
+    keys_.insert(read.key);
+    if (is_of_write) return;
+    // A key has only one initial value.
+    const Value& initial = initial_.try_emplace(read.key, read.output).first->second;
+    has_changing_foreign_ = has_changing_foreign_ || initial != read.output;
+  }
+  bool show_writes() const {
+    const bool is_constant = values_.size() == 1 && keys_.size() > 1;
+    return written_ > 0 && !is_constant && !(has_changing_foreign_ && foreign_ > 10 * written_);
+  }
+
+ private:
+  std::size_t written_ = 0, foreign_ = 0;
+  std::set<Value> values_;
+  std::set<std::optional<Value>> keys_;
+  std::map<std::optional<Value>, Value> initial_;
+  bool has_changing_foreign_ = false;
+};
+
 class FreshnessChecker final : public Checker {
  public:
   explicit FreshnessChecker(Duration limit) : limit_(limit) {}
@@ -354,7 +378,7 @@ class FreshnessChecker final : public Checker {
   Verdict check(const History& history, const CheckBudget&) const override {
     PropertyFindings findings;
     std::size_t tested = 0;
-    bool has_read_a_write = false;
+    ReadValues values;
     Duration worst{};
     for (const ObjectOperations& object : objects_of(history)) {
       const WritesOfKey writes(object);
@@ -368,17 +392,17 @@ class FreshnessChecker final : public Checker {
         // A cache need not keep the absence of a value, so only a value that was read counts.
         tested += age_at(*read, first_replacement) > limit_ ? 1 : 0;
         const Operation* const source = writes.source_of(*read);
-        has_read_a_write = has_read_a_write || source != nullptr;
+        values.add(*read, source != nullptr);
         if (first_replacement == nullptr && !read->output.is_nil()) {
           first_replacement = writes.replacement_of(source);
         }
         worst = std::max(worst, check_read(*read, writes, findings));
       }
     }
-    if (!has_read_a_write) {
+    if (!values.show_writes()) {
       findings = {};
       findings.leave_open(
-          "no read returned anything that a client had written; check `client.write`, "
+          "the reads do not return what the clients wrote; check `client.write`, "
           "`client.read` and `client.answer` with faultrig try");
     } else if (tested == 0) {
       findings.leave_open(

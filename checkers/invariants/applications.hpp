@@ -35,6 +35,11 @@ inline constexpr const char* new_foreign_rows = "new rows that no client sent";
 // Job queues commonly redeliver an interrupted job after a lease of 30 or 60 s.
 inline constexpr Duration max_redelivery_time = std::chrono::seconds(75);
 
+// Why a verdict is unknown if no request is known to have taken effect.
+inline constexpr const char* no_effect_seen =
+    "no read returned anything that a client had sent; check `client.add`, `client.read`, "
+    "`client.answer` and the workers with faultrig try";
+
 struct EffectRules {
   bool at_least_once = false;  // the check is then called `delivery`
   // The deadline, from the first final read on. Without one, an element is missing only when no

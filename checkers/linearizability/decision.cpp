@@ -48,6 +48,14 @@ namespace {
 
 using Named = std::pair<FastVerdict, std::string>;
 
+// An order that needs removals of unknown outcome is not told, since the model decides what they
+// take.
+FastVerdict verdict_on_bag(const std::vector<CollectionOperation>& operations) {
+  FastVerdict verdict = decide_bag(operations);
+  if (verdict.is_applicable || !unknown_removals_explain_bag(operations)) return verdict;
+  return linearizable_as({});
+}
+
 Named verdict_on(CollectionKind kind, const std::vector<CollectionOperation>& operations,
                  bool has_whole_reads) {
   switch (kind) {
@@ -56,7 +64,7 @@ Named verdict_on(CollectionKind kind, const std::vector<CollectionOperation>& op
     case CollectionKind::stack:
       return {decide_stack(operations), "peeling of distinct values"};
     case CollectionKind::unordered_queue:
-      return {decide_bag(operations), "lives of distinct values"};
+      return {verdict_on_bag(operations), "lives of distinct values"};
     case CollectionKind::list:
       return {decide_list(operations), "prefixes of distinct values"};
     case CollectionKind::set:

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <utility>
 
 #include "checkers/strings.hpp"
 #include "harness/client.hpp"
@@ -24,6 +25,7 @@ constexpr int min_rejections = 3;
 // By then a node that would accept the request has very probably been asked.
 constexpr int rejections_of_any_node = 30;
 constexpr int min_adds_to_read_back = 5;
+constexpr int min_matching_reads = 5;  // of a cache, in a row
 constexpr std::size_t worker_log_lines = 5;
 
 enum class FailureKind {
@@ -53,7 +55,8 @@ FailureKind kind_of_failure(const Event& event) {
   const bool needs_no_key = event.f == "read" || event.f == "write" || event.f == "add" ||
                             event.f == "enqueue" || event.f == "generate";
   // One 404 may be right for these, but a path that is right also gives something else.
-  const bool may_lack_path = status == 404 && (event.f == "dequeue" || event.f == "delete");
+  const bool may_lack_path =
+      status == 404 && (event.f == "dequeue" || event.f == "delete" || event.f == "release");
   if (has_error_code(error, {precondition_failed, txn_conflict, key_already_exists}) ||
       (has_error_code(error, {key_does_not_exist}) && !needs_no_key && !may_lack_path)) {
     return FailureKind::declined;
@@ -159,7 +162,7 @@ SetupCheck::SetupCheck(const RunPlan& plan, const TargetManifest& manifest,
       short_timeout_(evident_mistake_timeout * clock_speed(plan)),
       long_timeout_(std::max(plan.settle, plan.ready) * clock_speed(plan)),
       can_confirm_(plan.duration > short_timeout_),
-      is_counter_(plan.workload == "counter") {
+      workload_(plan.workload) {
   client_.take(plan.client_options);
   for (const std::string& kind : kinds) kinds_[kind];
   for (const Service& service : manifest.services) {
@@ -173,7 +176,7 @@ void SetupCheck::see(const Event& event, bool has_faults) {
   if (event.type == EventType::invoke) {
     asked_nodes_.insert(event.node);
     in_flight_[event.process] = event;
-    if (!has_read_back_ && event.f != "read") written_.insert(event.value);
+    if (!has_read_back_ && event.f != "read") written_.insert(as_written(event));
     return;
   }
   const auto request = in_flight_.extract(event.process);
@@ -205,18 +208,38 @@ void SetupCheck::note_success(const Event& event, const Event& request) {
   has_update_ = has_update_ || (event.type == EventType::ok && event.f != "read");
   const Value& value = event.value;
   const bool is_empty = value.is_nil() || (value.is_list() && value.as_list().empty());
-  kind.has_worked = kind.has_worked || (event.f != "read" && event.f != "dequeue") || !is_empty;
+  const bool shows_nothing = event.f == "release"
+                                 ? event.type != EventType::ok
+                                 : (event.f == "read" || event.f == "dequeue") && is_empty;
+  kind.has_worked = kind.has_worked || !shows_nothing;
   if (kind.rejections.count > 0 &&
       kind_of_failure(kind.rejections.last) != FailureKind::unreadable) {
     kind.rejections = {};
   }
   if (event.f != "read" || is_empty || has_read_back_) return;
   // A counter reads as 0 from the start, and a single add of 1 does not show a misnamed amount.
-  if (is_counter_ && (request.time < read_back_from_ || value == Value(0))) return;
-  has_read_back_ = !value.is_list() || std::ranges::any_of(value.as_list(), [&](const Value& one) {
-    return written_.contains(one);
-  });
+  if (workload_ == "counter" && (request.time < read_back_from_ || value == Value(0))) return;
+  has_read_back_ = shows_update(event);
   if (has_read_back_) written_.clear();
+}
+
+// A cache's values are small numbers, which a wrong field may hold by chance.
+Value SetupCheck::as_written(const Event& event) const {
+  if (workload_ != "cache") return event.value;
+  return Value::list({event.key.value_or(Value()), event.value});
+}
+
+bool SetupCheck::shows_update(const Event& read) {
+  if (workload_ == "cache") {
+    matching_reads_ = written_.contains(as_written(read)) ? matching_reads_ + 1 : 0;
+    return matching_reads_ >= min_matching_reads;
+  }
+  if (workload_ == "bank") {
+    if (first_balances_.is_nil()) first_balances_ = read.value;
+    return read.value != first_balances_;
+  }
+  const auto was_written = [&](const Value& element) { return written_.contains(element); };
+  return !read.value.is_list() || std::ranges::any_of(read.value.as_list(), was_written);
 }
 
 void SetupCheck::note_failure(const Event& event, const Event& request, bool has_faults) {
@@ -262,11 +285,14 @@ bool SetupCheck::is_always_rejected(const Kind& kind) const {
 // Whether a slow start cannot explain the rejections. A system that accepts updates has started.
 bool SetupCheck::is_evident(const Kind& kind) const {
   const Event& last = kind.rejections.last;
-  return is_clear_mistake(last) || (has_update_ && last.f == "read");
+  const int status = http_status_in(last.error.value_or(""));
+  const bool is_redirect_after_form = (status == 302 || status == 303) && first_success_;
+  return is_clear_mistake(last) || is_redirect_after_form || (has_update_ && last.f == "read");
 }
 
 void SetupCheck::poll(Time now, bool has_faults) {
-  if (has_faults || now < next_poll_) return;
+  if (has_faults) return note_worker_errors();
+  if (now < next_poll_) return;
   next_poll_ = now + setup_poll_interval;
   for (Worker& worker : workers_) {
     const NodeStatus status = cluster_.status(worker.name);
@@ -343,12 +369,20 @@ void SetupCheck::conclude(RunRecord& record) {
       if (never_starts) failed.erase(start);
     }
     if (never_worked || never_starts) reject_worker(worker);
-    if (error_ || !awaits_read_back() || folder_ == nullptr) continue;
-    if (const std::string logged = last_logged_error(*folder_, worker.name); !logged.empty()) {
-      record.warnings.push_back(
-          fmt::format("no work was seen, and {} logged: {}", worker.name, logged));
-    }
   }
+  note_worker_errors();
+  if (error_ || !awaits_read_back()) return;
+  for (const Worker& worker : workers_) {
+    if (worker.logged_error.empty()) continue;
+    record.warnings.push_back(
+        fmt::format("no work was seen, and {} logged: {}", worker.name, worker.logged_error));
+  }
+}
+
+// Only once, since faults cause errors too.
+void SetupCheck::note_worker_errors() {
+  if (std::exchange(has_read_logs_, true) || !awaits_read_back() || folder_ == nullptr) return;
+  for (Worker& worker : workers_) worker.logged_error = last_logged_error(*folder_, worker.name);
 }
 
 void SetupCheck::reject_request(const Rejections& rejections) {

@@ -76,10 +76,14 @@ class SetupCheck {
     NodeName name;
     std::optional<Time> first_exit = {};  // with an error, before the first fault
     std::string how = {};
+    std::string logged_error = {};  // the last one before the first fault
   };
 
   void note_success(const Event& event, const Event& request);
   void note_failure(const Event& event, const Event& request, bool has_faults);
+  Value as_written(const Event& event) const;
+  bool shows_update(const Event& read);
+  void note_worker_errors();
   bool is_always_rejected(const Kind& kind) const;
   bool is_evident(const Kind& kind) const;
   bool awaits_read_back() const { return kinds_.contains("read") && !has_read_back_; }
@@ -91,7 +95,10 @@ class SetupCheck {
   Options client_;
   Duration max_wait_, short_timeout_, long_timeout_;
   bool can_confirm_;  // the run is long enough to tell a rejection from a slow start
-  bool is_counter_;
+  std::string workload_;
+  Value first_balances_;
+  int matching_reads_ = 0;
+  bool has_read_logs_ = false;
   std::int64_t updates_ = 0;
   Time read_back_from_ = Time::max();  // for a counter
   std::map<std::string, Kind> kinds_;

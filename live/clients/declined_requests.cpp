@@ -9,7 +9,9 @@
 namespace faultrig::live {
 namespace {
 
-constexpr std::size_t max_forms = 100;
+constexpr std::size_t max_forms = 100, max_keys = 1'000;
+// Under contention none may have to succeed, but a server that declined would have two forms.
+constexpr int enough_same_forms = 30;
 
 std::optional<Value> json_in(const std::string& body) {
   try {
@@ -56,14 +58,52 @@ bool reports_no_change(const std::string& text) {
   });
 }
 
-bool CasResponses::is_unusual(const std::string& body) {
+bool reports_taken_lock(const std::string& text) {
+  const Value body = json_in(text).value_or(Value());
+  const auto is_false = [&](const char* field) { return body.field_or_nil(field) == Value(false); };
+  return is_false("acquired") || is_false("granted") || is_false("obtained");
+}
+
+CasResponses::Update CasResponses::begin(const Value& request) {
+  const bool is_cas = request.field_or_nil("type") == Value("cas");
+  Update update{request.field_or_nil("key"), request.field_or_nil(is_cas ? "to" : "value")};
+  const std::lock_guard lock(mutex_);
+  if (keys_.size() >= max_keys && !keys_.contains(update.key)) return update;
+  Key& key = keys_[update.key];
+  update.number = ++key.sent;
+  update.is_alone = key.in_flight++ == 0;
+  update.has_current_value = is_cas && key.value == request.field_or_nil("from");
+  key.value.reset();
+  return update;
+}
+
+void CasResponses::note_refusal() {
+  const std::lock_guard lock(mutex_);
+  declines_with_status_ = true;
+}
+
+bool CasResponses::is_undisturbed(const Update& update) const {
+  return update.is_alone && keys_.at(update.key).sent == update.number;
+}
+
+bool CasResponses::acknowledges(const Update& cas, const std::string& body) {
   const std::string form = form_of(json_in(body).value_or(Value(body)));
   const std::lock_guard lock(mutex_);
-  if (counts_.size() >= max_forms) return false;  // they vary too much to compare
-  if (counts_.empty()) usual_ = form;
-  const int count = ++counts_[form];
-  if (count > counts_[usual_]) usual_ = form;
-  return form != usual_;
+  if (declines_with_status_ || acknowledging_forms_.size() >= max_forms) return true;
+  if (same_forms_ == 0) first_form_ = form;
+  same_forms_ = same_forms_ >= 0 && form == first_form_ ? same_forms_ + 1 : -1;
+  if (same_forms_ >= enough_same_forms || (cas.has_current_value && is_undisturbed(cas))) {
+    acknowledging_forms_.insert(form);
+  }
+  return acknowledging_forms_.contains(form) || (acknowledging_forms_.empty() && body.empty());
+}
+
+void CasResponses::end(const Update& update, bool was_acknowledged) {
+  const std::lock_guard lock(mutex_);
+  if (update.number == 0) return;
+  Key& key = keys_.at(update.key);
+  if (was_acknowledged && is_undisturbed(update)) key.value = update.value;
+  --key.in_flight;
 }
 
 }  // namespace faultrig::live

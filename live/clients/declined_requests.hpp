@@ -1,26 +1,58 @@
 // Recognizes conditional requests that an HTTP API may have declined with status 200.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <mutex>
+#include <optional>
+#include <set>
 #include <string>
+
+#include "checkers/history/value.hpp"
 
 namespace faultrig::live {
 
 // By a well-known field, as in {"swapped": false} or {"matchedCount": 0}.
 bool reports_no_change(const std::string& body);
 
-// By comparison with the responses to the other compare-and-sets of a run, most of which succeed.
+// Whether the body says that the lock is taken, as in {"acquired": false}.
+bool reports_taken_lock(const std::string& body);
+
+// Learns how a run's server acknowledges a compare-and-set, from those that had to succeed: the
+// expected value was the last one written, and no other update of the key was under way.
+// Cost: a map lookup for each update, and a pass over each response to a compare-and-set.
 class CasResponses {
  public:
-  // Counts the response, and says whether another form has been more common. Values, IDs and times
-  // do not belong to the form; field names, Booleans, zeros, nulls and plain words do.
-  bool is_unusual(const std::string& body);
+  struct Update {
+    Value key, value;
+    std::int64_t number = 0;
+    bool is_alone = false, has_current_value = false;
+  };
+
+  // For every write and compare-and-set. One that never ends keeps its key out of the learning.
+  Update begin(const Value& request);
+  // The server has declined a compare-and-set with a status, so its other responses acknowledge.
+  void note_refusal();
+  // Whether the body of a 2xx response has a form that is known to acknowledge. Values, IDs and
+  // times do not belong to the form; field names, Booleans, zeros, nulls and plain words do.
+  bool acknowledges(const Update& cas, const std::string& body);
+  void end(const Update& update, bool was_acknowledged);
 
  private:
+  struct Key {
+    int in_flight = 0;
+    std::int64_t sent = 0;
+    std::optional<Value> value;  // if it is certain
+  };
+
+  bool is_undisturbed(const Update& update) const;
+
   std::mutex mutex_;
-  std::map<std::string, int> counts_;  // by form
-  std::string usual_;
+  std::map<Value, Key> keys_;
+  std::set<std::string> acknowledging_forms_;
+  std::string first_form_;
+  int same_forms_ = 0;  // responses so far if all had the first form, else -1
+  bool declines_with_status_ = false;
 };
 
 }  // namespace faultrig::live

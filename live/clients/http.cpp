@@ -91,17 +91,27 @@ bool reports_errors(const std::string& text) {
   }
 }
 
+// Some servers report errors as plain text with status 200.
+bool is_error_text(const std::string& text) {
+  const std::string start = strings::lower_case(text.substr(0, 7));
+  return start.starts_with("error:") || start.starts_with("error ") || start.starts_with("err ");
+}
+
 bool is_no_error(const std::string& text) {
   constexpr std::string_view words[] = {"",    "0",        "ok",      "none", "null",
                                         "nil", "no error", "success", "false"};
   return std::ranges::count(words, text) > 0;
 }
 
+bool speaks_of_duplicate(const std::string& text) {
+  return strings::contains_any(strings::lower_case(text), {"duplicate", "already", "exists"});
+}
+
 // An envelope such as {"ok": false} or {"status": "error"}, unless it says that the request had
 // been done before.
 bool reports_failure(const std::string& text) {
   const std::string lower = strings::lower_case(text);
-  if (strings::contains_any(lower, {"duplicate", "already", "exists"})) return false;
+  if (speaks_of_duplicate(text)) return false;
   if (!strings::contains_any(lower, {"false", "error", "fail", "code"})) return false;
   try {
     const Value body = parse_json(lower);
@@ -157,6 +167,9 @@ class HttpConversation final : public Conversation {
     co_await wire_.connect(address);
     leaves();
     if (type == "read" && reads_whole_list()) co_return co_await read_pages(node, address, request);
+    if (!is_conditional && (type == "cas" || type == "write")) {
+      co_return co_await update_register(body, request);
+    }
     HttpAnswer answer;
     if (returns_value(type)) {
       answer = co_await fetch_value(node, request);
@@ -187,6 +200,22 @@ class HttpConversation final : public Conversation {
     const std::string& workload = settings_.workload;
     const bool has_keys = workload == "register" || workload == "delete" || workload == "cache";
     return type == "dequeue" || (type == "read" && has_keys);
+  }
+
+  asio::awaitable<Value> update_register(const Value& body, const HttpRequest& request) {
+    const std::string type = body.string_or("type", "");
+    CasResponses& responses = *templates_->cas;
+    const CasResponses::Update update = responses.begin(body);
+    const HttpAnswer answer = co_await exchange(wire_, request);
+    Value result = answer_of(type, answer);
+    const auto is_acknowledged = [&] { return result.string_or("type", "") != "error"; };
+    if (type == "cas" && meaning_of(answer) == Meaning::differs) responses.note_refusal();
+    if (type == "cas" && is_acknowledged() && templates_->answers.at(type).empty() &&
+        !responses.acknowledges(update, answer.body)) {
+      result = rejection(ErrorCode::crash, answer);
+    }
+    responses.end(update, is_acknowledged());
+    co_return result;
   }
 
   // All pages are one operation, with one timeout.
@@ -293,6 +322,20 @@ class HttpConversation final : public Conversation {
     if (is_part) return refusal(ErrorCode::crash, "status 206: only a part of the value");
     if (meaning != Meaning::done) return rejection(error_of(meaning), answer);
     if (reports_errors(answer.body)) return rejection(ErrorCode::crash, answer);
+    if (type == "acquire" && reports_taken_lock(answer.body)) {
+      return rejection(ErrorCode::precondition_failed, answer);
+    }
+    if (type == "acquire" && reports_failure(answer.body)) {
+      return rejection(ErrorCode::crash, answer);
+    }
+    const bool says_duplicate = !returns_value(type) && speaks_of_duplicate(answer.body);
+    if (is_error_text(answer.body) && !says_duplicate) {
+      const bool is_missing = may_find_nothing(type) &&
+                              strings::contains_any(strings::lower_case(answer.body),
+                                                    {"no rows", "key not found", "no such key"});
+      return is_missing ? workload_answer(settings_.workload, type, Value())
+                        : rejection(ErrorCode::crash, answer);
+    }
     if (returns_value(type)) {
       return workload_answer(settings_.workload, type, value_in(answer.body, type));
     }
@@ -301,15 +344,11 @@ class HttpConversation final : public Conversation {
       const bool has_changed_no_row = type == "cas" && sign == Value(0);
       if (sign.is_nil() || sign == Value(false) || has_changed_no_row)
         return rejection(ErrorCode::crash, answer);
-    } else if (reports_failure(answer.body) || may_be_declined(type, answer.body)) {
+    } else if (reports_failure(answer.body) ||
+               ((type == "cas" || type == "release") && reports_no_change(answer.body))) {
       return rejection(ErrorCode::crash, answer);
     }
     return workload_answer(settings_.workload, type, Value());
-  }
-
-  bool may_be_declined(const std::string& type, const std::string& body) const {
-    if (type != "cas" && type != "release") return false;
-    return reports_no_change(body) || (type == "cas" && templates_->cas->is_unusual(body));
   }
 
   Value rejection(ErrorCode code, const HttpAnswer& answer) const {

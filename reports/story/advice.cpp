@@ -175,12 +175,16 @@ std::string pitfall_of_causality() {
          "must wait for it.";
 }
 
-std::string pitfall_in_run(const std::string& pitfall, const RunRecord& record) {
+std::string pitfall_in_run(const std::string& pitfall, const RunRecord& record, Time until) {
   const auto had = [&](std::string_view family) {
     return std::ranges::any_of(record.faults, [&](const FaultRecord& fault) {
-      return fault.took_effect && fault.family == family;
+      return fault.took_effect && fault.family == family && fault.started <= until;
     });
   };
+  if (pitfall == twice_words && record.plan.workload == "queue" && (had("kill") || had("power"))) {
+    return "A restart brings back elements whose removal was not stored yet. A client or a node "
+           "that resends an enqueue has the same effect.";
+  }
   if (record.nodes.size() == 1 && pitfall == pitfall_of(Shape::held_by_two)) {
     if (had("power")) return "A power failure loses locks that were granted before an fsync.";
     if (had("kill")) return "A restart loses locks that are kept only in memory.";

@@ -43,6 +43,7 @@ std::string pitfall_of(const BrokenInvariant& broken);
 std::string pitfall_of_causality();
 std::string pitfall_of_totals();
 // One of these, or what takes its place if the run lacks the replicas or faults that it speaks of.
-std::string pitfall_in_run(const std::string& pitfall, const RunRecord& record);
+// Faults that began after `until` cannot be the cause.
+std::string pitfall_in_run(const std::string& pitfall, const RunRecord& record, Time until);
 
 }  // namespace faultrig

@@ -84,6 +84,17 @@ bool repeats_one_item(std::span<const Operation> operations) {
   });
 }
 
+bool returns_many_unsent_items(std::span<const Operation> operations) {
+  std::set<Value> sent = {Value()};
+  for (const Operation& one : operations) {
+    const bool has_left = error_word(one.error.value_or("")) != "not-sent";
+    if (one.f == "enqueue" && has_left) sent.insert(one.input);
+  }
+  return std::ranges::count_if(operations, [&](const Operation& one) {
+           return one.f == "dequeue" && one.outcome == Outcome::ok && !sent.contains(one.output);
+         }) >= min_reads;
+}
+
 bool is_query_broken_without_faults(const RunRecord& record) {
   if (record.broken_invariants.empty()) return false;
   const BrokenInvariant& broken = record.broken_invariants.front();
@@ -124,10 +135,14 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
       return "No dequeue returned anything that was enqueued. Either the queue keeps nothing, or "
              "`client.enqueue` and `client.dequeue` lead to different queues or fields.";
     }
-    return !repeats_one_item(report.operations)
+    if (repeats_one_item(report.operations)) {
+      return "The same value was dequeued again and again. Either the queue does not remove it, or "
+             "`client.dequeue` only peeks, or `client.answer` names another field.";
+    }
+    return !returns_many_unsent_items(report.operations)
                ? ""
-               : "The same value was dequeued again and again. Either the queue does not remove "
-                 "it, or `client.dequeue` only peeks, or `client.answer` names another field.";
+               : "Many dequeued values never reached the queue. Check that `client.answer` names "
+                 "the field that holds the value, and not an ID.";
   }
   if (is_about_reads && returns_only_keys(report.operations)) {
     return "Every read returned its own key. Check that `client.answer` names the field that holds "

@@ -294,7 +294,11 @@ Chapter chapter_of(const Report& report, const Verdict& verdict) {
   if (chapter.doubts.empty() && !chapter.operations.empty()) {
     chapter.doubts = doubts_about(report, std::nullopt, causes_of(verdict));
   }
-  if (report.record != nullptr) chapter.pitfall = pitfall_in_run(chapter.pitfall, *report.record);
+  if (report.record != nullptr) {
+    Time until = chapter.operations.empty() ? Time::max() : Time{};
+    for (const Operation& one : chapter.operations) until = std::max(until, ended_at(one));
+    chapter.pitfall = pitfall_in_run(chapter.pitfall, *report.record, until);
+  }
   explain_for_application(report, verdict, chapter);
   if (std::string cause = possible_template_mistake(report, verdict); !cause.empty()) {
     chapter.pitfall = std::move(cause);

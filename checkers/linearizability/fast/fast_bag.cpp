@@ -1,6 +1,7 @@
 #include "checkers/linearizability/fast/procedures.hpp"
 
 #include <algorithm>
+#include <set>
 #include <vector>
 
 #include "checkers/linearizability/fast/event_ranks.hpp"
@@ -53,6 +54,32 @@ FastVerdict decide_bag(const ValueLives& lives) {
 
 FastVerdict decide_bag(std::span<const CollectionOperation> operations) {
   return decide_by_lives(operations, decide_bag);
+}
+
+bool unknown_removals_explain_bag(std::span<const CollectionOperation> given) {
+  std::vector<CollectionOperation> operations(given.begin(), given.end());
+  std::vector<CollectionOperation*> removals, insertions;
+  std::set<std::uint32_t> removed;
+  std::int64_t last_event = 0;
+  for (CollectionOperation& one : operations) {
+    last_event = std::max(last_event, one.is_certain() ? one.completed_at : one.invoked_at);
+    if (one.action == CollectionAction::insert && one.is_certain()) insertions.push_back(&one);
+    if (one.action != CollectionAction::remove) continue;
+    if (one.is_certain()) {
+      removed.insert(one.value);
+    } else {
+      removals.push_back(&one);
+    }
+  }
+  std::erase_if(insertions, [&](const auto* one) { return removed.contains(one->value); });
+  std::ranges::sort(insertions, {}, &CollectionOperation::completed_at);
+  std::ranges::sort(removals, {}, &CollectionOperation::invoked_at);
+  for (std::size_t i = 0; i < std::min(insertions.size(), removals.size()); ++i) {
+    removals[i]->value = insertions[i]->value;
+    removals[i]->completed_at = ++last_event;
+  }
+  const FastVerdict verdict = decide_bag(operations);
+  return verdict.is_applicable && verdict.is_linearizable;
 }
 
 }  // namespace faultrig

@@ -97,6 +97,14 @@ FastVerdict decide_stack(std::span<const CollectionOperation> operations);
 // Takes insert, remove and saw_empty. Throws as rank_events.
 FastVerdict decide_bag(std::span<const CollectionOperation> operations);
 
+// Whether a bag is linearizable if removals of unknown outcome took the values that nobody got.
+//
+// The earliest such removal takes the value whose insertion ended first, and so on. If any
+// assignment leaves the bag empty at some time, then at least as many of those removals have begun
+// as such insertions have ended, and so this one does too. False if decide_bag is not applicable
+// for another reason. Cost: O(n log n).
+bool unknown_removals_explain_bag(std::span<const CollectionOperation> operations);
+
 // A set with `add v`, `remove v` and `contains v`, each value added at most once. Removing a value
 // that is not there does nothing.
 //

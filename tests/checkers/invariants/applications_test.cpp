@@ -178,6 +178,13 @@ TEST(Freshness, needs_a_late_read_of_a_key_whose_cached_value_was_replaced) {
       "unknown");
 }
 
+TEST(Freshness, a_wrong_field_that_matches_a_write_by_chance_is_no_stale_read) {
+  std::vector<ApplicationStep> steps = {{0, "write", 1}, {1, "read", {}, 1}};
+  for (int second = 2; second < 20; ++second) steps.push_back({second, "read", {}, 100 + second});
+  EXPECT_EQ(application_verdict(*make_freshness_checker(std::chrono::seconds(2)), steps),
+            "unknown");
+}
+
 TEST(Freshness, a_write_has_taken_effect_once_its_value_was_read) {
   EXPECT_EQ(application_verdict(*make_freshness_checker(std::chrono::seconds(2)),
                                 {{0, "write", 1, {}, EventType::info},

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <map>
 
+#include "checkers/linearizability/fast/procedures.hpp"
 #include "tests/checkers/linearizability/fast/collection_support.hpp"
 
 namespace faultrig {
@@ -106,6 +107,27 @@ TEST_P(FastProcedure, agrees_with_every_order_tried) {
   RecordProperty("valid", static_cast<int>(valid));
   RecordProperty("invalid", static_cast<int>(invalid));
   RecordProperty("undecided", static_cast<int>(undecided));
+}
+
+TEST(FastBag, assigns_unknown_removals_as_well_as_any_order_does) {
+  int explained = 0, unexplained = 0;
+  for (std::uint64_t seed = 0; seed < 30'000; ++seed) {
+    Dice dice(seed);
+    RandomCollection options = small_options(Collection::bag, dice);
+    options.unknown_percent = 25;
+    options.lose_removals = true;
+    options.repeat_values = false;
+    const CollectionHistory history = random_collection(options, seed);
+    const FastVerdict verdict = decide_bag(history.operations());
+    if (verdict.is_applicable || verdict.reason.find("more than once") != std::string::npos) {
+      continue;
+    }
+    const bool expected = has_legal_order(Collection::bag, history);
+    ASSERT_EQ(unknown_removals_explain_bag(history.operations()), expected) << describe(history);
+    ++(expected ? explained : unexplained);
+  }
+  EXPECT_GT(explained, 20);
+  EXPECT_GT(unexplained, 20);
 }
 
 // Longer ones, so that contradictions need more than two values.

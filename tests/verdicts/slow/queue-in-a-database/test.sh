@@ -26,3 +26,10 @@ expect_exit 1 faultrig try ./target.toml
 expect_output 'already broken without faults'
 run 1
 expect_output 'the query selects correct ones too'
+
+sed -i '/^once = /d' target.toml
+echo 'drains = { sql = "SELECT n FROM jobs", eventually = true }' >>target.toml
+run 1 --settle 1s
+expect_output 'still returned'
+run 2 --settle 1s --set 'client.read=db: SELECT n FROM jobs WHERE false'
+expect_output 'no work was seen either'
