@@ -92,18 +92,23 @@ auto analyze_history(const Trial& trial, Analysis analysis) {
 
 Arrivals arrivals_in(const Trial& trial) { return analyze_history(trial, arrivals_of); }
 
-// The error of the last update, if the system itself has refused the last few; else empty.
+// The last error of a kind of update, if the system itself has refused its last few; else empty.
 std::string last_refusal(const History& history) {
   constexpr int min_refusals = 10;
-  std::string error;
-  int refusals = 0;
+  std::map<std::string, std::pair<int, std::string>> by_kind;
   for (const Operation& update : history.operations()) {
     if (update.f == "read" || !update.complete_time) continue;
     const bool is_refused = update.error && !transport_failure_of(*update.error);
+    auto& [refusals, error] = by_kind[update.f];
     refusals = is_refused ? refusals + 1 : 0;
     error = update.error.value_or("");
   }
-  return refusals >= min_refusals ? error : "";
+  for (const auto& [kind, last] : by_kind) {
+    if (last.first >= min_refusals && error_word(last.second) != "precondition-failed") {
+      return last.second;
+    }
+  }
+  return "";
 }
 
 std::string without_digits(std::string text) {

@@ -166,9 +166,17 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
         unserved.push_back(operation);
       }
     }
+    std::set<std::string> working;
+    for (const Operation& update : unserved) {
+      if (update.outcome == Outcome::ok) working.insert(update.f);
+    }
+    std::erase_if(unserved, [&](const Operation& update) { return working.contains(update.f); });
+    const std::string what = working.empty() || unserved.empty()
+                                 ? "updates"
+                                 : fmt::format("`{}` requests", unserved.back().f);
     is_slow = is_slow || unserved.empty() || may_be_too_slow(before, unserved, record.plan.timeout);
     verdict.reasons.push_back(
-        fmt::format("{} had served updates earlier, but served none of {} in the {}: {}", node,
+        fmt::format("{} had served {} earlier, but served none of {} in the {}: {}", node, what,
                     unserved.size(), waited, fmt::join(frequent_errors(unserved), "; ")));
   }
   if (verdict.reasons.empty()) {

@@ -157,7 +157,7 @@ bool checks_updates_after_healing(const RunPlan& plan, const TargetManifest& man
   const bool is_plain = has_effects || plan.workload == "register" || plan.workload == "set" ||
                         plan.workload == "cache" || plan.workload == "counter" ||
                         plan.workload == "bank" || plan.workload == "queue" ||
-                        plan.workload == "unique_ids";
+                        plan.workload == "unique_ids" || plan.workload == "lock";
   return is_plain && plan.workload_script.empty() && has_user_setup(plan, manifest) &&
          (has_effects || is_application(manifest) || plan.nodes == 1);
 }

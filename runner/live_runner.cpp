@@ -50,6 +50,7 @@
 #include "runner/progress.hpp"
 #include "runner/read_logs.hpp"
 #include "runner/service_startup.hpp"
+#include "runner/soft_refusals.hpp"
 #include "runner/transcript_writer.hpp"
 
 namespace faultrig {
@@ -250,6 +251,13 @@ class LiveRunner final : public InProcessRunner {
 
     const auto start = std::chrono::steady_clock::now();
     JudgedRun run = judge_run(std::move(record), history_of_run(folder.path()), workload);
+    const Options client =
+        live::merged_client_options(experiment.manifest.client, plan.client_options);
+    if (run.judgement.validity == Validity::invalid && client.text("protocol", "") == "http" &&
+        find_workload(plan.workload) != nullptr && plan.has_own_manifest()) {
+      const std::optional<Transcript> transcript = read_transcript(folder.path());
+      if (transcript) doubt_soft_refusals(run, *transcript, workload, client);
+    }
     RunCosts& costs = *run.record.costs;
     costs.judging = std::chrono::steady_clock::now() - start;
     const auto operations = run.history.operations();

@@ -35,11 +35,15 @@ void UpdateRecovery::see(const Event& event, Period period, const ClientCodec& c
   }
   if (updating_.erase(event.process) == 0) return;
   if (period == Period::after_healing) {
-    if ((shows_service(event) && !refuses_every_update(event)) || is_out_of_capacity(event))
+    if ((shows_service(event) && !refuses_every_update(event)) || is_out_of_capacity(event)) {
       served_after_healing_.insert(event.node);
+      awaited_kinds_.erase(event.f);
+    }
   } else if (event.type == EventType::ok) {
     ever_served_.insert(event.node);
-    if (period == Period::before_faults) served_before_faults_.insert(event.node);
+    if (period != Period::before_faults) return;
+    served_before_faults_.insert(event.node);
+    awaited_kinds_.insert(event.f);
   }
 }
 
@@ -54,6 +58,9 @@ std::vector<NodeName> UpdateRecovery::awaited() const {
   if (served_before_faults_.size() > 1) {
     std::ranges::set_difference(served_before_faults_, served_after_healing_,
                                 std::back_inserter(nodes));
+  }
+  if (nodes.empty() && !awaited_kinds_.empty()) {
+    return {served_after_healing_.begin(), served_after_healing_.end()};
   }
   return nodes;
 }

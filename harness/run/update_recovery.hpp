@@ -5,6 +5,7 @@
 #pragma once
 
 #include <set>
+#include <string>
 #include <vector>
 
 #include "checkers/history/event.hpp"
@@ -22,15 +23,17 @@ class UpdateRecovery {
 
   // The nodes that should still serve an update. Until one has since healing, these are all that
   // ever did. Then they are the others that did so before the first fault, if several did; a
-  // standby is not among them.
+  // standby is not among them. Last, those that serve one kind of update must serve all that
+  // worked.
   std::vector<NodeName> awaited() const;
   // Whether each of these nodes served an update before the first fault.
   bool have_all_served(const std::vector<NodeName>& nodes) const;
-  // Whether any node has served an update since healing.
-  bool has_recovered() const { return !served_after_healing_.empty(); }
+  // Whether each kind of update has been served since healing, by any node.
+  bool has_recovered() const { return !served_after_healing_.empty() && awaited_kinds_.empty(); }
 
  private:
   std::set<ProcessId> updating_;
+  std::set<std::string> awaited_kinds_;  // these succeeded before the first fault
   std::set<NodeName> ever_served_, served_before_faults_, served_after_healing_;
 };
 

@@ -342,7 +342,11 @@ class HttpConversation final : public Conversation {
     if (const std::string& path = templates_->answers.at(type); !path.empty()) {
       const Value sign = pick(Value(answer.body), path).value_or(Value());
       const bool has_changed_no_row = type == "cas" && sign == Value(0);
-      if (sign.is_nil() || sign == Value(false) || has_changed_no_row)
+      const bool says_no = sign.is_string() &&
+                           strings::contains_any(strings::lower_case(sign.as_string()),
+                                                 {"declin", "reject", "refus", "denied", "fail",
+                                                  "error", "insufficient", "mismatch", "conflict"});
+      if (sign.is_nil() || sign == Value(false) || has_changed_no_row || says_no)
         return rejection(ErrorCode::crash, answer);
     } else if (reports_failure(answer.body) ||
                ((type == "cas" || type == "release") && reports_no_change(answer.body))) {

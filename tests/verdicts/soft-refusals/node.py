@@ -1,10 +1,10 @@
-"""Locks and registers that report every refusal and error with status 200."""
+"""Locks, registers and a short queue that report every refusal and error with status 200."""
 import itertools
 import threading
 
 from web import serve
 
-lock, holders, values = threading.Lock(), {}, {}
+lock, holders, values, queue = threading.Lock(), {}, {}, []
 tokens, requests = itertools.count(1), itertools.count(1)
 
 
@@ -19,6 +19,13 @@ def route(method, path):
             if key not in holders or holders[key][0] != argument:
                 return 409, "not yours"
             return 200, holders.pop(key)
+        if action == "enqueue":
+            if len(queue) >= 2:
+                return 200, {"outcome": "no room"}
+            queue.extend([] if argument and next(requests) == 3 else [int(key)])
+            return 200, {"outcome": "queued"}
+        if action == "dequeue":
+            return 200, queue.pop(0) if queue else None
         if action != "keys":
             return 404, "no such route"
         if next(requests) % 7 == 0:
