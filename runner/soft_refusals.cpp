@@ -99,7 +99,8 @@ History with_failures(const History& history, const Candidate& candidate) {
 
 }  // namespace
 
-void doubt_soft_refusals(JudgedRun& run, const Transcript& transcript, const Workload& workload, const Options& client) {
+void doubt_soft_refusals(JudgedRun& run, const Transcript& transcript, const Workload& workload,
+                         const Options& client) {
   std::vector<const Checker*> violated;
   for (const Verdict& verdict : run.judgement.verdicts) {
     if (verdict.validity != Validity::invalid) continue;
@@ -121,7 +122,7 @@ void doubt_soft_refusals(JudgedRun& run, const Transcript& transcript, const Wor
     if (!std::ranges::all_of(violated, is_valid)) continue;
     const Operation& example = run.history.operations()[candidate.places.front()];
     doubt_anomalies(
-        fmt::format("there is an anomaly only if responses to `{0}` such as `{1}` acknowledge it "
+        fmt::format("there is an anomaly only if responses to `{0}` like `{1}` acknowledge it "
                     "({2} of them), but they may be refusals; name the field that shows success in "
                     "`client.{0}_answer`",
                     candidate.f, shown(response_to(example, transcript)), candidate.places.size()),

@@ -14,6 +14,6 @@ namespace faultrig {
 
 // Makes the verdict unknown if refusals explain it. An update with an `_answer` is left as it is.
 void doubt_soft_refusals(JudgedRun& run, const Transcript& transcript, const Workload& workload,
- const Options& client);
+                         const Options& client);
 
 }  // namespace faultrig

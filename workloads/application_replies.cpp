@@ -91,6 +91,13 @@ Completion structure_mistake(const Value& read, const std::set<Value>& written,
 std::optional<Completion> whole_rows_mistake(const Value& list, const std::set<Value>& old_rows,
                                              const std::set<Value>& written) {
   if (written.empty()) return std::nullopt;
+  const auto is_old_or_null = [&](const Value& one) {
+    return one.is_nil() || old_rows.contains(one);
+  };
+  if (!old_rows.contains(Value()) && std::ranges::any_of(list.as_list(), &Value::is_nil) &&
+      std::ranges::all_of(list.as_list(), is_old_or_null)) {
+    return wrong_shape("the added numbers in place of nulls", Value::list({Value()}));
+  }
   const auto row = std::ranges::find_if(list.as_list(), [&](const Value& one) {
     return (one.is_map() || one.is_list()) && !old_rows.contains(one);
   });

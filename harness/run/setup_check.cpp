@@ -108,6 +108,10 @@ std::string advice_on_error(const std::string& error, const std::string& operati
   if (says("compressed with")) {
     return "Add `Accept-Encoding = \"identity\"` to `client.headers`, or turn compression off.";
   }
+  if (says("in place of nulls")) {
+    return "Check the field that holds {element} in `client.add`, and the one that is read.";
+  }
+  if (says("with a token")) return "Set `client.acquire_answer` to a whole number that increases.";
   if (says("expected one row")) return "Select the column itself, without an aggregate.";
   if (says("row IDs")) {
     return "Have `client.read` and `client.answer` return the column or field that holds "
@@ -208,7 +212,7 @@ void SetupCheck::note_success(const Event& event, const Event& request) {
   has_update_ = has_update_ || (event.type == EventType::ok && event.f != "read");
   const Value& value = event.value;
   const bool is_empty = value.is_nil() || (value.is_list() && value.as_list().empty());
-  const bool shows_nothing = event.f == "release"
+  const bool shows_nothing = event.f == "acquire" || event.f == "release"
                                  ? event.type != EventType::ok
                                  : (event.f == "read" || event.f == "dequeue") && is_empty;
   kind.has_worked = kind.has_worked || !shows_nothing;

@@ -33,7 +33,7 @@ Anomaly unexplained(const NotLinearizable& evidence) {
           fmt::format("No order got past this operation: {}.", shown(refused.reason, 400)));
     }
     anomaly.sentences.emplace_back(
-        fmt::format("These are the {} operations up to that point.", told.size()));
+        fmt::format("These are the {} operations around it.", told.size()));
   }
   for (const Operation& operation : told) anomaly.sentences.push_back(fate_of(operation));
   return anomaly;

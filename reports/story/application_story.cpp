@@ -240,7 +240,8 @@ SuspectPeriod explain_missing(const Report& report, const RequestHistory& reques
     if (record.faults.empty()) {
       chapter.helps.emplace_back(
           "No fault was needed, so check that `client.read` returns all rows.");
-    } else if (ended_at(request.attempts.back()) < record.faults.front().started) {
+    } else if (request.attempts.front().outcome == Outcome::ok &&
+               ended_at(request.attempts.front()) < record.faults.front().started) {
       chapter.helps.emplace_back(
           "It was accepted before the first fault, so check that `client.read` returns all rows, "
           "for example with --faults none.");

@@ -95,6 +95,14 @@ bool returns_many_unsent_items(std::span<const Operation> operations) {
          }) >= min_reads;
 }
 
+bool has_only_one_token(std::span<const Operation> operations) {
+  std::multiset<Value> tokens;
+  for (const Operation& one : operations) {
+    if (one.f == "acquire" && one.outcome == Outcome::ok) tokens.insert(one.output);
+  }
+  return std::ssize(tokens) >= min_reads && *tokens.begin() == *tokens.rbegin();
+}
+
 bool is_query_broken_without_faults(const RunRecord& record) {
   if (record.broken_invariants.empty()) return false;
   const BrokenInvariant& broken = record.broken_invariants.front();
@@ -174,6 +182,10 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
   if (verdict.checker == checks::invariants && is_query_broken_without_faults(*report.record)) {
     return "No fault was needed. Either these rows are wrong, or the query selects correct ones "
            "too.";
+  }
+  if (report.record->plan.workload == "lock" && has_only_one_token(report.operations)) {
+    return "Every acquire got the same token. Either the tokens do not increase, or "
+           "`client.acquire_answer` names another field.";
   }
   if (verdict.checker != "unique-ids") return "";
   std::set<Value> ids;

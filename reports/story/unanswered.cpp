@@ -63,8 +63,8 @@ constexpr Advice advice_by_code[] = {
      "Most of these requests could not connect to a node. Milder faults (--faults), or more time "
      "between them (--set nemesis.interval_ms=5000), leave nodes up for longer."},
     {"precondition-failed",
-     "Most of these requests were declined, although a compare-and-set usually expects the newest "
-     "value. Check that it sends the expected and the new value in the right fields."},
+     "Most of these requests were declined. Check with faultrig try that they send their key, "
+     "values or owner in the right fields."},
     {"malformed-request",
      "The system rejects most of these requests as malformed. Their format is described under "
      "\"Requests and answers\" in docs/workloads.md."},

@@ -52,6 +52,8 @@ def route(method, path):
             return 200, {"code": 400, "message": "order is required"}
         add(path.split("/")[2])
         return (303, {}, ("Location", "/orders")) if mode == "redirects" else (201, {})
+    if mode == "nulls":
+        return 200, {"orders": [{"id": None} for _ in orders]}
     if mode == "gzip":
         return 200, gzip.compress(b"{}"), ("Content-Encoding", "gzip")
     if mode.endswith("pages"):

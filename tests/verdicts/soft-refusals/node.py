@@ -14,7 +14,7 @@ def route(method, path):
         if action == "acquire":
             is_free = key not in holders
             holder, token = holders.setdefault(key, (argument, next(tokens)))
-            return 200, {"acquired": is_free, "holder": holder, "token": token}
+            return 200, {"acquired": is_free, "holder": holder, "token": token, "ttl": 0}
         if action == "release":
             if key not in holders or holders[key][0] != argument:
                 return 409, "not yours"

@@ -1,0 +1,1 @@
+../soft-refusals/node.py

@@ -1,0 +1,1 @@
+../soft-refusals/web.py
