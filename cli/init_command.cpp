@@ -16,6 +16,7 @@
 #include "campaign/grade/lab_files.hpp"
 #include "checkers/history/json.hpp"
 #include "checkers/strings.hpp"
+#include "cli/reference/schema_line.hpp"
 #include "experiment/role_proposals.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/toml_reader.hpp"
@@ -264,7 +265,9 @@ Value start_command(const InitFlags& flags) {
 void write_unless_there(const fs::path& file, const std::string& text) {
   make_folder(file.parent_path());
   const bool is_there = fs::exists(fs::symlink_status(file));
-  if (!is_there) write_file(file, text);
+  const bool is_manifest = file.extension() == ".toml" && file.filename() != "Cargo.toml";
+  if (!is_there) write_file(file, is_manifest ? schema_line("manifest") + text : text);
+  if (is_manifest) write_schemas(file.parent_path());
   fmt::print("{:<8} {}\n", is_there ? "kept" : "written", file.lexically_normal().string());
 }
 
@@ -314,9 +317,10 @@ ExitCode init_shop(const fs::path& folder) {
 void add_init_options(CLI::App& init, InitFlags& flags) {
   init.get_option("language")
       ->type_name("KIND")
-      ->description(fmt::format("http: a manifest for an existing HTTP service. A kit ({}): an "
-                                "example node. Nothing: a suite and a CI workflow",
-                                fmt::join(kit_languages(), ", ")));
+      ->description(fmt::format(
+          "http: a manifest for an existing HTTP service. shop: an example application. A kit "
+          "({}): an example node. Nothing: a suite and a CI workflow",
+          fmt::join(kit_languages(), ", ")));
   init.add_option("--command", flags.command, "With http: the command that starts one node")
       ->type_name("COMMAND");
   init.add_option("--port", flags.port, "With http: the port on which a node listens")
@@ -346,7 +350,9 @@ InitializedSuite init_suite(const fs::path& folder, std::string target) {
   Writer files(folder, result);
   std::string suite = Writer::shipped("suite.toml");
   suite = with_value(std::move(suite), "\"{name}\"", to_json(Value(suite_name_for(folder))));
-  files.write("suite.toml", with_value(std::move(suite), "\"{target}\"", to_json(Value(target))));
+  suite = with_value(std::move(suite), "\"{target}\"", to_json(Value(target)));
+  files.write("suite.toml", schema_line("suite") + suite);
+  write_schemas(folder);
   write_workflow(ci_system_of(folder), files, result);
   ignore_results(folder, files, result);
   return result;

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "cli/reference/schema_line.hpp"
 #include "harness/plan/toml_reader.hpp"
 #include "harness/store.hpp"
 #include "live/kubernetes/survey.hpp"
@@ -144,7 +145,8 @@ ExitCode init_kubernetes(const InitKubernetesFlags& flags) {
   const std::string text = manifest_for_pods(flags, options.kubectl, survey.pods);
   std::error_code ignored;  // writing the file reports it
   std::filesystem::create_directories(flags.folder, ignored);
-  write_file(file, text);
+  write_file(file, schema_line("manifest") + text);
+  write_schemas(flags.folder);
   fmt::print("Wrote {} for {} pods:\n\n{}\nNext:\n", file.string(), survey.pods.size(), text);
   if (!survey.allows_faults) fmt::print("  {}\n", live::opt_in_command(options));
   fmt::print("  faultrig run {0} --dry-run\n  faultrig run {0}\n", shell_word(file.string()));

@@ -9,9 +9,13 @@
 
 #include "checkers/invariants/catalog.hpp"
 #include "checkers/models/catalog.hpp"
+#include "checkers/promises.hpp"
 #include "checkers/strings.hpp"
 #include "cli/commands.hpp"
 #include "cli/help_formatter.hpp"
+#include "cli/init_command.hpp"
+#include "cli/reference/generated_files.hpp"
+#include "cli/reference/input_formats.hpp"
 #include "harness/errors.hpp"
 #include "harness/faults/fault_catalog.hpp"
 #include "harness/plan/spellings.hpp"
@@ -223,6 +227,7 @@ _faultrig() {{
   [ -z "$kind" ] || words=$("${{COMP_WORDS[0]}}" --words "$kind" "${{COMP_WORDS[2]}}" 2>/dev/null)
   if [ "$kind" = faults ] && [[ $word == *,* ]]; then list=${{word%,*}},; fi
   [ -z "$words" ] || mapfile -t COMPREPLY < <(compgen -P "$list" -W "$words" -- "${{word#"$list"}}")
+  [ "$kind" != settings ] || compopt -o nospace 2>/dev/null || true
 }}
 complete -o default -F _faultrig faultrig
 )",
@@ -279,6 +284,16 @@ constexpr Place places[] = {
     {"list", "--backend", "backends"},
     {"grade", "lab", "labs"},
     {"lab", "lab", "labs"},
+    {"run", "--consistency", "consistency"},
+    {"run", "--set", "settings"},
+    {"try", "target", "targets"},
+    {"try", "--workload", "workloads"},
+    {"try", "--set", "settings"},
+    {"check", "--consistency", "consistency"},
+    {"selftest", "--backend", "backends"},
+    {"branch", "--with", "faults"},
+    {"init", "language", "starters"},
+    {"init", "--lab", "labs"},
 };
 
 template <typename List, typename Name>
@@ -286,6 +301,18 @@ std::vector<std::string> names_in(const List& list, Name name) {
   std::vector<std::string> names;
   std::ranges::transform(list, std::back_inserter(names),
                          [&](const auto& entry) { return std::string(entry.*name); });
+  return names;
+}
+
+// What may stand before the equals sign of `--set`.
+std::vector<std::string> setting_names(const std::string& target) {
+  std::vector<std::string> names = settable_keys();
+  try {
+    const TargetManifest manifest = find_target(target);
+    for (const auto& [name, entry] : manifest.options.entries()) names.push_back("target." + name);
+  } catch (const UsageError&) {
+    return names;  // the target is not written yet
+  }
   return names;
 }
 
@@ -303,7 +330,7 @@ std::optional<std::string> manual_page(const CLI::App& app, const std::string& k
   if (kind == "man") return man_page(app);
   if (kind == "bash") return bash_completion(app);
   if (kind == "fish") return fish_completion(app);
-  return std::nullopt;
+  return generated_file(app, kind);
 }
 
 std::string_view kind_of_words(std::string_view command, std::string_view option) {
@@ -327,6 +354,14 @@ std::vector<std::string> words_of_kind(std::string_view kind, const std::string&
   if (kind == "models") return names_in(model_catalog(), &ModelDescription::name);
   if (kind == "checkers") return names_in(invariant_catalog(), &InvariantDescription::name);
   if (kind == "lists") return listable();
+  if (kind == "generated") return generated_file_names();
+  if (kind == "consistency") return promise_names();
+  if (kind == "starters") {
+    std::vector<std::string> words = kit_languages();
+    words.insert(words.end(), {"http", "shop", "kubernetes"});
+    return words;
+  }
+  if (kind == "settings") return setting_names(target);
   if (kind == "labs") return subfolders_with(share_folder() / "labs", "lab.toml");
   return {};
 }

@@ -7,6 +7,7 @@
 
 #include "checkers/strings.hpp"
 #include "harness/backend_traits.hpp"
+#include "nemesis/fault_keys.hpp"
 #include "nemesis/long_faults.hpp"
 #include "nemesis/orders.hpp"
 #include "nemesis/script.hpp"
@@ -74,35 +75,22 @@ std::vector<std::string> read_allowed(const RunPlan& plan, const FaultScene& sce
 // Tables of families that are not asked for may be there as well. Their keys must exist; their
 // values are nobody's business, and released plans hold wrong ones.
 void check_tables(const RunPlan& plan) {
-  plan.nemesis_options.expect_only({"first_ms", "interval_ms", "duration_ms", "keep_majority",
-                                    "require_all", "keep_service", "scripted", "trigger",
-                                    "trigger_timeout_ms"});
-  std::vector<std::string> tables = fault_families();
-  tables.emplace_back(swarm);
+  plan.nemesis_options.expect_only(declared::nemesis_options().names());
+  const std::vector<std::string> tables = declared::fault_families().names();
   for (const Options& options : plan.fault_options) {
     const std::string table = options.table().substr(options.table().find('.') + 1);
     if (!strings::is_among(table, tables)) {
       throw options.error("", fmt::format("unknown fault family `{}`", table),
                           did_you_mean(table, tables));
     }
-    std::vector<std::string> known = parameter_names(drawable_kinds(table));
-    known.insert(known.end(), {"first_ms", "interval_ms", "duration_ms"});
-    known.emplace_back(table == swarm ? "allow" : "targets");
-    if (table != swarm) known.insert(known.end(), {"trigger", "trigger_timeout_ms"});
-    if (table == to_string(FaultFamily::maintenance)) known.emplace_back("action");
-    if (table == to_string(FaultFamily::pause)) known.insert(known.end(), {"percent", "max_ms"});
-    if (table == to_string(FaultFamily::disk)) {
-      known.emplace_back("files");
-      options.texts("files", {});  // the backend reads it
-    }
-    if (table == to_string(FaultFamily::link)) known.emplace_back("links");
-    options.expect_only(known);
+    if (table == to_string(FaultFamily::disk)) options.texts("files", {});  // the backend reads it
+    options.expect_only(declared::fault_families().at(table).names());
   }
 }
 
 // What a plan leaves to chance is drawn so that a majority goes on; what it spells out is done.
 bool keeps_majority(const RunPlan& plan, const std::string& kind) {
-  return plan.nemesis_options.boolean("keep_majority", true) &&
+  return declared::nemesis_options().at("keep_majority").boolean(plan.nemesis_options) &&
          !strings::is_among(kind, plan.faults) &&
          !options_of(plan, find_fault(kind)->family_name()).has("targets");
 }
@@ -140,15 +128,14 @@ FaultStreamOptions read_family(const RunPlan& plan, const FaultScene& scene,
     fallback.interval = milliseconds(is_link ? 1'000 : 4'000);
   }
   FaultStreamOptions stream;
-  const auto read = [&](const char* name, milliseconds default_value, milliseconds low) {
-    const milliseconds common =
-        plan.nemesis_options.milliseconds(name, default_value, low, longest);
-    return own.milliseconds(name, common, low, longest);
+  const auto read = [&](const char* name, milliseconds default_value) {
+    const Key& key = declared::nemesis_options().at(name);
+    return milliseconds(key.integer(own, key.integer(plan.nemesis_options, default_value.count())));
   };
   stream.family = family;
-  stream.first = read("first_ms", fallback.first, milliseconds(0));
-  stream.interval = read("interval_ms", fallback.interval, milliseconds(0));
-  stream.duration = read("duration_ms", fallback.duration, milliseconds(1));
+  stream.first = read("first_ms", fallback.first);
+  stream.interval = read("interval_ms", fallback.interval);
+  stream.duration = read("duration_ms", fallback.duration);
   for (const std::string& kind : kinds) {
     stream.choices.push_back(read_order(kind, own, scene));
     stream.choices.back().keeps_majority =
@@ -157,7 +144,8 @@ FaultStreamOptions read_family(const RunPlan& plan, const FaultScene& scene,
   stream.nodes = static_cast<int>(scene.nodes.size());
   // How often is then a matter of the plan, whatever it does to the system.
   stream.waits = !own.has("interval_ms") && !plan.nemesis_options.has("interval_ms");
-  stream.waits_if_starved = !stream.waits && plan.nemesis_options.boolean("keep_service", false);
+  stream.waits_if_starved =
+      !stream.waits && declared::nemesis_options().at("keep_service").boolean(plan.nemesis_options);
   stream.opening = opening_of(plan, stream);
   return stream;
 }
@@ -273,11 +261,11 @@ std::vector<FaultStreamOptions> read_families(const RunPlan& plan, const FaultSc
 // --- swarm ---
 
 // An option that the family's table gives, else the swarm's, else the common one.
-std::optional<milliseconds> given(const RunPlan& plan, const std::string& family, const char* name,
-                                  milliseconds low) {
+std::optional<milliseconds> given(const RunPlan& plan, const std::string& family,
+                                  const char* name) {
   for (const Options& options :
        {options_of(plan, family), options_of(plan, std::string(swarm)), plan.nemesis_options}) {
-    if (options.has(name)) return options.milliseconds(name, low, low, longest);
+    if (options.has(name)) return declared::nemesis_options().at(name).milliseconds(options);
   }
   return std::nullopt;
 }
@@ -315,9 +303,9 @@ SwarmOptions read_swarm_options(const RunPlan& plan, const FaultScene& scene) {
     if (strings::is_among(kind.order.kind, plan.faults)) {
       refuse_too_few(kind.order.kind, kind.order.targets, scene, place_of_faults(plan));
     }
-    kind.first = given(plan, family, "first_ms", milliseconds(0));
-    kind.interval = given(plan, family, "interval_ms", milliseconds(0));
-    kind.duration = given(plan, family, "duration_ms", milliseconds(1));
+    kind.first = given(plan, family, "first_ms");
+    kind.interval = given(plan, family, "interval_ms");
+    kind.duration = given(plan, family, "duration_ms");
   }
   refuse_idle(options, scene, place_of_faults(plan));
   return options;

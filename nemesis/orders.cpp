@@ -99,16 +99,6 @@ std::vector<std::string> read_sites(const Options& options) {
 
 }  // namespace
 
-std::vector<std::string> parameter_names(const std::vector<std::string>& kinds) {
-  std::vector<std::string> names;
-  for (const std::string& kind : kinds) {
-    for (const FaultParameter& parameter : fault_parameters(kind)) {
-      if (!strings::is_among(parameter.name, names)) names.push_back(parameter.name);
-    }
-  }
-  return names;
-}
-
 FaultOrder read_order(const std::string& kind, const Options& options, const FaultScene& scene) {
   FaultOrder order;
   order.kind = kind;

@@ -10,9 +10,6 @@
 
 namespace faultrig {
 
-// The option names that the parameters of these kinds have, each once.
-std::vector<std::string> parameter_names(const std::vector<std::string>& kinds);
-
 // Targets and parameters of the kind as far as the options give them. Throws UsageError for an
 // unknown target and for a number out of bounds.
 FaultOrder read_order(const std::string& kind, const Options& options, const FaultScene& scene);

@@ -5,7 +5,9 @@
 
 #include <algorithm>
 
+#include "harness/plan/keys/declared_options.hpp"
 #include "nemesis/fault.hpp"
+#include "nemesis/fault_keys.hpp"
 #include "nemesis/orders.hpp"
 #include "nemesis/schedule.hpp"
 #include "nemesis/waits.hpp"
@@ -14,8 +16,6 @@ namespace faultrig {
 namespace {
 
 using std::chrono::milliseconds;
-
-constexpr milliseconds last_time{86'400'000};
 
 // `fault = "kill"` with targets is as good as naming a kind.
 std::string scripted_kind(const Options& step) {
@@ -34,18 +34,12 @@ std::string scripted_kind(const Options& step) {
                    did_you_mean(word, fault_words()));
 }
 
-void expect_known(const std::string& kind, const Options& step) {
-  std::vector<std::string> known = parameter_names({kind});
-  known.insert(known.end(), {"at_ms", "fault", "for_ms", "targets", "trigger"});
-  const FaultDescription& fault = *find_fault(kind);
-  if (fault.isolation == Isolation::as_listed) known.insert(known.end(), {"links", "note"});
-  if (fault.family == FaultFamily::link) known.emplace_back("links");
-  if (fault.subject == FaultSubject::actions) known.emplace_back("action");
-  if (fault.subject == FaultSubject::crash_points) known.emplace_back("sites");
-  step.expect_only(known);
-  if (!fault.takes_targets && step.has("targets")) {
+DeclaredOptions checked_step(const std::string& kind, const Options& given) {
+  DeclaredOptions step(given, declared::fault_step(kind));
+  if (!find_fault(kind)->takes_targets && step.has("targets")) {
     throw step.error("targets", fmt::format("`{}` takes no targets", kind));
   }
+  return step;
 }
 
 }  // namespace
@@ -53,15 +47,15 @@ void expect_known(const std::string& kind, const Options& step) {
 std::vector<ScriptedFault> read_script(const RunPlan& plan, const FaultScene& scene) {
   read_waits(plan, scene);  // refuses mistakes before anything runs
   std::vector<ScriptedFault> script;
-  for (const Options& step : plan.fault_script) {
-    if (is_wait(step)) continue;
-    const std::string kind = scripted_kind(step);
-    expect_known(kind, step);
+  for (const Options& given : plan.fault_script) {
+    if (is_wait(given)) continue;
+    const std::string kind = scripted_kind(given);
+    const DeclaredOptions step = checked_step(kind, given);
     refuse_impossible(kind, kind, scene, step.place("fault"));
     ScriptedFault fault{read_order(kind, step, scene), {}, {}, step.place("fault")};
     refuse_too_few(kind, fault.order.targets, scene, fault.place);
-    fault.at = step.milliseconds("at_ms", milliseconds(0), milliseconds(0), last_time);
-    fault.length = step.milliseconds("for_ms", milliseconds(2'000), milliseconds(0), last_time);
+    fault.at = step.milliseconds("at_ms");
+    fault.length = step.milliseconds("for_ms");
     fault.trigger = read_trigger(step, {}, scene);
     script.push_back(std::move(fault));
   }

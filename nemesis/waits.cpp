@@ -12,6 +12,7 @@
 
 #include "harness/backend_traits.hpp"
 #include "harness/plan/log_expression.hpp"
+#include "nemesis/fault_keys.hpp"
 #include "nemesis/orders.hpp"
 
 namespace faultrig {
@@ -20,22 +21,22 @@ namespace {
 using std::chrono::milliseconds;
 
 constexpr Duration wait_poll_interval = milliseconds(1);
-constexpr milliseconds latest_wait{86'400'000};
-constexpr milliseconds default_wait_timeout{10'000};
 constexpr std::string_view for_leader = "leader", for_messages = "messages";
 constexpr std::string_view for_success = "success";
 
 milliseconds time_of_wait(const Options& step) {
   if (!step.has("at_ms")) throw step.error("at_ms", "a `wait` step needs `at_ms`");
-  return step.milliseconds("at_ms", milliseconds(1), milliseconds(1), latest_wait);
+  return declared::wait_step().at("at_ms").milliseconds(step);
 }
 
 ScriptWait read_wait(const Options& step, milliseconds previous, const FaultScene& scene) {
   ScriptWait wait;
   wait.condition = step.text("wait", "");
   const bool counts_messages = wait.condition == for_messages;
-  step.expect_only({"at_ms", "wait", "since_ms", "timeout_ms", "count", "required_by",
-                    counts_messages ? "links" : "targets"});
+  const Key& keys = declared::wait_step();
+  std::vector<std::string> known = keys.names();
+  std::erase(known, counts_messages ? "targets" : "links");
+  step.expect_only(known);
   if (wait.condition.empty()) {
     throw step.error("wait", "`wait` is empty",
                      "write leader, messages, success or the name of an event");
@@ -46,9 +47,8 @@ ScriptWait read_wait(const Options& step, milliseconds previous, const FaultScen
   }
   wait.at = time_of_wait(step);
   wait.since = step.milliseconds("since_ms", previous, milliseconds(0), wait.at - milliseconds(1));
-  wait.timeout =
-      step.milliseconds("timeout_ms", default_wait_timeout, milliseconds(0), latest_wait);
-  wait.count = static_cast<std::uint64_t>(step.integer("count", 1, 1, 1'000'000));
+  wait.timeout = keys.at("timeout_ms").milliseconds(step);
+  wait.count = static_cast<std::uint64_t>(keys.at("count").integer(step));
   wait.required_by = step.text("required_by", "");
   wait.nodes = step.texts("targets", {});
   for (const NodeName& node : wait.nodes) {
@@ -262,9 +262,9 @@ std::uint64_t ScriptClock::messages_on(const std::vector<Link>& links) const {
 
 Trigger read_trigger(const Options& options, const Trigger& fallback, const FaultScene& scene) {
   using std::chrono::milliseconds;
+  const Key& timeout = declared::nemesis_options().at("trigger_timeout_ms");
   Trigger trigger{options.text("trigger", fallback.name),
-                  options.milliseconds("trigger_timeout_ms", fallback.timeout, milliseconds(0),
-                                       milliseconds(86'400'000))};
+                  milliseconds(timeout.integer(options, fallback.timeout.count()))};
   if (!options.has("trigger")) return trigger;
   if (trigger.name == leader_trigger && !scene.knows_leader) {
     throw options.error("trigger", "trigger `leader` needs a way to identify the leader",

@@ -63,7 +63,7 @@ std::size_t misfits(const live::ClientProtocol& protocol, const Options& options
                       strings::is_among(workload, protocol.workloads);
   std::size_t count = serves ? 0 : 1;
   for (const auto& [name, entry] : options.entries())
-    count += strings::is_among(name, protocol.options) ? 0 : 1;
+    count += std::ranges::count(protocol.options, name, &Key::name) > 0 ? 0 : 1;
   return count;
 }
 

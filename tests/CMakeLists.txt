@@ -331,6 +331,12 @@ add_test(NAME docs.simulated_course_topics COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/s
          $<TARGET_FILE:faultrig_program> ${PROJECT_BINARY_DIR}/simulated_course_topics " --seed ")
 set_tests_properties(systems.known_truth systems.own_manifests systems.goroutines_graded systems.course_topics PROPERTIES
                      SKIP_RETURN_CODE 77 LABELS systems TIMEOUT 3600 RUN_SERIAL TRUE)
+add_test(NAME docs.generated_files_are_current COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/docs/generated_files
+         $<TARGET_FILE:faultrig_program>)
+set_tests_properties(docs.generated_files_are_current PROPERTIES LABELS quick)
+add_test(NAME docs.schemas COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/docs/schemas_test.py
+         $<TARGET_FILE:faultrig_program>)
+set_tests_properties(docs.schemas PROPERTIES SKIP_RETURN_CODE 77)
 add_test(NAME docs.commands COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/docs/commands_test.py ${PROJECT_BINARY_DIR})
 set_tests_properties(docs.commands PROPERTIES RESOURCE_GROUPS runs:1 TIMEOUT 1200 COST 2000)
 add_test(NAME docs.slow_commands COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/docs/commands_test.py

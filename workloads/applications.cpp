@@ -13,6 +13,7 @@
 #include "workloads/parts.hpp"
 #include "workloads/register.hpp"
 #include "workloads/set.hpp"
+#include "workloads/workload_keys.hpp"
 
 namespace faultrig {
 namespace {
@@ -56,23 +57,21 @@ class EffectCodec final : public SetCodec {
 };
 
 WorkloadMaker read_effect_workload(const RunPlan& plan, bool at_least_once) {
-  const Options& options = plan.workload_options;
-  expect_workload_options(options, {"retries", "copies", "within_ms", "whole_reads", "merged_reads",
-                                    "add_weight", "read_weight", "final_reads"});
-  EffectLoad load{.kinds = read_weights(options, {{"add", 99}, {"read", 1}}),
-                  .max_retries = options.integer("retries", at_least_once ? 0 : 3, 0, 100),
+  const DeclaredOptions options =
+      options_of_workload(at_least_once ? "delivery" : "exactly_once", plan.workload_options);
+  EffectLoad load{.kinds = read_weights(options, {"add", "read"}),
+                  .max_retries = options.integer("retries"),
                   .rules = {.at_least_once = at_least_once},
                   .first_read_timeout = max_setup_wait(plan),
                   .settle = plan.settle,
                   .is_scripted = !plan.workload_script.empty()};
   // resolve_plan sets `copies`. A stored run without it sent none, and is checked as it was.
-  load.rules.needs_copies = options.boolean("copies", false) && !at_least_once &&
-                            load.max_retries > 0 && !load.is_scripted;
-  load.rules.whole_reads = options.boolean("whole_reads", false);
-  load.rules.merged_reads = options.boolean("merged_reads", false) && !at_least_once;
+  load.rules.needs_copies =
+      options.boolean("copies") && !at_least_once && load.max_retries > 0 && !load.is_scripted;
+  load.rules.whole_reads = options.boolean("whole_reads");
+  load.rules.merged_reads = options.boolean("merged_reads") && !at_least_once;
   if (options.has("within_ms")) {
-    load.rules.within =
-        options.milliseconds("within_ms", {}, milliseconds(0), milliseconds(600'000));
+    load.rules.within = options.milliseconds("within_ms");
   }
   return [load, has_final_reads = read_final_reads(options),
           settings = read_workload_settings(plan, {"add", "read"})] {
@@ -135,15 +134,13 @@ WorkloadMaker read_delivery_workload(const RunPlan& plan) {
 }
 
 Duration max_staleness_of(const RunPlan& plan) {
-  return plan.workload_options.milliseconds("max_stale_ms", milliseconds(1'000), milliseconds(0),
-                                            milliseconds(600'000));
+  return declared::workload("cache").at("max_stale_ms").milliseconds(plan.workload_options);
 }
 
 WorkloadMaker read_cache_workload(const RunPlan& plan) {
-  const Options& options = plan.workload_options;
-  expect_workload_options(options, {"keys", "max_stale_ms", "final_reads"});
-  return [keys = options.integer("keys", 20, 1, 10'000), limit = max_staleness_of(plan),
-          duration = plan.duration, has_final_reads = read_final_reads(options),
+  const DeclaredOptions options = options_of_workload("cache", plan.workload_options);
+  return [keys = options.integer("keys"), limit = max_staleness_of(plan), duration = plan.duration,
+          has_final_reads = read_final_reads(options),
           settings = read_workload_settings(plan, {"read", "write"})] {
     Workload workload;
     workload.is_hard_to_order = true;

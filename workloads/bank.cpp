@@ -13,25 +13,24 @@ namespace {
 constexpr Duration between_final_reads = std::chrono::milliseconds(100);
 
 struct BankOptions {
-  std::int64_t accounts = 8;
-  std::int64_t total = 100;
-  std::int64_t max_transfer = 5;
+  std::int64_t accounts = 0;
+  std::int64_t total = 0;
+  std::int64_t max_transfer = 0;
   bool may_overdraw = false;
-  std::uint64_t read_weight = 1, transfer_weight = 2;
+  std::uint64_t read_weight = 0, transfer_weight = 0;
   bool has_final_reads = true;
 };
 
-BankOptions read_bank_options(const Options& options) {
-  expect_workload_options(options, {"accounts", "total", "max_transfer", "may_overdraw",
-                                    "read_weight", "transfer_weight", "final_reads"});
+BankOptions read_bank_options(const Options& given) {
+  const DeclaredOptions options = options_of_workload("bank", given);
   BankOptions bank;
-  bank.accounts = options.integer("accounts", bank.accounts, 2, 10'000);
-  bank.total = options.integer("total", bank.total, 0, 1'000'000'000'000);
-  bank.max_transfer = options.integer("max_transfer", bank.max_transfer, 1, 1'000'000'000'000);
-  bank.may_overdraw = options.boolean("may_overdraw", bank.may_overdraw);
+  bank.accounts = options.integer("accounts");
+  bank.total = options.integer("total");
+  bank.max_transfer = options.integer("max_transfer");
+  bank.may_overdraw = options.boolean("may_overdraw");
   bank.has_final_reads = read_final_reads(options);
-  bank.read_weight = read_weight(options, "read", bank.read_weight);
-  bank.transfer_weight = read_weight(options, "transfer", bank.transfer_weight);
+  bank.read_weight = read_weight(options, "read");
+  bank.transfer_weight = read_weight(options, "transfer");
   if (bank.read_weight + bank.transfer_weight == 0) {
     throw options.error("read_weight", "both weights are 0, so there is nothing to do",
                         "give read_weight or transfer_weight a value above 0");

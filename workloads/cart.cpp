@@ -10,16 +10,14 @@ namespace {
 
 constexpr std::int64_t missing_cart = 20;
 
-CartLoadOptions read_cart_options(const Options& options) {
-  expect_workload_options(options, {"carts", "operations_per_cart", "add_weight", "read_weight",
-                                    "delete_weight", "final_reads"});
+CartLoadOptions read_cart_options(const Options& given) {
+  const DeclaredOptions options = options_of_workload("cart", given);
   CartLoadOptions load;
-  load.carts = static_cast<int>(options.integer("carts", load.carts, 1, 1'000));
-  load.operations_per_cart =
-      static_cast<int>(options.integer("operations_per_cart", load.operations_per_cart, 1, 10'000));
-  load.add_weight = read_weight(options, "add", load.add_weight);
-  load.read_weight = read_weight(options, "read", load.read_weight);
-  load.delete_weight = read_weight(options, "delete", load.delete_weight);
+  load.carts = options.small_integer("carts");
+  load.operations_per_cart = options.small_integer("operations_per_cart");
+  load.add_weight = read_weight(options, "add");
+  load.read_weight = read_weight(options, "read");
+  load.delete_weight = read_weight(options, "delete");
   if (load.add_weight == 0) {
     throw options.error("add_weight", "nothing is ever added, so nothing can be missing",
                         "give add_weight a value above 0");

@@ -34,10 +34,10 @@ WorkloadMaker read_causal_register_workload(const RunPlan& plan);
 // Implemented in causal_register_load.cpp.
 
 struct CausalRegisterLoadOptions {
-  int keys = 6;
-  std::uint64_t read_weight = 1, write_weight = 1;  // of who may write: who has read since its last
+  int keys = 0;
+  std::uint64_t read_weight = 0, write_weight = 0;  // of who may write: who has read since its last
   // Writes that go to any key instead of the worker's own, so that they meet concurrent ones.
-  int stray_percent = 30;
+  int stray_percent = 0;
   // A hot key hides a lost write, because the next one replaces it. So every fourth write of a
   // worker, but at most one in this time, goes to a cold key, which only it writes, and only twice.
   // Zero: there are no cold keys.
@@ -81,8 +81,8 @@ WorkloadMaker read_session_workload(const RunPlan& plan);
 // Implemented in session_load.cpp.
 
 struct SessionLoadOptions {
-  int pairs = 3;  // of keys; pair p is keys 2p and 2p + 1, and worker w owns pair w modulo pairs
-  int reads_again = 3;
+  int pairs = 0;  // of keys; pair p is keys 2p and 2p + 1, and worker w owns pair w modulo pairs
+  int reads_again = 0;
 };
 
 // Endless; by any client worker, as fast as asked. Every value is new.

@@ -19,21 +19,18 @@ constexpr Duration min_quiet_time = std::chrono::seconds(2);
 constexpr int max_cold_writes = 100;  // of a worker, since the final reads read every key
 
 CausalRegisterLoadOptions read_causal_register_options(const RunPlan& plan) {
-  const Options& options = plan.workload_options;
-  expect_workload_options(options, {"keys", "read_weight", "write_weight", "stray_percent",
-                                    "final_reads", durable_writes_option});
+  const DeclaredOptions options = options_of_workload("causal_register", plan.workload_options);
   CausalRegisterLoadOptions load;
-  load.keys = static_cast<int>(options.integer("keys", load.keys, 1, 1'000));
-  load.read_weight = read_weight(options, "read", load.read_weight);
-  load.write_weight = read_weight(options, "write", load.write_weight);
-  load.stray_percent =
-      static_cast<int>(options.integer("stray_percent", load.stray_percent, 0, 100));
+  load.keys = options.small_integer("keys");
+  load.read_weight = read_weight(options, "read");
+  load.write_weight = read_weight(options, "write");
+  load.stray_percent = options.small_integer("stray_percent");
   if (load.read_weight + load.write_weight == 0) {
     throw options.error("read_weight", "all weights are 0, so there is nothing to do",
                         "give read_weight or write_weight a value above 0");
   }
   // A simulation sees a lost write inside the nodes.
-  if (options.boolean(durable_writes_option, false) && !options.has("keys") &&
+  if (options.boolean(durable_writes_option) && !options.has("keys") &&
       !traits_of(plan.backend).is_simulated) {
     load.cold_write_gap = std::max<Duration>(min_cold_write_gap, plan.duration / max_cold_writes);
   }

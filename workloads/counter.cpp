@@ -13,7 +13,7 @@ namespace faultrig {
 namespace {
 
 struct Deltas {
-  std::int64_t most = 5;
+  std::int64_t most = 0;
   bool negative = false;
 };
 
@@ -26,18 +26,14 @@ struct CounterOptions {
   Duration within{};  // for an acknowledged delta to appear
 };
 
-CounterOptions read_counter_options(const Options& options) {
-  expect_workload_options(
-      options, {"max", "most", "negative", "consistency", "promise", "add_weight", "read_weight",
-                "quiet_ms", "final_reads", "within_ms"});
-  const Deltas usual;
-  return {read_weights(options, {{"add", 2}, {"read", 1}}),
-          {options.integer(options.has("max") ? "max" : "most", usual.most, 1, 1'000'000'000),
-           options.boolean("negative", usual.negative)},
+CounterOptions read_counter_options(const Options& given) {
+  const DeclaredOptions options = options_of_workload("counter", given);
+  return {read_weights(options, {"add", "read"}),
+          {options.integer(options.has("max") ? "max" : "most"), options.boolean("negative")},
           read_promise(options, Promise::eventual),
           read_quiet(options),
           read_final_reads(options),
-          options.milliseconds("within_ms", {}, {}, std::chrono::minutes(10))};
+          options.milliseconds("within_ms")};
 }
 
 std::int64_t draw_delta(const Deltas& deltas, Random& random) {

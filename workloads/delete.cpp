@@ -12,15 +12,12 @@
 namespace faultrig {
 namespace {
 
-DeleteLoadOptions read_delete_load(const Options& options) {
-  expect_workload_options(
-      options, {"keys", "write_weight", "read_weight", "delete_weight", "consistency", "promise",
-                "quiet_ms", "final_reads", durable_writes_option});
+DeleteLoadOptions read_delete_load(const DeclaredOptions& options) {
   DeleteLoadOptions load;
-  load.keys = static_cast<int>(options.integer("keys", load.keys, 1, 1'000));
-  load.write_weight = read_weight(options, "write", load.write_weight);
-  load.read_weight = read_weight(options, "read", load.read_weight);
-  load.delete_weight = read_weight(options, "delete", load.delete_weight);
+  load.keys = options.small_integer("keys");
+  load.write_weight = read_weight(options, "write");
+  load.read_weight = read_weight(options, "read");
+  load.delete_weight = read_weight(options, "delete");
   if (load.write_weight == 0 || load.read_weight == 0 || load.delete_weight == 0) {
     throw options.error(
         "write_weight",
@@ -67,10 +64,10 @@ GeneratorPtr final_reads_on_every_node(const std::shared_ptr<const UsedKeys>& us
 }
 
 WorkloadMaker read_delete_workload(const RunPlan& plan) {
-  const Options& options = plan.workload_options;
+  const DeclaredOptions options = options_of_workload("delete", plan.workload_options);
   return [load = read_delete_load(options), promise = read_promise(options, Promise::eventual),
-          checks_durability = options.boolean(durable_writes_option, false),
-          quiet = read_quiet(options), has_final_reads = read_final_reads(options),
+          checks_durability = options.boolean(durable_writes_option), quiet = read_quiet(options),
+          has_final_reads = read_final_reads(options),
           settings = read_workload_settings(plan, {"write", "delete", "read"})] {
     const auto used = std::make_shared<UsedKeys>();
     used->live = scripted_keys(settings);

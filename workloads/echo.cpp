@@ -32,7 +32,7 @@ Completion EchoCodec::reply(const Invocation& invocation, const Value& body) con
 }
 
 WorkloadMaker read_echo_workload(const RunPlan& plan) {
-  expect_workload_options(plan.workload_options, {"final_reads"});  // `shrink` sets it
+  options_of_workload("echo", plan.workload_options);  // it has none of its own
   return [settings = read_workload_settings(plan, {"echo"})] {
     Workload workload;
     workload.is_hard_to_order = true;

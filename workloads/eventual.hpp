@@ -44,9 +44,9 @@ WorkloadMaker read_cart_workload(const RunPlan& plan);
 // Implemented in cart_load.cpp.
 
 struct CartLoadOptions {
-  int carts = 4;  // live at a time
-  int operations_per_cart = 120;
-  std::uint64_t add_weight = 10, read_weight = 8, delete_weight = 0;
+  int carts = 0;  // live at a time
+  int operations_per_cart = 0;
+  std::uint64_t add_weight = 0, read_weight = 0, delete_weight = 0;
 };
 
 // Endless; by any client worker, as fast as asked. Every element is new.
@@ -78,8 +78,8 @@ WorkloadMaker read_delete_workload(const RunPlan& plan);
 // Implemented in delete_load.cpp.
 
 struct DeleteLoadOptions {
-  int keys = 3;  // of each worker, live at a time
-  std::uint64_t write_weight = 3, read_weight = 4, delete_weight = 1;
+  int keys = 0;  // of each worker, live at a time
+  std::uint64_t write_weight = 0, read_weight = 0, delete_weight = 0;
 };
 
 // Endless; by any client worker, as fast as asked. Every value is new.

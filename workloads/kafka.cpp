@@ -33,7 +33,7 @@ std::string log_of(const Invocation& invocation) {
 
 struct KafkaOptions {
   std::vector<KindWeight> required, kinds;
-  std::int64_t logs = 4;            // that clients use at a time
+  std::int64_t logs = 0;            // that clients use at a time
   std::int64_t writes_per_log = 0;  // then a new one takes its place; 0: never
   Duration quiet{};
   bool has_final_reads = true;
@@ -184,18 +184,16 @@ Completion KafkaCodec::reply(const Invocation& invocation, const Value& body) co
 }
 
 WorkloadMaker read_kafka_workload(const RunPlan& plan) {
-  const Options& options = plan.workload_options;
-  expect_workload_options(options, {"logs", "writes_per_log", "send_weight", "poll_weight",
-                                    "commit_weight", "quiet_ms", "final_reads", "several_logs"});
+  const DeclaredOptions options = options_of_workload("kafka", plan.workload_options);
   KafkaOptions kafka;
-  kafka.required = read_weights(options, {{"send", 1}, {"poll", 1}});
+  kafka.required = read_weights(options, {"send", "poll"});
   kafka.kinds = kafka.required;
-  const std::uint64_t commits = read_weight(options, "commit", 0);
+  const std::uint64_t commits = read_weight(options, "commit");
   kafka.kinds.insert(kafka.kinds.end(),
                      {{"commit_offsets", commits}, {"list_committed_offsets", commits}});
-  kafka.logs = options.integer("logs", kafka.logs, 1, 1'000);
-  kafka.writes_per_log = options.integer("writes_per_log", kafka.writes_per_log, 0, 1'000'000);
-  kafka.names_several = options.boolean("several_logs", false);
+  kafka.logs = options.integer("logs");
+  kafka.writes_per_log = options.integer("writes_per_log");
+  kafka.names_several = options.boolean("several_logs");
   kafka.quiet = read_quiet(options);
   kafka.has_final_reads = read_final_reads(options);
   return [kafka, settings = read_workload_settings(

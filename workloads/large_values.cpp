@@ -7,11 +7,10 @@
 
 #include "harness/random.hpp"
 #include "workloads/forwarding_codec.hpp"
+#include "workloads/workload_keys.hpp"
 
 namespace faultrig {
 namespace {
-
-constexpr std::int64_t max_value_size = 1 << 20;
 
 class LargeValues final : public ForwardingCodec {
  public:
@@ -82,7 +81,7 @@ class LargeValues final : public ForwardingCodec {
 
 std::size_t read_value_bytes(const RunPlan& plan) {
   return static_cast<std::size_t>(
-      plan.workload_options.integer("value_bytes", 0, 0, max_value_size));
+      declared::any_workload().at("value_bytes").integer(plan.workload_options));
 }
 
 void refuse_large_values(const RunPlan& plan, const TargetManifest& manifest) {

@@ -100,9 +100,8 @@ Completion LockCodec::reply(const Invocation& invocation, const Value& body) con
 }
 
 WorkloadMaker read_lock_workload(const RunPlan& plan) {
-  const Options& options = plan.workload_options;
-  expect_workload_options(options, {"locks", "final_reads"});  // `shrink` sets the latter
-  return [locks = static_cast<int>(options.integer("locks", 3, 1, 1'000)),
+  const DeclaredOptions options = options_of_workload("lock", plan.workload_options);
+  return [locks = options.small_integer("locks"),
           settings = read_workload_settings(plan, {"acquire", "release"})] {
     Workload workload;
     workload.model = "fenced-lock";
@@ -149,32 +148,29 @@ Completion FencingCodec::reply(const Invocation& invocation, const Value& body) 
 }
 
 WorkloadMaker read_fencing_workload(const RunPlan& plan) {
-  const Options& options = plan.workload_options;
-  expect_workload_options(options, {"locks", "acquire_weight", "write_weight", "release_weight",
-                                    "read_weight", "final_reads"});
-  return
-      [kinds = read_weights(options, {{"acquire", 3}, {"write", 6}, {"release", 2}, {"read", 1}}),
-       locks = options.integer("locks", 2, 1, 1'000), has_final_reads = read_final_reads(options),
-       settings = read_workload_settings(plan, {"acquire", "write", "release", "read"})] {
-        Workload workload;
-        workload.is_hard_to_order = true;
-        workload.codec = std::make_unique<FencingCodec>();
-        workload.main = main_phase(settings, fencing_load(kinds, locks));
-        workload.probe = probe_with({"read", Value(), Value(1)});
-        FinalPhase last;
-        last.steps = [locks](std::size_t, std::size_t) {
-          std::vector<OperationSpec> reads;
-          for (std::int64_t key = 1; key <= locks; ++key)
-            reads.push_back({"read", Value(), Value(key)});
-          return reads;
-        };
-        last.patience = settings.settle;
-        if (has_final_reads) workload.final = final_operations(std::move(last));
-        workload.checkers.push_back(make_fencing_checker());
-        workload.checkers.push_back(
-            std::make_unique<ActivityChecker>(std::vector<std::string>{"acquire", "write"}));
-        return workload;
-      };
+  const DeclaredOptions options = options_of_workload("fencing", plan.workload_options);
+  return [kinds = read_weights(options, {"acquire", "write", "release", "read"}),
+          locks = options.integer("locks"), has_final_reads = read_final_reads(options),
+          settings = read_workload_settings(plan, {"acquire", "write", "release", "read"})] {
+    Workload workload;
+    workload.is_hard_to_order = true;
+    workload.codec = std::make_unique<FencingCodec>();
+    workload.main = main_phase(settings, fencing_load(kinds, locks));
+    workload.probe = probe_with({"read", Value(), Value(1)});
+    FinalPhase last;
+    last.steps = [locks](std::size_t, std::size_t) {
+      std::vector<OperationSpec> reads;
+      for (std::int64_t key = 1; key <= locks; ++key)
+        reads.push_back({"read", Value(), Value(key)});
+      return reads;
+    };
+    last.patience = settings.settle;
+    if (has_final_reads) workload.final = final_operations(std::move(last));
+    workload.checkers.push_back(make_fencing_checker());
+    workload.checkers.push_back(
+        std::make_unique<ActivityChecker>(std::vector<std::string>{"acquire", "write"}));
+    return workload;
+  };
 }
 
 }  // namespace faultrig

@@ -84,9 +84,9 @@ class LongForkLoad {
   std::map<WorkerId, Written> written_;
 };
 
-std::int64_t read_group_size(const Options& options) {
-  expect_workload_options(options, {"group", "final_reads"});
-  return options.integer("group", 2, 2, 64);
+std::int64_t read_group_size(const Options& given) {
+  const DeclaredOptions options = options_of_workload("long_fork", given);
+  return options.integer("group");
 }
 
 FinalPhase final_reads(Duration patience, std::int64_t group_size, KeysBegun begun) {

@@ -7,10 +7,10 @@
 #include <iterator>
 #include <memory>
 
+#include "workloads/workload_keys.hpp"
+
 namespace faultrig {
 namespace {
-
-constexpr std::int64_t longest_ns = 86'400'000'000'000;
 
 class Script final : public Generator {
  public:
@@ -55,9 +55,10 @@ std::vector<ScriptedOperation> read_operation_script(const std::vector<Options>&
                                                      int clients) {
   std::vector<ScriptedOperation> script;
   for (const Options& step : steps) {
-    step.expect_only({"at_ns", "worker", "f", "key", "value"});
+    const Key& keys = declared::operation_script();
+    step.expect_only(keys.names());
     ScriptedOperation operation;
-    operation.at = Time(step.integer("at_ns", 0, 0, longest_ns));
+    operation.at = Time(keys.at("at_ns").integer(step));
     operation.worker = static_cast<WorkerId>(step.integer("worker", 0, 0, clients - 1));
     operation.f = step.text("f", "");
     if (std::find(kinds.begin(), kinds.end(), operation.f) == kinds.end()) {

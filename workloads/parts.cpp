@@ -8,31 +8,32 @@
 
 #include "checkers/invariants/convergence.hpp"
 #include "harness/generators/combinators.hpp"
+#include "workloads/workload_keys.hpp"
 
 namespace faultrig {
 
-void expect_workload_options(const Options& options, std::vector<std::string> own) {
-  own.insert(own.end(), {"load", "burst_size", "silence_ms", "hot_key", "value_bytes"});
-  options.expect_only(own);
+DeclaredOptions options_of_workload(std::string_view name, const Options& given) {
+  return {given, declared::workload(name)};
 }
 
-std::uint64_t read_weight(const Options& options, const std::string& kind, std::uint64_t fallback) {
-  return static_cast<std::uint64_t>(
-      options.integer(kind + "_weight", static_cast<std::int64_t>(fallback), 0, 1'000));
+std::uint64_t read_weight(const DeclaredOptions& options, const std::string& kind) {
+  return static_cast<std::uint64_t>(options.integer(kind + "_weight"));
 }
 
-std::vector<KindWeight> read_weights(const Options& options, std::vector<KindWeight> fallbacks) {
+std::vector<KindWeight> read_weights(const DeclaredOptions& options,
+                                     std::initializer_list<const char*> kinds) {
+  std::vector<KindWeight> weights;
   std::uint64_t sum = 0;
-  for (KindWeight& kind : fallbacks) {
-    kind.weight = read_weight(options, kind.f, kind.weight);
-    sum += kind.weight;
+  for (const char* kind : kinds) {
+    weights.push_back({kind, read_weight(options, kind)});
+    sum += weights.back().weight;
   }
   if (sum == 0) {
-    const std::string first = fallbacks.front().f + "_weight";
+    const std::string first = weights.front().f + "_weight";
     throw options.error(first, "all weights are 0, so there is nothing to do",
                         fmt::format("give {} or another weight a value above 0", first));
   }
-  return fallbacks;
+  return weights;
 }
 
 const std::string& draw_kind(const std::vector<KindWeight>& kinds, Random& random) {
@@ -56,13 +57,11 @@ Promise read_promise(const Options& options, Promise fallback) {
                       "write eventual or linearizable");
 }
 
-Duration read_quiet(const Options& options) {
-  using std::chrono::milliseconds;
-  return options.milliseconds("quiet_ms", milliseconds(2'000), milliseconds(0),
-                              milliseconds(600'000));
-}
+Duration read_quiet(const DeclaredOptions& options) { return options.milliseconds("quiet_ms"); }
 
-bool read_final_reads(const Options& options) { return options.boolean("final_reads", true); }
+bool read_final_reads(const Options& options) {
+  return declared::any_workload().at("final_reads").boolean(options);
+}
 
 void judge_agreement(const WorkloadSettings& settings, Workload& workload) {
   const bool is_promised =

@@ -11,6 +11,7 @@
 #include "checkers/invariants/catalog.hpp"
 #include "harness/client.hpp"
 #include "harness/generators/generator.hpp"
+#include "harness/plan/keys/declared_options.hpp"
 #include "harness/plan/options.hpp"
 #include "workloads/settings.hpp"
 #include "workloads/workload.hpp"
@@ -23,20 +24,21 @@ struct KindWeight {
   std::uint64_t weight = 1;
 };
 
-// Throws UsageError for an option that is neither one of `own` nor one that shapes the load.
-void expect_workload_options(const Options& options, std::vector<std::string> own);
+// The options of the named workload. Throws UsageError for one that it does not have.
+DeclaredOptions options_of_workload(std::string_view name, const Options& given);
 
-// Option `KIND_weight`, in 0 ... 1000.
-std::uint64_t read_weight(const Options& options, const std::string& kind, std::uint64_t fallback);
-// Option `NAME_weight` of every kind, in 0 ... 1000. Throws UsageError when all are 0.
-std::vector<KindWeight> read_weights(const Options& options, std::vector<KindWeight> fallbacks);
+// Option `KIND_weight`.
+std::uint64_t read_weight(const DeclaredOptions& options, const std::string& kind);
+// That of each kind. Throws UsageError when all are 0.
+std::vector<KindWeight> read_weights(const DeclaredOptions& options,
+                                     std::initializer_list<const char*> kinds);
 // Requires that not all weights are 0.
 const std::string& draw_kind(const std::vector<KindWeight>& kinds, Random& random);
 
 // Option `promise`: "eventual" or "linearizable".
 Promise read_promise(const Options& options, Promise fallback);
 // Option `quiet_ms`: how long replicas are left alone between healing and the final reads.
-Duration read_quiet(const Options& options);
+Duration read_quiet(const DeclaredOptions& options);
 // Option `final_reads`: whether there are any.
 bool read_final_reads(const Options& options);
 

@@ -16,12 +16,10 @@ struct QueueOptions {
   bool is_drained = true;
 };
 
-QueueOptions read_queue_options(const Options& options) {
-  expect_workload_options(options, {"at_least_once", "enqueue_weight", "dequeue_weight", "quiet_ms",
-                                    "drain", "final_reads"});
-  return {read_weights(options, {{"enqueue", 1}, {"dequeue", 1}}),
-          options.boolean("at_least_once", false), read_quiet(options),
-          options.boolean("drain", true) && read_final_reads(options)};
+QueueOptions read_queue_options(const Options& given) {
+  const DeclaredOptions options = options_of_workload("queue", given);
+  return {read_weights(options, {"enqueue", "dequeue"}), options.boolean("at_least_once"),
+          read_quiet(options), options.boolean("drain") && read_final_reads(options)};
 }
 
 GeneratorPtr queue_load(const std::vector<KindWeight>& kinds) {

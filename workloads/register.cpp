@@ -12,19 +12,16 @@ namespace {
 
 constexpr std::int64_t missing_key = static_cast<std::int64_t>(ErrorCode::key_does_not_exist);
 
-RegisterLoadOptions read_register_options(const Options& options, int clients) {
-  expect_workload_options(
-      options, {"keys", "operations_per_key", "distinct", "values", "read_weight", "write_weight",
-                "cas_weight", "readers", "final_reads"});
+RegisterLoadOptions read_register_options(const Options& given, int clients) {
+  const DeclaredOptions options = options_of_workload("register", given);
   RegisterLoadOptions load;
-  load.keys = static_cast<int>(options.integer("keys", load.keys, 1, 1'000));
-  load.operations_per_key = static_cast<int>(
-      options.integer("operations_per_key", load.operations_per_key, 1, 1'000'000));
-  load.distinct = options.boolean("distinct", load.distinct);
-  load.values = options.integer("values", load.values, 1, 1'000'000);
-  load.read_weight = read_weight(options, "read", load.read_weight);
-  load.write_weight = read_weight(options, "write", load.write_weight);
-  load.cas_weight = read_weight(options, "cas", load.cas_weight);
+  load.keys = options.small_integer("keys");
+  load.operations_per_key = options.small_integer("operations_per_key");
+  load.distinct = options.boolean("distinct");
+  load.values = options.integer("values");
+  load.read_weight = read_weight(options, "read");
+  load.write_weight = read_weight(options, "write");
+  load.cas_weight = read_weight(options, "cas");
   if (load.read_weight + load.write_weight + load.cas_weight == 0) {
     throw options.error("read_weight", "all weights are 0, so there is nothing to do",
                         "give read_weight, write_weight or cas_weight a value above 0");

@@ -39,11 +39,11 @@ WorkloadMaker read_register_workload(const RunPlan& plan);
 // Implemented in register_load.cpp.
 
 struct RegisterLoadOptions {
-  int keys = 5;  // live at a time
-  int operations_per_key = 250;
+  int keys = 0;  // live at a time
+  int operations_per_key = 0;
   bool distinct = true;     // every write and cas to a key carries a new value
-  std::int64_t values = 5;  // when not distinct: drawn from 1 ... values
-  std::uint64_t read_weight = 1, write_weight = 2, cas_weight = 1;  // of who does not only read
+  std::int64_t values = 0;  // when not distinct: drawn from 1 ... values
+  std::uint64_t read_weight = 0, write_weight = 0, cas_weight = 0;  // of who does not only read
   int readers = 0;  // workers 0 ... readers - 1 only read
   // In a long run, a retired key is read once more after this long, before it may be dropped.
   Duration reread_after{};

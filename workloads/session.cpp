@@ -9,11 +9,11 @@
 namespace faultrig {
 namespace {
 
-SessionLoadOptions read_session_options(const Options& options) {
-  expect_workload_options(options, {"pairs", "reads_again", "final_reads"});
+SessionLoadOptions read_session_options(const Options& given) {
+  const DeclaredOptions options = options_of_workload("session", given);
   SessionLoadOptions load;
-  load.pairs = static_cast<int>(options.integer("pairs", load.pairs, 1, 1'000));
-  load.reads_again = static_cast<int>(options.integer("reads_again", load.reads_again, 1, 100));
+  load.pairs = options.small_integer("pairs");
+  load.reads_again = options.small_integer("reads_again");
   return load;
 }
 

@@ -26,11 +26,10 @@ struct SetOptions {
   const std::string& add() const { return kinds.front().f; }
 };
 
-SetOptions read_set_options(const Options& options) {
-  expect_workload_options(options, {"bodies", "consistency", "promise", "add_weight", "read_weight",
-                                    "quiet_ms", "final_reads", "whole_reads", "within_ms"});
+SetOptions read_set_options(const Options& given) {
+  const DeclaredOptions options = options_of_workload("set", given);
   SetOptions set;
-  const std::string bodies = options.text("bodies", "g-set");
+  const std::string bodies = options.text("bodies");
   if (bodies != "g-set" && bodies != "broadcast") {
     throw options.error("bodies", "unknown value for bodies: `" + bodies + "`",
                         "write g-set or broadcast");
@@ -38,11 +37,11 @@ SetOptions read_set_options(const Options& options) {
   set.is_broadcast = bodies == "broadcast";
   set.promise = read_promise(options, Promise::eventual);
   set.quiet = read_quiet(options);
-  set.within = options.milliseconds("within_ms", {}, {}, std::chrono::minutes(10));
+  set.within = options.milliseconds("within_ms");
   set.has_final_reads = read_final_reads(options);
-  set.whole_reads = options.boolean("whole_reads", true);
+  set.whole_reads = options.boolean("whole_reads");
   set.may_lag = set.promise == Promise::eventual && !options.has("quiet_ms");
-  set.kinds = read_weights(options, {{"add", 19}, {"read", 1}});
+  set.kinds = read_weights(options, {"add", "read"});
   if (set.is_broadcast) set.kinds.front().f = "broadcast";
   return set;
 }

@@ -10,20 +10,19 @@
 #include "checkers/invariants/shown.hpp"
 #include "harness/generators/run_facts.hpp"
 #include "harness/random.hpp"
+#include "workloads/workload_keys.hpp"
 
 namespace faultrig {
 namespace {
 
 std::optional<Bursts> read_bursts(const Options& options) {
-  using std::chrono::milliseconds;
-  const std::string load = options.text("load", "steady");
+  const Key& keys = declared::any_workload();
+  const std::string load = keys.at("load").text(options);
   if (load != "steady" && load != "bursts") {
     throw options.error("load", fmt::format("unknown load `{}`", load), "write steady or bursts");
   }
-  Bursts bursts;
-  bursts.max_size = options.integer("burst_size", bursts.max_size, 1, 1'000'000);
-  bursts.max_silence = options.milliseconds("silence_ms", bursts.max_silence, milliseconds(1),
-                                            milliseconds(3'600'000));
+  const Bursts bursts{keys.at("burst_size").integer(options),
+                      keys.at("silence_ms").milliseconds(options)};
   return load == "bursts" ? std::optional(bursts) : std::nullopt;
 }
 

@@ -30,9 +30,9 @@ namespace faultrig {
 
 struct TransactionLoadOptions {
   const char* write = "append";            // or "w"
-  std::int64_t keys = 10;                  // live at a time
-  std::int64_t shortest = 1, longest = 4;  // how many reads and writes a transaction has
-  std::int64_t writes_per_key = 32;
+  std::int64_t keys = 0;                   // live at a time
+  std::int64_t shortest = 0, longest = 0;  // how many reads and writes a transaction has
+  std::int64_t writes_per_key = 0;
   bool is_uniform = false;  // else each live key is drawn half as often as the one before
 };
 
@@ -52,17 +52,16 @@ GeneratorPtr transaction_final_reads(std::shared_ptr<const TransactionKeys> used
 
 namespace {
 
-TransactionLoadOptions read_load_options(const Options& options, const char* write) {
-  expect_workload_options(options, {"keys", "min_length", "max_length", "writes_per_key",
-                                    "distribution", "final_reads"});
+TransactionLoadOptions read_load_options(const Options& given, const char* write) {
+  const DeclaredOptions options = options_of_workload("txn", given);
   TransactionLoadOptions load;
   load.write = write;
-  load.keys = options.integer("keys", load.keys, 1, 10'000);
-  load.longest = options.integer("max_length", load.longest, 1, 1'000);
-  load.shortest =
-      options.integer("min_length", std::min(load.shortest, load.longest), 1, load.longest);
-  load.writes_per_key = options.integer("writes_per_key", load.writes_per_key, 1, 100'000);
-  const std::string distribution = options.text("distribution", "exponential");
+  load.keys = options.integer("keys");
+  load.longest = options.integer("max_length");
+  load.shortest = options.integer("min_length", options.key("min_length").fallback.as_integer(), 1,
+                                  load.longest);
+  load.writes_per_key = options.integer("writes_per_key");
+  const std::string distribution = options.text("distribution");
   if (distribution != "exponential" && distribution != "uniform") {
     throw options.error("distribution", fmt::format("unknown distribution `{}`", distribution),
                         "write exponential or uniform");
@@ -313,7 +312,7 @@ GeneratorPtr transaction_final_reads(std::shared_ptr<const TransactionKeys> used
 }
 
 WorkloadMaker read_predicate_workload(const RunPlan& plan) {
-  expect_workload_options(plan.workload_options, {"final_reads"});
+  options_of_workload("predicate", plan.workload_options);  // it has none of its own
   return [has_final_reads = read_final_reads(plan.workload_options),
           level = isolation_level_of(plan), settings = read_workload_settings(plan, {"txn"})] {
     Workload workload;

@@ -10,9 +10,9 @@ namespace faultrig {
 namespace {
 
 // How many ids each client asks for in the end.
-std::int64_t read_final_ids(const Options& options) {
-  expect_workload_options(options, {"final_ids", "final_reads"});
-  return read_final_reads(options) ? options.integer("final_ids", 10, 0, 10'000) : 0;
+std::int64_t read_final_ids(const Options& given) {
+  const DeclaredOptions options = options_of_workload("unique_ids", given);
+  return read_final_reads(options) ? options.integer("final_ids") : 0;
 }
 
 }  // namespace

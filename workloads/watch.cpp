@@ -129,16 +129,10 @@ OperationSpec draw_watch_operation(const WatchOptions& options, const KnownRevis
 }  // namespace
 
 WorkloadMaker read_watch_workload(const RunPlan& plan) {
-  const Options& options = plan.workload_options;
-  expect_workload_options(
-      options, {"keys", "watch_ms", "put_weight", "delete_weight", "txn_weight", "range_weight",
-                "watch_weight", "compact_weight", "final_reads"});
+  const DeclaredOptions options = options_of_workload("watch", plan.workload_options);
   const WatchOptions watch{
-      read_weights(
-          options,
-          {{"put", 12}, {"delete", 4}, {"txn", 8}, {"range", 12}, {"watch", 3}, {"compact", 1}}),
-      options.integer("keys", 5, 1, 1'000), options.integer("watch_ms", 200, 1, 60'000),
-      read_final_reads(options)};
+      read_weights(options, {"put", "delete", "txn", "range", "watch", "compact"}),
+      options.integer("keys"), options.integer("watch_ms"), read_final_reads(options)};
   return [watch, settings = read_workload_settings(plan, {})] {
     const auto known = std::make_shared<KnownRevisions>();
     const auto step = [watch, known](std::int64_t& next_value, const GeneratorContext& context) {

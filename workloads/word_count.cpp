@@ -33,10 +33,8 @@ Completion WordCountCodec::reply(const Invocation& invocation, const Value& body
 }
 
 WorkloadMaker read_word_count_workload(const RunPlan& plan) {
-  const Options& options = plan.workload_options;
-  expect_workload_options(options, {"words", "vocabulary", "final_reads"});
-  return [words = options.integer("words", 60, 1, 100'000),
-          vocabulary = options.integer("vocabulary", 12, 1, 100'000),
+  const DeclaredOptions options = options_of_workload("word_count", plan.workload_options);
+  return [words = options.integer("words"), vocabulary = options.integer("vocabulary"),
           has_final_reads = read_final_reads(options),
           settings = read_workload_settings(plan, {"count"})] {
     Workload workload;

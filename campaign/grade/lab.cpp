@@ -9,10 +9,12 @@
 #include <string>
 #include <vector>
 
+#include "campaign/grade/lab_keys.hpp"
 #include "campaign/seeds.hpp"
 #include "checkers/history/text_lines.hpp"
 #include "checkers/strings.hpp"
 #include "harness/errors.hpp"
+#include "harness/plan/keys/declared_options.hpp"
 #include "harness/plan/plan.hpp"
 #include "harness/plan/plan_fields.hpp"
 #include "harness/plan/plan_tables.hpp"
@@ -24,8 +26,7 @@ namespace faultrig {
 // The plan of an item: the tables of its lab, and over them its own. What is wrong is refused with
 // its place in lab.toml.
 
-// The tables of a plan that a lab and its items may have.
-const std::vector<std::string>& plan_tables_of_labs();
+using declared::plan_tables_of_labs;
 
 struct LabSchedule {
   RunPlan plan;       // simulated, without target and seed
@@ -115,8 +116,10 @@ RunPlan plan_of(const std::vector<const TomlTable*>& parts, const std::string& f
   return read_plan(plan, file);
 }
 
-constexpr std::array guarantee_words = {"works",    "safe",      "durable",
-                                        "recovers", "efficient", "finds"};
+// In the order of the enumeration.
+const std::vector<std::string>& guarantee_words() {
+  return declared::program_item().at("guarantee").choices;
+}
 
 // How many percent of the requests, when nothing else is said: a program that serves nobody breaks
 // no promise.
@@ -150,9 +153,8 @@ std::string read_name(const Options& options, const char* key, const char* examp
 }
 
 // The kit finds the student's code in the tree, and builds it together with its own.
-LabProgram read_mit_program(const Options& options) {
-  options.expect_only({"kit", "service"});
-  const std::vector<std::string> services = {"kvsrv", "raft", "kv", "shardkv"};
+LabProgram read_mit_program(const DeclaredOptions& options) {
+  const std::vector<std::string>& services = options.key("service").choices;
   const std::string service = required(options, "service", "\"raft\"");
   if (std::ranges::count(services, service) == 0) {
     throw options.error("service", fmt::format("the kit `mit` has no service `{}`", service),
@@ -161,19 +163,18 @@ LabProgram read_mit_program(const Options& options) {
   return {"raft.go", mit_kit, {"go", "build", service}, {"./node.bin"}, false};
 }
 
-LabProgram read_program(const Options& options) {
-  if (options.text("kit", "") == mit_kit) return read_mit_program(options);
-  options.expect_only({"file", "kit", "build", "command", "threads"});
+LabProgram read_program(const Options& given) {
+  if (given.text("kit", "") == mit_kit) return read_mit_program({given, declared::mit_program()});
+  const DeclaredOptions options(given, declared::own_program());
   LabProgram program{required(options, "file", "\"register.py\""), options.text("kit", ""),
                      options.texts("build", {}), options.texts("command", {}),
-                     options.boolean("threads", false)};
+                     options.boolean("threads")};
   if (!program.command.empty()) return program;
   throw options.error("command", "`program.command` is missing: it specifies how to start a node",
                       "for example command = [\"python3\", \"register.py\"]");
 }
 
-TestedTarget read_tests(const Options& options) {
-  options.expect_only({"target", "file"});
+TestedTarget read_tests(const DeclaredOptions& options) {
   TestedTarget tests{required(options, "target", "\"raft_kv\""),
                      required(options, "file", "\"plan.toml\"")};
   if (has_file_ending(tests.file, ".toml") || has_file_ending(tests.file, ".lua")) return tests;
@@ -181,17 +182,12 @@ TestedTarget read_tests(const Options& options) {
                       "students' tests must be a plan (plan.toml) or a model (model.lua)");
 }
 
-Confinement read_limits(const Options& options) {
-  options.expect_only({"processes", "memory_mb", "cpu_s", "disk_mb", "sent_mb"});
-  Confinement limits;
-  const auto read = [&](const char* key, int& value, int low) {
-    value = static_cast<int>(options.integer(key, value, low, 1'000'000));
-  };
-  read("processes", limits.processes, 1);
-  read("memory_mb", limits.memory_mb, 16);
-  read("cpu_s", limits.cpu_s, 1);
-  read("disk_mb", limits.disk_mb, 1);
-  return limits;
+void read_limits(const DeclaredOptions& options, Lab& lab) {
+  lab.limits.processes = options.small_integer("processes");
+  lab.limits.memory_mb = options.small_integer("memory_mb");
+  lab.limits.cpu_s = options.small_integer("cpu_s");
+  lab.limits.disk_mb = options.small_integer("disk_mb");
+  lab.sent_mb = options.small_integer("sent_mb");
 }
 
 Guarantee read_guarantee(const Options& item, bool is_of_tests) {
@@ -201,17 +197,16 @@ Guarantee read_guarantee(const Options& item, bool is_of_tests) {
                      "remove `guarantee`");
   }
   const std::string word = required(item, "guarantee", "\"safe\"");
-  const auto found = std::find(guarantee_words.begin(), guarantee_words.end(), word);
-  if (found != guarantee_words.end()) {
-    return static_cast<Guarantee>(found - guarantee_words.begin());
-  }
+  const std::vector<std::string>& known = guarantee_words();
+  const auto found = std::ranges::find(known, word);
+  if (found != known.end()) return static_cast<Guarantee>(found - known.begin());
   throw item.error("guarantee", fmt::format("unknown guarantee `{}`", word),
-                   did_you_mean(word, {guarantee_words.begin(), guarantee_words.end()}));
+                   did_you_mean(word, known));
 }
 
-std::string read_visibility(const Options& item) {
-  const std::vector<std::string> known = {"visible", "hidden", "after_due_date", "after_published"};
-  std::string word = item.text("visibility", "visible");
+std::string read_visibility(const DeclaredOptions& item) {
+  const std::vector<std::string>& known = item.key("visibility").choices;
+  std::string word = item.text("visibility");
   if (strings::is_among(word, known)) return word;
   throw item.error("visibility", fmt::format("`item.visibility` is \"{}\"", word),
                    did_you_mean(word, known));
@@ -243,34 +238,25 @@ std::string grading_inputs(const TomlTable& item, const TomlTable& root) {
 
 LabItem read_item(const TomlTable& table, const TomlTable& root, const std::string& file,
                   bool is_of_tests) {
-  const Options& options = table.options;
-  const std::vector<std::string>& plans = plan_tables_of_labs();
-  std::vector<std::string> keys = {"id",         "title",    "guarantee", "points", "hint",
-                                   "visibility", "answered", "messages",  "needs",  "logs",
-                                   "succeeded",  "disk_kb",  "arguments"};
-  if (is_of_tests) keys = {"id", "title", "points", "hint", "visibility", "bug"};
-  keys.insert(keys.end(), plans.begin(), plans.end());
-  keys.insert(keys.end(), {"schedule", "schedules"});
-  options.expect_only(keys);
-  std::vector<std::string> tables = plans;
-  tables.emplace_back("schedule");
-  table.expect_only_tables(tables);
+  const Key& own = is_of_tests ? declared::test_item() : declared::program_item();
+  table.options.expect_only(own.names());
+  const DeclaredOptions options(table, declared::lab().at("item"));
   LabItem item;
   item.id = read_name(options, "id", "\"partition\"");
   item.title = options.text("title", item.id);
   item.guarantee = read_guarantee(options, is_of_tests);
-  item.points = static_cast<int>(options.integer("points", 0, 0, 10'000));
+  item.points = options.small_integer("points");
   item.hint = options.text("hint", "");
   item.visibility = read_visibility(options);
-  item.answered =
-      static_cast<int>(options.integer("answered", default_answers(item.guarantee), 0, 100));
-  item.messages = static_cast<int>(options.integer("messages", 0, 0, 1'000'000));
-  item.succeeded = static_cast<int>(options.integer("succeeded", 0, 0, 100));
-  item.disk_kb = static_cast<int>(options.integer("disk_kb", 0, 0, 1'000'000));
+  item.answered = static_cast<int>(options.integer("answered", default_answers(item.guarantee)));
+  item.messages = options.small_integer("messages");
+  item.succeeded = options.small_integer("succeeded");
+  item.disk_kb = options.small_integer("disk_kb");
   item.needs = options.texts("needs", {});
   item.logs = options.texts("logs", {});
   item.arguments = options.texts("arguments", {});
-  item.crashes_fail = root.table("lab").options.boolean("crashes_fail", false);
+  item.crashes_fail =
+      declared::lab().at("lab").at("crashes_fail").boolean(root.table("lab").options);
   if (is_of_tests) item.bug = required(options, "bug", "\"raft-no-fsync\"");
   if (item.guarantee == Guarantee::efficient && item.messages == 0) {
     throw options.error("messages",
@@ -320,8 +306,7 @@ void check_needs(const std::vector<LabItem>& items, const TomlTable& root) {
   }
 }
 
-LabMistake read_mistake(const Options& options, const Lab& lab) {
-  options.expect_only({"finding", "items", "says"});
+LabMistake read_mistake(const DeclaredOptions& options, const Lab& lab) {
   LabMistake mistake{required(options, "finding", "\"stale read\""), options.texts("items", {}),
                      required(options, "says", "\"A read must ask a majority.\"")};
   options.place("items").blame([&] {
@@ -344,21 +329,17 @@ std::vector<std::uint64_t> read_lab_seeds(const Options& options) {
 std::vector<std::uint64_t> hidden_seeds(std::string_view toml, const std::string& folder) {
   if (toml.empty()) return {};
   const TomlTable root = read_toml(toml, (std::filesystem::path(folder) / "hidden.toml").string());
-  root.expect_only_tables({});
-  root.options.expect_only({"seeds"});
-  return read_lab_seeds(root.options);
+  return read_lab_seeds(DeclaredOptions(root, declared::hidden_seeds()));
 }
 
-void read_lab_head(const Options& head, Lab& lab) {
-  head.expect_only({"name", "title", "seeds", "time_limit", "packages", "leader", "machine_seeds",
-                    "requests", "include", "crashes_fail"});
+void read_lab_head(const DeclaredOptions& head, Lab& lab) {
   lab.name = read_name(head, "name", "\"register\"");
   lab.title = head.text("title", lab.name);
   lab.seeds = read_lab_seeds(head);
   lab.public_seeds = lab.seeds.size();
-  lab.machine_seeds = static_cast<std::size_t>(head.integer("machine_seeds", 4, 1, 10'000));
+  lab.machine_seeds = static_cast<std::size_t>(head.integer("machine_seeds"));
   lab.time_limit = head.place("time_limit").blame([&] {
-    return parse_duration(head.text("time_limit", "8m"), "time_limit");
+    return parse_duration(head.text("time_limit"), "time_limit");
   });
   lab.packages = head.texts("packages", {});
   lab.requests = head.texts("requests", {});
@@ -375,8 +356,8 @@ void include_schedules(TomlTable& root, const std::string& folder) {
                      "to share a file between labs, link to it");
   }
   const TomlTable shared = read_toml(read_file(folder / name), (folder / name).string());
-  shared.expect_only_tables({"schedule"});
-  shared.options.expect_only({"schedule"});
+  shared.expect_only_tables(declared::included_schedules().table_names());
+  shared.options.expect_only(declared::included_schedules().names());
   const auto& schedules = shared.table("schedule").tables;
   root.tables["schedule"].tables.insert(schedules.begin(), schedules.end());
 }
@@ -391,11 +372,6 @@ void check_arguments(const Lab& lab, const TomlTable& root) {
 }
 
 }  // namespace
-
-const std::vector<std::string>& plan_tables_of_labs() {
-  static const std::vector<std::string> names = {"run", "workload", "nemesis", "sim", "check"};
-  return names;
-}
 
 std::vector<const TomlTable*> named_schedules(const TomlTable& lab, const TomlTable& item) {
   const TomlTable& all = lab.table("schedule");
@@ -434,8 +410,7 @@ std::vector<const TomlTable*> variants_for(const TomlTable& lab, const TomlTable
 
 std::vector<LabSchedule> schedules_of_item(const TomlTable& lab, const TomlTable& item,
                                            const std::string& file) {
-  std::vector<std::string> keys = plan_tables_of_labs();
-  keys.emplace_back("tells");
+  std::vector<std::string> keys = declared::lab().at("item").at("schedule").names();
   const std::vector<const TomlTable*> variants = variants_for(lab, item);
   std::vector<LabSchedule> schedules;
   const auto add = [&](const TomlTable& schedule, const std::string& name) {
@@ -449,7 +424,7 @@ std::vector<LabSchedule> schedules_of_item(const TomlTable& lab, const TomlTable
                          scenario, std::ranges::count(variants, &schedule) > 0});
   };
   for (const TomlTable& own : item.list("schedule")) add(own, "");
-  keys.emplace_back("variant_of");
+  keys = declared::lab().at("schedule").names();
   const std::vector<std::string> names = item.options.texts("schedules", {});
   const std::vector<const TomlTable*> named = named_schedules(lab, item);
   for (std::size_t i = 0; i < named.size(); ++i) add(*named[i], names[i]);
@@ -459,7 +434,7 @@ std::vector<LabSchedule> schedules_of_item(const TomlTable& lab, const TomlTable
 }
 
 std::string_view to_string(Guarantee guarantee) {
-  return guarantee_words.at(static_cast<std::size_t>(guarantee));
+  return guarantee_words().at(static_cast<std::size_t>(guarantee));
 }
 
 std::size_t turn_of(std::uint64_t seed, std::size_t plans, std::size_t variants) {
@@ -485,24 +460,22 @@ const LabItem& find_item(const Lab& lab, const std::string& id) {
 Lab read_lab(std::string_view toml, const std::string& folder, std::string_view hidden) {
   const std::string file = (std::filesystem::path(folder) / "lab.toml").string();
   TomlTable root = read_toml(toml, file);
-  std::vector<std::string> tables = plan_tables_of_labs();
-  tables.insert(tables.end(), {"lab", "limits", "program", "tests", "item", "schedule", "mistake"});
-  root.expect_only_tables(tables);
-  root.options.expect_only(tables);
+  const Key& keys = declared::lab();
+  root.expect_only_tables(keys.table_names());
+  root.options.expect_only(keys.names());
   if (!root.tables.contains("lab")) {
     throw UsageError("the table [lab] is missing", "it must contain at least name = \"...\"", file,
                      1, 1);
   }
   Lab lab;
   lab.folder = folder;
-  read_lab_head(root.table("lab").plain(), lab);
+  read_lab_head(plain_table(root, keys, "lab"), lab);
   include_schedules(root, folder);
   const std::vector<std::uint64_t> more = hidden_seeds(hidden, folder);
   lab.seeds.insert(lab.seeds.end(), more.begin(), more.end());
-  lab.limits = read_limits(root.table("limits").plain());
-  lab.sent_mb = static_cast<int>(root.table("limits").options.integer("sent_mb", 0, 1, 1'000'000));
+  read_limits(plain_table(root, keys, "limits"), lab);
   if (root.tables.contains("tests") || root.options.has("tests")) {
-    lab.tests = read_tests(root.table("tests").plain());
+    lab.tests = read_tests(plain_table(root, keys, "tests"));
   }
   for (const TomlTable& program : root.list("program")) {
     lab.programs.push_back(read_program(program.plain()));
@@ -514,7 +487,7 @@ Lab read_lab(std::string_view toml, const std::string& folder, std::string_view 
   check_needs(lab.items, root);
   add_needed(lab.items);
   for (const TomlTable& mistake : root.list("mistake")) {
-    lab.mistakes.push_back(read_mistake(mistake.plain(), lab));
+    lab.mistakes.push_back(read_mistake({mistake.plain(), keys.at("mistake")}, lab));
   }
   if (lab.programs.empty() == !lab.tests.has_value() || lab.items.empty()) {
     throw UsageError(lab.items.empty()

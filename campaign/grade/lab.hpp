@@ -1,26 +1,10 @@
-// A lab: what students are to build, by which items it is graded, and what each is worth. A folder
-// with lab.toml:
+// A lab: what students are to build, by which items it is graded, and what each is worth. It is a
+// folder with lab.toml, whose keys are declared in lab_keys.cpp.
 //
-//   [lab]       name title seeds time_limit packages leader machine_seeds include crashes_fail
-//   [[program]] file kit build command threads   the first whose file is among the work is how it
-//               runs; one with threads goes first when its kit is there, too
-//               kit = "mit" and service, for a tree of MIT's labs
-//   [limits]    processes memory_mb cpu_s disk_mb sent_mb
-//   [run] [workload] [nemesis] [sim] [check]   as in a plan, for all items
-//   [[item]]    id title guarantee points hint visibility answered succeeded messages disk_kb needs
-//               logs arguments schedules, and the same tables as [item.run] ...: their keys win
-//   [[item.schedule]]   tells, and the same tables once more: seeds take turns among the schedules
-//   [schedule.NAME]     the same, for all items that name it in `schedules`. One with variant_of is
-//               laid over that schedule, and is run for programs with which that one never occurs
-//   [[mistake]] finding items says       in plain words for who loses an item so
-//
-// Where students hand in tests and no program, [tests] takes the place of [[program]]:
-//
-//   [tests]     target file              a plan (.toml) or a model (.lua), for that target
-//   [[item]]    bug = "NAME"             planted there, to be found (students_tests.hpp)
-//
-// hidden.toml beside it has more `seeds`, which students do not get. Solutions, right and wrong,
-// are in solutions.toml (solutions.hpp).
+// An item's plan is the lab's plan tables, overlaid with the item's and then with a schedule's.
+// Where students hand in tests and no program, [tests] takes the place of [[program]]
+// (students_tests.hpp). hidden.toml has more seeds, which students do not get. Solutions, right and
+// wrong, are in solutions.toml (solutions.hpp).
 #pragma once
 
 #include <chrono>

@@ -6,8 +6,10 @@
 #include <algorithm>
 #include <iterator>
 
+#include "campaign/grade/lab_keys.hpp"
 #include "checkers/strings.hpp"
 #include "harness/errors.hpp"
+#include "harness/plan/keys/declared_options.hpp"
 #include "harness/plan/plan.hpp"
 #include "harness/plan/toml_reader.hpp"
 #include "harness/store.hpp"
@@ -28,9 +30,7 @@ TextChange read_change(const Options& options) {
 }
 
 LabSolution read_solution(const TomlTable& table, const std::vector<std::string>& items) {
-  const Options& options = table.options;
-  table.expect_only_tables({"change"});
-  options.expect_only({"name", "folder", "replace", "by", "loses", "change"});
+  const DeclaredOptions options(table, declared::solutions().at("solution"));
   LabSolution solution;
   solution.file = options.place().file;
   solution.line = options.place().line;
@@ -41,8 +41,7 @@ LabSolution read_solution(const TomlTable& table, const std::vector<std::string>
   solution.folder = options.text("folder", solution.name);
   if (options.has("replace")) solution.changes.push_back(read_change(options));
   for (const TomlTable& change : table.list("change")) {
-    change.plain().expect_only({"replace", "by"});
-    solution.changes.push_back(read_change(change.plain()));
+    solution.changes.push_back(read_change(DeclaredOptions(change.plain(), options.key("change"))));
   }
   solution.loses = options.texts("loses", {});
   for (const std::string& id : solution.loses) {
@@ -55,7 +54,7 @@ LabSolution read_solution(const TomlTable& table, const std::vector<std::string>
 
 std::vector<LabSolution> solutions_in(const TomlTable& root,
                                       const std::vector<std::string>& items) {
-  root.expect_only_tables({"solution"});
+  root.expect_only_tables(declared::solutions().table_names());
   std::vector<LabSolution> solutions;
   for (const TomlTable& one : root.list("solution")) {
     solutions.push_back(read_solution(one, items));
@@ -72,7 +71,7 @@ std::vector<LabSolution> included_solutions(const Options& head, const std::stri
     throw head.error("include", fmt::format("there is no file `{}`", other.string()));
   }
   const TomlTable root = read_toml(read_file(other), other.string());
-  root.options.expect_only({"solution"});
+  root.options.expect_only(declared::included_solutions().names());
   return solutions_in(root, items);
 }
 
@@ -87,7 +86,7 @@ bool is_lost(const Grade& grade, const std::string& id) {
 std::vector<LabSolution> read_solutions(std::string_view toml, const std::string& file,
                                         const std::vector<std::string>& items) {
   const TomlTable root = read_toml(toml, file);
-  root.options.expect_only({"solution", "include"});
+  root.options.expect_only(declared::solutions().names());
   std::vector<LabSolution> solutions = solutions_in(root, items);
   std::ranges::move(included_solutions(root.options, file, items), std::back_inserter(solutions));
   if (solutions.empty()) {

@@ -5,8 +5,10 @@
 #include <map>
 #include <set>
 
+#include "campaign/suite/suite_keys.hpp"
 #include "checkers/history/whole.hpp"
 #include "harness/backend_traits.hpp"
+#include "harness/plan/keys/declared_options.hpp"
 #include "harness/plan/toml_reader.hpp"
 
 namespace faultrig {
@@ -31,12 +33,10 @@ std::uint64_t kept_number(const Options& entry) {
 
 std::vector<KeptSeed> read_kept_seeds(std::string_view toml, const std::string& file) {
   const TomlTable root = read_toml(toml, file);
-  root.expect_only_tables({"seed"});
-  root.options.expect_only({"seed"});
+  const DeclaredOptions file_options(root, declared::kept_seeds());
   std::vector<KeptSeed> seeds;
   for (const TomlTable& entry : root.list("seed")) {
-    const Options& options = entry.plain();
-    options.expect_only({"cell", "seed", "found", "image"});
+    const DeclaredOptions options(entry.plain(), file_options.key("seed"));
     seeds.push_back({options.text("cell", ""), kept_number(options), options.text("image", "")});
   }
   return seeds;

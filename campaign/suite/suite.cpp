@@ -10,9 +10,11 @@
 #include <tuple>
 
 #include "campaign/seeds.hpp"
+#include "campaign/suite/suite_keys.hpp"
 #include "checkers/history/json.hpp"
 #include "checkers/strings.hpp"
 #include "harness/node/hashing.hpp"
+#include "harness/plan/keys/declared_options.hpp"
 #include "harness/plan/plan.hpp"
 #include "harness/plan/plan_fields.hpp"
 #include "harness/plan/spellings.hpp"
@@ -42,7 +44,7 @@ TomlTable overlaid(TomlTable below, const TomlTable& above, Tables inner = Table
 // [run], with the keys of [check] and with a plan's other tables, as if they were written in it.
 TomlTable run_table_of(const TomlTable& parent) {
   TomlTable run = parent.table("run");
-  for (const std::string& name : with_plan_tables({})) {
+  for (const std::string& name : declared::plan_tables_of_suites()) {
     const TomlTable& table = parent.table(name);
     if (table.line == 0) continue;
     if (run.line == 0) run.line = table.line;
@@ -80,21 +82,16 @@ std::vector<TomlTable> matrices_of(const TomlTable& root, const TomlTable& profi
   return all;
 }
 
-bool passes(const Options& gate, const std::string& key, bool usual) {
-  const std::string word = gate.text(key, usual ? "pass" : "fail");
+bool passes(const DeclaredOptions& gate, const std::string& key) {
+  const std::string word = gate.text(key);
   if (word == "pass" || word == "fail") return word == "pass";
   throw gate.error(key, fmt::format("`gate.{}` is \"{}\"", key, word),
                    "write \"pass\" or \"fail\"");
 }
 
-Gate read_gate(const Options& options) {
-  options.expect_only({"unknown", "environment", "missing_anomaly", "not_run", "least_operations",
-                       "least_faults", "least_updates_under_faults"});
-  const Gate usual;
-  return {passes(options, "unknown", usual.unknown_passes),
-          passes(options, "environment", usual.environment_passes),
-          passes(options, "missing_anomaly", usual.missing_anomaly_passes),
-          passes(options, "not_run", usual.not_run_passes)};
+Gate read_gate(const DeclaredOptions& options) {
+  return {passes(options, "unknown"), passes(options, "environment"),
+          passes(options, "missing_anomaly"), passes(options, "not_run")};
 }
 
 std::optional<std::chrono::milliseconds> read_budget(const Options& profile) {
@@ -104,8 +101,7 @@ std::optional<std::chrono::milliseconds> read_budget(const Options& profile) {
 }
 
 void read_head(const TomlTable& root, Suite& suite) {
-  const Options& head = root.table("suite").plain();
-  head.expect_only({"name", "profile"});
+  const DeclaredOptions head = plain_table(root, declared::suite(), "suite");
   suite.name = head.text("name", std::filesystem::path(suite.file).stem().string());
   if (suite.profile.empty()) suite.profile = head.text("profile", "");
   if (!head.has("name")) {
@@ -131,16 +127,7 @@ void refuse_twins(const Suite& suite) {
 
 using Texts = std::vector<std::string>;
 
-const Texts floor_keys = {"least_operations", "least_faults", "least_updates_under_faults"};
-const Texts expectation_keys = {"expect", "attempts", "quarantine", "until"};
-
-constexpr std::int64_t max_cell_attempts = 1000;
-
-Texts joined(std::initializer_list<Texts> lists) {
-  Texts all;
-  for (const Texts& list : lists) all.insert(all.end(), list.begin(), list.end());
-  return all;
-}
+const Key& matrix_keys() { return declared::suite().at("matrix"); }
 
 // One text, or a list of them.
 Texts one_or_more(const Options& options, const std::string& key, Texts fallback) {
@@ -191,8 +178,10 @@ Expectation read_expectation(const Options& options, Expectation expectation) {
                           "write \"valid\"");
     }
   }
-  expectation.attempts = static_cast<std::uint64_t>(options.integer(
-      "attempts", static_cast<std::int64_t>(expectation.attempts), 1, max_cell_attempts));
+  expectation.attempts = static_cast<std::uint64_t>(
+      matrix_keys()
+          .at("attempts")
+          .integer(options, static_cast<std::int64_t>(expectation.attempts)));
   if (options.has("attempts") && !expectation.is_anomaly) {
     throw options.error("attempts",
                         "`attempts` applies only to a cell that is expected to be invalid",
@@ -225,11 +214,6 @@ struct RunOptions {
   Texts bugs;
   std::vector<Secret> settings;
 };
-
-bool can_be_option(const PlanField& field) {
-  const bool is_axis = field.key == "workload" || field.key == "backend";
-  return !field.flag.empty() && !is_axis && (field.table == "run" || field.table == "check");
-}
 
 std::string axis_label(const Value& value) {
   if (value.is_string()) return value.as_string();
@@ -307,19 +291,12 @@ void add_settings(const TomlTable& table, const std::string& path, RunOptions& r
 
 RunOptions read_options(const TomlTable& table, const std::string& file,
                         const ReplacerOfKey& replacer) {
-  const Options& options = table.options;
+  const DeclaredOptions options(table, declared::suite().at("run"));
+  const Texts tables = declared::suite().at("run").table_names();
   RunOptions result;
-  Texts tables = with_plan_tables({});
-  std::erase(tables, "check");
-  table.expect_only_tables(tables);
-  Texts known = joined({{"bugs", "set"}, tables});
-  for (const PlanField& field : plan_fields) {
-    if (can_be_option(field)) known.emplace_back(field.key);
-  }
-  options.expect_only(known);
   for (const PlanField& field : plan_fields) {
     const auto given = options.entries().find(field.key);
-    if (!can_be_option(field) || given == options.entries().end()) continue;
+    if (!declared::is_cell_option(field) || given == options.entries().end()) continue;
     // Read as in a plan, so that the same is refused, at the place where it stands here.
     const Options::Entry& entry = given->second;
     Options alone(file, std::string(field.table), entry.line, entry.column);
@@ -360,7 +337,7 @@ struct NamedSeed {
   std::uint64_t round = 0;
 };
 
-std::vector<NamedSeed> seeds_axis(const Options& matrix) {
+std::vector<NamedSeed> seeds_axis(const DeclaredOptions& matrix) {
   std::vector<NamedSeed> seeds;
   for (const SeedRange& range : read_seed_ranges(matrix, "seeds", max_cells)) {
     for (const std::uint64_t seed : range.all()) {
@@ -368,7 +345,7 @@ std::vector<NamedSeed> seeds_axis(const Options& matrix) {
     }
   }
   const std::int64_t usual = matrix.has("seeds") ? 0 : 1;
-  const auto fresh = matrix.integer("fresh_seeds", usual, 0, static_cast<std::int64_t>(max_cells));
+  const auto fresh = matrix.integer("fresh_seeds", usual);
   for (std::int64_t i = 0; i < fresh; ++i) {
     const auto round = static_cast<std::uint64_t>(2 * i + 1);  // in turn with those of the file
     seeds.push_back({std::nullopt, fmt::format("fresh{}", i + 1), round});
@@ -380,10 +357,7 @@ std::vector<NamedSeed> seeds_axis(const Options& matrix) {
 class Exception {
  public:
   explicit Exception(const TomlTable& table) : options_(table.plain()) {
-    options_.expect_only(
-        joined({{"target", "plan", "workload", "faults", "backend", "seed", "cell", "skip"},
-                expectation_keys,
-                floor_keys}));
+    options_.expect_only(matrix_keys().at("except").names());
     if (options_.has("seed")) {
       const Value& seed = options_.entries().find("seed")->second.value;
       seed_ = seed.is_string() ? seed.as_string() : seed.to_string();
@@ -476,23 +450,22 @@ struct Axes {
 
 Suite read_suite(std::string_view toml, const std::string& file, const std::string& profile) {
   const TomlTable root = read_toml(toml, file, Days::as_text);
-  const std::vector<std::string> tables =
-      with_plan_tables({"suite", "run", "matrix", "gate", "profile"});
-  root.expect_only_tables(tables);
-  root.options.expect_only(tables);
+  const Key& keys = declared::suite();
+  root.expect_only_tables(keys.table_names());
+  root.options.expect_only(keys.names());
   Suite suite;
   suite.file = file;
   suite.profile = profile;
   read_head(root, suite);
   for (const auto& [name, table] : root.table("profile").tables) {
-    table.expect_only_tables(with_plan_tables({"run", "matrix", "gate"}));
-    table.options.expect_only(with_plan_tables({"budget", "run", "matrix", "gate"}));
+    table.expect_only_tables(keys.at("profile").table_names());
+    table.options.expect_only(keys.at("profile").names());
   }
   const TomlTable& chosen = chosen_profile(root, suite.profile, file);
   suite.budget = read_budget(chosen.options);
   const TomlTable run = overlaid(run_table_of(root), run_table_of(chosen), Tables::merged);
   const TomlTable gate = overlaid(root.table("gate"), chosen.table("gate"));
-  suite.gate = read_gate(gate.plain());
+  suite.gate = read_gate({gate.plain(), keys.at("gate")});
   const Floors floors = read_floors(gate.plain(), {});
   for (const TomlTable& matrix : matrices_of(root, chosen)) {
     add_cells(matrix, run, floors, !root.table("profile").tables.empty(), suite);
@@ -530,31 +503,20 @@ std::string digest_of(const Suite& suite) {
   return fmt::format("{:016x}", hash);
 }
 
-std::vector<std::string> with_plan_tables(std::vector<std::string> names) {
-  names.insert(names.end(), {"target", "client", "workload", "nemesis", "check"});
-  for (std::string& backend : shown_backend_names()) names.push_back(std::move(backend));
-  return names;
-}
-
 Floors read_floors(const Options& options, Floors floors) {
-  const auto read = [&](std::size_t key, std::uint64_t& value) {
+  const auto read = [&](const char* key, std::uint64_t& value) {
     value = static_cast<std::uint64_t>(
-        options.integer(floor_keys[key], static_cast<std::int64_t>(value), 0, INT64_MAX));
+        matrix_keys().at(key).integer(options, static_cast<std::int64_t>(value)));
   };
-  read(0, floors.operations);
-  read(1, floors.faults);
-  read(2, floors.updates_under_faults);
+  read("least_operations", floors.operations);
+  read("least_faults", floors.faults);
+  read("least_updates_under_faults", floors.updates_under_faults);
   return floors;
 }
 
 void add_cells(const TomlTable& matrix, const TomlTable& run, const Floors& floors,
                bool has_profiles, Suite& suite) {
-  matrix.expect_only_tables({"options", "except"});
-  const Options& plain = matrix.options;
-  plain.expect_only(joined({{"targets", "plans", "workloads", "faults", "backends", "options",
-                             "seeds", "fresh_seeds", "except"},
-                            expectation_keys,
-                            floor_keys}));
+  const DeclaredOptions plain(matrix, matrix_keys());
   Axes axes{axis(plain, "targets"), axis(plain, "plans"),    axis(plain, "workloads"),
             axis(plain, "faults"),  axis(plain, "backends"), options_axis(matrix, suite),
             seeds_axis(plain)};

@@ -1,13 +1,5 @@
 // A suite: its cells with what is expected of them, and the gate that makes one answer of their
-// results. Read from TOML:
-//
-//   [suite]    name profile          what it is called, and the profile that is run by default
-//   [run]      nodes duration_ms ... for all cells; keys as in a plan
-//   [matrix]   targets plans workloads faults backends options seeds fresh_seeds, and for all cells
-//              of the matrix expect quarantine until least_*; [[matrix]] for more than one
-//   [[matrix.except]]  target workload faults ... cell: which cells; skip expect quarantine ...
-//   [gate]     unknown environment not_run missing_anomaly = "pass" | "fail", and least_* for all
-//   [profile.NAME]     budget, and any of these tables: its keys win over the same ones above
+// results. The keys of its file are declared in suite_keys.cpp.
 #pragma once
 
 #include <chrono>
@@ -57,8 +49,5 @@ void add_cells(const TomlTable& matrix, const TomlTable& run, const Floors& floo
 
 // Reads least_operations, least_faults and least_updates_under_faults.
 Floors read_floors(const Options& options, Floors floors);
-
-// `names`, and the tables of a plan that a suite may have as well: [workload], [nemesis] and so on.
-std::vector<std::string> with_plan_tables(std::vector<std::string> names);
 
 }  // namespace faultrig

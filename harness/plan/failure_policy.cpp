@@ -4,6 +4,8 @@
 
 #include <stdexcept>
 
+#include "harness/plan/keys/declared_options.hpp"
+#include "harness/plan/keys/manifest_keys.hpp"
 #include "harness/plan/log_expression.hpp"
 #include "harness/plan/manifest_words.hpp"
 #include "harness/plan/toml_reader.hpp"
@@ -41,10 +43,9 @@ std::vector<std::string> read_exit_patterns(const Options& crashes) {
   return patterns;
 }
 
-CatchUpSource read_catch_up(const Options& table, const TargetManifest& manifest) {
-  table.expect_only({"log", "command", "event", "field"});
+CatchUpSource read_catch_up(const DeclaredOptions& table, const TargetManifest& manifest) {
   CatchUpSource source{read_expression(table, "log"), read_command(table, "command", manifest),
-                       table.text("event", ""), table.text("field", "index")};
+                       table.text("event", ""), table.text("field")};
   const int sources = (source.log.empty() ? 0 : 1) + (source.command.empty() ? 0 : 1) +
                       (source.event.empty() ? 0 : 1);
   if (sources != 1 && !table.entries().empty()) {
@@ -60,24 +61,24 @@ CatchUpSource read_catch_up(const Options& table, const TargetManifest& manifest
 
 }  // namespace
 
-FailurePolicy failure_policy_from(const Options& crashes, const Options& recovery) {
+FailurePolicy failure_policy_from(const Options& crash_table, const Options& recovery_table) {
   FailurePolicy policy;
-  crashes.expect_only({"allow_status", "allow_patterns", "restart", "backtrace"});
+  const DeclaredOptions crashes(crash_table, declared::manifest().at("crashes"));
   policy.allowed_statuses = read_exit_statuses(crashes);
   policy.allowed_patterns = read_exit_patterns(crashes);
-  policy.restarts = crashes.boolean("restart", true);
-  policy.prints_backtrace = crashes.boolean("backtrace", true);
-  recovery.expect_only({"check", "within", "needs_operator"});
-  policy.checks_recovery = recovery.boolean("check", true);
+  policy.restarts = crashes.boolean("restart");
+  policy.prints_backtrace = crashes.boolean("backtrace");
+  const DeclaredOptions recovery(recovery_table, declared::manifest().at("recovery"));
+  policy.checks_recovery = recovery.boolean("check");
   policy.recovery_timeout = read_length(recovery, "within", {});
-  policy.needs_operator = recovery.boolean("needs_operator", false);
+  policy.needs_operator = recovery.boolean("needs_operator");
   return policy;
 }
 
 void read_failure_policy(const TomlTable& root, TargetManifest& manifest) {
   manifest.failures =
       failure_policy_from(root.table("crashes").plain(), root.table("recovery").plain());
-  manifest.catch_up = read_catch_up(root.table("catch_up").plain(), manifest);
+  manifest.catch_up = read_catch_up(plain_table(root, declared::manifest(), "catch_up"), manifest);
 }
 
 }  // namespace faultrig

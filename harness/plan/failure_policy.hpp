@@ -30,7 +30,7 @@ struct CatchUpSource {
 
 class Options;
 // Reads the tables [crashes] and [recovery]. Throws UsageError.
-FailurePolicy failure_policy_from(const Options& crashes, const Options& recovery);
+FailurePolicy failure_policy_from(const Options& crash_table, const Options& recovery_table);
 
 struct TargetManifest;
 struct TomlTable;

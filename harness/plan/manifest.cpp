@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "harness/plan/keys/declared_options.hpp"
+#include "harness/plan/keys/manifest_keys.hpp"
 #include "harness/plan/manifest_sections.hpp"
 #include "harness/plan/manifest_services.hpp"
 #include "harness/plan/manifest_words.hpp"
@@ -16,11 +18,9 @@ namespace faultrig {
 namespace {
 
 void read_node(const TomlTable& table, TargetManifest& manifest) {
-  const Options& node = table.options;
-  table.expect_only_tables({"environment", "processes", "files"});
-  node.expect_only({"command", "port", "environment", "user", "stdio", "units"});
+  const DeclaredOptions node(table, declared::manifest().at("node"));
   manifest.command = node.texts("command", manifest.command);
-  manifest.user = static_cast<int>(node.integer("user", 0, 0, 65'533));
+  manifest.user = node.small_integer("user");
   read_processes(table, manifest);
   read_files(table, manifest);
   read_units(node, manifest);
@@ -29,7 +29,7 @@ void read_node(const TomlTable& table, TargetManifest& manifest) {
                      "for example command = [\"{bin}/my_server\", \"--listen\", "
                      "\"{address}:{port}\"]");
   }
-  manifest.port = static_cast<int>(node.integer("port", manifest.port, 1, 65'535));
+  manifest.port = node.small_integer("port");
   const Options& environment = table.table("environment").plain();
   for (const auto& [name, entry] : environment.entries()) {
     manifest.environment[name] = environment.text(name, "");
@@ -39,7 +39,7 @@ void read_node(const TomlTable& table, TargetManifest& manifest) {
   for (const std::string& part : manifest.command) {
     check_placeholders(node, "command", part, known);
   }
-  if (node.boolean("stdio", false)) {
+  if (node.boolean("stdio")) {
     std::vector<std::string> options;
     for (const auto& [name, entry] : manifest.options.entries()) options.push_back(name);
     manifest.command = stdio_command(manifest.command, options);
@@ -54,8 +54,7 @@ void read_service_node(const TomlTable& root, TargetManifest& node) {
   read_life(root, node);
 }
 
-void read_container(const Options& docker, TargetManifest& manifest) {
-  docker.expect_only({"image", "dockerfile", "command"});
+void read_container(const DeclaredOptions& docker, TargetManifest& manifest) {
   ContainerRecipe& recipe = manifest.container;
   recipe.image = docker.text("image", "");
   recipe.dockerfile = docker.text("dockerfile", "");
@@ -85,8 +84,7 @@ void read_options(const Options& options, TargetManifest& manifest) {
   manifest.options = options;
 }
 
-PlantedBug read_bug(const Options& options) {
-  options.expect_only({"name", "summary", "breaks", "shows", "source", "teaches", "lies"});
+PlantedBug read_bug(const DeclaredOptions& options) {
   PlantedBug bug;
   bug.name = required_text(options, "name", "the name to use with `--bug`");
   bug.summary = required_text(options, "summary", "what the code does wrong, in a sentence");
@@ -94,7 +92,7 @@ PlantedBug read_bug(const Options& options) {
   bug.shows = options.text("shows", "");
   bug.source = options.text("source", "");
   bug.teaches = options.text("teaches", "");
-  bug.lies = options.boolean("lies", false);
+  bug.lies = options.boolean("lies");
   if (bug.name.find_first_of(",@ ") != std::string::npos) {
     throw options.error("name", fmt::format("`bugs.name` is \"{}\"", bug.name),
                         "a name cannot contain a comma, @ or space");
@@ -102,12 +100,11 @@ PlantedBug read_bug(const Options& options) {
   return bug;
 }
 
-TimePromise read_promise(const Options& table, const TargetManifest& manifest) {
-  table.expect_only({"unit", "within"});
+TimePromise read_promise(const DeclaredOptions& table, const TargetManifest& manifest) {
   if (!table.has("unit") && table.has("within") && table.entries().at("within").value.is_string()) {
     return {"", 0, read_length(table, "within", {})};
   }
-  TimePromise promise{table.text("unit", ""), table.integer("within", 0, 0, 1'000'000)};
+  TimePromise promise{table.text("unit"), table.integer("within")};
   if (promise.unit.empty() && promise.within > 0) {
     const bool is_seconds = promise.within < 1'000;
     return {"", 0, std::chrono::milliseconds(promise.within * (is_seconds ? 1'000 : 1))};
@@ -123,9 +120,7 @@ TimePromise read_promise(const Options& table, const TargetManifest& manifest) {
 }
 
 ConditionalGuarantee read_guarantee(const TomlTable& table, const TargetManifest& manifest) {
-  const Options& options = table.options;
-  table.expect_only_tables({"when"});
-  options.expect_only({"when", "consistency"});
+  const DeclaredOptions options(table, declared::manifest().at("guarantees"));
   ConditionalGuarantee guarantee{
       {}, options.texts("consistency", {}), options.place("consistency")};
   const Options& when = table.table("when").plain();
@@ -169,18 +164,11 @@ void refuse_misplaced_keys(const Options& client) {
 
 TargetManifest read_manifest(std::string_view toml, const std::string& file) {
   const TomlTable root = read_toml(toml, file);
-  const std::vector<std::string> tables = {
-      "node",       "docker",      "ready",      "roles",    "progress",  "setup",      "client",
-      "logs",       "convergence", "bugs",       "options",  "events",    "membership", "crashes",
-      "recovery",   "catch_up",    "vary",       "upgrade",  "operator",  "programs",   "bootstrap",
-      "kubernetes", "services",    "invariants", "workload", "guarantees"};
-  root.expect_only_tables(tables);
-  std::vector<std::string> keys = {"name",  "summary",         "workloads", "promises",
-                                   "lacks", "nodes",           "packages",  "keep_data",
-                                   "rules", "max_value_bytes", "live_rules"};
-  keys.insert(keys.end(), tables.begin(), tables.end());
-  if (root.tables.contains("services")) keys.emplace_back("ask");
-  root.options.expect_only(keys);
+  const Key& keys = declared::manifest();
+  root.expect_only_tables(keys.table_names());
+  std::vector<std::string> known = keys.names();
+  if (!root.tables.contains("services")) std::erase(known, "ask");
+  root.options.expect_only(known);
   TargetManifest manifest;
   manifest.file = file;
   manifest.name = required_text(root.options, "name", "the name of the system");
@@ -200,17 +188,17 @@ TargetManifest read_manifest(std::string_view toml, const std::string& file) {
   read_pods(root, manifest);
   const bool has_services = root.tables.contains("services");
   if (!has_services) read_node(root.table("node"), manifest);
-  read_container(root.table("docker").plain(), manifest);
+  read_container(plain_table(root, keys, "docker"), manifest);
   read_life(root, manifest);
   refuse_misplaced_keys(manifest.client);
   read_failure_policy(root, manifest);
   refuse_beside_units(root.table("node").options, manifest);
-  manifest.progress = read_promise(root.table("progress").plain(), manifest);
-  manifest.convergence = read_promise(root.table("convergence").plain(), manifest);
-  manifest.max_value_bytes = root.options.integer("max_value_bytes", 0, 0, 1 << 30);
+  manifest.progress = read_promise(plain_table(root, keys, "progress"), manifest);
+  manifest.convergence = read_promise(plain_table(root, keys, "convergence"), manifest);
+  manifest.max_value_bytes = keys.at("max_value_bytes").integer(root.options);
   read_operations(root, manifest);
   for (const TomlTable& bug : root.list("bugs")) {
-    manifest.bugs.push_back(read_bug(bug.plain()));
+    manifest.bugs.push_back(read_bug({bug.plain(), keys.at("bugs")}));
     const std::string& name = manifest.bugs.back().name;
     const bool twice = std::any_of(manifest.bugs.begin(), manifest.bugs.end() - 1,
                                    [&](const PlantedBug& other) { return other.name == name; });

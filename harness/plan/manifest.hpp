@@ -1,45 +1,7 @@
 // A target's manifest (target.toml): how to run one node of a system under test, and what the
 // system promises. The same for bundled systems and for anybody's.
 //
-//   name = "raft_kv"   summary = "..."   workloads = ["register"]   promises = ["linearizable"]
-//   [node]    command = ["{bin}/raft_kv", "--node", "{node}", ...]   port = 7000
-//             environment = { KEY = "value" }
-//             user = 1000   (for programs that refuse root)
-//             [[node.processes]] name, command   (several programs instead of `command`)
-//             units = ["etcd"]   (instead of `command`: services of systemd that run already)
-//             [[node.files]] path, and text or from = FILE beside this one   (written once)
-//   [setup]   command = ["initdb", ...]   within = "60s"   (once, before the first start)
-//   [bootstrap] command = [...]   within = "60s"   (on the first node, once all nodes listen)
-//   [ready]   tcp = true   (the node's port accepts)   command = [...]   log = REGEX
-//             within = "30s"
-//   [roles]   leader = "raft.become_leader"   (trace event after which its node is leader; the
-//             highest `term` wins), or leader_log = "became leader at term (\\d+)", or
-//             leader_command = [...]   (succeeds on the leader, and may print the term);
-//             term_log, vote_log, state_log, status   (experiment/status_checker.hpp)
-//   [client]  what clients speak (live/clients/catalog.hpp)
-//   rules = ["raft", "granted: token grows per lock"]   (over what nodes log; checkers/rules)
-//   [events]  became_leader = 'elected at term (?<term>\\d+)'   (lines of the log that are events)
-//   [logs]    keep = ["*.log"]   (of the data folder, which keep_data = false removes)
-//   lacks = ["cas"]   (operations of its workloads that it does not know)
-//   [membership] add = [...], remove = [...]   (how the system is told of a node that joins or
-//             leaves: a command, or a request to its nodes: add = { type = "add_member", ... });
-//             keep_data = true   (whoever joins again has its files);
-//             start_first = true   (a joining node runs before `add` has succeeded)
-//   nodes = 3, or [3, 7]   packages = ["etcd-server"]   (of Debian, unpacked into {packages})
-//   [programs] names = ["etcd"], conda = ["etcd"], version = ["{etcd}", "--version"]
-//   [progress] unit = "election_max_ms", within = 20   (with a majority healed a client is served
-//             within so many times that option)
-//   [convergence] unit, within   (once everything is healed the nodes agree within so many times)
-//   [crashes] [recovery] [catch_up]   (harness/plan/failure_policy.hpp)
-//   [docker]  image = "redis:7", or dockerfile = "Dockerfile" (beside this file; its folder is the
-//             build context), or neither: an empty image with the program, linked statically;
-//             command = [...] (in containers of such an image instead of node.command)
-//   [[bugs]]  name summary breaks shows source teaches, lies = true
-//   [options] NAME = default      (passed where the command says {NAME})
-//   [vary] [upgrade] [[operator]]   (harness/plan/manifest_sections.hpp)
-//   max_value_bytes = 65536   (the system stores strings of this length as values)
-//   [services.NAME] [invariants]   (instead of [node]; harness/plan/manifest_services.hpp)
-//   [workload] defaults for the options of the first workload
+// Its keys are declared in harness/plan/keys/manifest_keys.cpp.
 //
 // Placeholders in command and environment: {bin} folder of faultrig's programs, {manifest} folder
 // of this file, {node}, {nodes} comma-separated names, {address} and {port} of this node,

@@ -4,11 +4,12 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <limits>
 #include <stdexcept>
 #include <utility>
 
 #include "harness/errors.hpp"
+#include "harness/plan/keys/declared_options.hpp"
+#include "harness/plan/keys/manifest_keys.hpp"
 #include "harness/plan/log_expression.hpp"
 #include "harness/plan/manifest_words.hpp"
 #include "harness/plan/plan.hpp"
@@ -25,7 +26,8 @@ void read_node_count(const Options& root, TargetManifest& manifest) {
   if (!root.has("nodes")) return;
   const Value& nodes = root.entries().at("nodes").value;
   const auto is_count = [](const Value& value) {
-    return value.is_integer() && value.as_integer() >= 1 && value.as_integer() <= 99;
+    return value.is_integer() && value.as_integer() >= 1 &&
+           value.as_integer() <= declared::max_nodes;
   };
   if (is_count(nodes)) {
     manifest.fewest_nodes = manifest.most_nodes = static_cast<int>(nodes.as_integer());
@@ -60,10 +62,9 @@ MemberOrder read_member_order(const Options& options, const char* name,
   return {{}, given};
 }
 
-void read_membership(const Options& options, TargetManifest& manifest) {
-  options.expect_only({"add", "remove", "keep_data", "start_first"});
+void read_membership(const DeclaredOptions& options, TargetManifest& manifest) {
   Membership& membership = manifest.membership;
-  membership.keeps_data = options.boolean("keep_data", false);
+  membership.keeps_data = options.boolean("keep_data");
   membership.add = read_member_order(options, "add", manifest);
   membership.remove = read_member_order(options, "remove", manifest);
   // A command may write the configuration that the node starts with, and a request cannot.
@@ -98,15 +99,14 @@ StatusSources read_status_sources(const Options& roles, const TargetManifest& ma
 }
 
 // The time for the command is added to the time that the nodes have to get ready.
-void read_bootstrap(const Options& table, TargetManifest& manifest) {
-  table.expect_only({"command", "within"});
+void read_bootstrap(const DeclaredOptions& table, TargetManifest& manifest) {
   manifest.bootstrap = read_command(table, "command", manifest);
   if (manifest.bootstrap.empty()) {
     if (table.entries().empty()) return;
     throw table.error("command", "`bootstrap.command` is missing or empty");
   }
   if (manifest.ready_within.count() == 0) manifest.ready_within = PlanValues().ready;
-  manifest.ready_within += read_length(table, "within", std::chrono::seconds(60));
+  manifest.ready_within += read_length(table, "within");
 }
 
 void expect_option(const Options& table, const std::string& name, const TargetManifest& manifest) {
@@ -130,11 +130,9 @@ VariedOption read_varied(const TomlTable& vary, const std::string& name,
     throw table.error(name, fmt::format("`vary.{}` is neither a range nor a list of choices", name),
                       R"(write { min = 8, max = 8192 } or ["a", "b"])");
   }
-  const Options& range = vary.table(name).plain();
-  range.expect_only({"min", "max"});
-  constexpr std::int64_t limit = std::numeric_limits<std::int64_t>::max() / 2;
-  const std::int64_t min = range.integer("min", 0, 0, limit);
-  return {name, {}, min, range.integer("max", 0, min, limit)};
+  const DeclaredOptions range(vary.table(name).plain(), declared::varied_range());
+  const std::int64_t min = range.integer("min");
+  return {name, {}, min, range.integer("max", 0, min, range.key("max").max)};
 }
 
 void read_upgrade(const Options& table, TargetManifest& manifest) {
@@ -169,8 +167,7 @@ MemberOrder read_action_order(const Options& table, const TargetManifest& manife
   return order;
 }
 
-ManifestAction read_action(const Options& table, const TargetManifest& manifest) {
-  table.expect_only({"name", "on", "command", "request"});
+ManifestAction read_action(const DeclaredOptions& table, const TargetManifest& manifest) {
   const std::string name = required_text(table, "name", "what plans and reports call the action");
   if (!is_run_name(name)) {
     throw table.error("name", fmt::format("`{}` is not a valid action name", name),
@@ -179,7 +176,7 @@ ManifestAction read_action(const Options& table, const TargetManifest& manifest)
   if (std::ranges::count(manifest.actions, name, &ManifestAction::name) > 0) {
     throw table.error("name", fmt::format("operator action `{}` is declared twice", name));
   }
-  const std::string on = table.text("on", "any");
+  const std::string on = table.text("on");
   if (on != "any" && on != "leader") {
     throw table.error("on", fmt::format("`operator.on` is \"{}\"", on), "write leader or any");
   }
@@ -210,8 +207,7 @@ void refuse_beside_pods(const TomlTable& table, const std::string& path,
 
 void read_processes(const TomlTable& node, TargetManifest& manifest) {
   for (const TomlTable& process : node.list("processes")) {
-    const Options& options = process.plain();
-    options.expect_only({"name", "command"});
+    const DeclaredOptions options(process.plain(), declared::manifest().at("node").at("processes"));
     manifest.processes.push_back(
         {required_text(options, "name", "the prefix for this process's log lines"),
          read_command(options, "command", manifest)});
@@ -228,8 +224,7 @@ void read_processes(const TomlTable& node, TargetManifest& manifest) {
 
 void read_files(const TomlTable& node, TargetManifest& manifest) {
   for (const TomlTable& file : node.list("files")) {
-    const Options& options = file.plain();
-    options.expect_only({"path", "text", "from"});
+    const DeclaredOptions options(file.plain(), declared::manifest().at("node").at("files"));
     NodeFile made{required_text(options, "path", "where the file is written"),
                   options.text("text", "")};
     if (options.has("from")) {
@@ -284,8 +279,7 @@ void refuse_beside_units(const Options& node, const TargetManifest& manifest) {
   }
 }
 
-static void read_programs(const Options& table, TargetManifest& manifest) {
-  table.expect_only({"names", "conda", "version"});
+static void read_programs(const DeclaredOptions& table, TargetManifest& manifest) {
   ProgramSources& programs = manifest.programs;
   programs = {table.texts("names", {}), table.texts("conda", {}), table.texts("version", {}), ""};
   for (const std::string& name : programs.names) {
@@ -305,26 +299,23 @@ static void read_programs(const Options& table, TargetManifest& manifest) {
 }
 
 void read_life(const TomlTable& root, TargetManifest& manifest) {
+  const Key& keys = declared::manifest();
   read_node_count(root.options, manifest);
   manifest.packages = root.options.texts("packages", {});
-  read_programs(root.table("programs").plain(), manifest);
-  manifest.keeps_data = root.options.boolean("keep_data", true);
-  const Options& setup = root.table("setup").plain();
-  setup.expect_only({"command", "within"});
+  read_programs(plain_table(root, keys, "programs"), manifest);
+  manifest.keeps_data = keys.at("keep_data").boolean(root.options);
+  const DeclaredOptions setup = plain_table(root, keys, "setup");
   manifest.setup = read_command(setup, "command", manifest);
-  manifest.setup_within = read_length(setup, "within", manifest.setup_within);
-  const Options& ready = root.table("ready").plain();
-  ready.expect_only({"tcp", "command", "log", "within"});
-  manifest.ready_when_port_accepts = ready.boolean("tcp", manifest.ready_when_port_accepts);
+  manifest.setup_within = read_length(setup, "within");
+  const DeclaredOptions ready = plain_table(root, keys, "ready");
+  manifest.ready_when_port_accepts = ready.boolean("tcp");
   manifest.ready_command = read_command(ready, "command", manifest);
   manifest.ready_log = read_expression(ready, "log");
   manifest.ready_within = read_length(ready, "within", manifest.ready_within);
-  read_bootstrap(root.table("bootstrap").plain(), manifest);
-  const Options& roles = root.table("roles").plain();
-  roles.expect_only({"leader", "leader_log", "leader_command", "one_leader_per_term", "term_log",
-                     "vote_log", "state_log", "status"});
+  read_bootstrap(plain_table(root, keys, "bootstrap"), manifest);
+  const DeclaredOptions roles = plain_table(root, keys, "roles");
   manifest.status = read_status_sources(roles, manifest);
-  manifest.has_one_leader_per_term = roles.boolean("one_leader_per_term", true);
+  manifest.has_one_leader_per_term = roles.boolean("one_leader_per_term");
   manifest.leader_event = roles.text("leader", "");
   manifest.leader_log = read_expression(roles, "leader_log");
   manifest.leader_command = read_command(roles, "leader_command", manifest);
@@ -346,9 +337,8 @@ void read_life(const TomlTable& root, TargetManifest& manifest) {
     manifest.events[name] = read_expression(events, name.c_str());
     manifest.event_places[name] = events.place(name);
   }
-  read_membership(root.table("membership").plain(), manifest);
-  const Options& logs = root.table("logs").plain();
-  logs.expect_only({"keep"});
+  read_membership(plain_table(root, keys, "membership"), manifest);
+  const DeclaredOptions logs = plain_table(root, keys, "logs");
   manifest.kept_logs = logs.texts("keep", {});
   manifest.client = root.table("client").plain();
 }
@@ -372,7 +362,8 @@ void read_operations(const TomlTable& root, TargetManifest& manifest) {
   }
   read_upgrade(root.table("upgrade").plain(), manifest);
   for (const TomlTable& action : root.list("operator")) {
-    manifest.actions.push_back(read_action(action.plain(), manifest));
+    manifest.actions.push_back(
+        read_action({action.plain(), declared::manifest().at("operator")}, manifest));
   }
 }
 

@@ -9,6 +9,8 @@
 #include <filesystem>
 
 #include "checkers/history/whole.hpp"
+#include "harness/plan/keys/declared_options.hpp"
+#include "harness/plan/keys/manifest_keys.hpp"
 #include "harness/plan/manifest_words.hpp"
 #include "harness/plan/plan.hpp"
 
@@ -17,7 +19,7 @@ namespace {
 
 using ServiceNames = std::vector<std::string>;
 
-constexpr int max_replicas_in_all = 99;
+constexpr int max_replicas_in_all = declared::max_nodes;
 
 ServiceNames service_names(const TargetManifest& manifest) {
   ServiceNames names;
@@ -58,10 +60,8 @@ TomlTable table_with_keys(const TomlTable& whole_table, const ServiceNames& keys
 }
 
 void read_recipe_service(const TomlTable& table, Service& service) {
-  table.expect_only_tables({"options", "client"});
-  table.options.expect_only(
-      {"recipe", "replicas", "depends_on", "faults", "options", "client", "schema"});
-  service.recipe = required_text(table.options, "recipe", "the name of a bundled database");
+  const DeclaredOptions options(table, declared::recipe_service());
+  service.recipe = required_text(options, "recipe", "the name of a bundled database");
   service.place = table.options.place("recipe");
   service.node.options = table.table("options").plain();
   service.node.client = table.table("client").plain();
@@ -102,11 +102,8 @@ void read_command_service(const TomlTable& table, const NodeReader& read_node,
                           const TargetManifest& manifest, Service& service) {
   const ServiceNames of_node = {"command", "port", "environment", "user", "processes", "files"};
   const ServiceNames of_root = {"setup", "bootstrap", "ready", "client", "packages", "programs"};
-  ServiceNames known = {"recipe", "replicas", "depends_on", "faults", "directory", "restart"};
-  known.insert(known.end(), of_node.begin(), of_node.end());
-  known.insert(known.end(), of_root.begin(), of_root.end());
-  table.options.expect_only(known);
-  table.expect_only_tables(known);
+  const DeclaredOptions options(table.options, declared::command_service());
+  table.expect_only_tables(declared::command_service().names());
   if (table.options.texts("command", {}).empty() && !table.lists.contains("processes")) {
     throw table.options.error(
         "command", fmt::format("service `{}` needs a `command` or a `recipe`", service.name),
@@ -125,7 +122,7 @@ void read_command_service(const TomlTable& table, const NodeReader& read_node,
   TomlTable root = table_with_keys(table, of_root);
   root.tables.emplace("node", table_with_keys(table, of_node));
   read_node(root, node);
-  node.failures.restarts = table.options.boolean("restart", true);
+  node.failures.restarts = options.boolean("restart");
   node.directory = read_directory(table.options, node);
   if (!table.options.has("port")) node.ready_when_port_accepts = false;
 }
@@ -204,10 +201,9 @@ void read_invariants(const TomlTable& table, TargetManifest& manifest) {
     add({name, table.options.text(name, ""), "", false, table.options.place(name)});
   }
   for (const auto& [name, inner] : table.tables) {
-    const Options& options = inner.plain();
-    options.expect_only({"sql", "service", "eventually"});
-    add({name, options.text("sql", ""), options.text("service", ""),
-         options.boolean("eventually", false), options.place("sql")});
+    const DeclaredOptions options(inner.plain(), declared::sql_invariant());
+    add({name, options.text("sql", ""), options.text("service", ""), options.boolean("eventually"),
+         options.place("sql")});
   }
   if (!table.lists.empty()) table.plain();  // refuses them
 }
@@ -299,10 +295,11 @@ void read_services(const TomlTable& root, const NodeReader& read_node, TargetMan
   for (Service& service : manifest.services) {
     const TomlTable& table = tables.table(service.name);
     const bool has_recipe = table.options.has("recipe");
-    service.replicas = static_cast<int>(
-        table.options.integer("replicas", has_recipe ? 0 : 1, 1, max_replicas_in_all));
+    const Key& keys = declared::command_service();
+    service.replicas =
+        static_cast<int>(keys.at("replicas").integer(table.options, has_recipe ? 0 : 1));
     service.depends_on = table.options.texts("depends_on", {});
-    service.is_spared = !table.options.boolean("faults", true);
+    service.is_spared = !keys.at("faults").boolean(table.options);
     if (has_recipe) {
       read_recipe_service(table, service);
     } else {

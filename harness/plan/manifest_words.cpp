@@ -105,6 +105,10 @@ std::chrono::milliseconds read_length(const Options& options, const char* name,
   return options.place(name).blame([&] { return parse_duration(text, path); });
 }
 
+std::chrono::milliseconds read_length(const DeclaredOptions& options, const char* name) {
+  return read_length(options, name, parse_duration(options.key(name).fallback.as_string(), name));
+}
+
 std::vector<std::string> read_command(const Options& options, const char* name,
                                       const TargetManifest& manifest) {
   const std::vector<std::string> command = options.texts(name, {});

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/plan/keys/declared_options.hpp"
 #include "harness/plan/manifest.hpp"
 
 namespace faultrig {
@@ -31,5 +32,7 @@ std::vector<std::string> read_command(const Options& options, const char* name,
 std::string read_expression(const Options& options, const char* name);
 std::chrono::milliseconds read_length(const Options& options, const char* name,
                                       std::chrono::milliseconds fallback);
+// For a key whose default is declared.
+std::chrono::milliseconds read_length(const DeclaredOptions& options, const char* name);
 
 }  // namespace faultrig

@@ -7,6 +7,8 @@
 
 #include "checkers/history/whole.hpp"
 #include "harness/backend_traits.hpp"
+#include "harness/plan/keys/declared_options.hpp"
+#include "harness/plan/keys/plan_keys.hpp"
 #include "harness/plan/plan_fields.hpp"
 #include "harness/plan/plan_tables.hpp"
 #include "harness/plan/spellings.hpp"
@@ -48,15 +50,7 @@ void note_places(const TomlTable& root, RunPlan& plan) {
   }
 }
 
-// The keys of a table: its fields, and those that are read one by one.
-std::vector<std::string> with_fields(std::string_view table, std::vector<std::string> others) {
-  std::vector<std::string> keys = keys_of_fields(table);
-  keys.insert(keys.end(), others.begin(), others.end());
-  return keys;
-}
-
-void read_run(const Options& run, TargetComes target, RunPlan& plan) {
-  run.expect_only(with_fields("run", {"name", "target", "seed"}));
+void read_run(const DeclaredOptions& run, TargetComes target, RunPlan& plan) {
   plan.name = run.text("name", plan.name);
   if (!is_run_name(plan.name)) {
     throw run.error(
@@ -115,23 +109,16 @@ void read_workload(const TomlTable& workload, RunPlan& plan) {
   plan.workload_options = without(workload, {"script"}, plan.file);
 }
 
-void read_check(const Options& check, RunPlan& plan) {
-  check.expect_only(with_fields("check", {"steps", "megabytes", "threads"}));
-  plan.check_steps = static_cast<std::uint64_t>(
-      check.integer("steps", static_cast<std::int64_t>(plan.check_steps), 1, largest));
-  plan.check_bytes =
-      static_cast<std::uint64_t>(check.integer(
-          "megabytes", static_cast<std::int64_t>(plan.check_bytes >> 20), 1, 1'048'576))
-      << 20;
-  plan.check_threads = static_cast<unsigned>(check.integer("threads", plan.check_threads, 1, 1024));
+void read_check(const DeclaredOptions& check, RunPlan& plan) {
+  plan.check_steps = static_cast<std::uint64_t>(check.integer("steps"));
+  plan.check_bytes = static_cast<std::uint64_t>(check.integer("megabytes")) << 20;
+  plan.check_threads = static_cast<unsigned>(check.integer("threads"));
   read_fields(check, plan);
 }
 
-void read_expect(const Options& expect, RunPlan& plan) {
-  expect.expect_only(with_fields("expect", {"verdict", "checker"}));
-  plan.expected_verdict = expect.text("verdict", "");
-  if (!plan.expected_verdict.empty() && plan.expected_verdict != "valid" &&
-      plan.expected_verdict != "invalid") {
+void read_expect(const DeclaredOptions& expect, RunPlan& plan) {
+  plan.expected_verdict = expect.text("verdict");
+  if (std::ranges::count(expect.key("verdict").choices, plan.expected_verdict) == 0) {
     throw expect.error("verdict", fmt::format("`expect.verdict` is \"{}\"", plan.expected_verdict),
                        "a plan can expect \"valid\" or \"invalid\"");
   }
@@ -266,14 +253,9 @@ RunPlan read_plan(std::string_view toml, const std::string& file) {
 }
 
 RunPlan read_plan(const TomlTable& root, const std::string& file, TargetComes target_comes) {
-  std::vector<std::string> tables = {"run",     "target", "client", "workload",
-                                     "nemesis", "check",  "expect"};
-  tables.insert(tables.end(), backend_names().begin(), backend_names().end());
-  for (const std::string& backend : backend_names()) {
-    if (shown_backend(backend) != backend) tables.push_back(shown_backend(backend));
-  }
-  root.expect_only_tables(tables);
-  root.options.expect_only(tables);  // a plain value of such a name is refused by table()
+  const Key& keys = declared::plan();
+  root.expect_only_tables(keys.names());
+  root.options.expect_only(keys.names());  // a plain value of such a name is refused by table()
   RunPlan plan;
   plan.file = file;
   const bool has_run = root.tables.contains("run") || root.options.has("run");
@@ -282,7 +264,7 @@ RunPlan read_plan(const TomlTable& root, const std::string& file, TargetComes ta
                      "a plan must contain at least [run] target = \"...\"", file, 1, 1);
   }
   note_places(root, plan);
-  read_run(root.table("run").plain(), target_comes, plan);
+  read_run(plain_table(root, keys, "run"), target_comes, plan);
   const TomlTable& target = root.table("target");
   target.plain();
   plan.bugs = target.options.texts("bugs", {});
@@ -299,8 +281,8 @@ RunPlan read_plan(const TomlTable& root, const std::string& file, TargetComes ta
     }
   }
   read_nemesis(root.table("nemesis"), plan);
-  read_check(root.table("check").plain(), plan);
-  read_expect(root.table("expect").plain(), plan);
+  read_check(plain_table(root, keys, "check"), plan);
+  read_expect(plain_table(root, keys, "expect"), plan);
   return plan;
 }
 

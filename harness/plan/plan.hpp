@@ -1,19 +1,7 @@
 // A plan: one experiment, complete. Read from TOML (or made from flags), defaults filled in, seed
 // fixed; written back to the run folder in the form it can be read again.
 //
-//   [run]      name label target workload backend seed nodes first_node clients duration_ms rate
-//              timeout_ms ready_ms progress_ms converge_ms settle_ms latency_ms capture
-//              keep_last_ms
-//   [client]   what clients speak, over what the manifest says (live/clients/catalog.hpp)
-//   [target]   bugs = ["raft-double-vote", "raft-no-fsync@n2"], and the target's own options
-//   [workload] options of the workload, and [[workload.script]] steps instead of its random load
-//              (workloads/operation_script.hpp)
-//   [BACKEND]  options of that backend: [sim] (harness/sim/sim_cluster.hpp), [local], [docker],
-//   [ssh] [nemesis]  faults = ["partition", "kill"], common options, [nemesis.FAMILY] options, and
-//              [[nemesis.script]] steps: at_ms, fault, for_ms, and the fault's parameters
-//   [check]    steps, megabytes, threads, promise, stop_on_anomaly, challenge,
-//              availability, limits, rules
-//   [expect]   verdict = "invalid", checker = "linearizable", attempts = 3 (for label negative)
+// Its keys are declared in harness/plan/keys/plan_keys.cpp.
 #pragma once
 
 #include <algorithm>

@@ -38,14 +38,6 @@ std::string duration_text(milliseconds time) {
 
 }  // namespace
 
-std::vector<std::string> keys_of_fields(std::string_view table) {
-  std::vector<std::string> keys;
-  for (const PlanField& field : plan_fields) {
-    if (field.table == table) keys.emplace_back(field.key);
-  }
-  return keys;
-}
-
 void read_fields(const Options& options, RunPlan& plan) {
   for (const PlanField& field : plan_fields) {
     if (field.table != options.table()) continue;

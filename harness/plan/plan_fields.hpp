@@ -14,8 +14,6 @@
 
 namespace faultrig {
 
-// Their keys in one table of a file.
-std::vector<std::string> keys_of_fields(std::string_view table);
 // The fields of the table that `options` is; what it lacks stays. Throws UsageError with the place.
 void read_fields(const Options& options, RunPlan& plan);
 void write_fields(const RunPlan& plan, Options& options);

@@ -54,7 +54,7 @@ struct PlanField {
   std::string_view key;    // "duration_ms"; times are whole milliseconds in a file
   std::string_view flag;   // "--duration"; empty: only in files
   PlanMember member;
-  std::string_view help;  // of the flag
+  std::string_view help;  // for `--help` and the reference
   std::int64_t low = 0;   // of numbers and times
   std::int64_t high = 0;
 };
@@ -62,13 +62,13 @@ struct PlanField {
 inline constexpr std::int64_t day_in_ms = 86'400'000;
 
 inline constexpr PlanField plan_fields[] = {
-    {"run", "label", "", &PlanValues::label, ""},
+    {"run", "label", "", &PlanValues::label, "A word that says what the plan is for, such as demo"},
     {"run", "workload", "--workload", &PlanValues::workload,
      "Workload to run (default: the target's first)"},
     {"run", "backend", "--backend", &PlanValues::backend,
      "Where the nodes run (see faultrig list backends)"},
     {"run", "nodes", "--nodes", &PlanValues::nodes, "Number of nodes", 1, 99},
-    {"run", "first_node", "", &PlanValues::first_node, "", 0, 1},
+    {"run", "first_node", "", &PlanValues::first_node, "The number in the first node's name", 0, 1},
     {"run", "clients", "--clients", &PlanValues::clients, "Number of clients", 1, 1000},
     {"run", "duration_ms", "--duration", &PlanValues::duration,
      "How long clients run (10s in simulations)", 1, day_in_ms},
@@ -78,8 +78,11 @@ inline constexpr PlanField plan_fields[] = {
      day_in_ms},
     {"run", "ready_ms", "--ready", &PlanValues::ready,
      "How long to wait for the nodes to become ready", 1, day_in_ms},
-    {"run", "progress_ms", "", &PlanValues::progress, "", 0, day_in_ms},
-    {"run", "converge_ms", "", &PlanValues::convergence, "", 0, day_in_ms},
+    {"run", "progress_ms", "", &PlanValues::progress,
+     "How soon a healthy majority must serve a client, in place of the manifest's limit", 0,
+     day_in_ms},
+    {"run", "converge_ms", "", &PlanValues::convergence,
+     "How soon after healing the nodes must agree, in place of the manifest's limit", 0, day_in_ms},
     {"run", "latency_ms", "--latency", &PlanValues::latency,
      "Extra latency for messages between nodes, and with Maelstrom's services", 0, day_in_ms},
     {"run", "settle_ms", "--settle", &PlanValues::settle,

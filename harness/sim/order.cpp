@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "checkers/history/whole.hpp"
+#include "harness/sim/sim_keys.hpp"
 
 namespace faultrig::sim {
 namespace {
@@ -91,8 +92,8 @@ std::optional<OrderSettings> read_order(const RunPlan& plan) {
     return std::nullopt;
   }
   OrderSettings order;
-  const std::int64_t count = sim.integer("order_operations", 0, 1, OrderSettings::max_operations);
-  order.from = std::chrono::milliseconds(sim.integer("order_from_ms", 0, 0, day_in_ms));
+  const std::int64_t count = declared::sim_backend().at("order_operations").integer(sim);
+  order.from = declared::sim_backend().at("order_from_ms").milliseconds(sim);
   order.operations.resize(static_cast<std::size_t>(plan.clients));
   for (const Options& step : plan.workload_script) {
     ++order.operations[static_cast<std::size_t>(step.integer("worker", 0, 0, plan.clients - 1))];

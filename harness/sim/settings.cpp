@@ -6,15 +6,17 @@
 #include <tuple>
 
 #include "checkers/history/whole.hpp"
+#include "harness/plan/keys/declared_options.hpp"
 #include "harness/sim/order.hpp"
+#include "harness/sim/sim_keys.hpp"
 
 namespace faultrig::sim {
 namespace {
 
 // In whole microseconds, as a plan can say it.
-std::optional<Duration> microseconds(const Options& options, const char* name) {
+std::optional<Duration> microseconds(const DeclaredOptions& options, const char* name) {
   if (!options.has(name)) return std::nullopt;
-  return std::chrono::microseconds(options.integer(name, 0, 0, 60'000'000));
+  return std::chrono::microseconds(options.integer(name));
 }
 
 // "NAME" on every node, "NAME@node" on one.
@@ -58,11 +60,10 @@ void refuse_crossed(const Options& sim, const std::optional<Duration>& shortest,
   throw sim.error(key, fmt::format("the maximum {} is less than the minimum", what));
 }
 
-std::optional<SimulationSettings::Turn> read_turn(const Options& sim) {
-  constexpr std::chrono::milliseconds never{0}, latest{day_in_ms};
-  const auto at = sim.milliseconds("branch_ms", never, never, latest);
-  const std::int64_t seed = sim.integer("branch_seed", 0, 0, INT64_MAX);
-  if (at == never || seed == 0) return std::nullopt;
+std::optional<SimulationSettings::Turn> read_turn(const DeclaredOptions& sim) {
+  const auto at = sim.milliseconds("branch_ms");
+  const std::int64_t seed = sim.integer("branch_seed");
+  if (at.count() == 0 || seed == 0) return std::nullopt;
   return SimulationSettings::Turn{at, static_cast<std::uint64_t>(seed)};
 }
 
@@ -92,16 +93,13 @@ std::vector<Branch> read_branches(const Options& sim) {
 }  // namespace
 
 WorldOptions read_world(const RunPlan& plan) {
-  const Options sim = backend_options(plan, "sim");
-  sim.expect_only({"latency_min_us", "latency_max_us", "near_clients", "reorder", "sync_min_us",
-                   "sync_max_us", "branch_ms", "branch_seed", "branches", "order", "order_from_ms",
-                   "order_operations"});
+  const DeclaredOptions sim(backend_options(plan, "sim"), declared::sim_backend());
   read_order(plan);
   WorldOptions world;
   world.shortest_latency = microseconds(sim, "latency_min_us");
   world.longest_latency = microseconds(sim, "latency_max_us");
-  world.near_clients = sim.boolean("near_clients", false);
-  if (sim.has("reorder")) world.reorders = sim.boolean("reorder", false);
+  world.near_clients = sim.boolean("near_clients");
+  if (sim.has("reorder")) world.reorders = sim.boolean("reorder");
   world.shortest_sync = microseconds(sim, "sync_min_us");
   world.longest_sync = microseconds(sim, "sync_max_us");
   world.branches = read_branches(sim);
@@ -129,7 +127,7 @@ SeededSettings read_settings(const RunPlan& plan, const std::map<std::string, Va
   SeededSettings seeded{{}, read_world(plan)};
   seeded.common.clients = static_cast<std::size_t>(plan.clients);
   seeded.common.timeout = plan.timeout;
-  seeded.common.turn = read_turn(backend_options(plan, "sim"));
+  seeded.common.turn = read_turn({backend_options(plan, "sim"), declared::sim_backend()});
   for (int i = 1; i <= plan.nodes; ++i) {
     seeded.common.nodes.push_back(
         {bugs_on(fmt::format("n{}", i), plan.bugs), options, plan.workload});

@@ -13,6 +13,7 @@
 #include "harness/errors.hpp"
 #include "harness/plan/secret.hpp"
 #include "harness/store.hpp"
+#include "live/clients/client_keys.hpp"
 #include "live/clients/client_settings.hpp"
 #include "live/clients/command.hpp"
 #include "live/clients/etcd.hpp"
@@ -70,8 +71,9 @@ Options merged(const TargetManifest& manifest, const RunPlan& plan) {
   }
   // A client program replaces the built-in client, and so its options.
   Options addresses;
-  for (const char* name : {"port", "ports", "hosts"}) {
-    if (manifest.client.has(name)) addresses.set(name, manifest.client.entries().at(name).value);
+  for (const Key& key : declared::address_keys()) {
+    if (!manifest.client.has(key.name)) continue;
+    addresses.set(key.name, manifest.client.entries().at(key.name).value);
   }
   return merged_client_options(addresses, plan.client_options);
 }
@@ -86,8 +88,8 @@ ClientSettings settings_of(const TargetManifest& manifest, const RunPlan& plan) 
     settings.folder = std::filesystem::absolute(manifest.file).parent_path();
   for (int i = 0; i < plan.nodes; ++i) settings.nodes.push_back(node_name(plan, i));
   settings.runs_already = !manifest.units.empty();
-  settings.port =
-      static_cast<std::uint16_t>(settings.options.integer("port", manifest.port, 1, 65'535));
+  settings.port = static_cast<std::uint16_t>(
+      declared::client().at("port").integer(settings.options, manifest.port));
   read_node_addresses(settings);
   if (plan.workload == "bank") {
     settings.accounts =
@@ -133,21 +135,16 @@ void expect_own_keys(const ClientSettings& settings, const std::string& protocol
   }
 }
 
-std::vector<std::string> joined_options(std::initializer_list<std::vector<std::string>> lists) {
-  std::vector<std::string> all;
-  for (const auto& list : lists) all.insert(all.end(), list.begin(), list.end());
-  return all;
-}
-
 void expect_client_options(const Options& options, const std::string& client,
-                           const std::vector<std::string>& own) {
-  for (const std::string& name :
-       joined_options({tls_options(), {"user"}, secret_options({"password", "token"})})) {
-    if (!options.has(name) || std::ranges::count(own, name) > 0) continue;
-    throw options.error(name, fmt::format("{} cannot use `client.{}`", client, name),
+                           const declared::Keys& own) {
+  const Key table =
+      declared::table("client", "", declared::joined({own, declared::address_keys()}));
+  for (const Key& key : declared::connection_keys()) {
+    if (!options.has(key.name) || table.find(key.name) != nullptr) continue;
+    throw options.error(key.name, fmt::format("{} cannot use `client.{}`", client, key.name),
                         "see \"TLS and logins\" in docs/clients.md");
   }
-  options.expect_only(joined_options({own, {"port", "ports", "hosts"}}));
+  options.expect_only(table.names());
 }
 
 void refuse_templates(const Options& options) {
@@ -171,18 +168,10 @@ void refuse_environment_in_vm(const Options& options, const RunPlan& plan) {
       "put the secret into a file, such as `client.password_file` or `client.token_file`");
 }
 
-std::vector<std::string> http_options() {
-  std::vector<std::string> all = {"answer", "content_type", "headers", "done"};
-  for (const std::string& operation : http_operations()) {
-    all.insert(all.end(), {operation, operation + "_headers", operation + "_answer"});
-  }
-  return joined_options({all, secret_options({"token", "authorization"})});
-}
-
 ClientSetup read_program(const TargetManifest& manifest, const RunPlan& plan,
                          const ClientSettings& settings) {
   const Options& options = settings.options;
-  expect_client_options(options, "a client program", {"command"});
+  expect_client_options(options, "a client program", declared::client_program_keys());
   TargetManifest owner = manifest;  // {packages} is that of the service under test
   const auto asked = std::ranges::find(manifest.services, true, &Service::gets_clients);
   if (asked != manifest.services.end()) owner.packages_folder = asked->node.packages_folder;
@@ -216,8 +205,6 @@ ClientSetup read_program(const TargetManifest& manifest, const RunPlan& plan,
 }  // namespace
 
 const std::vector<ClientProtocol>& client_protocols() {
-  static const std::vector<std::string> sql = {"isolation", "database", "primary",
-                                               "read_from", "forms",    "schema_changes"};
   static const std::vector<std::string> sql_workloads = {
       "register", "set",    "bank",      "counter", "delete",
       "txn",      "append", "long_fork", "session", "predicate"};
@@ -226,29 +213,25 @@ const std::vector<ClientProtocol>& client_protocols() {
        "etcd 3, through its JSON gateway",
        {"register", "causal_register", "session", "set", "unique_ids", "long_fork", "watch",
         "append", "txn", "lock"},
-       joined_options({{"serializable", "lease_seconds"}, secret_options({"token"})}),
+       declared::etcd_keys(),
        etcd_client,
        ""},
       {"redis",
        "Redis and Valkey, alone, with Sentinel or as a cluster",
        {},
-       joined_options({{"sentinel", "sentinel_port", "sentinel_user", "cluster"},
-                       secret_options({"sentinel_password"})}),
+       declared::redis_keys(),
        make_redis,
        "libhiredis-dev"},
-      {"postgres", "PostgreSQL", sql_workloads, sql, make_postgres, "libpq-dev"},
-      {"mysql", "MariaDB and MySQL", sql_workloads, sql, make_mysql, "libmariadb-dev"},
-      {"nats",
-       "NATS JetStream",
-       {"set", "unique_ids"},
-       joined_options({{"replicas"}, secret_options({"token"})}),
-       nats_client,
-       ""},
+      {"postgres", "PostgreSQL", sql_workloads, declared::postgres_keys(), make_postgres,
+       "libpq-dev"},
+      {"mysql", "MariaDB and MySQL", sql_workloads, declared::mysql_keys(), make_mysql,
+       "libmariadb-dev"},
+      {"nats", "NATS JetStream", {"set", "unique_ids"}, declared::nats_keys(), nats_client, ""},
       {"http",
        "any HTTP interface, described by request templates",
        {"register", "set", "queue", "unique_ids", "delete", "counter", "bank", "lock", "fencing",
         "exactly_once", "delivery", "cache"},
-       http_options(),
+       declared::http_keys(),
        http_client,
        ""},
   };
@@ -262,22 +245,22 @@ ClientSetup read_clients(const TargetManifest& manifest, const RunPlan& plan,
   const Options& options = settings.options;
   settings.run->secrets.add_all_in(options);
   settings.run->secrets.add_all_in(revealed_target_options(plan, manifest));
-  const std::string name = options.has("command") ? "" : options.text("protocol", "json");
+  const std::string name =
+      options.has("command") ? "" : declared::client().at("protocol").text(options);
   expect_own_keys(settings, name);
   if (options.has("command")) return read_program(manifest, plan, settings);
   if (name != "http") refuse_templates(options);
   if (name == "json") {
     expect_client_options(options, "a JSON-lines client",
-                          joined_options({{"protocol"}, tls_options()}));
+                          declared::joined({declared::protocol_keys(), declared::tls_keys()}));
     if (options.entries().size() == (options.has("protocol") ? 1U : 0U)) return nullptr;
     return [maker = json_lines_client(settings)](const std::filesystem::path&) { return maker; };
   }
   const ClientProtocol& protocol = protocol_named(name, options);
-  expect_client_options(options, fmt::format("the {} client", name),
-                        joined_options({protocol.options,
-                                        {"protocol", "refusals", "unknown", "user"},
-                                        secret_options({"password"}),
-                                        tls_options()}));
+  expect_client_options(
+      options, fmt::format("the {} client", name),
+      declared::joined({protocol.options, declared::protocol_keys(), declared::outcome_keys(),
+                        declared::user_keys(), declared::tls_keys()}));
   const std::vector<std::string>& workloads = protocol.workloads;
   const bool takes_raw_requests = name == "http" || name == "postgres" || name == "mysql";
   constexpr std::string_view beyond_redis[] = {"lock", "fencing",   "kafka",     "watch",

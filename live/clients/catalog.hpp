@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/plan/keys/key.hpp"
 #include "harness/plan/manifest.hpp"
 #include "harness/plan/plan.hpp"
 #include "live/clients/client_settings.hpp"
@@ -16,7 +17,7 @@ struct ClientProtocol {
   std::string name;                    // "redis"
   std::string summary;                 // one sentence
   std::vector<std::string> workloads;  // that it has words for; empty: all
-  std::vector<std::string> options;    // in [client], beside those that all have
+  std::vector<Key> options;            // in [client], beside those that all have
   // nullptr: this build lacks the library, whose Debian package is `package`.
   ClientMaker (*make)(const ClientSettings& settings) = nullptr;
   std::string package = {};

@@ -1,20 +1,9 @@
 #include "live/clients/client_settings.hpp"
 
+#include "live/clients/client_keys.hpp"
 #include "live/clients/tls.hpp"
 
 namespace faultrig::live {
-
-const std::vector<std::string>& tls_options() {
-  static const std::vector<std::string> all = {"tls",      "ca_file",     "cert_file",
-                                               "key_file", "server_name", "tls_verify"};
-  return all;
-}
-
-std::vector<std::string> secret_options(const std::vector<std::string>& keys) {
-  std::vector<std::string> all;
-  for (const std::string& key : keys) all.insert(all.end(), {key, key + "_env", key + "_file"});
-  return all;
-}
 
 std::optional<std::string> client_secret(const ClientSettings& settings, const std::string& key) {
   const std::optional<Secret> secret = read_secret(settings.options, key, settings.folder);
@@ -34,7 +23,8 @@ ClientSettings with_login(ClientSettings settings) {
   if (settings.token.find_first_of("\r\n") != std::string::npos) {
     throw options.error("token", "the token has more than one line");
   }
-  for (const std::string& key : tls_options()) {
+  for (const Key& tls_key : declared::tls_keys()) {
+    const std::string& key = tls_key.name;
     if (!options.has(key)) continue;
     if (options.boolean("tls", true)) {
       settings.tls = std::make_shared<const TlsContext>(options, settings.folder);

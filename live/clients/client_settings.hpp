@@ -53,10 +53,6 @@ inline NodeAddress client_address(const ClientPlace& place, const ClientSettings
 
 // The options for TLS and logins, which are the same for every protocol.
 
-const std::vector<std::string>& tls_options();
-// `key`, `key`_env and `key`_file for each of the keys.
-std::vector<std::string> secret_options(const std::vector<std::string>& keys);
-
 // A secret of the options, which the run masks from now on. Throws UsageError.
 std::optional<std::string> client_secret(const ClientSettings& settings, const std::string& key);
 

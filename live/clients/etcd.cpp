@@ -13,6 +13,7 @@
 #include "checkers/history/value.hpp"
 #include "checkers/history/whole.hpp"
 #include "harness/archives.hpp"
+#include "live/clients/client_keys.hpp"
 #include "live/clients/client_settings.hpp"
 #include "live/clients/conversation.hpp"
 #include "live/clients/http_exchange.hpp"
@@ -144,7 +145,7 @@ bool is_about_token(const HttpAnswer& answer) {
 }
 
 std::int64_t lease_seconds(const ClientSettings& settings) {
-  return settings.options.integer("lease_seconds", 0, 0, 86'400);
+  return declared::client().at("lease_seconds").integer(settings.options);
 }
 
 class EtcdConversation final : public Conversation {

@@ -14,6 +14,7 @@
 
 #include "checkers/history/whole.hpp"
 #include "harness/lazy_library.hpp"
+#include "live/clients/client_keys.hpp"
 #include "live/clients/client_settings.hpp"
 #include "live/clients/conversation.hpp"
 #include "live/clients/library_environment.hpp"
@@ -393,12 +394,11 @@ class MysqlSession final : public SqlSession {
 ClientMaker mysql_client(const ClientSettings& given) {
   const ClientSettings settings = with_login(given);
   const Options& options = settings.options;
+  const Key keys = declared::table("client", "", declared::mysql_keys());
   const MysqlLogin login{options.text("user", "root"), settings.password,
-                         options.text("database", "test"), options.text("isolation", ""),
+                         keys.at("database").text(options), options.text("isolation", ""),
                          !options.has("database")};
-  constexpr std::string_view levels[] = {"", "read uncommitted", "read committed",
-                                         "repeatable read", "serializable"};
-  if (std::ranges::count(levels, login.isolation) == 0) {
+  if (std::ranges::count(keys.at("isolation").choices, login.isolation) == 0) {
     throw options.error(
         "isolation",
         fmt::format("unknown isolation level \"{}\" in `client.isolation`", login.isolation),

@@ -10,6 +10,7 @@
 #include "checkers/history/whole.hpp"
 #include "checkers/strings.hpp"
 #include "harness/client.hpp"
+#include "live/clients/client_keys.hpp"
 #include "live/clients/client_settings.hpp"
 #include "live/clients/conversation.hpp"
 #include "live/clients/outcomes.hpp"
@@ -183,7 +184,7 @@ class NatsConversation final : public Conversation {
     if (has_stream_) co_return;
     const std::string wanted =
         fmt::format(R"({{"name":"{0}","subjects":["{0}.>"],"storage":"file","num_replicas":{1}}})",
-                    settings_.prefix, settings_.options.integer("replicas", 1, 1, 5));
+                    settings_.prefix, declared::client().at("replicas").integer(settings_.options));
     const std::string order = "$JS.API.STREAM.CREATE." + settings_.prefix;
     const NatsMessage message = co_await wire_.ask(order, wanted);
     heard(message);
@@ -243,7 +244,7 @@ class NatsConversation final : public Conversation {
 ClientMaker nats_client(const ClientSettings& given) {
   const ClientSettings settings = with_login(given);
   expect_user_for_password(settings);
-  settings.options.integer("replicas", 1, 1, 5);  // refused here, with its place
+  declared::client().at("replicas").integer(settings.options);  // refused here, with its place
   const Outcomes readable(nats_outcomes(), settings.options);
   return talking_client(
       [settings](const ClientPlace& place) {

@@ -8,6 +8,7 @@
 
 #include "checkers/strings.hpp"
 #include "harness/lazy_library.hpp"
+#include "live/clients/client_keys.hpp"
 #include "live/clients/client_settings.hpp"
 #include "live/clients/conversation.hpp"
 #include "live/clients/library_environment.hpp"
@@ -309,16 +310,16 @@ class PostgresSession final : public SqlSession {
 ClientMaker postgres_client(const ClientSettings& given) {
   const ClientSettings settings = with_login(given);
   const Options& options = settings.options;
-  const std::string isolation = options.text("isolation", "");
-  if (!isolation.empty() && isolation != "read committed" && isolation != "repeatable read" &&
-      isolation != "serializable") {
+  const Key keys = declared::table("client", "", declared::postgres_keys());
+  const std::string isolation = keys.at("isolation").text(options);
+  if (std::ranges::count(keys.at("isolation").choices, isolation) == 0) {
     throw options.error(
         "isolation", fmt::format("unknown isolation level \"{}\" in `client.isolation`", isolation),
         "write read committed, repeatable read or serializable");
   }
   std::string login =
       fmt::format("user={} dbname={}", as_postgres_word(options.text("user", "postgres")),
-                  as_postgres_word(options.text("database", "postgres")));
+                  as_postgres_word(keys.at("database").text(options)));
   if (!settings.password.empty()) login += " password=" + as_postgres_word(settings.password);
   if (settings.tls != nullptr) {
     // We verify the server ourselves. A file that cannot exist keeps libpq from doing so as well.

@@ -12,6 +12,7 @@
 #include "checkers/history/json.hpp"
 #include "checkers/history/whole.hpp"
 #include "harness/errors.hpp"
+#include "live/clients/client_keys.hpp"
 #include "live/clients/client_settings.hpp"
 #include "live/clients/conversation.hpp"
 #include "live/clients/node_lookup.hpp"
@@ -189,13 +190,13 @@ bool is_failed_login(std::string_view error) {
 
 // `sentinel_port` is one port, or a table with a port for each node.
 std::uint16_t sentinel_port_of(Options options, const std::string& node) {
-  constexpr std::int64_t default_port = 26'379;
+  const Key& key = declared::client().at("sentinel_port");
   const auto given = options.entries().find("sentinel_port");
   if (given != options.entries().end() && given->second.value.is_map()) {
     const Value* const own = given->second.value.find(node);
-    options.set("sentinel_port", own == nullptr ? Value(default_port) : *own);
+    options.set("sentinel_port", own == nullptr ? key.fallback : *own);
   }
-  return static_cast<std::uint16_t>(options.integer("sentinel_port", default_port, 1, 65'535));
+  return static_cast<std::uint16_t>(key.integer(options));
 }
 
 class RedisConversation final : public Conversation {

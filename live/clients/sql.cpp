@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "checkers/history/json.hpp"
+#include "live/clients/client_keys.hpp"
 #include "live/clients/conversation.hpp"
 #include "live/clients/raw_requests.hpp"
 #include "live/clients/sql_forms.hpp"
@@ -37,7 +38,7 @@ std::int64_t whole_number(const SqlRows& told) {
 enum class ReadFrom { primary, replica, any };
 
 ReadFrom read_from_option(const Options& options) {
-  const std::string name = options.text("read_from", "primary");
+  const std::string name = declared::client().at("read_from").text(options);
   if (name == "primary") return ReadFrom::primary;
   if (name != "replica" && name != "any") {
     throw options.error("read_from",

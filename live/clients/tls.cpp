@@ -10,6 +10,7 @@
 #include <array>
 #include <cstdlib>
 
+#include "live/clients/client_keys.hpp"
 #include "live/clients/secrets.hpp"
 #include "live/ipv4.hpp"
 
@@ -70,7 +71,7 @@ TlsContext::TlsContext(const Options& options, const std::filesystem::path& fold
       server_name_(options.text("server_name", "")),
       cert_file_(client_file(options, "cert_file", folder)),
       key_file_(client_file(options, "key_file", folder)),
-      verifies_(options.boolean("tls_verify", true)) {
+      verifies_(declared::client().at("tls_verify").boolean(options)) {
   SSL_CTX* const context = context_.get();
   if (context == nullptr) throw std::bad_alloc();
   const auto expect = [&](int result, const char* key, const char* what) {

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "harness/plan/keys/declared_options.hpp"
+#include "live/backend_keys.hpp"
 #include "live/clock/node_clock.hpp"
 #include "live/disk/node_disk.hpp"
 #include "live/ipv4.hpp"
@@ -29,12 +31,11 @@ void refuse_odd_names(const Options& given) {
 }  // namespace
 
 DockerOptions docker_options(const RunPlan& plan) {
-  const Options given = backend_options(plan, "docker");
-  given.expect_only({"network", "address", "boot_times", "trap_waits", "names"});
+  const DeclaredOptions given(backend_options(plan, "docker"), declared::docker_backend());
   refuse_odd_names(given);
   DockerOptions options;
-  options.boot_times = given.boolean("boot_times", true);
-  options.trap_waits = given.boolean("trap_waits", false);
+  options.boot_times = given.boolean("boot_times");
+  options.trap_waits = given.boolean("trap_waits");
   options.has_clock_faults = has_clock_faults(plan);
   options.has_disk_faults = has_disk_faults(plan);
   const std::string network = given.text("network", "");

@@ -6,9 +6,11 @@
 
 #include "harness/backend_traits.hpp"
 #include "harness/faults/fault_catalog.hpp"
+#include "harness/plan/keys/declared_options.hpp"
 #include "harness/plan/manifest_sections.hpp"
 #include "harness/plan/toml_reader.hpp"
 #include "harness/store.hpp"
+#include "live/backend_keys.hpp"
 #include "live/kubernetes/pod_node.hpp"
 
 namespace faultrig::live {
@@ -20,7 +22,7 @@ constexpr const char* how_to_init =
     "manifest for a running cluster";
 
 std::vector<std::string> all_pod_actions() {
-  return {delete_pod_action, evict_pod_action, rolling_restart_action};
+  return declared::kubernetes_backend().at("actions").parts.front().choices;
 }
 
 // The name of an object ends up in command lines and API paths.
@@ -34,18 +36,17 @@ std::string object_name(const Options& table, const char* key) {
                     "use lowercase letters, digits, - and .");
 }
 
-KubernetesOptions read_table(const Options& table) {
-  table.expect_only({"context", "namespace", "statefulset", "selector", "image", "container",
-                     "ready_timeout_s", "actions", "isolate", "dry_run"});
+KubernetesOptions read_table(const Options& given) {
+  const DeclaredOptions table(given, declared::kubernetes_backend());
   KubernetesOptions options;
   options.kubectl = {table.text("context", ""), object_name(table, "namespace")};
   options.statefulset = object_name(table, "statefulset");
   options.selector = table.text("selector", "");
   options.image = table.text("image", "");
   options.container = object_name(table, "container");
-  options.ready_timeout = std::chrono::seconds(table.integer("ready_timeout_s", 20, 0, 86'400));
-  options.isolates = table.boolean("isolate", false);
-  options.is_dry_run = table.boolean("dry_run", false);
+  options.ready_timeout = std::chrono::seconds(table.integer("ready_timeout_s"));
+  options.isolates = table.boolean("isolate");
+  options.is_dry_run = table.boolean("dry_run");
   const std::vector<std::string> known = all_pod_actions();
   options.actions = table.texts("actions", known);
   for (const std::string& action : options.actions) {

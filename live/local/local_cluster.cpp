@@ -17,7 +17,9 @@
 #include "harness/errors.hpp"
 #include "harness/faults/fault_catalog.hpp"
 #include "harness/plan/clock_speed.hpp"
+#include "harness/plan/keys/declared_options.hpp"
 #include "harness/plan/manifest_services.hpp"
+#include "live/backend_keys.hpp"
 #include "live/clock/cycle_counter.hpp"
 #include "live/host/plain_paths.hpp"
 #include "live/local/programs.hpp"
@@ -356,21 +358,20 @@ std::string local_cannot(Capability capability) {
 }
 
 LocalOptions local_options(const RunPlan& plan) {
-  const Options given = backend_options(plan, "local");
-  given.expect_only({"boot_times", "confirm", "names", "speed", "trap_waits"});
+  const DeclaredOptions given(backend_options(plan, "local"), declared::local_backend());
   for (const std::string& name : given.texts("names", {})) {
     if (!name.empty() && is_run_name(name)) continue;
     throw given.error("names", fmt::format("\"{}\" is not a valid node name", name));
   }
-  if (given.integer("speed", 1, 1, max_clock_speed) > 1 && !clocks_cannot().empty()) {
+  if (given.integer("speed") > 1 && !clocks_cannot().empty()) {
     throw given.error("speed", "this host cannot run clocks faster", clocks_cannot());
   }
-  return {given.boolean("boot_times", true),
-          given.boolean("trap_waits", false),
+  return {given.boolean("boot_times"),
+          given.boolean("trap_waits"),
           has_clock_faults(plan),
           has_disk_faults(plan),
           std::ranges::count(fault_words(plan), "stall") > 0,
-          given.boolean("confirm", true)};
+          given.boolean("confirm")};
 }
 
 std::unique_ptr<LiveCluster> make_local_cluster(const LocalOptions& options, const RunPlan& plan,

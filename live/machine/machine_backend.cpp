@@ -10,6 +10,8 @@
 #include <thread>
 
 #include "harness/errors.hpp"
+#include "harness/plan/keys/declared_options.hpp"
+#include "live/backend_keys.hpp"
 #include "live/local/local_cluster.hpp"
 #include "live/machine/emulator.hpp"
 #include "live/machine/guest_wire.hpp"
@@ -20,7 +22,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr int min_memory = 512, max_memory = 65'536;
 // The emulator itself, with the code that it has translated.
 constexpr std::int64_t emulator_mb = 400;
 #ifdef __x86_64__
@@ -59,7 +60,8 @@ std::string way_to_memory(int memory_mb, int machines, std::int64_t available) {
   const std::int64_t fit = available / (memory_mb + emulator_mb);
   if (machines > 1 && fit > 0) return fmt::format("run fewer VMs at a time with --threads {}", fit);
   const std::int64_t smaller = (available - emulator_mb) / 256 * 256;
-  if (smaller < min_memory) return "stop other programs, or give the container more memory";
+  if (smaller < declared::vm_backend().at("memory_mb").min)
+    return "stop other programs, or give the container more memory";
   return fmt::format("stop other programs, or give the VM less memory with --set vm.memory_mb={}",
                      std::min<std::int64_t>(smaller, default_machine_mb));
 }
@@ -95,17 +97,13 @@ std::string emulator_missing() {
 }  // namespace
 
 MachineOptions machine_options(const RunPlan& plan) {
-  const Options given = backend_options(plan, "machine");
-  given.expect_only({"memory_mb", "budget_s", "start", "preempt", "branch_ms", "branch_seed"});
+  const DeclaredOptions given(backend_options(plan, "machine"), declared::vm_backend());
   MachineOptions options;
-  if (given.has("memory_mb")) {
-    options.memory_mb =
-        static_cast<int>(given.integer("memory_mb", min_memory, min_memory, max_memory));
-  }
-  options.budget = std::chrono::seconds(given.integer("budget_s", 0, 0, 1'000'000));
-  options.preempts = given.boolean("preempt", false);
-  options.branch_seed = static_cast<std::uint64_t>(given.integer("branch_seed", 0, 0, INT64_MAX));
-  const std::string start = given.text("start", "new");
+  if (given.has("memory_mb")) options.memory_mb = given.small_integer("memory_mb");
+  options.budget = std::chrono::seconds(given.integer("budget_s"));
+  options.preempts = given.boolean("preempt");
+  options.branch_seed = static_cast<std::uint64_t>(given.integer("branch_seed"));
+  const std::string start = given.text("start");
   options.starts_healthy = start == "healthy";
   if (start != "new" && start != "healthy") {
     throw given.error("start", fmt::format("`{}` is not a valid value for vm.start", start),

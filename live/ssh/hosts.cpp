@@ -9,9 +9,11 @@
 
 #include "checkers/history/whole.hpp"
 #include "harness/backend_traits.hpp"
+#include "harness/plan/keys/declared_options.hpp"
 #include "harness/plan/toml_reader.hpp"
 #include "harness/plan/unit_name.hpp"
 #include "harness/store.hpp"
+#include "live/backend_keys.hpp"
 #include "live/clock/node_clock.hpp"
 
 namespace faultrig::live {
@@ -19,25 +21,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-const std::vector<std::string> shared_settings = {"port",
-                                                  "user",
-                                                  "key",
-                                                  "known_hosts",
-                                                  "host_keys",
-                                                  "jump",
-                                                  "disposable",
-                                                  "agent",
-                                                  "listen_port",
-                                                  "folder",
-                                                  "keep_data",
-                                                  "ssh_config",
-                                                  "boot_patience_s",
-                                                  "certificate"};
-
-std::vector<std::string> settings_and(std::initializer_list<const char*> more) {
-  std::vector<std::string> all = shared_settings;
-  all.insert(all.end(), more.begin(), more.end());
-  return all;
+int login_number(const Options& options, const char* name, int if_absent) {
+  return static_cast<int>(declared::ssh_backend().at(name).integer(options, if_absent));
 }
 
 // These words end up in a remote shell's command line or in that of a proxy.
@@ -90,7 +75,7 @@ void apply_ssh_config(const Options& options, const fs::path& base, SshHost& hos
 
 // What `options` say over what `host` says already.
 void apply(const Options& options, const fs::path& base, SshHost& host) {
-  host.port = static_cast<int>(options.integer("port", host.port, 1, 65'535));
+  host.port = login_number(options, "port", host.port);
   host.has_own_port = host.has_own_port || options.has("port");
   host.user = options.text("user", host.user);
   if (options.has("key")) host.key = local_path(options.text("key", ""), base);
@@ -102,15 +87,14 @@ void apply(const Options& options, const fs::path& base, SshHost& host) {
   host.has_own_host_keys = host.has_own_host_keys || options.has("host_keys");
   host.jump = options.text("jump", host.jump);
   host.disposable = options.boolean("disposable", host.disposable);
-  host.boot_patience_s =
-      static_cast<int>(options.integer("boot_patience_s", host.boot_patience_s, 1, 86'400));
+  host.boot_patience_s = login_number(options, "boot_patience_s", host.boot_patience_s);
   host.folder = remote_path(options, "folder", host.folder);
   host.agent = remote_path(options, "agent", host.agent);
   host.keep_data = options.boolean("keep_data", host.keep_data);
   apply_ssh_config(options, base, host);
   host.address = options.text("address", host.address);
   host.listen = options.text("listen", host.listen);
-  host.listen_port = static_cast<int>(options.integer("listen_port", host.listen_port, 0, 65'535));
+  host.listen_port = login_number(options, "listen_port", host.listen_port);
   expect_plain(options, "user", host.user, "_-.");
   expect_plain(options, "jump", host.jump, "_-.@:");
   expect_plain(options, "address", host.address, "_-.");
@@ -199,7 +183,8 @@ std::string proxy_command(const SshHost& host) {
 std::vector<SshHost> read_ssh_hosts(std::string_view toml, const std::string& file,
                                     const Options& shared) {
   const TomlTable root = read_toml(toml, file);
-  root.expect_only_tables({"hosts"});
+  const Key& keys = declared::hosts_file();
+  root.expect_only_tables(keys.table_names());
   const auto& list = root.list("hosts");
   if (list.empty())
     throw UsageError("the file has no [[hosts]]", "each host needs at least address = \"...\"",
@@ -208,15 +193,14 @@ std::vector<SshHost> read_ssh_hosts(std::string_view toml, const std::string& fi
     throw root.options.error("allow_units", "`allow_units` cannot be set for all hosts at once",
                              "put it in each [[hosts]] table whose services may get faults");
   }
-  root.options.expect_only(settings_and({"hosts"}));
+  root.options.expect_only(keys.names());
   const fs::path base = fs::path(file).parent_path();
   SshHost common;
   apply(root.options, base, common);
   apply(shared, "", common);
   std::vector<SshHost> hosts;
   for (const TomlTable& table : list) {
-    const Options& options = table.plain();
-    options.expect_only(settings_and({"address", "listen", "allow_units"}));
+    const DeclaredOptions options(table.plain(), keys.at("hosts"));
     SshHost host = common;
     apply(options, base, host);
     host.allowed_units = allowed_units(options);
@@ -230,13 +214,13 @@ std::vector<SshHost> read_ssh_hosts(std::string_view toml, const std::string& fi
 }
 
 void check_ssh_options(const RunPlan& plan) {
-  const Options options = backend_options(plan, "ssh");
-  options.expect_only(settings_and({"hosts", "hosts_file", "boot_times"}));
-  options.boolean("boot_times", true);
+  const DeclaredOptions options(backend_options(plan, "ssh"), declared::ssh_backend());
+  options.boolean("boot_times");
 }
 
 SshOptions ssh_options(const RunPlan& plan) {
-  return {read_ssh_hosts(plan), backend_options(plan, "ssh").boolean("boot_times", true),
+  return {read_ssh_hosts(plan),
+          declared::ssh_backend().at("boot_times").boolean(backend_options(plan, "ssh")),
           has_clock_faults(plan)};
 }
 

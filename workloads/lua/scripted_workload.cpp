@@ -16,6 +16,7 @@
 #include "workloads/lua/prelude.hpp"
 #include "workloads/lua/scripted_checker.hpp"
 #include "workloads/parts.hpp"
+#include "workloads/workload_keys.hpp"
 
 namespace faultrig {
 namespace {
@@ -137,7 +138,7 @@ OperationSpec spec_of(const Value& request) {
 }  // namespace
 
 WorkloadMaker read_scripted_workload(const RunPlan& plan) {
-  plan.workload_options.expect_only({"final_reads"});
+  plan.workload_options.expect_only(declared::lua_workload().names());
   const ScriptFile file = read_named_script(plan.workload, place_of(plan, "run.workload"));
   if (plan.stop_on_anomaly) {
     throw place_of(plan, "check.stop_on_anomaly")

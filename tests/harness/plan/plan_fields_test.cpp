@@ -49,7 +49,8 @@ TEST(PlanFields, read_what_they_wrote) {
   for (const char* table : {"run", "check", "expect"}) {
     Options written("", table);
     write_fields(plan, written);
-    EXPECT_EQ(written.entries().size(), keys_of_fields(table).size());
+    EXPECT_EQ(written.entries().size(),
+              std::size_t(std::ranges::count(plan_fields, table, &PlanField::table)));
     RunPlan read;
     read_fields(written, read);
     for (const PlanField& field : plan_fields) {

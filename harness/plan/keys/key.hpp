@@ -1,0 +1,108 @@
+// The declaration of a key of an input file: its type, its default and one sentence about it.
+//
+// Each key is declared once. The readers take its default, its range and the hints for typos from
+// here, and cli/reference makes the JSON Schemas and the reference pages of the same declarations.
+// Rules that involve several keys stay with the readers.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/plan/options.hpp"
+
+namespace faultrig {
+
+enum class KeyType {
+  any,
+  boolean,
+  integer,
+  text,
+  duration,  // a string such as "30s"
+  list,      // `parts` has the type of its items
+  table,     // `parts` are its keys
+  map,       // a table whose keys the user chooses; `parts` has the type of its values
+  one_of     // `parts` are the alternatives
+};
+
+struct Key {
+  std::string name;  // as it is stored; harness/plan/spellings.hpp has the name that users see
+  KeyType type = KeyType::any;
+  std::string summary = {};
+  Value fallback = {};            // nil if there is no fixed default
+  std::string default_text = {};  // describes a default that depends on something else
+  std::int64_t min = 0, max = 0;
+  std::vector<std::string> choices = {};  // of a text; empty if any text will do
+  std::string pattern = {};               // a regex that a text must match
+  std::vector<Key> parts = {};
+  std::string definition = {};   // names the shared declaration that has its contents
+  std::string replacement = {};  // of an old name that still works
+  bool is_required = false;
+
+  friend bool operator==(const Key&, const Key&) = default;
+
+  Key required() const;
+  Key default_is(std::string_view words) const;
+  Key old_name(std::string_view old) const;
+
+  // Of a table, or of the tables in a list or map. `at` throws std::logic_error for an undeclared
+  // name.
+  const std::vector<Key>& keys() const;
+  const Key* find(std::string_view key) const;
+  const Key& at(std::string_view key) const;
+  std::vector<std::string> names() const;
+  std::vector<std::string> table_names() const;  // of the keys that may be written as [tables]
+
+  // This key's value in `options`, or else its default: 0, false or "" if it has none. They throw
+  // UsageError for a value of another type or out of range.
+  std::int64_t integer(const Options& options) const;
+  std::int64_t integer(const Options& options, std::int64_t if_absent) const;
+  std::chrono::milliseconds milliseconds(const Options& options) const;
+  bool boolean(const Options& options) const;
+  std::string text(const Options& options) const;
+};
+
+namespace declared {
+
+using Keys = std::vector<Key>;
+inline constexpr std::nullopt_t no_default = std::nullopt;
+
+Key any(std::string_view name, std::string_view summary);
+Key boolean(std::string_view name, bool fallback, std::string_view summary);
+Key integer(std::string_view name, std::optional<std::int64_t> fallback, std::int64_t min,
+            std::int64_t max, std::string_view summary);
+Key text(std::string_view name, std::string_view fallback, std::string_view summary);
+Key choice(std::string_view name, std::string_view fallback, std::vector<std::string> choices,
+           std::string_view summary);
+Key duration(std::string_view name, std::string_view fallback, std::string_view summary);
+Key list(std::string_view name, std::string_view summary, Key item);
+Key texts(std::string_view name, std::string_view summary);
+Key table(std::string_view name, std::string_view summary, Keys keys);
+Key tables(std::string_view name, std::string_view summary, Keys keys);
+Key map(std::string_view name, std::string_view summary, Key value);
+Key one_of(std::string_view name, std::string_view summary, Keys alternatives);
+
+// Types without a name, for items and alternatives.
+Key a_text();
+Key an_integer(std::int64_t min, std::int64_t max);
+Key a_list_of(Key item);
+
+// What a higher layer declares, or what several formats have in common.
+Key shared_table(std::string_view name, std::string_view summary);
+Key shared_text(std::string_view name, std::string_view definition, std::string_view summary);
+
+// One text or a list of them.
+Key one_or_more(std::string_view name, std::string_view summary);
+// Seeds as in "1..10", 7 or a list of both.
+Key seed_ranges(std::string_view name, std::string_view summary);
+
+Keys joined(std::initializer_list<Keys> lists);
+// Each name once, with a type that admits what any of its declarations does. Where they differ, it
+// has no default.
+Keys merged(const Keys& keys);
+
+}  // namespace declared
+}  // namespace faultrig

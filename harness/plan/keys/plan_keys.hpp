@@ -1,0 +1,15 @@
+// The keys of a plan. Those with a plain value come from harness/plan/plan_values.hpp, and the
+// tables of clients, workloads, faults and backends are declared by the layers that read them.
+#pragma once
+
+#include "harness/plan/keys/key.hpp"
+#include "harness/plan/plan_values.hpp"
+
+namespace faultrig::declared {
+
+const Key& plan();
+Key key_of_field(const PlanField& field);
+// A table of a plan, for a format that includes it.
+Key plan_table(std::string_view name);
+
+}  // namespace faultrig::declared
