@@ -37,10 +37,13 @@ class SshAgentStream final : public AgentStream {
 
   void bring_up() override {
     session_.log_in(log_in_patience);
-    // Until an agent has taken the folder over, nobody else would remove it.
-    session_.guard_with(fmt::format("exec sh -c 'cat >/dev/null; test -e {0}/{1} || rm -rf {0}'",
-                                    task_.folder, agent_mark),
-                        log_in_patience);
+    // Until an agent has taken the folder over, nobody else would remove it. The empty lines make
+    // sshd notice a dead connection even if the reset that ended it was lost.
+    session_.guard_with(
+        fmt::format("exec sh -c 'while echo; do sleep 1; done & cat >/dev/null; kill $! ; "
+                    "test -e {0}/{1} || rm -rf {0}'",
+                    task_.folder, agent_mark),
+        log_in_patience);
     session_.make_folder(task_.folder, log_in_patience);
     upload_everything();
     start_agent();

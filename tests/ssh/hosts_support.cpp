@@ -114,13 +114,14 @@ void SshHosts::make_keys() {
 }
 
 void SshHosts::start_sshd(int host) {
-  write(folder() / fmt::format("sshd_config_{}", host),
-        fmt::format("ListenAddress 0.0.0.0\nHostKey {0}/host_key_{1}\nPidFile none\nUsePAM no\n"
-                    "AuthorizedKeysFile {0}/authorized_keys\nPasswordAuthentication no\n"
-                    "TrustedUserCAKeys {0}/authority.pub\n"
-                    "StrictModes no\nMaxStartups 100\nMaxSessions 100\nUseDNS no\n"
-                    "Subsystem sftp internal-sftp\n",
-                    folder().string(), host));
+  write(
+      folder() / fmt::format("sshd_config_{}", host),
+      fmt::format("ListenAddress 0.0.0.0\nHostKey {0}/host_key_{1}\nPidFile none\nUsePAM no\n"
+                  "AuthorizedKeysFile {0}/authorized_keys\nPasswordAuthentication no\n"
+                  "TrustedUserCAKeys {0}/authority.pub\n"
+                  "StrictModes no\nMaxStartups 100\nMaxSessions 100\nUseDNS no\nLoginGraceTime 30\n"
+                  "Subsystem sftp internal-sftp\n",
+                  folder().string(), host));
   machines_.space(host).inside([&] {
     const pid_t child = ::fork();
     must(child >= 0, "fork");

@@ -5,6 +5,9 @@
 
 #include <chrono>
 #include <csignal>
+#include <fstream>
+#include <regex>
+#include <sstream>
 #include <thread>
 
 #include "harness/random.hpp"
@@ -47,6 +50,37 @@ TEST(ssh_lease, nothing_is_left_however_early_or_late_the_control_process_dies) 
     EXPECT_NE(cleaned.output.find("on host 10.77.1.5 node n5, its folder /var/tmp/faultrig-"),
               std::string::npos)
         << cleaned.output;
+  });
+}
+
+// Whether the network namespace of the process has a connection whose queues of unacknowledged and
+// unread bytes, as "TX:RX" in hexadecimal, match the pattern.
+bool has_connection(pid_t process, const std::string& queues) {
+  std::ostringstream table;
+  table << std::ifstream(fmt::format("/proc/{}/net/tcp", process)).rdbuf();
+  return std::regex_search(table.str(), std::regex(" 01 " + queues + " "));
+}
+
+// A process that dies with unread data sends one reset, which is not repeated if it gets lost.
+// There is no agent yet whose lease could run out.
+TEST(ssh_lease, nothing_is_left_if_the_reset_of_an_upload_is_lost) {
+  with_ssh([] {
+    SshHosts hosts(1);
+    const pid_t run = start_run(hosts, hosts.hosts_file());
+    ASSERT_TRUE(await([&] { return !std::filesystem::is_empty(hosts.inside(0, "/var/tmp")); }));
+    ::kill(run, SIGSTOP);
+    ASSERT_TRUE(await([&] {
+      return has_connection(run, "0{8}:0*[1-9A-F][0-9A-F]*") &&
+             has_connection(hosts.daemon_of(0), "0{8}:0{8}");
+    }));
+    const auto sent = [&] { return hosts.machines().counters(hosts.control(), 0).entered; };
+    const auto before = sent();
+    hosts.cut_off(0, true);
+    ::kill(run, SIGKILL);
+    hosts.wait(run, "output");
+    ASSERT_TRUE(await([&] { return sent() > before; }));
+    hosts.cut_off(0, false);
+    EXPECT_TRUE(hosts.await_clean()) << hosts.leftovers();
   });
 }
 
