@@ -149,9 +149,8 @@ void expect_read_as_declared(const Key& table, const KeyReaders& readers,
 
 TEST(DeclaredKeys, of_manifests) {
   const Key& root = declared::manifest();
-  for (const char* table :
-       {"bootstrap", "catch_up", "convergence", "crashes", "docker", "logs", "membership",
-        "programs", "progress", "ready", "recovery", "roles", "setup"}) {
+  for (const char* table : {"bootstrap", "catch_up", "convergence", "crashes", "docker", "logs",
+                            "membership", "programs", "progress", "ready", "recovery", "setup"}) {
     const bool needs_more = table == std::string("bootstrap") || table == std::string("catch_up");
     expect_read_as_declared(
         root.at(table),
@@ -163,6 +162,8 @@ TEST(DeclaredKeys, of_manifests) {
         read_manifest("name = 'x'\nworkloads = ['set']\n[node]\ncommand = ['x']\n" + line, "t");
       }},
       {"command"});
+  expect_read_as_declared(root.at("roles"), in_manifest_file("[roles]\nleader = 'led'\n"),
+                          {"leader"});
   expect_read_as_declared(root.at("bugs"),
                           in_manifest_file("[[bugs]]\nname = 'a'\nsummary = 'b'\nbreaks = 'c'\n"),
                           {"name", "summary", "breaks"});
@@ -206,7 +207,8 @@ TEST(DeclaredKeys, of_faults) {
   for (const char* family : {"clock", "kill", "packet", "partition"}) {
     expect_read_as_declared(
         declared::fault_families().at(family),
-        in_resolved_plan(fmt::format("nemesis.faults = ['{0}']\n[nemesis.{0}]\n", family)));
+        in_resolved_plan(
+            fmt::format("nemesis.faults = ['{0}', 'packet-corrupt']\n[nemesis.{0}]\n", family)));
   }
   for (const FaultDescription& fault : fault_catalog()) {
     for (const Key& key : declared::fault_step(fault.name).keys()) {

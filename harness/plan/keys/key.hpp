@@ -48,8 +48,8 @@ struct Key {
   Key default_is(std::string_view words) const;
   Key old_name(std::string_view old) const;
 
-  // Of a table, or of the tables in a list or map. `at` throws std::logic_error for an undeclared
-  // name.
+  // The keys of a table, or of the tables in a list or map. `at` throws std::logic_error for an
+  // undeclared name.
   const std::vector<Key>& keys() const;
   const Key* find(std::string_view key) const;
   const Key& at(std::string_view key) const;
