@@ -246,7 +246,9 @@ class FakeKubectlTest(unittest.TestCase):
         self.expect(
             init, 0, 'client.protocol = "etcd"', 'image = "busybox"', "label statefulset db"
         )
-        self.assertLessEqual(len((self.folder / "new/target.toml").read_text().splitlines()), 10)
+        schema, *lines = (self.folder / "new/target.toml").read_text().splitlines()
+        self.assertEqual(schema, "#:schema ./.faultrig-schemas/manifest.json")
+        self.assertLessEqual(len(lines), 10)
         self.expect(init, 254, "exists already")
         self.set["metadata"]["labels"] = OPT_IN
         self.expect("run new/target.toml --dry-run", 0, '"image":"busybox"')
