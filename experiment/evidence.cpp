@@ -275,6 +275,38 @@ void doubt_unreadable_keys(std::span<const Operation> operations, const RunRecor
   }
 }
 
+// A node that has returned values in the right form is not misread when it returns another form, so
+// such a response may be a corrupt value. No checker sees it, since its outcome is unknown. Some
+// servers omit the field for an empty result.
+void doubt_malformed_values(std::span<const Operation> operations, const RunRecord& record,
+                            Verdict& verdict) {
+  if (record.simulation || !record.plan.has_own_manifest()) return;
+  std::map<std::pair<std::string, std::string>, Time> readable_since;  // by node and operation
+  std::vector<const Operation*> malformed;
+  for (const Operation& operation : operations) {
+    if (operation.f != "read" && operation.f != "generate") continue;
+    const Value& output = operation.output;
+    if (operation.outcome == Outcome::ok && !output.is_nil() && output != Value::list({})) {
+      readable_since.try_emplace({operation.node, operation.f},
+                                 operation.complete_time.value_or(Time::max()));
+    }
+    const std::string error = operation.error.value_or("");
+    if (!error.starts_with("malformed reply: expected ") ||
+        error.starts_with("malformed reply: expected field "))
+      continue;
+    const auto since = readable_since.find({operation.node, operation.f});
+    if (since != readable_since.end() && since->second < operation.invoke_time)
+      malformed.push_back(&operation);
+  }
+  if (malformed.empty()) return;
+  const Operation& first = *malformed.front();
+  add_doubt(
+      verdict, {UnknownCause::undecided},
+      fmt::format("{} of the responses could not be checked, although the same requests had "
+                  "worked before; the first, to a `{}` on {}, was a {}",
+                  malformed.size(), first.f, first.node, printable(first.error.value_or(""), 200)));
+}
+
 // A promise that nobody tried was not kept. What is seen without clients stands.
 void doubt_what_saw_nothing(const History& history, std::vector<Verdict>& verdicts) {
   const std::string why = why_nothing_succeeded(history.operations());
@@ -374,6 +406,7 @@ std::optional<ServiceRecord> check_evidence(const History& history, const Client
       add_doubt(service, {UnknownCause::too_few_changes}, little);
     }
     doubt_unreadable_keys(history.operations(), record, service);
+    doubt_malformed_values(history.operations(), record, service);
     const auto activity =
         std::find_if(judgement.verdicts.begin(), judgement.verdicts.end(),
                      [&](const Verdict& verdict) { return verdict.checker == service.checker; });

@@ -6,6 +6,7 @@
 #include <cctype>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -97,6 +98,29 @@ History with_failures(const History& history, const Candidate& candidate) {
   return history_of(operations);
 }
 
+// Many servers acknowledge the release of a lock that its sender does not hold, and ignore it. In
+// this history such a release has failed, or has an unknown outcome if the sender may have held it.
+History with_ignored_releases(const History& history) {
+  std::vector<Operation> operations(history.operations().begin(), history.operations().end());
+  std::set<std::pair<std::optional<Value>, Value>> held, in_doubt;  // locks and owners
+  for (Operation& operation : operations) {
+    const std::pair claim(operation.key, operation.input);
+    if (operation.outcome == Outcome::fail) continue;
+    const bool was_held = held.erase(claim) > 0;
+    if (operation.outcome != Outcome::ok) {
+      in_doubt.insert(claim);
+    } else if (operation.f == "acquire") {
+      held.insert(claim);
+    } else if (!was_held && in_doubt.contains(claim)) {
+      operation.outcome = Outcome::info;
+    } else if (!was_held) {
+      operation.outcome = Outcome::fail;
+      operation.error = "precondition-failed";
+    }
+  }
+  return history_of(operations);
+}
+
 }  // namespace
 
 void doubt_soft_refusals(JudgedRun& run, const Transcript& transcript, const Workload& workload,
@@ -113,13 +137,14 @@ void doubt_soft_refusals(JudgedRun& run, const Transcript& transcript, const Wor
   const bool has_retries = plan.workload == "exactly_once" || plan.workload == "delivery";
   CheckBudget budget = budget_of(plan);
   budget.steps /= max_candidates;
+  const auto has_no_anomaly = [&](const History& history) {
+    return std::ranges::all_of(violated, [&](const Checker* checker) {
+      return guarded_check(*checker, history, budget).validity == Validity::valid;
+    });
+  };
   for (const Candidate& candidate : candidates_in(run.history, transcript, has_retries)) {
     if (candidate.f != "acquire" && client.has(candidate.f + "_answer")) continue;
-    const History history = with_failures(run.history, candidate);
-    const auto is_valid = [&](const Checker* checker) {
-      return guarded_check(*checker, history, budget).validity == Validity::valid;
-    };
-    if (!std::ranges::all_of(violated, is_valid)) continue;
+    if (!has_no_anomaly(with_failures(run.history, candidate))) continue;
     const Operation& example = run.history.operations()[candidate.places.front()];
     doubt_anomalies(
         fmt::format("there is an anomaly only if responses to `{0}` like `{1}` acknowledge it "
@@ -128,6 +153,15 @@ void doubt_soft_refusals(JudgedRun& run, const Transcript& transcript, const Wor
                     candidate.f, shown(response_to(example, transcript)), candidate.places.size()),
         run.judgement, UnknownCause::undecided);
     return;
+  }
+  if (plan.workload == "lock" && !client.has("release_answer") &&
+      has_no_anomaly(with_ignored_releases(run.history))) {
+    doubt_anomalies(
+        "the server acknowledged releases by clients that did not hold the lock, but no two "
+        "clients "
+        "held it at once; if it ignores such releases, have it say so with status 409, or in a "
+        "field that `client.release_answer` names",
+        run.judgement, UnknownCause::undecided);
   }
 }
 

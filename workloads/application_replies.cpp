@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -49,7 +50,8 @@ std::string path_to_key(const std::string& request) {
 }  // namespace
 
 Value as_number_if_possible(const Value& value) {
-  if (!value.is_string()) return value;
+  const auto is_control = [](unsigned char c) { return c < ' ' && std::isspace(c) == 0; };
+  if (!value.is_string() || std::ranges::any_of(value.as_string(), is_control)) return value;
   constexpr const char* digits = "0123456789";
   const std::string plain = without_thousands_separators(value.as_string());
   std::string_view text = plain;
@@ -61,6 +63,16 @@ Value as_number_if_possible(const Value& value) {
     rest.remove_prefix(std::min(rest.find_first_not_of('0', 1), rest.size()));
   const auto number = whole<std::int64_t>(text.substr(0, length));
   return number && rest.find_first_of(digits) == rest.npos ? Value(*number) : value;
+}
+
+Value as_amount_if_possible(const Value& value) {
+  if (!value.is_string()) return value;
+  std::string text(strings::trim(value.as_string(), " \r\n"));
+  if (text.starts_with('$') || text.starts_with("-$")) text.erase(text.find('$'), 1);
+  const std::size_t point = std::min(text.find('.'), text.size());
+  if (text.find_first_not_of('0', point + 1) != std::string::npos) return value;
+  const auto amount = whole<std::int64_t>(without_thousands_separators(text.substr(0, point)));
+  return amount ? Value(*amount) : value;
 }
 
 bool shows_row_ids(const Value& list, std::int64_t skipped) {

@@ -12,8 +12,10 @@
 
 namespace faultrig {
 
-// Many applications keep keys and amounts as strings, such as "17", "1,700", "17.00" or "order-17".
+// Many applications keep keys as strings, such as "17", "1,700", "17.00" or "order-17".
 Value as_number_if_possible(const Value& value);
+// The same for a count or a balance, which may have a sign and a dollar sign, but no other text.
+Value as_amount_if_possible(const Value& value);
 
 // Row IDs count up as elements do, so a read of the wrong column would seem to work until a request
 // fails. Clients therefore skip the first unused number, which only such a read can return.

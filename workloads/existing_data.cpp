@@ -170,7 +170,7 @@ class WithoutExistingData final : public ForwardingCodec {
     if (data_->kind == DataKind::rows && value.is_list()) return new_rows(value.as_list());
     if (data_->kind == DataKind::count) {
       // Drivers return a sum as a string, and as null if there are no rows.
-      const Value count = value.is_nil() ? Value(0) : as_number_if_possible(value);
+      const Value count = value.is_nil() ? Value(0) : as_amount_if_possible(value);
       if (count.is_integer()) return new_count(count.as_integer());
     }
     if (data_->kind == DataKind::keys && !value.is_nil()) return new_value(value, key);
@@ -256,7 +256,10 @@ class WithoutOldItems final : public ForwardingCodec {
       if (is_empty_not_found_ && data_->has_read_number)
         return {Outcome::ok, Value(), std::nullopt};
     }
-    const Value& item = completion.value;
+    Value& item = completion.value;
+    if (data_->has_templates && item.is_string()) {  // many brokers keep only strings
+      if (const auto number = whole<std::int64_t>(item.as_string())) item = *number;
+    }
     if (invocation.f != "dequeue" || completion.outcome != Outcome::ok || item.is_nil())
       return completion;
     if (data_->is_final) {
@@ -291,7 +294,7 @@ class WithCheckedBalances final : public ForwardingCodec {
     Value::Map balances = completion.value.as_map();
     bool are_numbers = true;
     for (auto& [account, balance] : balances) {
-      if (has_templates_) balance = as_number_if_possible(balance);
+      if (has_templates_) balance = as_amount_if_possible(balance);
       are_numbers = are_numbers && balance.is_integer();
     }
     completion.value = Value(std::move(balances));

@@ -18,8 +18,9 @@ Keys schedule_keys() {
 }
 
 Key named_schedules_table() {
-  const Key variant =
-      text("variant_of", "", "A schedule to override if its scenario does not occur.");
+  const Key variant = text(
+      "variant_of", "",
+      "Makes this a variant of the named schedule, tried if that one's scenario never occurs.");
   return map("schedule", "Fault schedules that items list in `schedules`.",
              table("", "", joined({schedule_keys(), {variant}})));
 }
@@ -56,7 +57,8 @@ Key lab_head_table() {
        text("leader", "", "The event that a new leader logs."),
        integer("machine_seeds", 4, 1, 10'000,
                "How many seeds a program with threads gets in a VM."),
-       texts("requests", "The handlers of the starter code."),
+       texts("requests",
+             "The types of request that the starter code gets handlers for, such as `read`."),
        text("include", "", "A file in the lab's folder with more named schedules."),
        boolean("crashes_fail", false, "Whether an item fails if a node exits in any run.")});
 }
@@ -67,7 +69,8 @@ Key limits_table() {
   return table(
       "limits", "The resources of a submission.",
       {integer("processes", limits.processes, 1, max, "Its processes and threads in all."),
-       integer("memory_mb", limits.memory_mb, 16, max, "The memory of each process."),
+       integer("memory_mb", limits.memory_mb, 16, max,
+               "The memory of each process; `grade --control-group` also limits their total."),
        integer("cpu_s", limits.cpu_s, 1, max, "The CPU time of each process."),
        integer("disk_mb", limits.disk_mb, 1, max, "Its temporary files, and its largest file."),
        integer("sent_mb", no_default, 1, max, "The messages that its nodes may send in a run.")
@@ -158,7 +161,8 @@ const Key& test_item() {
 
 const Key& hidden_seeds() {
   static const Key key =
-      table("", "`hidden.toml` lists more seeds, which students do not get.", {lab_seeds_key()});
+      table("", "`hidden.toml` lists more seeds, which students do not get.",
+            {seed_ranges("seeds", "Seeds to add to those of `[lab]`, written in the same way.")});
   return key;
 }
 

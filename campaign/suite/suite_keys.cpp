@@ -9,10 +9,10 @@ namespace {
 
 Keys minimum_keys() {
   return {integer("least_operations", 0, 0, INT64_MAX,
-                  "The successful operations below which a valid run fails."),
-          integer("least_faults", 0, 0, INT64_MAX, "The faults below which it fails."),
+                  "A valid run fails the cell if fewer operations succeeded."),
+          integer("least_faults", 0, 0, INT64_MAX, "The same if fewer faults took effect."),
           integer("least_updates_under_faults", 0, 0, INT64_MAX,
-                  "The successful updates under faults below which it fails.")};
+                  "The same if fewer updates succeeded during faults.")};
 }
 
 Keys expectation_keys() {
@@ -22,7 +22,8 @@ Keys expectation_keys() {
   return joined(
       {{expect, integer("attempts", 1, 1, 1'000, "How many seeds to try for an expected anomaly."),
         text("quarantine", "", "A reason to report failures without counting them."),
-        text("until", "", "The last day of the quarantine, such as 2027-03-01.")},
+        text("until", "",
+             "The last day of the quarantine, such as 2027-03-01; the quotes are optional.")},
        minimum_keys()});
 }
 
@@ -97,7 +98,9 @@ Key gate_table() {
 Keys suite_tables() {
   return joined(
       {{table("run", "Options of all cells.", cell_options()), matrix_tables(), gate_table(),
-        table("check", "More keys of `[run]`, for those that a plan has here.", cell_options())},
+        table("check",
+              "Another place for the keys of `[run]`, so that a plan's `[check]` can be copied.",
+              cell_options())},
        shared_plan_tables()});
 }
 

@@ -57,6 +57,30 @@ bool are_nodes_separate(std::span<const Operation> operations) {
   return reads >= min_reads && readers.size() > 1;
 }
 
+// Whether each of several nodes counted what was added through it, and nothing else.
+bool are_counters_separate(std::span<const Operation> operations) {
+  std::map<std::string, std::int64_t> sent, last_count;
+  for (const Operation& operation : operations) {
+    if (operation.f == "add" && operation.outcome != Outcome::fail &&
+        operation.input.is_integer()) {
+      if (operation.input.as_integer() < 0) return false;
+      sent[operation.node] += operation.input.as_integer();
+    }
+  }
+  int reads = 0;
+  for (const Operation& operation : operations) {
+    if (!has_read_value(operation) || !operation.output.is_integer()) continue;
+    if (operation.output.as_integer() > sent[operation.node]) return false;
+    last_count[operation.node] = operation.output.as_integer();
+    ++reads;
+  }
+  const auto has_most_of_its_own = [&](const auto& node) {
+    return node.second > sent[node.first] / 2;
+  };
+  return reads >= min_reads && last_count.size() > 1 &&
+         std::ranges::all_of(last_count, has_most_of_its_own);
+}
+
 // Unlike the check of activity, this does not count a successful compare-and-set as a read.
 bool reads_show_no_write(std::span<const Operation> operations) {
   std::set<Value> written;
@@ -160,7 +184,8 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
     return "No read returned any value that was written. Either the system keeps no writes, or "
            "the requests under [client] have a wrong field, path or query.";
   }
-  if (is_about_reads && are_nodes_separate(report.operations)) {
+  if ((is_about_reads && are_nodes_separate(report.operations)) ||
+      (verdict.checker == "counter" && are_counters_separate(report.operations))) {
     return "No node ever returned what was written through another one. If they are separate "
            "stores, set `nodes = 1` or give them one database; otherwise check how they find each "
            "other.";
