@@ -27,9 +27,11 @@ def route(method, path, body):
             return 200, {}
         if path == "/peek":
             return response(queue[0] if queue else None)
-        if path == "/dequeue" and mode.startswith("shy") and queue and "refused" not in values:
-            values["refused"] = True
-            return response(None)
+        # One empty response would be legal if the enqueue of the only item were still in flight.
+        if path == "/dequeue" and mode.startswith("shy") and "opened" not in values:
+            if len(queue) < 15:
+                return response(None)
+            values["opened"] = True
         if path == "/dequeue":
             return response(queue.pop(0) if queue else None)
         if not path.startswith("/keys/"):
