@@ -188,6 +188,10 @@ std::string bash_completion(const CLI::App& app) {
     for (const CLI::App* each : commands_of(*command)) {
       below += (below.empty() ? "" : " ") + each->get_name();
     }
+    // The words of a command's own argument include its subcommands.
+    for (const CLI::Option* option : options_of(*command)) {
+      if (option->get_positional()) below.clear();
+    }
     if (!below.empty()) {
       arguments += fmt::format("    {}) words='{}' ;;\n", command->get_name(), below);
     }
