@@ -4,6 +4,7 @@
 
 #include "checkers/built_in_checks.hpp"
 #include "checkers/guarded_check.hpp"
+#include "checkers/invariants/transfers.hpp"
 #include "experiment/check_recovery.hpp"
 #include "workloads/lua/scripted_checker.hpp"
 
@@ -34,9 +35,11 @@ void drop_implied_violation(const RunRecord& record, std::vector<Verdict>& verdi
   const bool has_wrong_balances = std::ranges::any_of(verdicts, [](const Verdict& verdict) {
     return std::holds_alternative<BrokenBank>(verdict.evidence);
   });
-  if (!has_wrong_balances || record.simulation || record.plan.expected_checker == "linearizable")
-    return;
-  std::erase_if(verdicts, [](const Verdict& verdict) { return verdict.checker == "linearizable"; });
+  if (!has_wrong_balances || record.simulation) return;
+  std::erase_if(verdicts, [&](const Verdict& verdict) {
+    return verdict.checker != record.plan.expected_checker &&
+           (verdict.checker == "linearizable" || verdict.checker == TransfersChecker::verdict_name);
+  });
 }
 
 }  // namespace
@@ -52,6 +55,10 @@ Judgement judge(const History& history, std::span<const std::unique_ptr<Checker>
   if (scripted != nullptr && !scripted->limits().empty()) {
     judgement.verdicts.push_back(judge_limits(scripted->figures(), scripted->limits(), true));
   }
+  std::erase_if(judgement.verdicts, [](const Verdict& verdict) {  // it saw no evidence
+    return verdict.checker == TransfersChecker::verdict_name &&
+           verdict.validity == Validity::valid && verdict.statistics.empty();
+  });
   if (record != nullptr) {
     drop_implied_violation(*record, judgement.verdicts);
     if (record->simulation || record->traces || record->rules || record->terms_checked > 0 ||

@@ -156,12 +156,6 @@ std::string skipped_guarantee(const RunPlan& plan, const std::vector<std::string
         "add --consistency linearizable to try it",
         max_clients_to_order);
   }
-  if (plan.workload == "bank" && plan.has_own_manifest() && models.empty() &&
-      plan.promise.empty()) {
-    return "only the total and the signs of the balances were checked, so a lost transfer would "
-           "pass; "
-           "declare consistency = [\"strict-serializable\"] to check each transfer";
-  }
   if (has_linearizable_queue(plan, models) && plan.promise.empty()) {
     return "`linearizable` was not checked, since " + obstacle_to_ordered_queue(plan);
   }

@@ -258,6 +258,7 @@ class LiveRunner final : public InProcessRunner {
       const std::optional<Transcript> transcript = read_transcript(folder.path());
       if (transcript) doubt_soft_refusals(run, *transcript, workload, client);
     }
+    warn_of_unchecked_transfers(run);
     RunCosts& costs = *run.record.costs;
     costs.judging = std::chrono::steady_clock::now() - start;
     const auto operations = run.history.operations();

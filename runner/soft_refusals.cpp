@@ -14,6 +14,7 @@
 
 #include "checkers/guarded_check.hpp"
 #include "checkers/history/shown_text.hpp"
+#include "checkers/invariants/transfers.hpp"
 #include "checkers/strings.hpp"
 
 namespace faultrig {
@@ -98,25 +99,14 @@ History with_failures(const History& history, const Candidate& candidate) {
   return history_of(operations);
 }
 
-// Many servers acknowledge the release of a lock that its sender does not hold, and ignore it. In
-// this history such a release has failed, or has an unknown outcome if the sender may have held it.
-History with_ignored_releases(const History& history) {
+History with_reversed_transfers(const History& history) {
   std::vector<Operation> operations(history.operations().begin(), history.operations().end());
-  std::set<std::pair<std::optional<Value>, Value>> held, in_doubt;  // locks and owners
   for (Operation& operation : operations) {
-    const std::pair claim(operation.key, operation.input);
-    if (operation.outcome == Outcome::fail) continue;
-    const bool was_held = held.erase(claim) > 0;
-    if (operation.outcome != Outcome::ok) {
-      in_doubt.insert(claim);
-    } else if (operation.f == "acquire") {
-      held.insert(claim);
-    } else if (!was_held && in_doubt.contains(claim)) {
-      operation.outcome = Outcome::info;
-    } else if (!was_held) {
-      operation.outcome = Outcome::fail;
-      operation.error = "precondition-failed";
-    }
+    if (operation.f != "transfer") continue;
+    const Value& sent = operation.input;
+    operation.input = Value::map({{"amount", sent.field_or_nil("amount")},
+                                  {"from", sent.field_or_nil("to")},
+                                  {"to", sent.field_or_nil("from")}});
   }
   return history_of(operations);
 }
@@ -154,15 +144,31 @@ void doubt_soft_refusals(JudgedRun& run, const Transcript& transcript, const Wor
         run.judgement, UnknownCause::undecided);
     return;
   }
-  if (plan.workload == "lock" && !client.has("release_answer") &&
-      has_no_anomaly(with_ignored_releases(run.history))) {
+  if (plan.workload == "bank" && has_no_anomaly(with_reversed_transfers(run.history))) {
     doubt_anomalies(
-        "the server acknowledged releases by clients that did not hold the lock, but no two "
-        "clients "
-        "held it at once; if it ignores such releases, have it say so with status 409, or in a "
-        "field that `client.release_answer` names",
+        "the bank is correct if each transfer moves money the other way; `{from}` and `{to}` seem "
+        "to be swapped in `client.transfer`",
         run.judgement, UnknownCause::undecided);
   }
+}
+
+void warn_of_unchecked_transfers(JudgedRun& run) {
+  const RunPlan& plan = run.record.plan;
+  const auto& verdicts = run.judgement.verdicts;
+  if (plan.workload != "bank" || !plan.workload_options.boolean("check_transfers", false) ||
+      run.judgement.validity != Validity::valid ||
+      std::ranges::count(verdicts, TransfersChecker::verdict_name, &Verdict::checker) > 0) {
+    return;
+  }
+  const bool has_declined = std::ranges::any_of(run.history.operations(), [](const auto& one) {
+    return is_declined_transfer(one.outcome, one.error);
+  });
+  run.record.warnings.emplace_back(
+      has_declined ? "lost transfers were not checked: that needs a read before the first "
+                     "transfer, and one at the end"
+                   : "lost transfers were not checked: the bank declined none, so it may "
+                     "acknowledge those that lack funds; have it decline them with status 409, or "
+                     "in the field that `client.transfer_answer` names");
 }
 
 }  // namespace faultrig

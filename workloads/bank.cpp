@@ -2,8 +2,12 @@
 
 #include "checkers/invariants/activity.hpp"
 #include "checkers/invariants/bank.hpp"
+#include "checkers/invariants/transfers.hpp"
 #include "harness/generators/basics.hpp"
 #include "harness/generators/combinators.hpp"
+#include "workloads/application_replies.hpp"
+#include "workloads/final_operations.hpp"
+#include "workloads/forwarding_codec.hpp"
 #include "workloads/parts.hpp"
 
 namespace faultrig {
@@ -12,6 +16,10 @@ namespace {
 // Between two final reads of a worker, so that one that is refused at once does not run hot.
 constexpr Duration between_final_reads = std::chrono::milliseconds(100);
 
+constexpr Duration quiet_before_final_reads = std::chrono::milliseconds(100);
+// How long the balances may lack a transfer without changing, as those of a cache or replica do.
+constexpr Duration max_snapshot_lag = std::chrono::seconds(15);
+
 struct BankOptions {
   std::int64_t accounts = 0;
   std::int64_t total = 0;
@@ -19,6 +27,8 @@ struct BankOptions {
   bool may_overdraw = false;
   std::uint64_t read_weight = 0, transfer_weight = 0;
   bool has_final_reads = true;
+  bool checks_transfers = false;
+  Duration within{};  // for an acknowledged transfer to appear
 };
 
 BankOptions read_bank_options(const Options& given) {
@@ -29,6 +39,8 @@ BankOptions read_bank_options(const Options& given) {
   bank.max_transfer = options.integer("max_transfer");
   bank.may_overdraw = options.boolean("may_overdraw");
   bank.has_final_reads = read_final_reads(options);
+  bank.checks_transfers = options.boolean("check_transfers");
+  bank.within = options.milliseconds("within_ms");
   bank.read_weight = read_weight(options, "read");
   bank.transfer_weight = read_weight(options, "transfer");
   if (bank.read_weight + bank.transfer_weight == 0) {
@@ -61,6 +73,64 @@ BankRules rules_of(const BankOptions& bank) {
     rules.accounts.push_back(std::to_string(account));
   }
   return rules;
+}
+
+// Keeps a ledger while the run lasts, to tell whether transfers are still on their way.
+class LedgerCodec final : public ForwardingCodec {
+ public:
+  LedgerCodec(std::unique_ptr<ClientCodec> inner, std::shared_ptr<Ledger> ledger)
+      : ForwardingCodec(std::move(inner)), ledger_(std::move(ledger)) {}
+
+  Value request(const Invocation& invocation) const override {
+    if (invocation.f == "transfer") ledger_->note_sent(invocation.value);
+    return ForwardingCodec::request(invocation);
+  }
+  Completion reply(const Invocation& invocation, const Value& body) const override {
+    Completion completion = ForwardingCodec::reply(invocation, body);
+    if (invocation.f == "transfer") {
+      ledger_->note_outcome(invocation.value, completion.outcome,
+                            is_declined_transfer(completion.outcome, completion.error));
+    } else if (completion.outcome == Outcome::ok) {
+      Value::Map balances = completion.value.as_map();
+      for (auto& [account, balance] : balances) balance = as_amount_if_possible(balance);
+      ledger_->note_read(Value(std::move(balances)));
+    }
+    return completion;
+  }
+
+ private:
+  std::shared_ptr<Ledger> ledger_;
+};
+
+// The final reads wait until the balances have stopped changing, since a snapshot may be stale.
+void check_transfers(const BankOptions& bank, Duration timeout, Workload& workload) {
+  // Random transfers do not drain an account that is this rich within a run.
+  constexpr std::int64_t rich = 10'000;
+  const bool has_funds =
+      bank.may_overdraw || bank.total / bank.accounts / bank.max_transfer >= rich;
+  const auto ledger = std::make_shared<Ledger>();
+  workload.codec = std::make_unique<LedgerCodec>(std::move(workload.codec), ledger);
+  workload.probe = probe_with({"read"});
+  FinalPhase last;
+  last.steps = [](std::size_t, std::size_t) {
+    return std::vector<OperationSpec>{{"read", Value("final")}};
+  };
+  last.quiet = quiet_before_final_reads;
+  last.patience = timeout;
+  last.max_lag = bank.within > Duration{} ? bank.within : max_snapshot_lag;
+  last.is_behind = [ledger, has_funds](const LastAnswers& answers) {
+    return ledger->has_initial_balances() && (has_funds || ledger->has_declined()) &&
+           std::ranges::any_of(answers, [&](const std::vector<Value>& of_node) {
+             return !ledger->contradiction(of_node.front()).empty();
+           });
+  };
+  last.nothing_is_missing = [is_behind = last.is_behind](const LastAnswers& answers) {
+    return !is_behind(answers);
+  };
+  workload.final_wait = 3 * last.max_lag;  // as long as the nodes may go on changing
+  workload.final = final_operations(std::move(last));
+  workload.checkers.push_back(std::make_unique<TransfersChecker>(has_funds));
+  workload.sieve = nullptr;
 }
 
 }  // namespace
@@ -99,6 +169,8 @@ WorkloadMaker read_bank_workload(const RunPlan& plan) {
     }
     workload.sieve = bank_sieve();
     workload.checkers.push_back(std::make_unique<BankChecker>(rules_of(bank)));
+    if (bank.checks_transfers && bank.has_final_reads)
+      check_transfers(bank, settings.settle, workload);
     workload.checkers.push_back(std::make_unique<ActivityChecker>(required_kinds(
         settings, {{"read", bank.read_weight}, {"transfer", bank.transfer_weight}})));
     return workload;

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "checkers/history/whole.hpp"
+#include "checkers/history/quoted_integer.hpp"
 #include "checkers/invariants/bank.hpp"
 #include "harness/generators/basics.hpp"
 #include "harness/generators/combinators.hpp"
@@ -214,9 +214,7 @@ class WithoutExistingData final : public ForwardingCodec {
   }
 
   Value new_value(const Value& read, const Value& key) const {
-    // A text column returns 17 as "17".
-    const auto parsed = read.is_string() ? whole<std::int64_t>(read.as_string()) : std::nullopt;
-    Value value = parsed ? Value(*parsed) : read;
+    Value value = unquoted_integer(read);
     data_->has_read_number = data_->has_read_number || value.is_integer();
     // `value_bytes` pads a number to a string, such as "42:kdhb".
     const bool is_padded = value.is_string() && value.as_string().find_first_of("123456789") == 0;
@@ -257,9 +255,7 @@ class WithoutOldItems final : public ForwardingCodec {
         return {Outcome::ok, Value(), std::nullopt};
     }
     Value& item = completion.value;
-    if (data_->has_templates && item.is_string()) {  // many brokers keep only strings
-      if (const auto number = whole<std::int64_t>(item.as_string())) item = *number;
-    }
+    if (data_->has_templates) item = unquoted_integer(item);
     if (invocation.f != "dequeue" || completion.outcome != Outcome::ok || item.is_nil())
       return completion;
     if (data_->is_final) {

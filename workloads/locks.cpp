@@ -102,9 +102,10 @@ Completion LockCodec::reply(const Invocation& invocation, const Value& body) con
 WorkloadMaker read_lock_workload(const RunPlan& plan) {
   const DeclaredOptions options = options_of_workload("lock", plan.workload_options);
   return [locks = options.small_integer("locks"),
+          is_idempotent = options.boolean("idempotent_release"),
           settings = read_workload_settings(plan, {"acquire", "release"})] {
     Workload workload;
-    workload.model = "fenced-lock";
+    workload.model = is_idempotent ? "idempotent-fenced-lock" : "fenced-lock";
     workload.codec = std::make_unique<LockCodec>();
     workload.main = main_phase(settings, std::make_unique<LockLoad>(locks));
     workload.final = fresh_locks(first_final_lock, settings.settle);

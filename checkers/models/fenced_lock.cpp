@@ -39,8 +39,8 @@ std::optional<ModelState> FencedLockModel::step(ModelState state, const Command&
   const State now = states_[state];
   if (command.kind == Kind::refused) return state;
   if (command.kind == Kind::release) {
-    if (now.owner != command.owner) return std::nullopt;
-    return number_of({nobody, now.last_token});
+    if (now.owner == command.owner) return number_of({nobody, now.last_token});
+    return ignores_other_releases_ ? std::optional(state) : std::nullopt;
   }
   if (now.owner != nobody) return std::nullopt;
   switch (command.kind) {

@@ -124,6 +124,9 @@ class FencedLockModel : public AccumulatingModel {
   std::string describe(ModelState state) const;
   std::size_t bytes() const { return owners_.bytes() + states_.size() * 96; }
 
+ protected:
+  bool ignores_other_releases_ = false;
+
  private:
   static constexpr std::int64_t nobody = -1;
   struct State {
@@ -139,6 +142,16 @@ class FencedLockModel : public AccumulatingModel {
 };
 
 static_assert(Model<FencedLockModel>);
+
+// The same, but a release by a client that does not hold the lock succeeds and changes nothing.
+class IdempotentFencedLockModel : public FencedLockModel {
+ public:
+  explicit IdempotentFencedLockModel(const Value& initial) : FencedLockModel(initial) {
+    ignores_other_releases_ = true;
+  }
+};
+
+static_assert(Model<IdempotentFencedLockModel>);
 
 // A semaphore: acquire n takes n permits, release n gives them back (nil is 1). There are never
 // more free permits than at the start: a release of what nobody holds is refused. A refused call

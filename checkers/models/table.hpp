@@ -44,6 +44,8 @@ inline constexpr std::tuple model_rows{
                                  "owner-mutex reentrant-mutex"},
     ModelRow<FencedLockModel>{"fenced-lock", "issues increasing tokens", "acquire release",
                               "fenced-mutex"},
+    ModelRow<IdempotentFencedLockModel>{
+        "idempotent-fenced-lock", "also ignores a release by another client", "acquire release"},
     ModelRow<SemaphoreModel>{"semaphore", "a number of permits", "acquire release"},
     ModelRow<VersionedRegisterModel>{"versioned-register", "a value and the number of its updates",
                                      "read write cas put"},

@@ -8,7 +8,7 @@
 #include <set>
 
 #include "checkers/history/json.hpp"
-#include "checkers/history/whole.hpp"
+#include "checkers/history/quoted_integer.hpp"
 #include "checkers/strings.hpp"
 #include "live/clients/client_settings.hpp"
 #include "live/clients/conversation.hpp"
@@ -77,12 +77,6 @@ bool is_self_delimiting(const std::string& text) {
   } catch (const JsonError&) {
     return false;
   }
-}
-
-// Text columns, and JSON encoders of 64-bit integers, return 17 as "17".
-Value unquoted_number(const Value& value) {
-  const auto number = value.is_string() ? whole<std::int64_t>(value.as_string()) : std::nullopt;
-  return number ? Value(*number) : value;
 }
 
 // GraphQL and JSON-RPC report errors with status 200.
@@ -305,7 +299,7 @@ class HttpConversation final : public Conversation {
     if (meaning != Meaning::done || read.status == partial_content) {
       return rejection(meaning == Meaning::missing ? error_of(meaning) : ErrorCode::abort, read);
     }
-    if (unquoted_number(value_in(read.body, "read")) != body.field_or_nil("from")) {
+    if (unquoted_integer(value_in(read.body, "read")) != body.field_or_nil("from")) {
       return refusal(ErrorCode::precondition_failed, "the current value is different");
     }
     if (!read.etag.empty() && !read.etag.starts_with("W/")) return std::nullopt;
@@ -346,7 +340,7 @@ class HttpConversation final : public Conversation {
     if (returns_value(type)) {
       const Value value = value_in(answer.body, type);
       return workload_answer(settings_.workload, type,
-                             type == "acquire" ? unquoted_number(value) : value);
+                             type == "acquire" ? unquoted_integer(value) : value);
     }
     if (const std::string& path = templates_->answers.at(type); !path.empty()) {
       const Value sign = pick(Value(answer.body), path).value_or(Value());

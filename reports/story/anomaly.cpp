@@ -72,11 +72,13 @@ class Releases {
   std::vector<Release> by_end_;
 };
 
+bool is_fenced_lock(const std::string& model) { return model.ends_with("fenced-lock"); }
+
 class LockAnomaly {
  public:
   LockAnomaly(const NotLinearizable& evidence, std::span<const Operation> operations)
       : evidence_(evidence),
-        has_owners_(evidence.model == "reentrant-lock" || evidence.model == "fenced-lock") {
+        has_owners_(evidence.model == "reentrant-lock" || is_fenced_lock(evidence.model)) {
     for (const Operation& operation : operations) {
       if (operation.key == evidence.key && operation.outcome != Outcome::fail) add(operation);
     }
@@ -134,7 +136,7 @@ class LockAnomaly {
     std::vector<Sentence> sentences = {
         fate_of(first), fate_of(second),
         fmt::format("Neither had begun to release {} by then.", object_words(evidence_))};
-    if (evidence_.model == "fenced-lock" && second.output.is_integer()) {
+    if (is_fenced_lock(evidence_.model) && second.output.is_integer()) {
       sentences.emplace_back(fmt::format(
           "So client {} still held the lock when client {} acquired it, with token {}.",
           value_words(owner_of(first)), value_words(owner_of(second)), value_words(second.output)));
@@ -551,7 +553,7 @@ std::string object_words(const NotLinearizable& evidence) {
   if (model == "kv-map") return "the map";
   if (model == "multi-register") return "the registers";
   if (model == "fifo-queue" || model == "unordered-queue") return "the queue";
-  if (model == "reentrant-lock" || model == "fenced-lock" || model == "mutex") return "the lock";
+  if (model == "reentrant-lock" || is_fenced_lock(model) || model == "mutex") return "the lock";
   return "the " + model;
 }
 
@@ -573,7 +575,7 @@ std::string headline(const Anomaly& anomaly, const NotLinearizable& evidence) {
 Anomaly recognise_in_lock(const NotLinearizable& evidence, std::span<const Operation> operations) {
   const std::string& model = evidence.model;
   const bool has_one_permit = evidence.initial.is_nil() || evidence.initial == Value(1);
-  const bool is_lock = model == "mutex" || model == "reentrant-lock" || model == "fenced-lock" ||
+  const bool is_lock = model == "mutex" || model == "reentrant-lock" || is_fenced_lock(model) ||
                        (model == "semaphore" && has_one_permit);
   if (!is_lock) return {};
   return LockAnomaly(evidence, operations.empty() ? evidence.core : operations).recognise();

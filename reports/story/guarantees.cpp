@@ -9,7 +9,7 @@ namespace {
 
 using Meaning = std::pair<std::string_view, std::string_view>;
 
-constexpr std::array<Meaning, 43> meanings = {{
+constexpr std::array<Meaning, 44> meanings = {{
     {"crashes",
      "No process dies of a fatal signal, a panic, an uncaught exception or a failed assertion."},
     {"assertions", "The assertions in the system's own code hold."},
@@ -38,6 +38,7 @@ constexpr std::array<Meaning, 43> meanings = {{
     {"regular", "Regular: a read returns the last completed write, or a concurrent one."},
     {"safe", "Safe: a read with no concurrent write returns the last completed write."},
     {"bank", "Transfers only move money: the total never changes, however they interleave."},
+    {"transfers", "Every acknowledged transfer takes effect once, and no declined one does."},
     {"set-full", "An element that was acknowledged is in every later read, until it is removed."},
     {"total-queue",
      "Every acknowledged enqueue is dequeued once, and only enqueued values are dequeued."},

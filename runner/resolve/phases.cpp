@@ -22,6 +22,7 @@
 #include "harness/errors.hpp"
 #include "harness/plan/log_expression.hpp"
 #include "harness/plan/manifest_services.hpp"
+#include "harness/run/setup_check.hpp"
 #include "live/clients/catalog.hpp"
 #include "live/clients/service_requests.hpp"
 #include "live/host/programs.hpp"
@@ -206,12 +207,36 @@ void decide_on_merged_reads(const TargetManifest& manifest, RunPlan& plan) {
              merges ? "merges" : "may merge");
 }
 
+// An HTTP API commonly answers the release of a lock with success, whoever holds it.
+void decide_on_releases(const TargetManifest& manifest, RunPlan& plan) {
+  if (plan.workload != "lock" || plan.workload_options.has("idempotent_release")) return;
+  const Options client = live::merged_client_options(manifest.client, plan.client_options);
+  if (client.text("protocol", "") == "http" && !client.has("release_answer")) {
+    plan.workload_options.set("idempotent_release", true);
+  }
+}
+
+// Linearizability covers each transfer already. A long run does not keep them all.
+void decide_on_transfers(const TargetManifest& manifest, RunPlan& plan) {
+  Options& options = plan.workload_options;
+  if (plan.workload != "bank" || options.has("check_transfers")) return;
+  const bool has_opted_out = (plan.promise == "none" && plan.is_given(&RunPlan::promise)) ||
+                             manifest.promises == std::vector<std::string>{"none"};
+  if (plan.has_own_manifest() && has_user_setup(plan, manifest) && !has_opted_out &&
+      plan.promise != "linearizable" && !traits_of(plan.backend).is_simulated &&
+      plan.workload_script.empty() && plan.keep_last.count() == 0 &&
+      options.boolean("final_reads", true)) {
+    options.set("check_transfers", true);
+  }
+}
+
 // An application may apply an update in the background. The wait ends once none is missing.
 void allow_for_background_work(const TargetManifest& manifest, RunPlan& plan) {
   Options& options = plan.workload_options;
   const bool is_stated =
       options.has("within_ms") || options.has("quiet_ms") || plan.is_given(&RunPlan::settle);
-  const bool may_lag = plan.workload == "set" || plan.workload == "counter";
+  const bool may_lag = plan.workload == "set" || plan.workload == "counter" ||
+                       (plan.workload == "bank" && options.boolean("check_transfers", false));
   if (!may_lag || !is_application(manifest) || is_stated) return;
   options.set("within_ms", max_redelivery_time / std::chrono::milliseconds(1));
 }
@@ -354,7 +379,7 @@ void fill_in(Experiment& experiment, PlanSource source, std::uint64_t fresh_seed
   decide_on_pages(manifest, plan);
   fit_to_templates(manifest, plan);
   decide_on_merged_reads(manifest, plan);
-  allow_for_background_work(manifest, plan);
+  decide_on_releases(manifest, plan);
   if (!plan.seed) plan.seed = fresh_seed;
   refuse_unknown_backend(plan.backend, place_of(plan, "run.backend"));  // it has defaults, too
   check_backend_options(plan);
@@ -373,6 +398,8 @@ void fill_in(Experiment& experiment, PlanSource source, std::uint64_t fresh_seed
   fit_to_machines(plan, experiment.machines.machines, counts_nodes);
   if (has_default_faults) leave_out_idle(plan);
   promise_consistency(plan, manifest);
+  decide_on_transfers(manifest, plan);
+  allow_for_background_work(manifest, plan);
   const bool is_given = plan.convergence.count() > 0;
   // What a search has found says `progress_ms = 0`, and repeats only so. A live plan says it too.
   const bool settles_progress =

@@ -346,6 +346,16 @@ ModelTwin fenced_twin() {
   return twin;
 }
 
+ModelTwin idempotent_fenced_twin() {
+  ModelTwin twin = fenced_twin();
+  twin.name = "idempotent-fenced-lock";
+  twin.next = [strict = twin.next](const Value& state, const Operation& operation) {
+    const bool is_ignored = operation.f == "release" && state.as_list()[0] != operation.input;
+    return is_ignored ? States{state} : strict(state, operation);
+  };
+  return twin;
+}
+
 // --- registers
 
 Value access(const char* f, int key, Value value) {
@@ -451,6 +461,7 @@ const std::vector<ModelTwin>& model_twins() {
       mutex_twin(),
       reentrant_twin(),
       fenced_twin(),
+      idempotent_fenced_twin(),
       semaphore_twin(),
       versioned_twin(),
   };

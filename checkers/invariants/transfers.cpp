@@ -1,0 +1,126 @@
+#include "checkers/invariants/transfers.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+#include <vector>
+
+namespace faultrig {
+
+Ledger::Flow& Ledger::flow_of(const Value& transfer) {
+  return flows_[{transfer.integer_or("from", 0), transfer.integer_or("to", 0)}];
+}
+
+void Ledger::note_read(const Value& balances) {
+  if (flows_.empty() && balances.is_map()) initial_ = balances;
+}
+
+void Ledger::note_sent(const Value& transfer) {
+  flow_of(transfer).possible += transfer.integer_or("amount", 0);
+}
+
+void Ledger::note_outcome(const Value& transfer, Outcome outcome, bool is_declined) {
+  has_declined_ = has_declined_ || is_declined;
+  if (outcome == Outcome::info) return;
+  Flow& flow = flow_of(transfer);
+  const std::int64_t amount = transfer.integer_or("amount", 0);
+  flow.possible -= amount;
+  if (outcome == Outcome::ok) flow.certain += amount;
+}
+
+std::string Ledger::contradiction(const Value& balances, const Reading& reading) const {
+  struct Change {
+    Sum min = 0, max = 0;
+  };
+  std::map<std::string, Change> changes;
+  for (const auto& [account, balance] : balances.as_map()) changes[account];
+  for (const auto& [accounts, flow] : flows_) {
+    auto [from, to] = accounts;
+    if (reading.is_reversed) std::swap(from, to);
+    Change& source = changes[std::to_string(from - reading.first_account)];
+    source.min -= (flow.certain + flow.possible) * reading.scale;
+    source.max -= flow.certain * reading.scale;
+    Change& destination = changes[std::to_string(to - reading.first_account)];
+    destination.min += flow.certain * reading.scale;
+    destination.max += (flow.certain + flow.possible) * reading.scale;
+  }
+  std::string worst;
+  Sum worst_distance = 0;
+  for (const auto& [account, change] : changes) {
+    const Sum first = initial_->integer_or(account, 0), last = balances.integer_or(account, 0);
+    const Sum min = first + change.min, max = first + change.max;
+    const Sum distance = std::max(min - last, last - max);
+    if (distance <= worst_distance) continue;
+    worst_distance = distance;
+    worst = fmt::format(
+        "account {} began with {} and ends with {}, but its transfers leave it {}", account, first,
+        last, min == max ? fmt::format("{}", min) : fmt::format("between {} and {}", min, max));
+  }
+  return worst;
+}
+
+// A manifest may swap `from` and `to`, list accounts that begin at 1, or read cents. Such a bank
+// has still made each transfer once.
+std::string Ledger::contradiction(const Value& balances) const {
+  constexpr Reading others[] = {{true, 0, 1}, {false, 1, 1}, {false, 0, 100}};
+  const bool is_explained = std::ranges::any_of(
+      others, [&](const Reading& other) { return contradiction(balances, other).empty(); });
+  return is_explained ? "" : contradiction(balances, {false, 0, 1});
+}
+
+bool is_declined_transfer(Outcome outcome, const std::optional<std::string>& error) {
+  return outcome == Outcome::fail && error && error->starts_with("precondition-failed");
+}
+
+Verdict TransfersChecker::check(const History& history, const CheckBudget&) const {
+  Verdict verdict;
+  verdict.checker = name();
+  verdict.validity = Validity::valid;
+  verdict.procedure = "the first and the final balances";
+
+  std::vector<const Operation*> final_reads;
+  std::int64_t first_transfer = Operation::never, finals_begin = Operation::never, finals_end = 0;
+  for (const Operation& operation : history.operations()) {
+    if (operation.f == "transfer") first_transfer = std::min(first_transfer, operation.invoked_at);
+    if (operation.f != "read" || operation.outcome != Outcome::ok) continue;
+    if (operation.input != Value("final") || !operation.output.is_map()) continue;
+    final_reads.push_back(&operation);
+    finals_begin = std::min(finals_begin, operation.invoked_at);
+    finals_end = std::max(finals_end, operation.completed_at);
+  }
+
+  Ledger ledger;
+  std::int64_t acknowledged = 0;
+  for (const Operation& operation : history.operations()) {
+    if (operation.f == "read" && operation.outcome == Outcome::ok &&
+        operation.completed_at < first_transfer) {
+      ledger.note_read(operation.output);
+    }
+    if (operation.f != "transfer" || operation.invoked_at > finals_end) continue;
+    ledger.note_sent(operation.input);
+    if (operation.outcome == Outcome::ok && operation.completed_at > finals_begin) continue;
+    ledger.note_outcome(operation.input, operation.outcome,
+                        is_declined_transfer(operation.outcome, operation.error));
+    if (operation.outcome == Outcome::ok) ++acknowledged;
+  }
+  if (!ledger.has_initial_balances() || final_reads.empty() || acknowledged == 0) return verdict;
+
+  std::set<Value> seen;
+  for (const Operation* read : final_reads) {
+    if (!seen.insert(read->output).second) continue;
+    const std::string contradiction = ledger.contradiction(read->output);
+    if (contradiction.empty()) continue;
+    if (!ledger.has_declined() && !always_has_funds_) return verdict;
+    verdict.validity = Validity::invalid;
+    verdict.reasons = {fmt::format("a transfer was lost or applied twice: {}{}",
+                                   read->node.empty() ? "" : "on " + read->node + ", ",
+                                   contradiction)};
+    break;
+  }
+  verdict.statistics = {{"acknowledged transfers", std::to_string(acknowledged)},
+                        {"final reads", std::to_string(final_reads.size())}};
+  return verdict;
+}
+
+}  // namespace faultrig

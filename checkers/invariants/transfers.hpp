@@ -1,0 +1,71 @@
+// Finds transfers that a bank has lost or applied twice, which leave its total intact.
+//
+// The final balances must follow from the first ones: each acknowledged transfer counts, and each
+// with an unknown outcome may count. Only reads before the first transfer and reads that are marked
+// as final are used, so stale snapshots are allowed. Each account is bounded by itself, so this is
+// weaker than linearizability. Cost: linear in the operations, plus pairs of accounts for each
+// different final read.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "checkers/checker.hpp"
+
+namespace faultrig {
+
+// What the transfers so far have moved between the accounts.
+class Ledger {
+ public:
+  // Takes effect only before the first transfer.
+  void note_read(const Value& balances);
+  // A transfer may have taken effect once it is sent. Its input is {from, to, amount}.
+  void note_sent(const Value& transfer);
+  void note_outcome(const Value& transfer, Outcome outcome, bool is_declined);
+
+  bool has_initial_balances() const { return initial_.has_value(); }
+  // Some banks acknowledge a transfer without funds and ignore it. One that has declined a
+  // transfer does not.
+  bool has_declined() const { return has_declined_; }
+  // Why the transfers cannot have led to these balances; empty if they can. Requires initial ones.
+  std::string contradiction(const Value& balances) const;
+
+ private:
+  __extension__ using Sum = __int128;
+  struct Flow {
+    Sum certain = 0, possible = 0;  // the latter in addition
+  };
+  // How a bank may understand a transfer's fields.
+  struct Reading {
+    bool is_reversed;
+    std::int64_t first_account, scale;
+  };
+  Flow& flow_of(const Value& transfer);
+  std::string contradiction(const Value& balances, const Reading& reading) const;
+
+  std::optional<Value> initial_;
+  std::map<std::pair<std::int64_t, std::int64_t>, Flow> flows_;  // by source and destination
+  bool has_declined_ = false;
+};
+
+// Whether the bank has answered that it does not make this transfer, as for lack of funds.
+bool is_declined_transfer(Outcome outcome, const std::optional<std::string>& error);
+
+// A valid verdict without statistics means that the history allowed no check.
+class TransfersChecker final : public Checker {
+ public:
+  static constexpr const char* verdict_name = "transfers";
+
+  // `always_has_funds`: the bank has no reason to ignore a transfer.
+  explicit TransfersChecker(bool always_has_funds) : always_has_funds_(always_has_funds) {}
+  std::string name() const override { return verdict_name; }
+  Verdict check(const History& history, const CheckBudget& budget) const override;
+
+ private:
+  bool always_has_funds_;
+};
+
+}  // namespace faultrig

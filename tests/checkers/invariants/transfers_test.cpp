@@ -1,0 +1,127 @@
+#include "checkers/invariants/transfers.hpp"
+
+#include <gtest/gtest.h>
+
+#include <array>
+#include <random>
+#include <vector>
+
+namespace faultrig {
+namespace {
+
+// A bank of three accounts, and the history of its one client.
+class Bank {
+ public:
+  Bank() { read(Value()); }
+
+  void transfer(int from, int to, std::int64_t amount, Outcome outcome, int times) {
+    balances_.at(static_cast<std::size_t>(from)) -= times * amount;
+    balances_.at(static_cast<std::size_t>(to)) += times * amount;
+    record(from, to, amount, outcome);
+  }
+  void record(int from, int to, std::int64_t amount, Outcome outcome) {
+    Operation& operation =
+        append("transfer", Value::map({{"amount", amount}, {"from", from}, {"to", to}}), outcome);
+    if (outcome == Outcome::fail) operation.error = "precondition-failed";
+  }
+  void move(std::size_t from, std::size_t to, std::int64_t amount) {
+    balances_.at(from) -= amount;
+    balances_.at(to) += amount;
+  }
+  void read(const Value& mark = Value("final")) {
+    append("read", mark, Outcome::ok).output =
+        Value::map({{"0", balances_[0]}, {"1", balances_[1]}, {"2", balances_[2]}});
+  }
+  Verdict check(bool always_has_funds = true) const {
+    return TransfersChecker(always_has_funds).check(history_of(operations_), {});
+  }
+
+ private:
+  Operation& append(const char* f, Value input, Outcome outcome) {
+    Operation& operation = operations_.emplace_back();
+    operation.process = static_cast<ProcessId>(operations_.size());
+    operation.f = f;
+    operation.input = std::move(input);
+    operation.outcome = outcome;
+    operation.invoked_at = 2 * static_cast<std::int64_t>(operations_.size());
+    operation.completed_at = outcome == Outcome::info ? Operation::never : operation.invoked_at + 1;
+    return operation;
+  }
+
+  std::array<std::int64_t, 3> balances_ = {50, 30, 20};
+  std::vector<Operation> operations_;
+};
+
+TEST(Transfers, a_lost_or_repeated_transfer_is_invalid) {
+  for (const int times : {0, 1, 2}) {
+    Bank bank;
+    bank.transfer(0, 1, 5, Outcome::ok, 1);
+    bank.transfer(1, 2, 3, Outcome::ok, times);
+    bank.read();
+    EXPECT_EQ(bank.check().validity, times == 1 ? Validity::valid : Validity::invalid) << times;
+  }
+}
+
+TEST(Transfers, the_reason_gives_the_account_and_its_bounds) {
+  Bank bank;
+  bank.transfer(0, 1, 5, Outcome::ok, 0);
+  bank.transfer(0, 2, 2, Outcome::info, 0);
+  bank.read();
+  EXPECT_EQ(bank.check().reasons,
+            std::vector<std::string>{"a transfer was lost or applied twice: account 0 began with "
+                                     "50 and ends with 50, but its transfers leave it between 43 "
+                                     "and 45"});
+}
+
+TEST(Transfers, a_bank_that_never_declines_may_ignore_a_transfer) {
+  Bank bank;
+  bank.transfer(2, 0, 25, Outcome::ok, 0);
+  bank.read();
+  EXPECT_EQ(bank.check(false).validity, Validity::valid);
+  EXPECT_TRUE(bank.check(false).statistics.empty());
+  bank.transfer(2, 0, 25, Outcome::fail, 0);
+  bank.read();
+  EXPECT_EQ(bank.check(false).validity, Validity::invalid);
+}
+
+TEST(Transfers, only_final_reads_count_and_later_transfers_do_not) {
+  Bank bank;
+  bank.record(0, 1, 5, Outcome::ok);
+  bank.read(Value());  // a stale snapshot
+  EXPECT_TRUE(bank.check().statistics.empty());
+  bank.move(0, 1, 5);
+  bank.read();
+  bank.transfer(1, 2, 3, Outcome::ok, 1);
+  EXPECT_EQ(bank.check().validity, Validity::valid);
+  EXPECT_FALSE(bank.check().statistics.empty());
+}
+
+TEST(Transfers, a_manifest_may_swap_accounts_number_them_from_one_or_read_cents) {
+  Bank swapped, from_one, cents;
+  for (Bank* bank : {&swapped, &from_one, &cents}) bank->record(1, 2, 4, Outcome::ok);
+  swapped.move(2, 1, 4);
+  from_one.move(0, 1, 4);
+  cents.move(1, 2, 400);
+  for (Bank* bank : {&swapped, &from_one, &cents}) {
+    bank->read();
+    EXPECT_EQ(bank->check().validity, Validity::valid);
+  }
+}
+
+TEST(Transfers, a_correct_bank_is_valid_whatever_its_unknown_transfers_did) {
+  for (unsigned seed = 0; seed < 300; ++seed) {
+    std::mt19937 random(seed);
+    const auto below = [&](unsigned limit) { return static_cast<int>(random() % limit); };
+    Bank bank;
+    for (int i = 0; i < 30; ++i) {
+      const int from = below(3), to = (from + 1 + below(2)) % 3, fate = below(8);
+      const Outcome outcome = fate < 2 ? Outcome::info : fate == 2 ? Outcome::fail : Outcome::ok;
+      bank.transfer(from, to, 1 + below(5), outcome, fate == 0 || fate > 2 ? 1 : 0);
+    }
+    bank.read();
+    EXPECT_EQ(bank.check().validity, Validity::valid) << seed;
+  }
+}
+
+}  // namespace
+}  // namespace faultrig

@@ -1,0 +1,30 @@
+"""A bank in memory, with eight accounts and a total of 100. The mode adds a bug or an oddity."""
+import itertools
+import sys
+import threading
+import time
+
+from json_http import serve
+
+mode, lock, transfers = sys.argv[1], threading.Lock(), itertools.count(1)
+balances = [12] * 4 + [13] * 4
+snapshots = [(0.0, list(balances))]
+
+
+def route(method, path, _):
+    with lock:
+        if method == "GET":
+            horizon = time.monotonic() - (3 if mode == "stale" else 0)
+            return 200, next(shown for at, shown in reversed(snapshots) if at <= horizon)
+        source, target, amount = map(int, path.split("/")[1:])
+        if balances[source] < amount:
+            return (200 if mode == "silent" else 409), None
+        if next(transfers) == 3 and mode == "loses":
+            return 200, None
+        balances[source] -= amount
+        balances[target] += amount
+        snapshots.append((time.monotonic(), list(balances)))
+        return 200, None
+
+
+serve(route)
