@@ -311,7 +311,8 @@ class Tryout final : public RunObserver {
                                 : event.type == EventType::fail ? "fail (it had no effect)"
                                                                 : "unknown (it may have happened)";
     fmt::print("   {}: {}\n\n", outcome,
-               shown_safely(event.error.value_or(event.f + " " + event.value.to_string())));
+               shown_safely(event.error ? std::string(error_for_users(*event.error))
+                                        : event.f + " " + event.value.to_string()));
     std::fflush(stdout);
   }
 

@@ -269,6 +269,9 @@ std::optional<Verdict> check_catch_up(const RunRecord& record) {
                       seconds(replica.reported), goal));
     }
   }
+  if (wait.behind.empty() && !wait.setup_doubt.empty()) {
+    add_doubt(verdict, {UnknownCause::untried_rule}, wait.setup_doubt);
+  }
   blame_setup(verdict, wait.setup_doubt);
   excuse_starvation(verdict, record);
   if (wait.missed_lines) {

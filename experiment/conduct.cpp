@@ -70,6 +70,7 @@ class CatchUpWatch final : public RunObserver {
   std::map<NodeName, CatchUpRecord::Replica> positions_;
   std::map<NodeName, PositionBatches> batches_;  // only where positions come from the logs
   bool reads_logs_, has_user_setup_;
+  bool has_moved_ = false;  // some node has reported two positions
   std::map<NodeName, Time> first_advances_;
   std::map<NodeName, std::int64_t> snapshots_;  // the latest index, since the node's last position
   std::optional<CatchUpRecord> record_;
@@ -250,6 +251,7 @@ void CatchUpWatch::take(const TraceEvent& event, Time now) {
   CatchUpRecord::Replica& known = positions_[event.node];
   if (position->as_integer() > known.position.value_or(0))
     first_advances_.try_emplace(event.node, now);
+  has_moved_ = has_moved_ || (known.position && known.position != position->as_integer());
   if (known.position != position->as_integer()) known = {event.node, position->as_integer(), now};
 }
 
@@ -292,6 +294,15 @@ void CatchUpWatch::note_in(RunRecord& record) {
 // Replication that did not work before the first fault either may never have been set up.
 std::string CatchUpWatch::setup_doubt(const RunRecord& record) const {
   constexpr Duration min_time_to_follow = std::chrono::milliseconds(300);
+  // Such a number is an ID or the position at the start, since the clients went on writing.
+  const auto& furthest = record_->furthest;
+  if (!has_moved_ && furthest && record_->behind.empty() && record.main_ended &&
+      furthest->reported + std::chrono::seconds(1) < *record.main_ended) {
+    return fmt::format(
+        "no position changed in this run, so {} may be another number; check [catch_up] in the "
+        "manifest",
+        furthest->position.value_or(0));
+  }
   const Time first_fault = record.faults.empty() ? Time::max() : record.faults.front().started;
   const bool had_time = std::ranges::any_of(first_advances_, [&](const auto& advance) {
     return advance.second + min_time_to_follow <= first_fault;

@@ -56,7 +56,36 @@ bool means_no_vote(const Value& vote) {
   return false;
 }
 
+// A node may grant any number of pre-votes, and refuse any number of candidates.
+bool is_about_no_real_vote(const std::string& line) {
+  static const LogExpression pre_vote(R"([Pp][Rr][Ee][-_ ]?[Vv][Oo][Tt])");
+  static const LogExpression no_pre_vote(R"([Pp]re[-_ ]?[Vv]ote"?[ =:]+(?:[Ff]alse|0)\b)");
+  static const LogExpression refusal(
+      R"(\b(?:[Rr]eject(?:ed|ing|s)|[Dd]en(?:ied|ying|ies)|[Rr]efus(?:ed|ing|es))\b(?:[^=:"]|$)|)"
+      R"([Nn]ot grant|[Gg]ranted"?[ =:]+(?:[Ff]alse|0)\b)");
+  return (pre_vote.is_in(line) && !no_pre_vote.is_in(line)) || refusal.is_in(line);
+}
+
 }  // namespace
+
+std::string describe_partial_number(const std::string& logged, std::int64_t number) {
+  constexpr std::string_view digits = "0123456789";
+  std::string storage;
+  const std::string_view line = plain_log_line(logged, storage);
+  bool is_part = false;
+  for (std::size_t begin = line.find_first_of(digits); begin != line.npos;) {
+    const std::size_t end = line.find_first_not_of(digits, begin);
+    const std::string_view run = line.substr(begin, end - begin);
+    if (whole<std::int64_t>(run) == number) return "";
+    is_part = is_part || run.find(std::to_string(number)) != run.npos;
+    begin = line.find_first_of(digits, end);
+  }
+  return is_part
+             ? fmt::format(
+                   "a pattern under [roles] captures {}, which is only a part of a number in `{}`",
+                   number, shown(line, max_quoted_bytes))
+             : "";
+}
 
 std::string role_change_pattern() {
   return R"(\b(?:[Bb]ec(?:ame|omes?|oming)|[Ee]nter(?:ed|ing|s)) (?:an? |the )?)"
@@ -94,7 +123,8 @@ void StatusChecker::take(const NodeName& name, const std::string& line, Time now
     has_query_result_ = has_query_result_ || is_query;
     take_term(is_query ? Source::query : Source::log, *fields, term, report);
   }
-  if (const auto fields = vote_ ? vote_->fields_in(line) : std::nullopt) {
+  if (const auto fields = vote_ ? vote_->fields_in(line) : std::nullopt;
+      fields && (is_query || !is_about_no_real_vote(line))) {
     has_vote_line_ = true;
     has_query_result_ = has_query_result_ || is_query;
     take_vote(*fields, report);
@@ -154,6 +184,7 @@ void StatusChecker::take_inferred(const Report& report, bool is_leader_line) {
 void StatusChecker::take_term(Source source, const Value& fields, std::optional<std::int64_t> term,
                               Report report) {
   if (!term) return;
+  note_number(*term, report);
   ++counts_.terms;
   report.term = *term;
   Node& node = nodes_[report.node];
@@ -205,6 +236,7 @@ void StatusChecker::take_vote(const Value& fields, Report report) {
   const auto term = integer_field(fields, "term");
   const Value* const vote = fields.find("vote");
   if (!term || vote == nullptr || means_no_vote(*vote)) return;
+  note_number(*term, report);
   ++counts_.votes;
   Node& node = nodes_[report.node];
   if (report.at < node.settled) return;
@@ -228,6 +260,7 @@ void StatusChecker::take_state(const Value& fields, Report report) {
   if (hash == nullptr || hash->is_nil()) return;
   has_hash_without_index_ = has_hash_without_index_ || !index;
   if (!index) return;
+  note_number(*index, report);
   nodes_[report.node].index = index;
   report.value = integer_field(fields, "hash") ? Value(*integer_field(fields, "hash")) : *hash;
   const auto [entry, is_new] = states_.try_emplace({*index, group_in(fields)}, report);
@@ -241,6 +274,10 @@ void StatusChecker::take_state(const Value& fields, Report report) {
         first, report));
   }
   if (states_.size() > max_kept_states) states_.erase(states_.begin());
+}
+
+void StatusChecker::note_number(std::int64_t number, const Report& report) {
+  if (partial_number_.empty()) partial_number_ = describe_partial_number(report.line, number);
 }
 
 // A supervisor within the node, as in Erlang, restarts Raft without a new process.
@@ -314,6 +351,10 @@ void StatusChecker::note_in(RunRecord& record) const {
     }
   }
   if (inferred_violation_ && knows_role_changes_) found.push_back(*inferred_violation_);
+  if (!found.empty() && !partial_number_.empty()) {
+    record.status.emplace().not_checked.push_back(partial_number_);
+    return;
+  }
   std::vector<BrokenInvariant>& broken = record.broken_invariants;
   for (const BrokenInvariant& violation : found) {
     if (std::ranges::count(broken, violation.property, &BrokenInvariant::property) > 0) continue;

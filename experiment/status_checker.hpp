@@ -105,6 +105,7 @@ class StatusChecker {
   BrokenInvariant conflict(std::string property, std::string headline, const Report& first,
                            const Report& second) const;
   void add(BrokenInvariant violation);
+  void note_number(std::int64_t number, const Report& report);
 
   std::optional<LogExpression> leader_, term_, vote_, state_, role_change_;
   bool has_query_;
@@ -118,8 +119,13 @@ class StatusChecker {
   bool has_query_result_ = false;
   bool has_sole_voter_ = false;
   std::set<NodeName> restarted_within_;  // their terms fell to 0
+  std::string partial_number_;           // the first sign that a pattern captures only some digits
   StatusRecord counts_;
 };
+
+// A message if the line has this number only as a part of a longer one, as when a pattern has \d in
+// place of \d+; otherwise empty.
+std::string describe_partial_number(const std::string& line, std::int64_t number);
 
 // Matches a line in which a node takes a role, with the groups `role` and `term`.
 std::string role_change_pattern();

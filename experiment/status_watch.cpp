@@ -28,6 +28,13 @@ bool is_about_other_role(const std::string& line) {
   return (has("candidate") || has("follower")) && !has("lead") && !has("won") && !has("primary");
 }
 
+// Such as "became leader" or "n1 is the leader", when n1 logs it.
+bool is_claim_to_lead(const std::string& line, const NodeName& node) {
+  static const LogExpression claim(
+      R"(\b(?:[Bb]ec[ao]m\w+|[Ww]on|[Ww]ins|I am|I'm|[Ee]lected|[Ee]nter\w+|[Pp]romoted|(?:to|[-=]>) ?(?:LEADER|[Ll]eader))\b)");
+  return claim.is_in(line) || line.find(node + " is ") != line.npos;
+}
+
 }  // namespace
 
 StatusWatch::StatusWatch(Cluster& cluster, Driver& driver, LogWatch& logs,
@@ -168,10 +175,12 @@ bool is_about_other_leader(const std::string& line, const NodeName& node,
       R"((?<name>[\w-]+) (?:is (?:now )?|became |as )(?:the )?[Ll]eader)");
   static const LogExpression object(
       R"([Ll]eader(?:_?[Ii][Dd])?(?: is| to)?[ =:]+"?(?<name>[\w-]+))");
+  static const LogExpression change(
+      R"([Ll]eader(?:ship)?(?: \w+)?:? (?:from )?\S+ (?:to|->|=>) "?(?<name>[\w-]+))");
   static const LogExpression hearsay(
       R"(\b(?:[Ff]ollowing|(?:[Bb]ec[ao]me|[Bb]ecoming) (?:a )?[Ff]ollower|)"
       R"((?:[Ee]lected|[Nn]ew|[Cc]hanged|[Cc]urrent) leader(?: is| from)?[ =:]+[\w.:-]*\d))");
-  for (const LogExpression* pattern : {&subject, &object}) {
+  for (const LogExpression* pattern : {&change, &subject, &object}) {
     const std::string name =
         pattern->fields_in(line).value_or(Value::map({})).string_or("name", "");
     if (std::ranges::count(nodes, name) > 0) return name != node;
@@ -187,6 +196,7 @@ ElectionWatch::ElectionWatch(const TargetManifest& manifest, const RunPlan& plan
 void ElectionWatch::follow(RunParts& parts, RunCallbacks& callbacks) {
   if (leader_event_.empty()) return;
   nodes_ = parts.cluster.nodes();
+  injector_ = &parts.injector;
   parts.on_trace.join([this, &driver = parts.driver](const TraceEvent& event) {
     has_seen_leader_ = has_seen_leader_ || event.event == leader_event_;
     if (event.event == leader_event_) take(event, event.at.value_or(driver.now()));
@@ -204,15 +214,24 @@ void ElectionWatch::take(const TraceEvent& event, Time now) {
   const bool is_logged = leader_event_ == told_leader_event;
   const Claim claim{event.node, now,
                     is_logged ? event.fields.string_or(leader_line_field, "") : ""};
+  if (partial_term_.empty() && !strings::contains(claim.line, " bytes left out)"))
+    partial_term_ = describe_partial_number(claim.line, term->as_integer());
   const Claim& first =
       leaders_.try_emplace({group == nullptr ? Value() : *group, term->as_integer()}, claim)
           .first->second;
   const auto& [node, at, line] = first;
-  if (node == event.node || violation_ || claim_of_follower_) return;
+  if (node == event.node) return;
   const bool is_first_term = std::ranges::none_of(leaders_, [&](const auto& entry) {
     return entry.first.second < term->as_integer() &&
            entry.first.first == (group == nullptr ? Value() : *group);
   });
+  if (is_first_term && is_logged && injector_->records().empty()) {
+    for (const Claim* one : {&first, &claim}) {
+      first_leaders_.insert(one->node);
+      if (!is_claim_to_lead(one->line, one->node)) unclear_claim_ = *one;
+    }
+  }
+  if (violation_ || claim_of_follower_) return;
   for (const Claim* one : {&first, &claim}) {
     if (is_about_other_role(one->line) ||
         (is_first_term && is_about_other_leader(one->line, one->node, nodes_))) {
@@ -243,6 +262,22 @@ void ElectionWatch::note_in(RunRecord& record) {
   if (has_command_ && !leader_event_.empty() && record.main_ended && !has_seen_leader_) {
     record.warnings.emplace_back(
         "leaders were not checked: `roles.leader_command` never succeeded on any node");
+  }
+  if (violation_ && !partial_term_.empty()) {
+    if (!record.status) record.status.emplace();
+    record.status->not_checked.push_back("leaders were not checked, because " + partial_term_);
+    return;
+  }
+  if (!claim_of_follower_ && unclear_claim_ && first_leaders_.size() == nodes_.size()) {
+    violation_.reset();
+    if (!has_command_) {
+      claim_of_follower_ = unclear_claim_;
+    } else {
+      if (!record.status) record.status.emplace();
+      record.status->not_checked.emplace_back(
+          "leaders were not checked, because `roles.leader_command` succeeded on every node before "
+          "any fault; it must fail on a follower");
+    }
   }
   if (claim_of_follower_) {
     if (!record.status) record.status.emplace();

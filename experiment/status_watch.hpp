@@ -72,7 +72,8 @@ bool is_about_other_leader(const std::string& line, const NodeName& node,
 // Checks that no two nodes lead in the same term, wherever the manifest's [roles] captures a term.
 // A system with several replication groups names the group in the field `group`. If the first term
 // already has two leaders and one of their lines seems to be about another node, `leader_log`
-// matches followers too, and the verdict is unknown.
+// matches followers too, and the verdict is unknown. So it is if every node seems to lead that term
+// before any fault, unless each says so in plain words.
 //
 // Cost: one lookup and one entry for each election.
 
@@ -99,6 +100,10 @@ class ElectionWatch final : public RunObserver {
   std::map<std::pair<Value, std::int64_t>, Claim> leaders_;  // by group and term
   std::optional<BrokenInvariant> violation_;                 // the first one
   std::optional<Claim> claim_of_follower_;
+  const FaultInjector* injector_ = nullptr;
+  std::set<NodeName> first_leaders_;    // of the first term, before any fault, if it has several
+  std::optional<Claim> unclear_claim_;  // one of theirs that a follower might make too
+  std::string partial_term_;            // see describe_partial_number
 };
 
 }  // namespace faultrig

@@ -168,8 +168,9 @@ std::vector<int> StruckProcesses::tend(std::vector<FaultRecord>& records) {
 void StruckProcesses::pause_node(FaultRecord& record, const std::string& node) {
   const NodeStatus before = cluster_.status(node);
   if (before.state == NodeState::stopped || before.state == NodeState::exited) {
-    record.evidence.push_back(
-        {node, fmt::format("was {}, nothing to pause", to_string(before.state))});
+    record.evidence.push_back({node, fmt::format("{} {}, nothing to pause",
+                                                 before.state == NodeState::exited ? "had" : "was",
+                                                 to_string(before.state))});
     return;
   }
   still_.try_emplace(node, 0);  // also when the call is refused half-way, so that it is resumed

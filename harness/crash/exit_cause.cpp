@@ -383,7 +383,10 @@ ProcessLog::Outcome ProcessLog::explain_exit(std::string_view how, Time at,
     // While a server shuts down after a disk error, its other threads log errors of their own.
     const bool is_aftermath = report && report->severity == CrashReport::Severity::logged &&
                               !has_aborted && was_logged(mentions_disk_error);
-    if (faults.disk_failed && (!report || report->mentions_disk_error || is_aftermath)) {
+    // Each storage library has its own words for a failed call; SQLite's is "malformed".
+    const bool is_explained =
+        !report || report->mentions_disk_error || is_aftermath || faults.is_disk_failing;
+    if (faults.disk_failed && is_explained) {
       return outcome(ExitCause::disk_fault);
     }
     if (was_logged(mentions_port_in_use)) return outcome(ExitCause::port_in_use);

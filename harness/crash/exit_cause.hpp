@@ -56,6 +56,7 @@ struct FaultExposure {
   bool is_restarting = false;      // it has just been restarted and has not served a client yet
   bool uses_host_disk = false;     // no fault has filled a disk, so a full one is the host's
   bool is_host_disk_full = false;  // as measured
+  bool is_disk_failing = false;    // still, or until a moment ago
 };
 
 // The output of one process, from its start to its exit.

@@ -396,6 +396,11 @@ void SetupCheck::reject_request(const Rejections& rejections) {
   const bool is_http = client_.text("protocol", "") == "http" && !client_.has("command");
   const std::string text = is_http ? client_.text(last.f, "") : "";
   std::string advice = advice_on_error(error, last.f, is_http);
+  constexpr std::string_view general_key = "client.answer";
+  if (const std::size_t at = advice.find(general_key);
+      at != advice.npos && client_.has(last.f + "_answer")) {
+    advice.replace(at, general_key.size(), fmt::format("client.{}_answer", last.f));
+  }
   if (folder_ != nullptr && http_status_in(error) / 100 == 5) {
     const std::string logged = last_logged_error(*folder_, last.node);
     if (!logged.empty()) advice += fmt::format(" The node logged: {}.", logged);

@@ -18,6 +18,7 @@
 namespace faultrig {
 namespace {
 
+constexpr Duration max_time_to_stop = std::chrono::seconds(1);  // after a failed disk call
 constexpr std::uint64_t max_bytes_per_poll = 1 << 20;
 constexpr std::uint64_t max_bytes_at_exit = 8 << 20;  // a dump of all goroutines can be this long
 constexpr std::uint64_t max_sdk_bytes = 16 << 20;
@@ -127,7 +128,8 @@ void Supervisor::release(const NodeName& name) {
 
 void Supervisor::set_disk(const NodeName& name, const DiskRule& rule) {
   Node& node = node_named(name);
-  node.is_disk_failing = rule.is_full || rule.is_broken;
+  const bool fails = rule.is_full || rule.is_broken;
+  if (std::exchange(node.is_disk_failing, fails) != fails) node.disk_changed = clock_();
   has_filled_disk_ = has_filled_disk_ || rule.is_full;
   node.faults.disk_failed = node.faults.disk_failed || node.is_disk_failing;
   inner().disks().set_disk(name, rule);
@@ -385,6 +387,8 @@ void Supervisor::explain_exit(Node& node) {
   node.faults.is_starting =
       node.has_dependencies && node.is_restarted && !node.has_served && lifetime < max_connect_time;
   node.faults.is_connecting = node.faults.is_starting && was_disturbed(node, exit.at);
+  node.faults.is_disk_failing =
+      node.is_disk_failing || exit.at - max_time_to_stop < node.disk_changed;
   node.faults.uses_host_disk = logs_ != nullptr && !has_filled_disk_;
   node.faults.is_host_disk_full = has_less_space_than(min_free_bytes);
   ProcessLog::Outcome& outcome = exit.outcome.emplace(

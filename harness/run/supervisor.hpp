@@ -103,6 +103,7 @@ class Supervisor final : public ForwardingCluster, public DiskControl, public Me
     int early_exits = 0;           // before the first fault and before it has worked
     bool is_between_runs = false;  // a worker whose last exit had status 0
     bool is_disk_failing = false;
+    Time disk_changed = Time::min();  // when it last began or ceased to fail
     std::optional<Time> last_exit;
     FaultExposure faults;
     std::optional<Time> joining_since;  // `add` has been tried since then, and has not succeeded

@@ -66,6 +66,28 @@ TEST(StatusChecker, a_falling_term_is_reported_with_both_lines) {
   EXPECT_EQ(broken.events.at(1).words, "`term 4`");
 }
 
+TEST(StatusChecker, pre_votes_and_refusals_are_no_votes) {
+  for (const char* other :
+       {"PRE_VOTE: voted for n3 in 1", "voted for n3 in 1, granted=false",
+        "rejected: voted for n3 in 1 (pre-vote)", "voted for n3 in 1 was denied"}) {
+    EXPECT_EQ(broken_by(all_status_logs, {"voted for n2 in 1", other}), Properties()) << other;
+  }
+  for (const char* other :
+       {"voted for n3 in 1, prevote=false", "voted for n3 in 1, rejected=false"}) {
+    EXPECT_EQ(broken_by(all_status_logs, {"voted for n2 in 1", other}), Properties{"single-vote"})
+        << other;
+  }
+}
+
+TEST(StatusChecker, a_pattern_that_captures_a_part_of_a_number_checks_nothing) {
+  const RunRecord record =
+      record_after(R"(term_log = 'term (\d)')", {"term 09", "term 9", "term 10"});
+  EXPECT_TRUE(record.broken_invariants.empty());
+  EXPECT_EQ(record.status.value().not_checked.size(), 1U);
+  EXPECT_EQ(broken_by(R"(term_log = 'term (\d+)')", {"term 010", "term 009"}),
+            Properties{"monotonic-term"});
+}
+
 TEST(StatusChecker, a_late_line_of_another_source_is_no_fall) {
   EXPECT_EQ(broken_by(all_status_logs, {"term 7", "became leader at term 6"}), Properties());
   EXPECT_EQ(broken_by(all_status_logs, {"term 7", "faultrig: status {\"term\":6}"}), Properties());
@@ -100,14 +122,16 @@ TEST(ElectionWatch, tells_a_line_about_another_leader) {
   const auto is_hearsay = [](const char* line) {
     return is_about_other_leader(line, "n1", {"n1", "n2", "n3"});
   };
-  for (const char* line : {"n3 is the leader at term 1", "[n1] term 1: leader=n2",
-                           "raft.node: 8e9e elected leader 91bc at term 2",
-                           "following 10.0.0.3, the leader at term 2"}) {
+  for (const char* line :
+       {"n3 is the leader at term 1", "[n1] term 1: leader=n2",
+        "raft.node: 8e9e elected leader 91bc at term 2", "following 10.0.0.3, the leader at term 2",
+        "change Leader from null to n3 at term 1", "leader changed: n1 -> n2"}) {
     EXPECT_TRUE(is_hearsay(line)) << line;
   }
-  for (const char* line : {"became leader at term 1", "n1 is the leader at term 1",
-                           "n1 became leader at term 2 with the vote of n2",
-                           "elected leader for term 3", "new leader: n1 in term 2"}) {
+  for (const char* line :
+       {"became leader at term 1", "n1 is the leader at term 1",
+        "n1 became leader at term 2 with the vote of n2", "elected leader for term 3",
+        "new leader: n1 in term 2", "change Leader from n2 to n1 at term 2"}) {
     EXPECT_FALSE(is_hearsay(line)) << line;
   }
 }

@@ -346,6 +346,16 @@ TEST(ExitCause, a_process_may_stop_because_of_a_failing_disk_but_not_by_a_bug) {
             ExitCause::crash);
 }
 
+TEST(ExitCause, any_error_but_a_bug_may_stop_a_process_while_its_disk_fails) {
+  const std::string malformed =
+      python_uncaught("sqlite3.DatabaseError: database disk image is malformed");
+  const FaultExposure failing{.disk_failed = true, .is_disk_failing = true};
+  EXPECT_EQ(ExitedProcess(malformed).exit("exit 1", failing).cause, ExitCause::disk_fault);
+  EXPECT_EQ(ExitedProcess(malformed).exit("exit 1", {.disk_failed = true}).cause, ExitCause::crash);
+  EXPECT_EQ(ExitedProcess(python_uncaught("KeyError: 3")).exit("exit 1", failing).cause,
+            ExitCause::crash);
+}
+
 TEST(ExitCause, stopping_on_a_disk_error_is_the_same_in_every_language) {
   const std::string rust_panic =
       "thread 'main' panicked at src/log.rs:4:9:\ncalled `Result::unwrap()` on an `Err` value: Os "

@@ -19,3 +19,13 @@ expect_output 'seems to match other nodes too: n. logged .entering candidate sta
 sed 's/^leader_log = .*/leader_command = ["false"]/' target.toml >command.toml
 expect_exit 0 faultrig run ./command.toml --faults none --duration 1s --rate 40
 expect_output 'leaders were not checked: .roles.leader_command. never succeeded'
+# So has a command that succeeds on every node, or a line that every node logs.
+sed 's/^leader_log = .*/leader_command = ["echo", "2"]/' target.toml >command.toml
+expect_exit 2 faultrig run ./command.toml --faults none --duration 1s --rate 40
+expect_output 'succeeded on every node'
+sed "s/^leader_log = .*/leader_log = 'epoch (\\\\d+)'/" target.toml >epoch.toml
+expect_exit 2 faultrig run ./epoch.toml --faults none --duration 1s --rate 40 --set target.mode=constant
+expect_output 'seems to match other nodes too'
+# A position that never moves shows nothing.
+expect_exit 2 faultrig run ./snapshot.toml --faults none --duration 2s --rate 40 --set target.mode=constant
+expect_output 'no position changed'

@@ -18,6 +18,8 @@ items = dict(line.split() for line in journal)
 print(f"{node if mode == 'all-lead' else 'n1'} is the leader at term 1", flush=True)
 if mode == "candidates":
     print("entering candidate state at term 2", flush=True)
+if mode == "constant":
+    print("epoch 4 has a primary, applied index 2", flush=True)
 if mode == "sparse":
     for index in range(0, 74, 1 if node == "n1" else 10):
         print("applied index", index, flush=True)
