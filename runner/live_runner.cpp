@@ -22,6 +22,7 @@
 #include "harness/plan/manifest_services.hpp"
 #include "harness/plan/wrapped_commands.hpp"
 #include "harness/run/run_observer.hpp"
+#include "harness/run/setup_check.hpp"
 #include "harness/store.hpp"
 #include "live/backends.hpp"
 #include "live/clients/catalog.hpp"
@@ -52,6 +53,7 @@
 #include "runner/service_startup.hpp"
 #include "runner/soft_refusals.hpp"
 #include "runner/transcript_writer.hpp"
+#include "runner/unread_count.hpp"
 
 namespace faultrig {
 
@@ -257,6 +259,9 @@ class LiveRunner final : public InProcessRunner {
         find_workload(plan.workload) != nullptr && plan.has_own_manifest()) {
       const std::optional<Transcript> transcript = read_transcript(folder.path());
       if (transcript) doubt_soft_refusals(run, *transcript, workload, client);
+    }
+    if (run.judgement.validity == Validity::invalid && has_user_setup(plan, experiment.manifest)) {
+      doubt_unread_count(run);
     }
     warn_of_unchecked_transfers(run);
     RunCosts& costs = *run.record.costs;

@@ -115,7 +115,8 @@ class RetryingLoad final : public Generator {
       return;
     }
     has_first_read_ =
-        !should_repeat_first_read(event) || event.time >= *began_ + load_.first_read_timeout;
+        !should_repeat_first_read(event) ||
+        event.time >= *began_ + first_read_timeout_after(event, load_.first_read_timeout);
     if (!has_first_read_) next_read_ = event.time + first_backoff;
     if (has_first_read_ && should_repeat_first_read(event)) last_element_ = unlikely_number;
   }

@@ -346,8 +346,9 @@ class AfterFirstReads final : public Generator {
       if (context.now < next_read_) return Pending{next_read_};
       Offer first = offer_now(unread_.back(), context);
       auto* const read = std::get_if<OfferedOperation>(&first);
-      if (read != nullptr && replica_ > 0) read->worker = context.all.clients()[replica_];
-      return first;
+      if (read == nullptr || replica_ == 0) return first;
+      read->worker = context.all.clients()[replica_];
+      return context.free.contains(read->worker) ? first : Pending{};
     }
     Offer offer = load_.offer(context);
     auto* const operation = std::get_if<OfferedOperation>(&offer);
@@ -367,21 +368,32 @@ class AfterFirstReads final : public Generator {
     const Event& event = happened.event;
     if (event.key && event.type != EventType::invoke && awaits_first_read(*event.key)) {
       int& reads = first_reads_[*event.key];
-      reads = should_repeat_first_read(event) ? reads + 1 : key_was_read;
+      // Status 500 may be all that a missing key ever gets.
+      const int cost = http_status_in(event.error.value_or("")) == 500 ? key_was_read / 4 : 1;
+      reads = should_repeat_first_read(event) ? reads + cost : key_was_read;
     }
     if (unread_.empty()) return load_.update(context, happened);
-    deadline_ = deadline_.value_or(event.time + facts_.first_read_timeout);
+    began_ = began_.value_or(event.time);
     is_reading_ = event.type == EventType::invoke;
     if (is_reading_) return;
+    const Duration waited = event.time - *began_, timeout = facts_.first_read_timeout;
+    const bool is_server_error = http_status_in(event.error.value_or("")) == 500;
+    // Any other failure holds up the adds of a counter for good, since they would spoil its count.
+    const bool is_late = data_->kind == DataKind::count
+                             ? is_server_error && waited >= timeout
+                             : waited >= first_read_timeout_after(event, timeout);
     if (data_->kind == DataKind::items) {
-      if (event.error != old_item_error || event.time >= deadline_) unread_.pop_back();
+      const bool has_failed =
+          should_repeat_first_read(event) && facts_.has_templates && !facts_.has_fault_script;
+      if (has_failed) next_read_ = event.time + first_read_gap;
+      if (is_late || (event.error != old_item_error && !has_failed)) unread_.pop_back();
     } else if (replica_ > 0 || (!facts_.has_templates && facts_.has_fault_script)) {
       read_next(context);  // a follower may never serve it
     } else if (!should_repeat_first_read(event)) {
       if (!should_read_count_again(event, context)) read_next(context);
     } else if (is_held_up_by_faults(context)) {
       unread_.clear();
-    } else if (event.time >= deadline_ && data_->kind != DataKind::count) {
+    } else if (is_late) {
       give_up();
     } else {
       next_read_ = event.time + first_read_gap;
@@ -422,7 +434,7 @@ class AfterFirstReads final : public Generator {
 
   void give_up() {
     unread_.clear();
-    if (data_->kind == DataKind::balances) return;
+    if (data_->kind == DataKind::balances || data_->kind == DataKind::count) return;
     data_->is_unknown = data_->is_final = true;
     data_->has_values = data_->kind == DataKind::keys;
     if (data_->kind == DataKind::rows) data_->first_unused_element = unlikely_number + 1;
@@ -444,7 +456,7 @@ class AfterFirstReads final : public Generator {
   std::optional<std::int64_t> last_count_;
   std::size_t replica_ = 0;  // the place of the client that reads next, or 0 for any
   bool is_reading_ = false;
-  std::optional<Time> deadline_;
+  std::optional<Time> began_;
   Time next_read_{};
 };
 
@@ -502,8 +514,14 @@ std::string describe_avoidance(const ExistingData& data) {
 bool should_repeat_first_read(const Event& completion) {
   const std::string error = completion.error.value_or("");
   const auto unavailable = static_cast<std::int64_t>(ErrorCode::temporarily_unavailable);
+  const int status = http_status_in(error);
   return transport_failure_of(error) || error_word(error) == error_name(unavailable) ||
-         error.find(": status 503") != error.npos;
+         status == 408 || status == 429 || (status >= 500 && status != 501);
+}
+
+Duration first_read_timeout_after(const Event& completion, Duration timeout) {
+  const bool may_be_empty = http_status_in(completion.error.value_or("")) == 500;
+  return may_be_empty ? std::min<Duration>(timeout, std::chrono::seconds(1)) : timeout;
 }
 
 }  // namespace faultrig

@@ -43,7 +43,9 @@ std::shared_ptr<const ExistingData> avoid_existing_data(const std::string& name,
 std::string describe_avoidance(const ExistingData& data);
 
 // Whether a first read that ended so is worth repeating. A list may not exist before its first
-// element, so only a system that is unavailable is asked again.
+// element, so only a system that is unavailable or has an error of its own is asked again.
 bool should_repeat_first_read(const Event& completion);
+// For how long. It is brief after status 500, which may also be all that an empty system returns.
+Duration first_read_timeout_after(const Event& completion, Duration timeout);
 
 }  // namespace faultrig

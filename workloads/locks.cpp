@@ -101,8 +101,7 @@ Completion LockCodec::reply(const Invocation& invocation, const Value& body) con
 
 WorkloadMaker read_lock_workload(const RunPlan& plan) {
   const DeclaredOptions options = options_of_workload("lock", plan.workload_options);
-  return [locks = options.small_integer("locks"),
-          is_idempotent = options.boolean("idempotent_release"),
+  return [locks = options.small_integer("locks"), is_idempotent = options.boolean("idempotent"),
           settings = read_workload_settings(plan, {"acquire", "release"})] {
     Workload workload;
     workload.model = is_idempotent ? "idempotent-fenced-lock" : "fenced-lock";

@@ -5,6 +5,7 @@
 #include "harness/generators/basics.hpp"
 #include "workloads/final_operations.hpp"
 #include "workloads/parts.hpp"
+#include "workloads/queue_backlog.hpp"
 
 namespace faultrig {
 namespace {
@@ -14,12 +15,14 @@ struct QueueOptions {
   bool at_least_once = false;
   Duration quiet{};
   bool is_drained = true;
+  Duration within{};  // for an acknowledged element to appear
 };
 
 QueueOptions read_queue_options(const Options& given) {
   const DeclaredOptions options = options_of_workload("queue", given);
   return {read_weights(options, {"enqueue", "dequeue"}), options.boolean("at_least_once"),
-          read_quiet(options), options.boolean("drain") && read_final_reads(options)};
+          read_quiet(options), options.boolean("drain") && read_final_reads(options),
+          options.milliseconds("within_ms")};
 }
 
 GeneratorPtr queue_load(const std::vector<KindWeight>& kinds) {
@@ -61,7 +64,11 @@ WorkloadMaker read_queue_workload(const RunPlan& plan) {
     drain.is_done = [](const Event& event) { return event.value.is_nil(); };
     drain.quiet = queue.quiet;
     drain.patience = settings.settle;
-    if (queue.is_drained) workload.final = final_operations(std::move(drain));
+    if (queue.is_drained && queue.within > Duration{}) {
+      drain_with_backlog(std::move(drain), queue.within, workload);
+    } else if (queue.is_drained) {
+      workload.final = final_operations(std::move(drain));
+    }
     workload.sieve = queue_sieve(queue.at_least_once);
     workload.checkers.push_back(
         make_total_queue_checker({.at_least_once = queue.at_least_once, .is_sifted = is_sifted}));

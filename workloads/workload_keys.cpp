@@ -137,7 +137,7 @@ Keys service_workloads() {
   return {
       table("queue", "",
             {boolean("at_least_once", false, "Whether an element may be delivered more than once."),
-             weight("enqueue", 1), weight("dequeue", 1), quiet_key(),
+             weight("enqueue", 1), weight("dequeue", 1), quiet_key(), deadline_key(),
              boolean("drain", true, "Whether clients empty the queue at the end.")}),
       table("unique_ids", "",
             {integer("final_ids", 10, 0, 10'000,
@@ -151,9 +151,9 @@ Keys service_workloads() {
              boolean("several_logs", false, "Whether a request may name several logs.")}),
       table("lock", "",
             {lock_count(3),
-             boolean("idempotent_release", false,
-                     "Whether a release by another client may be acknowledged and ignored.")
-                 .default_is("`true` over HTTP, without `release_answer`")}),
+             boolean("idempotent", false,
+                     "Whether a repeated acquire, and a release by another client, may succeed.")
+                 .default_is("`true` over HTTP")}),
       table("fencing", "",
             {lock_count(2), weight("acquire", 3), weight("write", 6), weight("release", 2),
              weight("read", 1)}),

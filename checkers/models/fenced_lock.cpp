@@ -39,17 +39,22 @@ std::optional<ModelState> FencedLockModel::step(ModelState state, const Command&
   const State now = states_[state];
   if (command.kind == Kind::refused) return state;
   if (command.kind == Kind::release) {
-    if (now.owner == command.owner) return number_of({nobody, now.last_token});
-    return ignores_other_releases_ ? std::optional(state) : std::nullopt;
+    if (now.owner != command.owner) return is_idempotent_ ? std::optional(state) : std::nullopt;
+    return number_of({nobody, now.last_token, is_idempotent_ ? now.owner : nobody});
   }
-  if (now.owner != nobody) return std::nullopt;
+  const bool is_repeated =
+      is_idempotent_ && (now.owner == command.owner || now.last_owner == command.owner);
+  if (now.owner != nobody && !is_repeated) return std::nullopt;
   switch (command.kind) {
     case Kind::acquire:
-      if (command.token <= now.last_token) return std::nullopt;
+      if (command.token < now.last_token || (command.token == now.last_token && !is_repeated)) {
+        return std::nullopt;
+      }
       return number_of({command.owner, command.token});
     case Kind::acquire_unknown: {
-      const bool is_last = now.last_token == std::numeric_limits<std::int64_t>::max();
-      return number_of({command.owner, is_last ? now.last_token : now.last_token + 1});
+      const bool keeps_token =
+          is_repeated || now.last_token == std::numeric_limits<std::int64_t>::max();
+      return number_of({command.owner, keeps_token ? now.last_token : now.last_token + 1});
     }
     case Kind::acquire_without_token:
     case Kind::release:

@@ -125,13 +125,14 @@ class FencedLockModel : public AccumulatingModel {
   std::size_t bytes() const { return owners_.bytes() + states_.size() * 96; }
 
  protected:
-  bool ignores_other_releases_ = false;
+  bool is_idempotent_ = false;
 
  private:
   static constexpr std::int64_t nobody = -1;
   struct State {
     std::int64_t owner;  // a number of owners_, or nobody
     std::int64_t last_token;
+    std::int64_t last_owner = nobody;  // only of a free lock that is idempotent
     friend auto operator<=>(const State&, const State&) = default;
   };
   ModelState number_of(const State& state);
@@ -143,11 +144,13 @@ class FencedLockModel : public AccumulatingModel {
 
 static_assert(Model<FencedLockModel>);
 
-// The same, but a release by a client that does not hold the lock succeeds and changes nothing.
+// The same, but a release by a client that does not hold the lock succeeds and changes nothing. The
+// holder may acquire it again and keep its token. So may the last holder, since a reentrant lock
+// takes as many releases as acquires.
 class IdempotentFencedLockModel : public FencedLockModel {
  public:
   explicit IdempotentFencedLockModel(const Value& initial) : FencedLockModel(initial) {
-    ignores_other_releases_ = true;
+    is_idempotent_ = true;
   }
 };
 

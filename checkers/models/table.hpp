@@ -45,7 +45,7 @@ inline constexpr std::tuple model_rows{
     ModelRow<FencedLockModel>{"fenced-lock", "issues increasing tokens", "acquire release",
                               "fenced-mutex"},
     ModelRow<IdempotentFencedLockModel>{
-        "idempotent-fenced-lock", "also ignores a release by another client", "acquire release"},
+        "idempotent-fenced-lock", "also accepts a repeated acquire or release", "acquire release"},
     ModelRow<SemaphoreModel>{"semaphore", "a number of permits", "acquire release"},
     ModelRow<VersionedRegisterModel>{"versioned-register", "a value and the number of its updates",
                                      "read write cas put"},

@@ -114,7 +114,7 @@ OutcomeTable http_outcomes() {
       {"408", Meaning::unknown,
        "RFC 9110, 15.5.9: speaks of an incomplete request, and ours was complete"},
       {"409", Meaning::differs, "RFC 9110, 15.5.10: could not be completed as the resource is now"},
-      {"410", Meaning::refused, "RFC 9110, 15.5.11: the resource is gone for good"},
+      {"410", Meaning::missing, "RFC 9110, 15.5.11: the resource is gone for good"},
       {"411", Meaning::refused, "RFC 9110, 15.5.12: refuses to accept it"},
       {"412", Meaning::differs, "RFC 9110, 15.5.13: a condition is false, so it was not applied"},
       {"413", Meaning::refused, "RFC 9110, 15.5.14: refuses to process it"},

@@ -175,7 +175,8 @@ std::string pitfall_of_causality() {
          "must wait for it.";
 }
 
-std::string pitfall_in_run(const std::string& pitfall, const RunRecord& record, Time until) {
+std::string pitfall_in_run(const std::string& pitfall, const RunRecord& record, Time from,
+                           Time until) {
   const auto had = [&](std::string_view family) {
     return std::ranges::any_of(record.faults, [&](const FaultRecord& fault) {
       return fault.took_effect && fault.family == family && fault.started <= until;
@@ -198,7 +199,14 @@ std::string pitfall_in_run(const std::string& pitfall, const RunRecord& record, 
   }
   if (had("power")) return "A power failure loses writes that were acknowledged before an fsync.";
   if (had("disk")) return "A write may have been acknowledged although storing it had failed.";
-  return had("kill") ? "A restart loses writes that were acknowledged while still in memory." : "";
+  const bool has_kill_in_between =
+      std::ranges::any_of(record.faults, [&](const FaultRecord& fault) {
+        return fault.took_effect && fault.family == "kill" && fault.started >= from &&
+               fault.started <= until;
+      });
+  return has_kill_in_between
+             ? "A restart loses writes that were acknowledged while still in memory."
+             : "";
 }
 
 std::string pitfall_of_totals() {

@@ -44,6 +44,8 @@ std::string pitfall_of_causality();
 std::string pitfall_of_totals();
 // One of these, or what takes its place if the run lacks the replicas or faults that it speaks of.
 // Faults that began after `until` cannot be the cause.
-std::string pitfall_in_run(const std::string& pitfall, const RunRecord& record, Time until);
+// `from` is when the last of its acknowledged writes was sent.
+std::string pitfall_in_run(const std::string& pitfall, const RunRecord& record, Time from,
+                           Time until);
 
 }  // namespace faultrig

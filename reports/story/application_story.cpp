@@ -135,8 +135,9 @@ std::string cause_of_duplicate(const RunRecord& record, const RequestHistory& re
     return "An attempt took effect although it did not succeed, and the retry was not recognized. "
            "Store the idempotency key in the same transaction as the effect.";
   }
-  const FaultRecord* const kill =
-      fault_during(record, "kill", {ended_at(attempts.front()), ended_at(attempts.back())});
+  const FaultRecord* const kill = fault_during(
+      record, "kill",
+      {ended_at(*std::ranges::find_if(attempts, may_have_effect)), ended_at(attempts.back())});
   return fmt::format("A copy of an accepted request was not recognized.{}",
                      kill == nullptr ? "" : " Between the two, " + fault_clause(*kill) + ".");
 }

@@ -297,7 +297,12 @@ Chapter chapter_of(const Report& report, const Verdict& verdict) {
   if (report.record != nullptr) {
     Time until = chapter.operations.empty() ? Time::max() : Time{};
     for (const Operation& one : chapter.operations) until = std::max(until, ended_at(one));
-    chapter.pitfall = pitfall_in_run(chapter.pitfall, *report.record, until);
+    Time from{};
+    for (const Operation& one : chapter.operations) {
+      const bool is_write = one.f == "write" || one.f == "add" || one.f == "enqueue";
+      if (is_write && one.outcome == Outcome::ok) from = std::max(from, one.invoke_time);
+    }
+    chapter.pitfall = pitfall_in_run(chapter.pitfall, *report.record, from, until);
   }
   explain_for_application(report, verdict, chapter);
   if (std::string cause = possible_template_mistake(report, verdict); !cause.empty()) {

@@ -207,12 +207,16 @@ void decide_on_merged_reads(const TargetManifest& manifest, RunPlan& plan) {
              merges ? "merges" : "may merge");
 }
 
-// An HTTP API commonly answers the release of a lock with success, whoever holds it.
-void decide_on_releases(const TargetManifest& manifest, RunPlan& plan) {
-  if (plan.workload != "lock" || plan.workload_options.has("idempotent_release")) return;
-  const Options client = live::merged_client_options(manifest.client, plan.client_options);
-  if (client.text("protocol", "") == "http" && !client.has("release_answer")) {
-    plan.workload_options.set("idempotent_release", true);
+bool uses_http(const TargetManifest& manifest, const RunPlan& plan) {
+  return live::merged_client_options(manifest.client, plan.client_options).text("protocol", "") ==
+         "http";
+}
+
+// An HTTP API commonly answers with success if the lock already is as its caller wants it.
+void decide_on_idempotent_locks(const TargetManifest& manifest, RunPlan& plan) {
+  Options& options = plan.workload_options;
+  if (plan.workload == "lock" && !options.has("idempotent") && uses_http(manifest, plan)) {
+    options.set("idempotent", true);
   }
 }
 
@@ -235,9 +239,20 @@ void allow_for_background_work(const TargetManifest& manifest, RunPlan& plan) {
   Options& options = plan.workload_options;
   const bool is_stated =
       options.has("within_ms") || options.has("quiet_ms") || plan.is_given(&RunPlan::settle);
-  const bool may_lag = plan.workload == "set" || plan.workload == "counter" ||
+  const bool is_queue =
+      plan.workload == "queue" && plan.promise.empty() && plan.workload_script.empty();
+  const bool may_lag = is_queue || plan.workload == "set" || plan.workload == "counter" ||
                        (plan.workload == "bank" && options.boolean("check_transfers", false));
-  if (!may_lag || !is_application(manifest) || is_stated) return;
+  if (!may_lag || is_stated) return;
+  // A single server may have a cache or a worker of its own. Replicas have their own wait.
+  const bool is_immediate =
+      plan.promise == "linearizable" ||
+      options.text("consistency", options.text("promise", "")) == "linearizable";
+  const bool is_web_service = plan.has_own_manifest() && uses_http(manifest, plan) &&
+                              !is_immediate && (plan.nodes == 1 || is_queue) &&
+                              plan.workload_script.empty() && manifest.convergence.unit.empty() &&
+                              manifest.convergence.fixed.count() == 0;
+  if (!is_application(manifest) && !is_web_service) return;
   options.set("within_ms", max_redelivery_time / std::chrono::milliseconds(1));
 }
 
@@ -379,7 +394,7 @@ void fill_in(Experiment& experiment, PlanSource source, std::uint64_t fresh_seed
   decide_on_pages(manifest, plan);
   fit_to_templates(manifest, plan);
   decide_on_merged_reads(manifest, plan);
-  decide_on_releases(manifest, plan);
+  decide_on_idempotent_locks(manifest, plan);
   if (!plan.seed) plan.seed = fresh_seed;
   refuse_unknown_backend(plan.backend, place_of(plan, "run.backend"));  // it has defaults, too
   check_backend_options(plan);

@@ -349,9 +349,24 @@ ModelTwin fenced_twin() {
 ModelTwin idempotent_fenced_twin() {
   ModelTwin twin = fenced_twin();
   twin.name = "idempotent-fenced-lock";
-  twin.next = [strict = twin.next](const Value& state, const Operation& operation) {
-    const bool is_ignored = operation.f == "release" && state.as_list()[0] != operation.input;
-    return is_ignored ? States{state} : strict(state, operation);
+  twin.start = Value::list({0, 0, 0});  // also who has held it last
+  twin.next = [](const Value& state, const Operation& operation) {
+    const Value::List& now = state.as_list();
+    const Value& who = operation.input;
+    if (operation.f == "release") {
+      return States{now[0] == who ? Value::list({0, now[1], who}) : state};
+    }
+    if (now[0] != Value(0) && now[0] != who) return States{};
+    const std::int64_t last = now[1].as_integer();
+    States states;
+    for (std::int64_t token = now[2] == who ? last : last + 1; token <= last + 4; ++token) {
+      const bool fits = is_unknown(operation) || operation.output == Value(token);
+      if (fits) states.push_back(Value::list({who, token, who}));
+    }
+    if (!is_unknown(operation) && operation.output.is_nil()) {
+      states.push_back(Value::list({who, last, who}));
+    }
+    return states;
   };
   return twin;
 }

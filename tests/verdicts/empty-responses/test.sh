@@ -9,7 +9,7 @@ done
 run 0 list -w register
 expect_output ' 0 failed, 0 unknown'
 for mode in lossy-list lossy-404; do
-  run 1 $mode
+  run 1 $mode --set workload.within_ms=1000
   expect_output 'INVALID: total-queue'
 done
 # A wrong path also gives 404.

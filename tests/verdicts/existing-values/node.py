@@ -21,6 +21,10 @@ def route(method, path):
         return 404, "no such route"
     if mode == "warms-up" and method == "GET" and time.monotonic() < started + 1.5:
         return 503, "loading"
+    if mode.startswith("error-") and method == "GET" and time.monotonic() < started + 0.8:
+        return int(mode[6:]), "not connected yet"
+    if mode == "unreadable-until-added" and method == "GET" and count == 42:
+        return 500, "no row"
     with lock:
         if key == "count":
             count += int(argument[0]) if argument else int(method == "PUT")

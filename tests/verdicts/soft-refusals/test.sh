@@ -8,7 +8,7 @@ expect_exit 0 faultrig try ./target.toml -w lock
 expect_exit 1 faultrig try ./target.toml -w lock --set 'client.release=POST /relase/{key}/{owner}'
 expect_output 'the .release. request|The .release. request'
 # A refusal in unknown words explains the losses, but not one more.
-queue=(faultrig run ./target.toml -w queue --faults none --duration 2s --rate 100 --seed 1)
+queue=(faultrig run ./target.toml -w queue --faults none --duration 2s --rate 100 --seed 1 --set workload.within_ms=1000)
 expect_exit 2 "${queue[@]}"
 expect_output 'no room.* may be refusals'
 expect_exit 1 "${queue[@]}" --set 'client.enqueue=POST /enqueue/{value}/lossy'

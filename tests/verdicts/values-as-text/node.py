@@ -18,11 +18,15 @@ def count():
 
 def lock_route(method, key, owner):
     if method == "PUT":
+        if mode == "reentrant" and owners.get(key, (None,))[0] == owner:
+            return 200, owners[key][1]
         if key in owners:
             return 409, None
-        owners[key] = owner
-        return 200, str(next(tokens))
-    if owners.get(key) == owner or mode == "anyone-releases":
+        owners[key] = owner, str(next(tokens))
+        return 200, owners[key][1]
+    if mode == "reentrant" and next(reads) % 3 == 0:
+        return 409, None
+    if owners.get(key, (None,))[0] == owner or mode == "anyone-releases":
         owners.pop(key, None)
         return 200, None
     return (200 if mode == "ignores-releases" else 409), None

@@ -14,7 +14,8 @@ run 2 counter empty "${counter[@]}"
 run 0 queue plain --set workload.quiet_ms=100
 run 0 lock plain
 run 0 lock ignores-releases
-run 1 lock ignores-releases --set workload.idempotent_release=false
+run 1 lock ignores-releases --set workload.idempotent=false
+run 0 lock reentrant
 expect_exit 1 faultrig run ./target.toml --faults none --duration 2s --rate 400 --clients 10 --seed 1 \
   --nodes 1 --workload lock --set target.mode=anyone-releases --set workload.locks=1
 expect_exit 1 faultrig run ./target.toml --faults none --duration 1500ms --rate 150 --nodes 3 "${counter[@]}"

@@ -1,0 +1,23 @@
+"""A queue whose elements appear after 3 s. It starts with an old one, and may drop some."""
+import sys
+import threading
+import time
+
+from json_http import serve
+
+mode, lock, queue, requests = sys.argv[1], threading.Lock(), [(0.0, 900)], []
+
+
+def route(_, path, body):
+    with lock:
+        requests.append(path)
+        if len(requests) == 1:
+            return 500, "not connected yet"
+        if path == "/pop":
+            return 200, queue.pop(0)[1] if queue and queue[0][0] < time.monotonic() else None
+        if mode != "drops" or body not in (5, 6):
+            queue.append((time.monotonic() + 3, body))
+        return 200, None
+
+
+serve(route)

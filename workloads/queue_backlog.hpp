@@ -1,0 +1,15 @@
+// Lets the final drain of a queue wait for elements that are still on their way.
+//
+// An application's queue may look empty while a worker holds a job, or a delay has not passed. So
+// the drain is repeated while more elements are missing than dequeues of unknown outcome explain.
+#pragma once
+
+#include "workloads/final_operations.hpp"
+#include "workloads/workload.hpp"
+
+namespace faultrig {
+
+// Sets the final phase, which gives up once nothing has arrived for `within`.
+void drain_with_backlog(FinalPhase drain, Duration within, Workload& workload);
+
+}  // namespace faultrig
