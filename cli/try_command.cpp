@@ -73,6 +73,7 @@ constexpr std::chrono::milliseconds try_pause{100};
 constexpr std::chrono::milliseconds try_time_per_node{500};  // until a request has succeeded
 constexpr std::size_t try_requests = 12;                     // of a workload without steps
 constexpr int try_refusals = 5;  // a client may need several to find the primary
+constexpr int try_write_errors = 20;
 
 struct TriedExchange {
   bool is_request;
@@ -236,6 +237,10 @@ class Tryout final : public RunObserver {
       moved_ = event.time;
       return;
     }
+    // A server that answers reads may still be preparing for writes.
+    const bool may_repeat =
+        !steps_.empty() && event.f == "write" && http_status_in(event.error.value_or("")) >= 500;
+    if (may_repeat && ++write_errors_ < try_write_errors) return;
     print(event, wire.empty() ? decoded_[event.process] : wire);
     if (steps_.empty()) {
       if (is_mistake) problem_ = problem_with({}, event, is_http_);
@@ -335,6 +340,7 @@ class Tryout final : public RunObserver {
   Time not_before_{};
   bool has_success_ = false, is_done_ = false;
   std::string problem_;
+  int write_errors_ = 0;
   std::vector<std::string> silent_;  // other nodes that did not serve their request
 };
 

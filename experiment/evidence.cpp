@@ -11,6 +11,7 @@
 
 #include "checkers/built_in_checks.hpp"
 #include "checkers/invariants/shown.hpp"
+#include "experiment/stopped_service.hpp"
 #include "harness/faults/fault_catalog.hpp"
 #include "harness/generators/run_facts.hpp"
 #include "harness/run/service.hpp"
@@ -407,6 +408,8 @@ std::optional<ServiceRecord> check_evidence(const History& history, const Client
     }
     doubt_unreadable_keys(history.operations(), record, service);
     doubt_malformed_values(history.operations(), record, service);
+    doubt_stopped_updates(history.operations(), record, service);
+    doubt_stuck_locks(history.operations(), record, service);
     const auto activity =
         std::find_if(judgement.verdicts.begin(), judgement.verdicts.end(),
                      [&](const Verdict& verdict) { return verdict.checker == service.checker; });

@@ -8,6 +8,7 @@
 
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/shown_text.hpp"
+#include "checkers/strings.hpp"
 #include "harness/stored_files.hpp"
 
 namespace faultrig {
@@ -15,14 +16,25 @@ namespace {
 
 namespace fs = std::filesystem;
 
-bool has_files(const fs::path& folder) {
+// A store's own log may also end in .log, so only the usual names of a server's output count.
+bool may_hold_data(const fs::path& name) {
+  constexpr std::string_view other_kinds[] = {".pid", ".lock", ".conf", ".cfg",
+                                              ".cnf", ".ini",  ".toml", ".properties",
+                                              ".pem", ".crt",  ".out",  ".err"};
+  constexpr std::string_view settings[] = {"pid", "config", "settings"};
+  const std::string stem = name.stem(), extension = name.extension();
+  if (strings::is_among(extension, other_kinds) || strings::is_among(stem, settings)) return false;
+  return extension != ".log" || !strings::contains_any(stem, {"server", "error", "access", "out",
+                                                              "stderr", "debug", "console"});
+}
+
+bool has_data(const fs::path& folder) {
   std::error_code error;
   for (fs::recursive_directory_iterator entry(folder, error); !error && entry != end(entry);
        entry.increment(error)) {
-    const fs::path name = entry->path().filename();
-    const bool is_marker =
-        name.extension() == ".pid" || name.extension() == ".lock" || name == "pid";
-    if (!is_marker && entry->is_regular_file(error)) return true;
+    if (entry->is_regular_file(error) && may_hold_data(entry->path().filename())) {
+      return true;
+    }
   }
   return static_cast<bool>(error);  // a folder that cannot be read may have some
 }
@@ -40,7 +52,7 @@ void note_misplaced_data(const RunFolder& folder, RunRecord& record) {
     return folder.path() / "nodes" / node.name / name;
   };
   if (!record.main_ended || std::ranges::any_of(record.nodes, [&](const NodeRecord& node) {
-        return has_files(path_of(node, "data"));
+        return has_data(path_of(node, "data"));
       })) {
     return;
   }
@@ -52,7 +64,7 @@ void note_misplaced_data(const RunFolder& folder, RunRecord& record) {
   }
   if (had_fault(record, "power", 1)) {
     record.warnings.emplace_back(
-        "no node has a file in {data}, so the power failures acted only as kills");
+        "no node has data in {data}, so the power failures acted only as kills");
   }
 }
 

@@ -73,6 +73,24 @@ RuleJudge::Hearing hearing_of(const TargetManifest& manifest, const RunPlan& pla
   return hearing;
 }
 
+// Any other rule is unknown if it matches nothing, but `never` would pass.
+void refuse_misspelled_events(const TargetManifest& manifest, const std::vector<Rule>& rules) {
+  const std::vector<std::string> used = events_of(rules);
+  std::vector<std::string> unused;
+  for (const auto& [name, pattern] : manifest.events) {
+    if (std::ranges::count(used, name) == 0) unused.push_back(name);
+  }
+  for (const Rule& rule : rules) {
+    if (rule.form != Rule::Form::never) continue;
+    for (const std::string& event : rule.events) {
+      if (manifest.events.contains(event) || nearest_word(event, unused).empty()) continue;
+      throw manifest.rules_place.error(
+          fmt::format("the rule `{}` names no event of [events]", rule.text),
+          did_you_mean(event, unused));
+    }
+  }
+}
+
 }  // namespace
 
 std::vector<Rule> read_rules(const std::string& texts, const SourcePlace& place) {
@@ -95,6 +113,7 @@ std::vector<Rule> read_rules(const TargetManifest& manifest, const RunPlan& plan
   }
   std::ranges::move(read_rules(plan.rules, place_of(plan, "check.rules")),
                     std::back_inserter(rules));
+  refuse_misspelled_events(manifest, rules);
   return rules;
 }
 

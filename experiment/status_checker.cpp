@@ -339,6 +339,14 @@ BrokenInvariant StatusChecker::conflict(std::string property, std::string headli
 }
 
 void StatusChecker::add(BrokenInvariant violation) {
+  static const LogExpression about_peer(
+      R"([Rr]eceiv|\b(?:[Ff]rom|[Pp]eer|[Ss]ender|tally)[=:]|(?:[Rr]esponse|[Rr]eply|[Vv]ote) from|[Pp]re-?[Vv]ote (?:granted|denied))");
+  for (const auto& event : violation.events) {
+    if (violation.property == "state-machine-safety" || !about_peer.is_in(event.words)) continue;
+    if (line_about_peer_.empty())
+      line_about_peer_ = fmt::format("{} logged {}", event.node, event.words);
+    return;
+  }
   if (std::ranges::count(violations_, violation.property, &BrokenInvariant::property) > 0) return;
   violations_.push_back(std::move(violation));
 }
@@ -368,8 +376,14 @@ void StatusChecker::note_in(RunRecord& record) const {
   if (record.ready && leader_ && !has_leader_line_) {
     record.warnings.emplace_back("leaders were not checked: no line matched `roles.leader_log`");
   }
-  if (!record.ready || !(term_ || vote_ || state_ || has_query_)) return;
+  if (!record.ready || !(term_ || vote_ || state_ || has_query_ || !line_about_peer_.empty()))
+    return;
   std::vector<std::string>& not_checked = record.status.emplace(counts_).not_checked;
+  if (!line_about_peer_.empty()) {
+    not_checked.push_back(
+        "a pattern under [roles] seems to match the terms or votes of other nodes: " +
+        line_about_peer_);
+  }
   if (term_ && !has_term_line_) not_checked.emplace_back("no line matched `roles.term_log`");
   if (state_ && !has_state_line_) not_checked.emplace_back("no line matched `roles.state_log`");
   if (has_query_ && !has_query_result_) {

@@ -120,6 +120,7 @@ class StatusChecker {
   bool has_sole_voter_ = false;
   std::set<NodeName> restarted_within_;  // their terms fell to 0
   std::string partial_number_;           // the first sign that a pattern captures only some digits
+  std::string line_about_peer_;          // the first that a violation would rest on
   StatusRecord counts_;
 };
 

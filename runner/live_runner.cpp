@@ -39,6 +39,7 @@
 #include "live/spawn/own_folders.hpp"
 #include "live/switch/descriptor.hpp"
 #include "runner/acknowledged_leader.hpp"
+#include "runner/blind_spots.hpp"
 #include "runner/bundled.hpp"
 #include "runner/compose_start.hpp"
 #include "runner/hints/hints.hpp"
@@ -263,7 +264,7 @@ class LiveRunner final : public InProcessRunner {
     if (run.judgement.validity == Validity::invalid && has_user_setup(plan, experiment.manifest)) {
       doubt_unread_count(run);
     }
-    warn_of_unchecked_transfers(run);
+    warn_of_blind_spots(run);
     RunCosts& costs = *run.record.costs;
     costs.judging = std::chrono::steady_clock::now() - start;
     const auto operations = run.history.operations();

@@ -14,7 +14,6 @@
 
 #include "checkers/guarded_check.hpp"
 #include "checkers/history/shown_text.hpp"
-#include "checkers/invariants/transfers.hpp"
 #include "checkers/strings.hpp"
 
 namespace faultrig {
@@ -144,31 +143,24 @@ void doubt_soft_refusals(JudgedRun& run, const Transcript& transcript, const Wor
         run.judgement, UnknownCause::undecided);
     return;
   }
+  const auto has_owner = [&](const std::string& name) {
+    return std::ranges::any_of(client.entries(), [&](const auto& entry) {
+      return (entry.first.starts_with(name) || entry.first == "headers") &&
+             strings::contains(entry.second.value.to_string(), "{owner}");
+    });
+  };
+  if (plan.workload == "lock" && !(has_owner("acquire") && has_owner("release"))) {
+    doubt_anomalies(
+        "`client.acquire` and `client.release` do not both use {owner}, so the server may be "
+        "unable to tell the clients apart",
+        run.judgement, UnknownCause::undecided);
+  }
   if (plan.workload == "bank" && has_no_anomaly(with_reversed_transfers(run.history))) {
     doubt_anomalies(
         "the bank is correct if each transfer moves money the other way; `{from}` and `{to}` seem "
         "to be swapped in `client.transfer`",
         run.judgement, UnknownCause::undecided);
   }
-}
-
-void warn_of_unchecked_transfers(JudgedRun& run) {
-  const RunPlan& plan = run.record.plan;
-  const auto& verdicts = run.judgement.verdicts;
-  if (plan.workload != "bank" || !plan.workload_options.boolean("check_transfers", false) ||
-      run.judgement.validity != Validity::valid ||
-      std::ranges::count(verdicts, TransfersChecker::verdict_name, &Verdict::checker) > 0) {
-    return;
-  }
-  const bool has_declined = std::ranges::any_of(run.history.operations(), [](const auto& one) {
-    return is_declined_transfer(one.outcome, one.error);
-  });
-  run.record.warnings.emplace_back(
-      has_declined ? "lost transfers were not checked: that needs a read before the first "
-                     "transfer, and one at the end"
-                   : "lost transfers were not checked: the bank declined none, so it may "
-                     "acknowledge those that lack funds; have it decline them with status 409, or "
-                     "in the field that `client.transfer_answer` names");
 }
 
 }  // namespace faultrig

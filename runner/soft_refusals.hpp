@@ -16,7 +16,4 @@ namespace faultrig {
 void doubt_soft_refusals(JudgedRun& run, const Transcript& transcript, const Workload& workload,
                          const Options& client);
 
-// Says why a valid run of a bank has no verdict on lost transfers, if it should have had one.
-void warn_of_unchecked_transfers(JudgedRun& run);
-
 }  // namespace faultrig

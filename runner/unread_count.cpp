@@ -45,9 +45,11 @@ void doubt_unread_count(JudgedRun& run) {
   if (run.record.plan.workload != "counter" || !has_failed_first_read(operations)) return;
   const std::int64_t initial = min_initial_count(operations);
   if (initial == 0) return;
-  const bool has_other_anomaly = std::ranges::any_of(run.judgement.verdicts, [](const Verdict& one) {
-    return one.validity == Validity::invalid && one.checker != "counter" && one.checker != "linearizable";
-  });
+  const bool has_other_anomaly =
+      std::ranges::any_of(run.judgement.verdicts, [](const Verdict& one) {
+        return one.validity == Validity::invalid && one.checker != "counter" &&
+               one.checker != "linearizable";
+      });
   if (has_other_anomaly) return;
   doubt_anomalies(fmt::format("no read succeeded before the first add, and the counter may have "
                               "begun at {} or more; have `client.read` work before any add",

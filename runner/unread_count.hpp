@@ -1,7 +1,7 @@
 // Rules out that a counter's anomaly comes from a count that was there before the run.
 //
-// Clients read that count before their first add, but go ahead if the read keeps failing. Cost: none
-// unless the run is invalid; then O(n log n).
+// Clients read that count before their first add, but go ahead if the read keeps failing. Cost:
+// none unless the run is invalid; then O(n log n).
 #pragma once
 
 #include "experiment/checked_run.hpp"

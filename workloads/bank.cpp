@@ -104,10 +104,6 @@ class LedgerCodec final : public ForwardingCodec {
 
 // The final reads wait until the balances have stopped changing, since a snapshot may be stale.
 void check_transfers(const BankOptions& bank, Duration timeout, Workload& workload) {
-  // Random transfers do not drain an account that is this rich within a run.
-  constexpr std::int64_t rich = 10'000;
-  const bool has_funds =
-      bank.may_overdraw || bank.total / bank.accounts / bank.max_transfer >= rich;
   const auto ledger = std::make_shared<Ledger>();
   workload.codec = std::make_unique<LedgerCodec>(std::move(workload.codec), ledger);
   workload.probe = probe_with({"read"});
@@ -118,8 +114,8 @@ void check_transfers(const BankOptions& bank, Duration timeout, Workload& worklo
   last.quiet = quiet_before_final_reads;
   last.patience = timeout;
   last.max_lag = bank.within > Duration{} ? bank.within : max_snapshot_lag;
-  last.is_behind = [ledger, has_funds](const LastAnswers& answers) {
-    return ledger->has_initial_balances() && (has_funds || ledger->has_declined()) &&
+  last.is_behind = [ledger, may_overdraw = bank.may_overdraw](const LastAnswers& answers) {
+    return ledger->has_initial_balances() && (may_overdraw || !ledger->may_have_ignored_some()) &&
            std::ranges::any_of(answers, [&](const std::vector<Value>& of_node) {
              return !ledger->contradiction(of_node.front()).empty();
            });
@@ -129,7 +125,7 @@ void check_transfers(const BankOptions& bank, Duration timeout, Workload& worklo
   };
   workload.final_wait = 3 * last.max_lag;  // as long as the nodes may go on changing
   workload.final = final_operations(std::move(last));
-  workload.checkers.push_back(std::make_unique<TransfersChecker>(has_funds));
+  workload.checkers.push_back(std::make_unique<TransfersChecker>(bank.may_overdraw));
   workload.sieve = nullptr;
 }
 

@@ -6,8 +6,11 @@
 #include "checkers/invariants/activity.hpp"
 #include "checkers/invariants/fencing.hpp"
 #include "checkers/linearizability/linearizability_checker.hpp"
+#include "checkers/strings.hpp"
 #include "harness/generators/basics.hpp"
+#include "harness/run/service.hpp"
 #include "workloads/final_operations.hpp"
+#include "workloads/forwarding_codec.hpp"
 #include "workloads/parts.hpp"
 
 namespace faultrig {
@@ -59,6 +62,22 @@ class LockLoad final : public Generator {
   std::vector<std::optional<Value>> held_;  // by worker: what it holds, or may hold
 };
 
+// A response such as {"released": false} leaves its sender without the lock, whoever held it.
+class IdempotentReleases final : public ForwardingCodec {
+ public:
+  using ForwardingCodec::ForwardingCodec;
+
+  Completion reply(const Invocation& invocation, const Value& body) const override {
+    Completion completion = ForwardingCodec::reply(invocation, body);
+    const std::string error = completion.error.value_or("");
+    const bool has_changed_nothing = invocation.f == "release" &&
+                                     http_status_in(error) / 100 == 2 &&
+                                     strings::contains_any(error, {"false", ":0", ": 0"});
+    return has_changed_nothing ? Completion{Outcome::ok, invocation.value, std::nullopt}
+                               : completion;
+  }
+};
+
 // Everybody gets one that nobody has used yet, which is free whatever became of the others.
 GeneratorPtr fresh_locks(std::int64_t first, Duration timeout) {
   FinalPhase phase;
@@ -106,6 +125,8 @@ WorkloadMaker read_lock_workload(const RunPlan& plan) {
     Workload workload;
     workload.model = is_idempotent ? "idempotent-fenced-lock" : "fenced-lock";
     workload.codec = std::make_unique<LockCodec>();
+    if (is_idempotent)
+      workload.codec = std::make_unique<IdempotentReleases>(std::move(workload.codec));
     workload.main = main_phase(settings, std::make_unique<LockLoad>(locks));
     workload.final = fresh_locks(first_final_lock, settings.settle);
     workload.probe = fresh_locks(first_probed_lock, settings.settle);

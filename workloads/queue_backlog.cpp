@@ -77,8 +77,9 @@ class RepeatedDrain final : public Generator {
   Offer offer(const GeneratorContext& context) override {
     if (!began_) began_ = last_arrival_ = context.now;
     Offer offer = round_.offer(context);
-    const bool is_awaited = backlog_->missing.size() > backlog_->unknown_dequeues &&
-                            context.now < std::min(last_arrival_ + within_, *began_ + max_waits * within_);
+    const bool is_awaited =
+        backlog_->missing.size() > backlog_->unknown_dequeues &&
+        context.now < std::min(last_arrival_ + within_, *began_ + max_waits * within_);
     if (!std::holds_alternative<Exhausted>(offer) || !is_awaited) return offer;
     round_ = final_operations(drain_);
     return round_.offer(context);

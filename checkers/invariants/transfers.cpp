@@ -6,6 +6,8 @@
 #include <set>
 #include <vector>
 
+#include "checkers/strings.hpp"
+
 namespace faultrig {
 
 Ledger::Flow& Ledger::flow_of(const Value& transfer) {
@@ -17,7 +19,15 @@ void Ledger::note_read(const Value& balances) {
 }
 
 void Ledger::note_sent(const Value& transfer) {
-  flow_of(transfer).possible += transfer.integer_or("amount", 0);
+  const std::int64_t from = transfer.integer_or("from", 0),
+                     amount = transfer.integer_or("amount", 0);
+  flow_of(transfer).possible += amount;
+  max_amount_ = std::max(max_amount_, amount);
+  // Concurrent transfers may take effect in another order than they are noted in.
+  constexpr Sum margin = 20;
+  const Sum first = initial_ ? initial_->integer_or(std::to_string(from), 0) : 0;
+  may_have_lacked_funds_ =
+      may_have_lacked_funds_ || first + (min_changes_[from] -= amount) < margin * max_amount_;
 }
 
 void Ledger::note_outcome(const Value& transfer, Outcome outcome, bool is_declined) {
@@ -27,6 +37,7 @@ void Ledger::note_outcome(const Value& transfer, Outcome outcome, bool is_declin
   const std::int64_t amount = transfer.integer_or("amount", 0);
   flow.possible -= amount;
   if (outcome == Outcome::ok) flow.certain += amount;
+  min_changes_[transfer.integer_or(outcome == Outcome::ok ? "to" : "from", 0)] += amount;
 }
 
 std::string Ledger::contradiction(const Value& balances, const Reading& reading) const {
@@ -70,7 +81,11 @@ std::string Ledger::contradiction(const Value& balances) const {
 }
 
 bool is_declined_transfer(Outcome outcome, const std::optional<std::string>& error) {
-  return outcome == Outcome::fail && error && error->starts_with("precondition-failed");
+  if (outcome != Outcome::fail || !error) return false;
+  return error->starts_with("precondition-failed") ||
+         strings::contains_any(strings::lower_case(*error),
+                               {"status 400", "status 402", "status 403", "status 422",
+                                "insufficient", "funds", "balance"});
 }
 
 Verdict TransfersChecker::check(const History& history, const CheckBudget&) const {
@@ -111,7 +126,7 @@ Verdict TransfersChecker::check(const History& history, const CheckBudget&) cons
     if (!seen.insert(read->output).second) continue;
     const std::string contradiction = ledger.contradiction(read->output);
     if (contradiction.empty()) continue;
-    if (!ledger.has_declined() && !always_has_funds_) return verdict;
+    if (ledger.may_have_ignored_some() && !may_overdraw_) return verdict;
     verdict.validity = Validity::invalid;
     verdict.reasons = {fmt::format("a transfer was lost or applied twice: {}{}",
                                    read->node.empty() ? "" : "on " + read->node + ", ",

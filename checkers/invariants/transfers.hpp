@@ -28,8 +28,8 @@ class Ledger {
 
   bool has_initial_balances() const { return initial_.has_value(); }
   // Some banks acknowledge a transfer without funds and ignore it. One that has declined a
-  // transfer does not.
-  bool has_declined() const { return has_declined_; }
+  // transfer does not, and one that always had plenty had no reason to.
+  bool may_have_ignored_some() const { return may_have_lacked_funds_ && !has_declined_; }
   // Why the transfers cannot have led to these balances; empty if they can. Requires initial ones.
   std::string contradiction(const Value& balances) const;
 
@@ -48,7 +48,9 @@ class Ledger {
 
   std::optional<Value> initial_;
   std::map<std::pair<std::int64_t, std::int64_t>, Flow> flows_;  // by source and destination
-  bool has_declined_ = false;
+  std::map<std::int64_t, Sum> min_changes_;                      // by account
+  std::int64_t max_amount_ = 0;
+  bool has_declined_ = false, may_have_lacked_funds_ = false;
 };
 
 // Whether the bank has answered that it does not make this transfer, as for lack of funds.
@@ -59,13 +61,12 @@ class TransfersChecker final : public Checker {
  public:
   static constexpr const char* verdict_name = "transfers";
 
-  // `always_has_funds`: the bank has no reason to ignore a transfer.
-  explicit TransfersChecker(bool always_has_funds) : always_has_funds_(always_has_funds) {}
+  explicit TransfersChecker(bool may_overdraw) : may_overdraw_(may_overdraw) {}
   std::string name() const override { return verdict_name; }
   Verdict check(const History& history, const CheckBudget& budget) const override;
 
  private:
-  bool always_has_funds_;
+  bool may_overdraw_;
 };
 
 }  // namespace faultrig

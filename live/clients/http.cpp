@@ -26,6 +26,7 @@ namespace {
 namespace asio = boost::asio;
 
 constexpr int accepted_for_later = 202;
+constexpr int payment_required = 402;
 constexpr int partial_content = 206;  // RFC 9110, 15.3.7; we never ask for a part
 constexpr int unauthorized = 401;
 
@@ -321,6 +322,9 @@ class HttpConversation final : public Conversation {
         is_promise && !templates_->lists_202 ? Meaning::done : meaning_of(answer);
     const bool is_part = answer.status == partial_content && (type == "read" || type == "dequeue");
     if (is_part) return refusal(ErrorCode::crash, "status 206: only a part of the value");
+    if (type == "transfer" && answer.status == payment_required && meaning == Meaning::unknown) {
+      return rejection(ErrorCode::precondition_failed, answer);
+    }
     if (meaning != Meaning::done) return rejection(error_of(meaning), answer);
     if (reports_errors(answer.body)) return rejection(ErrorCode::crash, answer);
     if (type == "acquire" && reports_taken_lock(answer.body)) {

@@ -199,6 +199,8 @@ std::string pitfall_in_run(const std::string& pitfall, const RunRecord& record, 
   }
   if (had("power")) return "A power failure loses writes that were acknowledged before an fsync.";
   if (had("disk")) return "A write may have been acknowledged although storing it had failed.";
+  // A queue loses elements at many times, and few of them are shown.
+  if (record.plan.workload == "queue") return "";
   const bool has_kill_in_between =
       std::ranges::any_of(record.faults, [&](const FaultRecord& fault) {
         return fault.took_effect && fault.family == "kill" && fault.started >= from &&

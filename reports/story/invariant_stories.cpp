@@ -390,7 +390,7 @@ void tell_of(const BrokenBank& evidence, const Verdict& /*verdict*/, const Repor
   chapter.headline =
       title_of(evidence.first) + (first.node.empty() ? "" : ", returned by " + first.node);
   using enum BrokenBank::Kind;
-  if (evidence.first.kind != not_balances && evidence.first.kind != unknown_account) {
+  if (evidence.first.kind == wrong_total) {
     chapter.pitfall = pitfall_of_totals();
   }
   const std::array<std::pair<const char*, const BrokenBank::BadRead*>, 3> reads = {

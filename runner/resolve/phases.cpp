@@ -288,6 +288,7 @@ void fit_to_templates(const TargetManifest& manifest, RunPlan& plan) {
     if (!deltas.has("max") && !deltas.has("most")) deltas.set("max", 1);  // the request adds one
   }
   if (plan.workload == "queue") return expect("enqueue", "value");
+  if (plan.workload == "lock") return expect("acquire", "key");
   if (plan.workload != "register" && plan.workload != "cache") return;
   expect("write", "value");
   Options& options = plan.workload_options;

@@ -66,6 +66,14 @@ TEST(StatusChecker, a_falling_term_is_reported_with_both_lines) {
   EXPECT_EQ(broken.events.at(1).words, "`term 4`");
 }
 
+TEST(StatusChecker, a_violation_cannot_rest_on_a_line_about_a_peer) {
+  const RunRecord record =
+      record_after(R"(vote_log = 'granted: from=(?<vote>\S+) term=(?<term>\d+)')",
+                   {"granted: from=n1 term=2", "granted: from=n2 term=2"});
+  EXPECT_TRUE(record.broken_invariants.empty());
+  EXPECT_EQ(record.status.value().not_checked.size(), 1U);
+}
+
 TEST(StatusChecker, pre_votes_and_refusals_are_no_votes) {
   for (const char* other :
        {"PRE_VOTE: voted for n3 in 1", "voted for n3 in 1, granted=false",

@@ -12,7 +12,9 @@ namespace {
 // A bank of three accounts, and the history of its one client.
 class Bank {
  public:
-  Bank() { read(Value()); }
+  explicit Bank(std::int64_t extra = 0) : balances_{50 + extra, 30 + extra, 20 + extra} {
+    read(Value());
+  }
 
   void transfer(int from, int to, std::int64_t amount, Outcome outcome, int times) {
     balances_.at(static_cast<std::size_t>(from)) -= times * amount;
@@ -32,8 +34,8 @@ class Bank {
     append("read", mark, Outcome::ok).output =
         Value::map({{"0", balances_[0]}, {"1", balances_[1]}, {"2", balances_[2]}});
   }
-  Verdict check(bool always_has_funds = true) const {
-    return TransfersChecker(always_has_funds).check(history_of(operations_), {});
+  Verdict check(bool may_overdraw = true) const {
+    return TransfersChecker(may_overdraw).check(history_of(operations_), {});
   }
 
  private:
@@ -48,7 +50,7 @@ class Bank {
     return operation;
   }
 
-  std::array<std::int64_t, 3> balances_ = {50, 30, 20};
+  std::array<std::int64_t, 3> balances_;
   std::vector<Operation> operations_;
 };
 
@@ -82,6 +84,21 @@ TEST(Transfers, a_bank_that_never_declines_may_ignore_a_transfer) {
   bank.transfer(2, 0, 25, Outcome::fail, 0);
   bank.read();
   EXPECT_EQ(bank.check(false).validity, Validity::invalid);
+}
+
+TEST(Transfers, a_bank_with_plenty_of_money_ignores_none) {
+  Bank bank(1000);
+  bank.transfer(2, 0, 5, Outcome::ok, 0);
+  bank.read();
+  EXPECT_EQ(bank.check(false).validity, Validity::invalid);
+}
+
+TEST(Transfers, a_bank_may_decline_with_several_statuses) {
+  for (const char* error :
+       {"abort: status 422: {}", "abort: status 400: no", "abort: Insufficient funds"}) {
+    EXPECT_TRUE(is_declined_transfer(Outcome::fail, error)) << error;
+  }
+  EXPECT_FALSE(is_declined_transfer(Outcome::fail, "not-sent: Connection refused"));
 }
 
 TEST(Transfers, only_final_reads_count_and_later_transfers_do_not) {

@@ -4,7 +4,8 @@ import sys
 
 import register_store
 
-open(sys.argv[1] + "/store.pid", "w").close()
+for name in ("store.pid", "store.conf", "server.log"):
+    open(f"{sys.argv[1]}/{name}", "w").close()
 folders = {"tmp": "/tmp", "shm": "/dev/shm", "var": "/var/tmp"}
 register_store.data = folders[sys.argv[2]] + "/store"
 os.makedirs(register_store.data, exist_ok=True)

@@ -18,7 +18,7 @@ def route(method, path, _):
             return 200, next(shown for at, shown in reversed(snapshots) if at <= horizon)
         source, target, amount = map(int, path.split("/")[1:])
         if balances[source] < amount:
-            return (200 if mode == "silent" else 409), None
+            return (200 if mode == "silent" else 422 if mode == "loses" else 402), None
         if next(transfers) == 3 and mode == "loses":
             return 200, None
         balances[source] -= amount

@@ -1,0 +1,98 @@
+#include "experiment/stopped_service.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string>
+
+#include "harness/client.hpp"
+#include "harness/run/service.hpp"
+#include "reports/words.hpp"
+
+namespace faultrig {
+namespace {
+
+constexpr std::size_t min_failed_updates = 10, min_refused_acquires = 20;
+constexpr Duration min_time_stuck = std::chrono::seconds(2);
+
+bool is_users_random_load(const RunRecord& record) {
+  return !record.simulation && record.plan.has_own_manifest() &&
+         record.plan.workload_script.empty();
+}
+
+bool is_broken_update(const Operation& update) {
+  const std::string error = update.error.value_or("");
+  constexpr int insufficient_storage = 507;
+  const int status = http_status_in(error);
+  return transport_failure_of(error) || (status >= 500 && status != insufficient_storage) ||
+         (status == 0 && update.outcome == Outcome::info);
+}
+
+}  // namespace
+
+void doubt_stopped_updates(std::span<const Operation> operations, const RunRecord& record,
+                           Verdict& verdict) {
+  if (!is_users_random_load(record) || !record.faults.empty()) return;
+  const Operation *last_success = nullptr, *last_failure = nullptr;
+  std::size_t failures = 0;
+  for (const Operation& update : operations) {
+    if (!role_of(update.f).changes || update.invoke_time >= record.main_ended) continue;
+    if (update.outcome == Outcome::ok) {
+      last_success = &update;
+      failures = 0;
+    } else if (is_broken_update(update) && error_word(update.error.value_or("")) != cut_off_word) {
+      last_failure = &update;
+      ++failures;
+    }
+  }
+  if (last_success == nullptr || failures < min_failed_updates) return;
+  const Duration silence = last_failure->invoke_time - last_success->invoke_time;
+  if (silence < std::max<Duration>(record.plan.duration / 4, 2 * record.plan.timeout)) return;
+  add_doubt(
+      verdict, {UnknownCause::undecided},
+      fmt::format(
+          "updates stopped at {} without any fault: the {} after that failed, the last with {}",
+          seconds(last_success->invoke_time), failures,
+          printable(error_for_users(last_failure->error.value_or("")))));
+}
+
+void doubt_stuck_locks(std::span<const Operation> operations, const RunRecord& record,
+                       Verdict& verdict) {
+  if (!is_users_random_load(record) || record.plan.workload != "lock") return;
+  struct Lock {
+    std::set<Value> possible_holders;
+    bool was_granted = false;
+    Time free_since{}, last_refusal{};
+    std::size_t refusals = 0;  // since then
+  };
+  std::map<Value, Lock> locks;
+  for (const Operation& operation : operations) {
+    Lock& lock = locks[operation.key.value_or(Value())];
+    const bool is_declined = error_word(operation.error.value_or("")) == "precondition-failed";
+    if (operation.f == "acquire" && operation.outcome != Outcome::fail) {
+      lock.possible_holders.insert(operation.input);
+      lock.was_granted = lock.was_granted || operation.outcome == Outcome::ok;
+      lock.refusals = 0;
+    } else if (operation.f == "release" && (operation.outcome == Outcome::ok || is_declined)) {
+      if (lock.possible_holders.erase(operation.input) > 0) lock.free_since = operation.invoke_time;
+    } else if (is_declined && lock.possible_holders.empty()) {
+      ++lock.refusals;
+      lock.last_refusal = operation.invoke_time;
+    }
+  }
+  for (const auto& [key, lock] : locks) {
+    if (!lock.was_granted || lock.refusals < min_refused_acquires ||
+        lock.last_refusal - lock.free_since < min_time_stuck) {
+      continue;
+    }
+    return add_doubt(
+        verdict, {UnknownCause::undecided},
+        fmt::format("lock {} stayed taken after its release at {}: {} acquires were declined, and "
+                    "none succeeded",
+                    printable(key.to_string()), seconds(lock.free_since), lock.refusals));
+  }
+}
+
+}  // namespace faultrig

@@ -1,0 +1,60 @@
+#include "runner/blind_spots.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string>
+
+#include "checkers/invariants/transfers.hpp"
+
+namespace faultrig {
+namespace {
+
+std::string blind_spot_of_bank(const JudgedRun& run) {
+  if (!run.record.plan.workload_options.boolean("check_transfers", false)) return "";
+  const auto operations = run.history.operations();
+  const auto& verdicts = run.judgement.verdicts;
+  if (std::ranges::count(verdicts, TransfersChecker::verdict_name, &Verdict::checker) > 0) {
+    const auto unknown = std::ranges::count_if(operations, [](const Operation& one) {
+      return one.f == "transfer" && one.outcome == Outcome::info;
+    });
+    return unknown == 0 ? ""
+                        : fmt::format(
+                              "transfers with an unknown outcome ({}) may hide a few lost or "
+                              "repeated ones; consistency = [\"strict-serializable\"] checks each",
+                              unknown);
+  }
+  const bool has_declined = std::ranges::any_of(operations, [](const Operation& one) {
+    return is_declined_transfer(one.outcome, one.error);
+  });
+  return has_declined ? "lost transfers were not checked: that needs a read before the first "
+                        "transfer, and one at the end"
+                      : "lost transfers were not checked: the bank declined none, so it may "
+                        "acknowledge those that lack funds; have it decline them with status 409, "
+                        "or start it with more money";
+}
+
+std::string blind_spot_of_queue(const JudgedRun& run) {
+  for (const Verdict& verdict : run.judgement.verdicts) {
+    for (const auto& [name, count] : verdict.statistics) {
+      if (name != "possibly taken" || count == "0") continue;
+      return fmt::format(
+          "acknowledged elements that never came out ({}) may have been taken by dequeues with an "
+          "unknown outcome, or lost; milder faults leave fewer in doubt",
+          count);
+    }
+  }
+  return "";
+}
+
+}  // namespace
+
+void warn_of_blind_spots(JudgedRun& run) {
+  const RunPlan& plan = run.record.plan;
+  if (run.judgement.validity != Validity::valid || !plan.has_own_manifest()) return;
+  std::string warning =
+      plan.workload == "bank" ? blind_spot_of_bank(run) : blind_spot_of_queue(run);
+  if (!warning.empty()) run.record.warnings.push_back(std::move(warning));
+}
+
+}  // namespace faultrig
