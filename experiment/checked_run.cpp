@@ -223,7 +223,9 @@ void doubt_losses_before_final_reads(const RunRecord& record, Judgement& judgeme
   for (Verdict& verdict : judgement.verdicts) {
     const auto* const broken = std::get_if<BrokenProperties>(&verdict.evidence);
     // A linearizable set has an option after this name, and may never be late.
-    if (broken != nullptr && broken->stands_alone_for == "set-full" &&
+    const bool was_awaited =
+        verdict.checker == "total-queue" && record.plan.workload_options.has("within_ms");
+    if (broken != nullptr && (broken->stands_alone_for == "set-full" || was_awaited) &&
         std::ranges::all_of(broken->findings, may_be_late)) {
       verdict.validity = Validity::unknown;
       verdict.reasons = {

@@ -340,7 +340,8 @@ BrokenInvariant StatusChecker::conflict(std::string property, std::string headli
 
 void StatusChecker::add(BrokenInvariant violation) {
   static const LogExpression about_peer(
-      R"([Rr]eceiv|\b(?:[Ff]rom|[Pp]eer|[Ss]ender|tally)[=:]|(?:[Rr]esponse|[Rr]eply|[Vv]ote) from|[Pp]re-?[Vv]ote (?:granted|denied))");
+      R"([Rr]eceiv|\b(?:[Ff]rom|[Pp]eer|[Ss]ender|tally)[=:]|)"
+      R"((?:[Rr]esponse|[Rr]eply|[Vv]ote) from|[Pp]re-?[Vv]ote (?:granted|denied))");
   for (const auto& event : violation.events) {
     if (violation.property == "state-machine-safety" || !about_peer.is_in(event.words)) continue;
     if (line_about_peer_.empty())

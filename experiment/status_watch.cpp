@@ -31,7 +31,9 @@ bool is_about_other_role(const std::string& line) {
 // Such as "became leader" or "n1 is the leader", when n1 logs it.
 bool is_claim_to_lead(const std::string& line, const NodeName& node) {
   static const LogExpression claim(
-      R"(\b(?:[Bb]ec[ao]m\w+|[Ww]on|[Ww]ins|I am|I'm|[Ee]lected|[Ee]nter\w+|[Pp]romoted|(?:to|[-=]>) ?(?:LEADER|[Ll]eader))\b)");
+      R"(\b(?:[Bb]ec[ao]m\w+|[Ww]on|[Ww]ins|I am|I'm|[Ee]lected|[Ee]nter\w+|)"
+      R"([Pp]romoted|(?:to|[-=]>) ?(?:LEADER|[Ll]eader))\b|)"
+      R"((?:^|[^\w ] ?|now )[Ll]ead(?:er|ing) (?:in|at|for|of) )");
   return claim.is_in(line) || line.find(node + " is ") != line.npos;
 }
 

@@ -70,7 +70,10 @@ void doubt_stuck_locks(std::span<const Operation> operations, const RunRecord& r
   std::map<Value, Lock> locks;
   for (const Operation& operation : operations) {
     Lock& lock = locks[operation.key.value_or(Value())];
-    const bool is_declined = error_word(operation.error.value_or("")) == "precondition-failed";
+    const std::string error = operation.error.value_or("");
+    constexpr int status_locked = 423;
+    const bool is_declined =
+        error_word(error) == "precondition-failed" || http_status_in(error) == status_locked;
     if (operation.f == "acquire" && operation.outcome != Outcome::fail) {
       lock.possible_holders.insert(operation.input);
       lock.was_granted = lock.was_granted || operation.outcome == Outcome::ok;

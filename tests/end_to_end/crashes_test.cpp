@@ -193,8 +193,10 @@ TEST_F(FailingServer, two_leaders_in_one_term_need_no_rule) {
 TEST_F(FailingServer, a_replica_that_stays_behind_is_found_by_log_or_command) {
   run_server("lagging", "catch_up.log = 'applied (\\d+)'\nrecovery.within = '2s'", "", 2);
   expect_outcome(1, "n2 did not catch up within 2.000 s: it has been at 1 since");
-  run_server("lagging", "catch_up.command = ['echo', '7']", "", 2);
+  run_server("lagging", "catch_up.command = ['date', '+%s']", "", 2);
   expect_outcome(0, "catch-up");
+  run_server("lagging", "catch_up.command = ['echo', '7']", "", 2);
+  expect_outcome(2, "no position changed");
 }
 
 TEST_F(FailingServer, an_sdk_assertion_is_read_even_if_a_restart_truncates_its_file) {

@@ -13,6 +13,8 @@ def route(_, path, body):
         requests.append(path)
         if len(requests) == 1:
             return 500, "not connected yet"
+        if not queue and "/push" in requests and "/push" not in requests[-40:]:
+            print("drained", flush=True)
         if path == "/pop":
             return 200, queue.pop(0)[1] if queue and queue[0][0] < time.monotonic() else None
         if mode != "drops" or body not in (5, 6):

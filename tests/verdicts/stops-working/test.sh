@@ -11,7 +11,8 @@ expect_output 'stayed taken after its release'
 # Mistakes in the manifest are named, and a brief error at the start is none.
 expect_exit 254 "${run[@]}" -w lock --set 'client.acquire=PUT /lock/main/{owner}'
 expect_output 'does not use .key.'
-expect_exit 2 "${run[@]}" --duration 2s -w lock --set 'client.acquire=PUT /lock/{key}/me' \
+expect_exit 2 faultrig run ./target.toml --faults none --rate 400 --clients 10 --duration 2s -w lock \
+  --set workload.locks=1 --set 'client.acquire=PUT /lock/{key}/me' \
   --set 'client.release=POST /lock/{key}/me'
 expect_output 'do not both use .owner.'
 expect_exit 0 faultrig try ./target.toml --set target.mode=warms-up
