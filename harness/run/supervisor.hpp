@@ -94,6 +94,7 @@ class Supervisor final : public ForwardingCluster, public DiskControl, public Me
 
     NodeName name;
     std::optional<LogFollower> log_file, sdk_file;
+    Time disk_changed = Time::min();  // when its disk last began or ceased to fail
     bool is_service = false;
     bool has_dependencies = false;
     bool may_restart = true;
@@ -103,13 +104,12 @@ class Supervisor final : public ForwardingCluster, public DiskControl, public Me
     int early_exits = 0;           // before the first fault and before it has worked
     bool is_between_runs = false;  // a worker whose last exit had status 0
     bool is_disk_failing = false;
-    Time disk_changed = Time::min();  // when it last began or ceased to fail
     std::optional<Time> last_exit;
-    FaultExposure faults;
     std::optional<Time> joining_since;  // `add` has been tried since then, and has not succeeded
     std::uint64_t member_log_read = 0;  // bytes
-    bool has_data_to_join = false;      // its data folder is as it should be for that
-    bool has_given_up = false;          // one of its processes exited without a report or a reason
+    FaultExposure faults;
+    bool has_data_to_join = false;  // its data folder is as it should be for that
+    bool has_given_up = false;      // one of its processes exited without a report or a reason
 
     // These describe the current process.
     ProcessLog log;
