@@ -24,8 +24,9 @@ bool may_hold_data(const fs::path& name) {
   constexpr std::string_view settings[] = {"pid", "config", "settings"};
   const std::string stem = name.stem(), extension = name.extension();
   if (strings::is_among(extension, other_kinds) || strings::is_among(stem, settings)) return false;
-  return extension != ".log" || !strings::contains_any(stem, {"server", "error", "access", "out",
-                                                              "stderr", "debug", "console"});
+  return extension != ".log" ||
+         !strings::contains_any(
+             stem, {"server", "error", "access", "stdout", "output", "stderr", "debug", "console"});
 }
 
 bool has_data(const fs::path& folder) {

@@ -62,7 +62,7 @@ class LockLoad final : public Generator {
   std::vector<std::optional<Value>> held_;  // by worker: what it holds, or may hold
 };
 
-// A response such as {"released": false} leaves its sender without the lock, whoever held it.
+// After a response such as {"released": false}, the client does not hold the lock.
 class IdempotentReleases final : public ForwardingCodec {
  public:
   using ForwardingCodec::ForwardingCodec;
