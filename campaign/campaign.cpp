@@ -8,6 +8,7 @@
 
 #include "checkers/built_in_checks.hpp"
 #include "checkers/parallel.hpp"
+#include "experiment/suspicion.hpp"
 
 namespace faultrig {
 namespace {
@@ -61,9 +62,12 @@ void count_run(FinishedRun& run, std::uint64_t seed, const RunPlan& plan, Tally&
   } else {
     ++(is_unknown ? tally.unknown : tally.valid);
   }
-  if (meets_guarantee(plan, result.validity, result.verdicts)) tally.met_expectation = true;
+  if (meets_expectation(plan, result)) tally.met_expectation = true;
+  const bool is_suspicious = is_unknown && !traits_of(plan.backend).is_deterministic &&
+                             suspicion_in(result.verdicts) != nullptr;
   if (is_stored) {
-    const bool is_excused = run.role == RunRole::variant && result.exit_code == ExitCode::unknown;
+    const bool is_excused =
+        run.role == RunRole::variant && !is_suspicious && result.exit_code == ExitCode::unknown;
     tally.stored_codes.push_back(is_excused ? ExitCode::valid : result.exit_code);
     tally.last_stored_code = result.exit_code;
   }
@@ -71,6 +75,9 @@ void count_run(FinishedRun& run, std::uint64_t seed, const RunPlan& plan, Tally&
   if (run.role != RunRole::sample) {
     ++tally.variants;
     if (is_unknown) ++tally.unknown_variants;
+    if (!is_suspicious) return;
+    ++tally.suspicious_variants;
+    tally.unknowns.add(result.why(), result.reason());
     return;
   }
   add_figures(result.figures, tally.figures);
@@ -152,12 +159,13 @@ class CampaignLoop {
       trial->request.before_report = nullptr;
     }
     const bool is_cut_short = !trial || (trial->was_cancelled && !request.is_stored);
-    if (is_cut_short && index < end_) is_cancelled_ = true;
+    if (is_cut_short && index < end_ && !(trial && trial->had_known_symptom)) is_cancelled_ = true;
     if (!trial) return;
     // The limits of figures hold for all runs together.
     if (!request.is_stored) trial->result.ignore(limits_verdict);
     if (is_cut_short) ignore_goals(trial->result);
     const bool has_finding = trial->result.validity == Validity::invalid;
+    if (has_finding) strategy_.preview(*trial);
     if (!request.is_stored) review(*trial);
     // The interruption came during its control runs.
     if (!trial->unconfirmed.empty() && options_.cancellation.is_by_signal()) is_cancelled_ = true;
@@ -197,9 +205,9 @@ class CampaignLoop {
 
     const std::lock_guard lock(mutex_);
     if (is_invalid && run.role != RunRole::abandoned) {
-      const bool is_awaited =
-          !keeps_order_ && run.role == RunRole::sample && !tally_.met_expectation &&
-          meets_guarantee(runner_.experiment().plan, run.result.validity, run.result.verdicts);
+      const bool is_awaited = !keeps_order_ && run.role == RunRole::sample &&
+                              !tally_.met_expectation &&
+                              meets_expectation(runner_.experiment().plan, run.result);
       if (is_awaited) tally_.first_failure.reset();
       if (!tally_.first_failure) run.failure = std::move(trial);
       if (tally_.rules.stops_at_failure) end_ = std::min<std::size_t>(end_, index + 1);
@@ -287,6 +295,7 @@ Validity validity_of(const Tally& tally) {
   if (tally.invalid > 0) return Validity::invalid;
   const std::uint64_t weak = tally.weak_seeds.size();
   const bool is_open = tally.valid == 0 || !tally.doubt.empty() || !tally.unconfirmed.empty() ||
+                       tally.suspicious_variants > 0 ||
                        tally.unknown - tally.unknown_variants > weak ||
                        !are_few(weak, tally.runs() - tally.variants);
   return is_open ? Validity::unknown : Validity::valid;

@@ -65,7 +65,7 @@ struct CampaignRules {
 
 enum class RunRole {
   sample,   // a run of the plan as it is
-  variant,  // a run of a changed plan, which can fail but leaves nothing open if it is unknown
+  variant,  // a run of a changed plan, which may be unknown unless it is live and suspicious
   probe,    // it only informs the strategy, unless it has a finding
   repeat,   // it looks for a known finding again, so it counts only as the first invalid run
   // Its own chooser stopped it, because other runs cover what it would do. A run without a chooser
@@ -76,9 +76,10 @@ enum class RunRole {
 struct Tally {
   CampaignRules rules;
   std::uint64_t valid = 0, invalid = 0, unknown = 0;
-  std::uint64_t variants = 0, unknown_variants = 0;     // among these
+  std::uint64_t variants = 0, unknown_variants = 0;  // among these
+  std::uint64_t suspicious_variants = 0;  // among the unknown ones; see experiment/suspicion.hpp
   std::map<std::string, std::uint64_t> anomalies = {};  // by the name of the first finding
-  UnknownRuns unknowns = {};                            // among the samples
+  UnknownRuns unknowns = {};                            // of samples and suspicious variants
   std::vector<std::uint64_t> weak_seeds = {};  // unknown samples that only showed too little
   std::vector<Verdict> checks = {};            // the worst verdict of each in the other samples
   Figures figures = {};                        // of all samples together
@@ -119,6 +120,8 @@ class Strategy {
   virtual std::vector<RunRequest> next_batch(Tally& tally) = 0;
   // Is called on the thread that is about to make the run, and may fill in the request's plan.
   virtual void prepare(RunRequest&) {}
+  // Is called with a run that has a finding, before its control runs and on the same thread.
+  virtual void preview(const Trial&) {}
   // Is called on the thread that made run `index` of the batch, and may correct its result unless
   // that is invalid.
   virtual RunRole inspect(std::size_t /*index*/, Trial&) { return RunRole::sample; }

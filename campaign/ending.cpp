@@ -145,10 +145,10 @@ void print_tally(const Tally& tally) {
   print_counts("unknown", tally.unknowns.counts());
   if (!tally.weak_seeds.empty()) print_row("", describe_weak_seeds(tally));
   if (!tally.unknown_folders.empty()) print_row("", "see " + first_few(tally.unknown_folders));
-  if (tally.unknown_variants == 0) return;
+  if (tally.unknown_variants == tally.suspicious_variants) return;
   print_row(tally.unknowns.empty() ? "unknown" : "",
             fmt::format("{:>6} x a varied run had no verdict, which does not affect the result",
-                        tally.unknown_variants));
+                        tally.unknown_variants - tally.suspicious_variants));
 }
 
 Validity final_validity(const Runner& runner, const Tally& tally) {

@@ -1,6 +1,7 @@
 #include "campaign/live_search.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <atomic>
@@ -8,8 +9,10 @@
 #include <string_view>
 #include <utility>
 
-#include "harness/crash/crash_scanner.hpp"
+#include "checkers/built_in_checks.hpp"
+#include "experiment/suspicion.hpp"
 #include "harness/plan/clock_speed.hpp"
+#include "reports/words.hpp"
 
 namespace faultrig {
 namespace {
@@ -22,28 +25,6 @@ bool has_failed_setup(const RunResult& result) {
 constexpr std::size_t max_kinds_of_warnings = 20;  // each keeps a run folder
 // Threads wait for each other at the end of a batch, so it is large.
 constexpr std::uint64_t runs_per_batch = 4'096;
-
-// Beyond this, starting the nodes is most of a run.
-constexpr int max_search_speed = 10;
-// The speed times the CPU of the fault-free run stays below this. Most later runs have a third of
-// its requests, and faults stop many of those.
-constexpr double max_cores_per_run = 1.9;
-// On the run's clock. It is well below the heartbeat interval of most systems.
-constexpr Duration max_mean_cpu_wait = std::chrono::milliseconds(15);
-constexpr std::size_t recent_runs = 8;
-
-double share_of_successes(const RunResult& result) {
-  std::uint64_t ok = 0, all = 0;
-  for (const auto& [kind, counts] : result.operations) {
-    ok += counts.ok;
-    all += counts.ok + counts.fail + counts.info;
-  }
-  return all == 0 ? 0 : static_cast<double>(ok) / static_cast<double>(all);
-}
-
-std::string describe_speed(int speed) {
-  return speed > 1 ? fmt::format("{} times as fast as real time", speed) : "normal speed";
-}
 
 }  // namespace
 
@@ -65,15 +46,55 @@ Stop LiveSearch::reason_to_end_overtime() const {
 }
 
 Tally LiveSearch::explore(CampaignOptions options) {
-  options.observe = [this](const Trial& trial) { note_tracebacks(trial); };
+  options.observe = [this](const Trial& trial) { observe(trial); };
   options.progress = [this](const Tally& tally) { announce(tally); };
   options.controls = &controls_;
   return run_campaign(runner_, *this, options);
 }
 
-void LiveSearch::note_tracebacks(const Trial& trial) {
+void LiveSearch::preview(const Trial& trial) {
+  if (!confirms_liveness(trial.run.record.plan)) return;
   const std::lock_guard lock(mutex_);
+  for (const Finding& finding : trial.result.findings) {
+    under_review_.emplace(trial.request.seed, finding.name());
+  }
+}
+
+bool LiveSearch::is_known_symptom(const std::string& symptom) const {
+  if (symptom.empty()) return false;
+  const std::lock_guard lock(mutex_);
+  return findings_.contains(symptom) ||
+         std::ranges::any_of(under_review_, [&](const auto& one) { return one.second == symptom; });
+}
+
+void LiveSearch::observe(const Trial& trial) {
+  const std::lock_guard lock(mutex_);
+  under_review_.erase(trial.request.seed);
   tracebacks_.add(trial);
+  error_lines_.add(trial);
+  note_time(trial);
+  const std::string& symptom = trial.run.record.symptom;
+  if (!trial.was_cancelled || symptom.empty() || findings_.is_attempt(trial.request.seed)) return;
+  ++stopped_.try_emplace(symptom, Group{0, trial, symptom}).first->second.runs;
+}
+
+void LiveSearch::note_time(const Trial& trial) {
+  const RunRecord& record = trial.run.record;
+  if (findings_.is_attempt(trial.request.seed)) {
+    times_["shrinking"] += trial.elapsed;
+  } else if (phase_ != Phase::exploring) {
+    times_["probes"] += trial.elapsed;
+  } else if (!record.ready || !record.main_ended) {
+    times_["starting"] += trial.elapsed;
+  } else {
+    const auto real = [&](Time at) {
+      const Duration fast = std::min(at, record.slowed_down.value_or(at));
+      return std::min(trial.elapsed, fast / clock_speed(record.plan) + (at - fast));
+    };
+    times_["starting"] += real(*record.ready);
+    times_["load and faults"] += real(*record.main_ended) - real(*record.ready);
+    times_["recovery and checks"] += trial.elapsed - real(*record.main_ended);
+  }
 }
 
 std::vector<RunRequest> LiveSearch::opening_tests() const {
@@ -83,7 +104,25 @@ std::vector<RunRequest> LiveSearch::opening_tests() const {
   return tests;
 }
 
+// Every probe starts a cluster. If that takes much of the budget, the search does without them.
+void LiveSearch::choose_pace() {
+  const Duration start = smoke_test_->run.record.ready.value_or(Time{});
+  const Duration restart = restart_time_.value_or(start / 2);
+  variation_.set_start_times(start, restart);
+  std::optional<int> given = variation_.fixed_speed();
+  if (variation_.is_slow_to_start()) {
+    given = given.value_or(1);
+    variation_.leave_out(
+        Capability::stall,
+        fmt::format("the cluster takes {} to start, so this budget has no room for a probe",
+                    seconds(std::chrono::round<std::chrono::seconds>(start))));
+  }
+  speed_.emplace(*smoke_test_, given, variation_.has_group("stall"), restart);
+  smoke_test_.reset();
+}
+
 std::vector<RunRequest> LiveSearch::next_probe() {
+  if (smoke_test_) choose_pace();
   if (!speed_) return {};
   if (const std::optional<SearchSpeed::Probe> probe = speed_->next_probe()) {
     return {{seeds_.first, variation_.speed_test(seeds_.first, probe->speed, probe->has_stalls)}};
@@ -119,19 +158,33 @@ void LiveSearch::prepare(RunRequest& request) {
   }
   if (speed_) variation_.set_speed(speed_->speed());
   request.seed = seeds_.first + explored_++;
-  request.plan = variation_.with_everything_varied(request.seed);
+  if (explored_ == 2) request.plan = variation_.membership_test(request.seed);
+  if (!request.plan) request.plan = variation_.with_everything_varied(request.seed);
+  request.is_known_symptom = [this](const std::string& name) { return is_known_symptom(name); };
   request.overtime.emplace(
       [this] { return has_findings() ? Stop("the search is over") : reason_to_end_overtime(); });
 }
 
 // A system that never syncs does not try to survive a power failure. The writes that it would lose
 // look like any stale read, and would hide those that are bugs.
-void LiveSearch::learn_from_sync_test(const RunResult& result) {
+void LiveSearch::learn_from_sync_test(const Trial& trial) {
+  const RunResult& result = trial.result;
+  const RunRecord& record = trial.run.record;
+  const auto took_effect = [&](std::string_view kind) {
+    return std::ranges::any_of(record.faults, [&](const FaultRecord& fault) {
+      return fault.kind == kind && fault.took_effect;
+    });
+  };
+  if (took_effect("kill-one") && record.main_ended && record.connected && record.recovered) {
+    // A database may listen long before it serves. In a cluster, that wait includes an election.
+    const bool serves_alone = record.nodes.size() == 1;
+    restart_time_ = (serves_alone ? *record.recovered : *record.connected) - *record.main_ended;
+  }
   if (result.exit_code == ExitCode::environment) {
     for (const Capability need : {Capability::power, Capability::disk}) {
       variation_.leave_out(need, "this host cannot inject disk faults: " + result.reason());
     }
-  } else if (result.updates_under_faults > 0 && result.effective_faults == 0) {
+  } else if (result.updates_under_faults > 0 && !took_effect("disk-slow")) {
     variation_.leave_out(Capability::power,
                          "no node synced a file, so a power failure would lose acknowledged "
                          "writes; --faults power shows it");
@@ -145,16 +198,17 @@ RunRole LiveSearch::inspect(std::size_t index, Trial& trial) {
   if (phase_ == Phase::probing) {
     speed_->learn_from_probe(trial);
   } else if (is_sync_test) {
-    learn_from_sync_test(result);
+    learn_from_sync_test(trial);
   } else if (phase_ == Phase::opening && has_failed_setup(result)) {
     failed_smoke_test_ = trial;
     return RunRole::variant;
   } else if (phase_ == Phase::opening) {
-    speed_.emplace(trial, variation_.fixed_speed(), variation_.has_group("stall"));
+    smoke_test_ = trial;
   } else if (speed_) {
     speed_->learn_from_run(trial.run.record);
     if (!trial.unconfirmed.empty()) avoid_instrument_of(trial);
   }
+  excuse_missing_cas(trial.result);
   const bool is_probe = phase_ == Phase::probing || is_sync_test;
   if (is_probe && result.validity != Validity::invalid) return RunRole::probe;
   const bool is_attempt = findings_.is_attempt(trial.request.seed);
@@ -163,8 +217,25 @@ RunRole LiveSearch::inspect(std::size_t index, Trial& trial) {
   return is_attempt ? RunRole::repeat : RunRole::variant;
 }
 
+// In a short run, chance may let no compare-and-set succeed. Its reads and writes are still
+// checked.
+void LiveSearch::excuse_missing_cas(RunResult& result) {
+  constexpr std::uint64_t min_successes = 10;
+  const auto successes = [&](const char* kind) -> std::uint64_t {
+    return result.operations.contains(kind) ? result.operations.at(kind).ok : 0;
+  };
+  has_cas_worked_ = has_cas_worked_ || successes("cas") > 0;
+  const auto activity = std::ranges::find(result.verdicts, checks::activity, &Verdict::checker);
+  if (has_cas_worked_ && activity != result.verdicts.end() && activity->reasons.size() == 1 &&
+      activity->why == WhyUnknown{UnknownCause::no_success, "cas"} &&
+      std::min(successes("read"), successes("write")) >= min_successes) {
+    result.ignore(checks::activity);
+  }
+}
+
 void LiveSearch::inspect_control(const Trial& trial) {
   const std::lock_guard lock(mutex_);
+  times_["control runs"] += trial.elapsed;
   std::ranges::move(findings_.add_control(trial), std::back_inserter(unannounced_));
 }
 
@@ -192,9 +263,13 @@ void LiveSearch::announce(const Tally& tally) {
 void LiveSearch::note_coverage(const Trial& trial) {
   const RunResult& result = trial.result;
   membership_ = std::max(membership_, membership_outcome(trial.run.record));
+  if (membership_ == MembershipOutcome::worked) variation_.trust_membership();
   if (result.validity == Validity::valid && phase_ == Phase::exploring) ++valid_varied_runs_;
   if (result.validity != Validity::unknown) {
     checked_workloads_.insert(result.workload);
+  } else if (const Verdict* const suspicion = suspicion_in(result.verdicts)) {
+    const Group first{0, trial, fmt::to_string(fmt::join(suspicion->reasons, "; ")), true};
+    ++unknowns_.try_emplace(suspicion->why, first).first->second.runs;
   } else if (trial.unconfirmed.empty()) {
     const std::string why =
         result.environment_error.empty() ? result.reason() : result.environment_error;
@@ -224,6 +299,10 @@ std::string LiveSearch::doubt() const {
     return "the search stopped, because the target declares no guarantee that this workload tests; "
            "choose another --workload, or name a model with --consistency";
   }
+  if (!stopped_.empty() ||
+      std::ranges::any_of(unknowns_, [](const auto& one) { return one.second.is_suspicious; })) {
+    return "a possible bug is unresolved";
+  }
   return valid_varied_runs_ > 0 ? "" : "none of the varied runs was valid";
 }
 
@@ -251,7 +330,11 @@ LiveSearchReport LiveSearch::finish() {
   for (const Trial& example : findings_.examples()) runner_.keep(example);
   for (const auto& [why, group] : unknowns_) runner_.keep(group.example);
   for (const auto& [kind, group] : warnings_) runner_.keep(group.example);
+  for (const auto& [symptom, group] : stopped_) {
+    if (!findings_.contains(symptom)) runner_.keep(group.example);
+  }
   tracebacks_.keep_examples(runner_);
+  error_lines_.keep_examples(runner_);
   LiveSearchReport finished = report();
   add_not_exercised(finished);
   return finished;
@@ -278,7 +361,7 @@ LiveSearchReport LiveSearch::report() const {
     std::vector<SearchNote> notes;
     notes.reserve(groups.size());
     for (const auto& [key, group] : groups)
-      notes.push_back({group.runs, group.note, folder_of(group)});
+      notes.push_back({group.runs, group.note, folder_of(group), group.is_suspicious});
     std::ranges::stable_sort(notes, std::greater(), &SearchNote::runs);
     return notes;
   };
@@ -289,6 +372,16 @@ LiveSearchReport LiveSearch::report() const {
   report.unknowns = notes_of(unknowns_);
   report.warnings = notes_of(warnings_);
   report.tracebacks = tracebacks_.ranked(output.runs_folder);
+  report.error_lines = error_lines_.ranked(output.runs_folder);
+  for (SearchNote& stopped : notes_of(stopped_)) {
+    const auto finding = std::ranges::find(report.findings, stopped.text, &SearchFinding::name);
+    if (finding != report.findings.end()) {
+      finding->stopped_runs = stopped.runs;
+    } else {
+      report.unfinished.push_back(std::move(stopped));
+    }
+  }
+  report.times = times_;
   return report;
 }
 
@@ -310,141 +403,6 @@ void LiveSearch::add_not_exercised(LiveSearchReport& report) const {
     if (checked_workloads_.contains(workload)) continue;
     report.not_exercised["no run with a verdict had this workload"].push_back(workload);
   }
-}
-
-void TracebackTally::add(const Trial& trial) {
-  // Programming errors have their own allowance, so that other tracebacks cannot crowd them out.
-  constexpr std::ptrdiff_t max_examples = 20;
-  for (const Crash& logged : trial.run.record.tracebacks.distinct) {
-    const auto [at, is_new] = entries_.try_emplace(logged.identity);
-    Entry& entry = at->second;
-    ++entry.traceback.runs;
-    if (!is_new) continue;
-    const bool is_error = suggests_programming_error(logged.message);
-    entry.traceback = {1, logged.message, logged.stack, logged.node, is_error, ""};
-    const auto examples = std::ranges::count_if(entries_, [&](const auto& other) {
-      return other.second.example && other.second.traceback.is_programming_error == is_error;
-    });
-    if (examples < max_examples) entry.example = trial;
-  }
-}
-
-std::vector<SearchTraceback> TracebackTally::ranked(
-    const std::filesystem::path& search_folder) const {
-  std::vector<SearchTraceback> all;
-  all.reserve(entries_.size());
-  for (const auto& [identity, entry] : entries_) {
-    all.push_back(entry.traceback);
-    if (entry.example) all.back().folder = entry.example->folder.lexically_relative(search_folder);
-  }
-  std::ranges::stable_sort(all, {}, [](const SearchTraceback& traceback) {
-    return std::pair(!traceback.is_programming_error, traceback.runs);
-  });
-  return all;
-}
-
-void TracebackTally::keep_examples(Runner& runner) const {
-  for (const auto& [identity, entry] : entries_) {
-    if (entry.example) runner.keep(*entry.example);
-  }
-}
-
-std::string kind_of_warning(std::string warning) {
-  constexpr std::size_t length = 32;
-  std::erase_if(warning, [](char c) { return c >= '0' && c <= '9'; });
-  return warning.substr(0, length);
-}
-
-SearchSpeed::SearchSpeed(const Trial& normal, std::optional<int> given, bool wants_stalls)
-    : normal_(normal.result), is_given_(given.has_value()), speed_(given.value_or(1)) {
-  const RunRecord& record = normal.run.record;
-  for (const std::string& warning : record.warnings) {
-    normal_warnings_.push_back(kind_of_warning(warning));
-  }
-  if (!is_given_ && record.cpu && record.cpu->elapsed > Duration{}) {
-    const double cores = std::chrono::duration<double>(record.cpu->used) / record.cpu->elapsed;
-    speed_ = static_cast<int>(std::clamp<double>(max_cores_per_run / cores, 1, max_search_speed));
-    note_ = fmt::format("{}, since a run without faults used {:.0f} % of a core",
-                        describe_speed(speed_), cores * 100);
-  }
-  allows_stalls_ = wants_stalls;
-  const auto add_probes = [&](int speed) {
-    if (wants_stalls) probes_.push_back({speed, true});
-    if (speed > 1 && !is_given_) probes_.push_back({speed, false});
-  };
-  add_probes(speed_);
-  if (speed_ > 3 && !is_given_) add_probes(speed_ / 3 + 1);
-  if (speed_ > 1 && !is_given_) add_probes(1);
-}
-
-std::optional<SearchSpeed::Probe> SearchSpeed::next_probe() const {
-  return probes_.empty() ? std::nullopt : std::optional(probes_.front());
-}
-
-std::string SearchSpeed::new_warning(const Trial& probe) const {
-  for (const std::string& warning : probe.run.record.warnings) {
-    if (std::ranges::count(normal_warnings_, kind_of_warning(warning)) == 0) return warning;
-  }
-  return "";
-}
-
-std::string SearchSpeed::misbehavior(const Trial& probe) const {
-  if (std::string warning = new_warning(probe); !warning.empty()) return warning;
-  const RunResult& result = probe.result;
-  if (!probe.unconfirmed.empty()) {
-    return fmt::format("it showed `{}`", probe.unconfirmed.front().name());
-  }
-  if (result.validity == Validity::invalid) return "";  // control runs have blamed the system
-  if (result.validity != Validity::valid && result.validity != normal_.validity) {
-    return result.reason();
-  }
-  // The share varies widely, as it depends on how many clients happen to ask the leader.
-  constexpr double min_ratio = 0.4;
-  const double share = share_of_successes(result);
-  if (share >= min_ratio * share_of_successes(normal_)) return "";
-  return fmt::format("only {:.0f} % of its requests succeeded", share * 100);
-}
-
-void SearchSpeed::learn_from_probe(const Trial& probe) {
-  const Probe tried = probes_.front();
-  probes_.pop_front();
-  const std::string why = misbehavior(probe);
-  // Any thread may be stalled in production, so a confirmed finding speaks for trying stalls.
-  if (tried.has_stalls) {
-    allows_stalls_ = why.empty() || probe.result.validity == Validity::invalid;
-    obstacle_ = why;
-  }
-  const bool is_last = tried.speed == 1 || is_given_;
-  if (!why.empty() && !is_last) {
-    if (tried.has_stalls) return;
-    // A finding or a warning, as about the cycle counter, would only come later at a lower speed.
-    if (!new_warning(probe).empty() || !probe.unconfirmed.empty()) {
-      std::erase_if(probes_, [](const Probe& next) { return next.speed > 1; });
-    }
-    speed_ = probes_.empty() ? 1 : probes_.front().speed;
-    note_ = fmt::format("{}, since a faster run without faults misbehaved: {}",
-                        describe_speed(speed_), why);
-    return;
-  }
-  probes_.clear();
-}
-
-bool SearchSpeed::distrust_fast_clocks(const Finding& finding) {
-  if (is_given_) return false;
-  if (std::exchange(speed_, 1) > 1) {
-    note_ += fmt::format("; lowered to normal speed after `{}`", finding.name());
-  }
-  return true;
-}
-
-void SearchSpeed::learn_from_run(const RunRecord& record) {
-  if (is_given_ || speed_ == 1 || !record.cpu || clock_speed(record.plan) != speed_) return;
-  starved_.push_back(record.cpu->mean_wait * speed_ > max_mean_cpu_wait);
-  if (starved_.size() > recent_runs) starved_.pop_front();
-  if (static_cast<std::size_t>(std::ranges::count(starved_, true)) * 2 <= recent_runs) return;
-  starved_.clear();
-  speed_ /= 2;
-  note_ += fmt::format("; lowered to {}, since threads had to wait for a processor", speed_);
 }
 
 }  // namespace faultrig

@@ -5,10 +5,11 @@
 // after a finding, and spends a share of its runs on reproducing it. The folder of a finding is on
 // disk before the finding is announced. If a finding stays unconfirmed (controls.hpp), the rest of
 // the search does without the instrument that may have caused it.
+//
+// Showing that a system never recovers takes a minute. Once one run has waited that long, later
+// runs with the same symptom are stopped after a brief wait, and only counted.
 #pragma once
 
-#include <deque>
-#include <filesystem>
 #include <functional>
 #include <map>
 #include <mutex>
@@ -19,6 +20,8 @@
 
 #include "campaign/campaign.hpp"
 #include "campaign/search_findings.hpp"
+#include "campaign/search_logs.hpp"
+#include "campaign/search_speed.hpp"
 #include "campaign/seeds.hpp"
 #include "campaign/variation.hpp"
 #include "experiment/membership_outcome.hpp"
@@ -26,74 +29,6 @@
 #include "runner/runner.hpp"
 
 namespace faultrig {
-
-// The distinct tracebacks that nodes have logged in the runs of a search while they kept running.
-//
-// Correct servers log the same few network errors in every run. A bug is more likely behind a
-// traceback that names a programming error or is rare, so those are listed first.
-
-class TracebackTally {
- public:
-  void add(const Trial& trial);
-  // Folders are given relative to `search_folder`.
-  std::vector<SearchTraceback> ranked(const std::filesystem::path& search_folder) const;
-  void keep_examples(Runner& runner) const;
-
- private:
-  struct Entry {
-    SearchTraceback traceback;
-    std::optional<Trial> example;  // the first run; only a limited number of entries have one
-  };
-
-  std::map<std::string, Entry> entries_;  // by Crash::identity
-};
-
-// Chooses how fast the clocks of a live search run, and whether its threads can be stalled.
-//
-// The speed follows from the CPU that a fault-free run used at normal speed. A probe, which is the
-// same run at that speed, must then do as well. Later, runs whose threads wait too long for a
-// processor halve the speed.
-
-class SearchSpeed {
- public:
-  struct Probe {
-    int speed = 1;
-    bool has_stalls = false;
-  };
-
-  // `normal` is the fault-free run. `given` is a speed that must not be changed.
-  SearchSpeed(const Trial& normal, std::optional<int> given, bool wants_stalls);
-
-  // Nothing once the choice is made.
-  std::optional<Probe> next_probe() const;
-  void learn_from_probe(const Trial& probe);
-  void learn_from_run(const RunRecord& record);
-  // Returns to normal speed after this unconfirmed finding. False if the speed was given.
-  bool distrust_fast_clocks(const Finding& finding);
-
-  int speed() const { return speed_; }
-  bool allows_stalls() const { return allows_stalls_; }
-  // How the last probe with stalls misbehaved; empty if it did not.
-  const std::string& obstacle() const { return obstacle_; }
-  // What was chosen and why, as a sentence; empty if there was no choice.
-  const std::string& note() const { return note_; }
-
- private:
-  std::string new_warning(const Trial& probe) const;
-  std::string misbehavior(const Trial& probe) const;
-
-  RunResult normal_;
-  std::vector<std::string> normal_warnings_;
-  bool is_given_;
-  int speed_ = 1;
-  bool allows_stalls_ = false;
-  std::deque<Probe> probes_;
-  std::deque<bool> starved_;  // for each of the latest runs at this speed
-  std::string obstacle_, note_;
-};
-
-// Warnings that begin alike, apart from numbers, are of one kind.
-std::string kind_of_warning(std::string warning);
 
 class LiveSearch final : public Strategy {
  public:
@@ -110,6 +45,7 @@ class LiveSearch final : public Strategy {
   CampaignRules rules() const override { return {seeds_.count(), stops_at_failure_, false}; }
   std::vector<RunRequest> next_batch(Tally& tally) override;
   void prepare(RunRequest& request) override;
+  void preview(const Trial& trial) override;
   RunRole inspect(std::size_t index, Trial& trial) override;
   void inspect_control(const Trial& trial) override;
   bool learn(std::size_t index, const RunResult& result) override;
@@ -135,12 +71,17 @@ class LiveSearch final : public Strategy {
     std::uint64_t runs = 0;
     Trial example;
     std::string note;  // the warning, or why the example is unknown
+    bool is_suspicious = false;
   };
 
   std::vector<RunRequest> opening_tests() const;
   std::vector<RunRequest> next_probe();
-  void learn_from_sync_test(const RunResult& result);
-  void note_tracebacks(const Trial& trial);
+  void learn_from_sync_test(const Trial& trial);
+  void choose_pace();
+  void observe(const Trial& trial);
+  void note_time(const Trial& trial);
+  void excuse_missing_cas(RunResult& result);
+  bool is_known_symptom(const std::string& symptom) const;
   void note_coverage(const Trial& trial);
   void avoid_instrument_of(const Trial& trial);
   void announce(const Tally& tally);
@@ -161,7 +102,10 @@ class LiveSearch final : public Strategy {
   mutable std::mutex mutex_;                    // guards the members below
   std::uint64_t explored_ = 0, attempted_ = 0;  // runs that were started
   std::optional<Trial> failed_smoke_test_;
+  std::optional<Trial> smoke_test_;  // until the speed is chosen
+  std::optional<Duration> restart_time_;
   std::optional<SearchSpeed> speed_;
+  bool has_cas_worked_ = false;
   std::uint64_t valid_ = 0, invalid_ = 0, unknown_ = 0;  // copied from the tally
   std::uint64_t valid_varied_runs_ = 0;
   MembershipOutcome membership_ = MembershipOutcome::not_tried;
@@ -170,7 +114,11 @@ class LiveSearch final : public Strategy {
   std::vector<Trial> announced_;  // their folders stay until the stored report no longer names them
   std::map<WhyUnknown, Group> unknowns_;
   std::map<std::string, Group> warnings_;  // by kind
+  std::map<std::string, Group> stopped_;   // runs that were cut short, by their symptom
+  std::multimap<std::uint64_t, std::string> under_review_;  // names of findings, by the run's seed
+  std::map<std::string, Duration> times_;                   // see LiveSearchReport
   TracebackTally tracebacks_;
+  ErrorLineTally error_lines_;
   std::map<std::string, FaultCount> faults_;  // by kind
   std::set<std::string> checked_workloads_;
 };

@@ -209,12 +209,7 @@ bool may_be_leased(const Trial& trial, const Arrivals& arrivals) {
 }  // namespace
 
 bool is_about_missing_work(const Finding& finding, const RunRecord& record) {
-  if (finding.check == checks::recovery && record.recovery) {
-    const RecoveryRecord& recovery = *record.recovery;
-    return !recovery.without_updates.empty() && !recovery.unserved_since &&
-           recovery.failed_starts.empty() && recovery.not_listening.empty() &&
-           recovery.unresponsive.empty();
-  }
+  if (finding.check == checks::recovery) return finding.detail == no_updates_name;
   const RunPlan& plan = record.plan;
   const bool is_of_list = finding.check == delivery_check || finding.check == exactly_once_check ||
                           (plan.workload == "set" && finding.check.starts_with("set"));

@@ -85,13 +85,21 @@ std::string explanation_of(const Finding& finding, const std::filesystem::path& 
       std::min(story.find("\nINVALID: ", start), story.find("\nReproduce with", start)) - start);
 }
 
+// What a plan must show to reproduce the finding. One defect causes several anomalies in histories,
+// but each way of not recovering is a bug of its own.
+Finding goal_for(const Finding& finding) {
+  return finding.check == checks::recovery ? finding : *failure_of({&finding, 1});
+}
+
 // Enough attempts to see the finding 19 times in 20 at a rate a little below the measured one.
-std::string reproducing_command(const Reproduction::Candidate& best, const Runner& runner) {
+std::string reproducing_command(const Finding& finding, const Reproduction::Candidate& best,
+                                const Runner& runner) {
   const std::uint64_t attempts = best.hits == 0 ? 200 : 10 * (best.attempts / best.hits + 1);
   const unsigned threads = std::min(runner.default_threads(), 4U);
-  return fmt::format("{} run --plan {} --attempts {} --threads {}",
+  return fmt::format("{} run --plan {} --attempts {} --threads {} --set {}",
                      shell_word(runner.output().program),
-                     shell_word(best.example->folder / "plan.toml"), attempts, threads);
+                     shell_word(best.example->folder / "plan.toml"), attempts, threads,
+                     shell_word("expect.finding=" + goal_for(finding).name()));
 }
 
 constexpr std::size_t small_plan = 5;       // faults
@@ -285,7 +293,7 @@ std::vector<SearchFinding> SearchFindings::report(const Runner& runner) const {
          .reasons = reasons_for(entry->finding, example.result),
          .folder = example.folder.lexically_relative(runner.output().runs_folder).string(),
          .settings = describe_settings(record.plan, runner.experiment().manifest),
-         .command = reproducing_command(best, runner),
+         .command = reproducing_command(entry->finding, best, runner),
          .faults = record.faults,
          .first_size = entry->first_size,
          .attempts = best.attempts,
@@ -319,7 +327,7 @@ void Reproduction::add_example(const Trial& trial) {
 
 void Reproduction::learn(std::size_t index, const Trial& trial) {
   Candidate& candidate = candidates_[index];
-  const bool is_shown = shows_failure(trial.result.findings, *failure_of({&finding_, 1}));
+  const bool is_shown = shows_failure(trial.result.findings, goal_for(finding_));
   if (candidate.example) {
     ++candidate.attempts;
     if (is_shown) ++candidate.hits;
@@ -389,6 +397,10 @@ Reproduction::Attempt Reproduction::repeat(std::size_t candidate) {
 Reproduction::Attempt Reproduction::next(Random random) {
   ++runs_;
   const std::size_t best = best_index();
+  if (runs_ == 1 && size_of(best) > 0) {
+    candidates_.push_back({plan_without_faults(candidates_[best])});
+    return {candidates_.size() - 1, candidates_.back().plan};
+  }
   // A large plan is only worth repeating while no small one has been found.
   const auto odds = [this](std::size_t one) {
     return Ratio{size_of(one) <= small_plan ? 4U : 1U, 6};
@@ -402,7 +414,7 @@ Reproduction::Attempt Reproduction::next(Random random) {
   return {candidates_.size() - 1, candidates_.back().plan};
 }
 
-RunPlan Reproduction::smaller_plan(const Candidate& candidate, Random& random) const {
+RunPlan Reproduction::plan_without_faults(const Candidate& candidate) const {
   const Trial& parent = *candidate.example;
   const RunRecord& record = parent.run.record;
   RunPlan plan = derived_plan(parent.request.plan.value_or(record.plan), "shrunk");
@@ -412,6 +424,14 @@ RunPlan Reproduction::smaller_plan(const Candidate& candidate, Random& random) c
   if (checks::is_about_liveness(finding_.check) && traits_of(plan.backend).runs_in_namespaces) {
     own_backend_options(plan).set("confirm", false);
   }
+  plan.fault_script.clear();
+  plan.faults.clear();
+  return plan;
+}
+
+RunPlan Reproduction::smaller_plan(const Candidate& candidate, Random& random) const {
+  const RunRecord& record = candidate.example->run.record;
+  RunPlan plan = plan_without_faults(candidate);
   const std::optional<Time> failed = candidate.failed_at;
   const Time ready = record.ready.value_or(Time{});
   const Time end =
@@ -420,8 +440,6 @@ RunPlan Reproduction::smaller_plan(const Candidate& candidate, Random& random) c
   for (const FaultRecord& fault : record.faults) {
     if (!fault.order.is_nil() && fault.started <= end) faults.push_back(&fault);
   }
-  plan.fault_script.clear();
-  plan.faults.clear();
   if (faults.empty()) return plan;
 
   const std::size_t limit =

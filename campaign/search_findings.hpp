@@ -22,11 +22,12 @@ Options repeatable_step(const FaultRecord& fault, Time end);
 // does.
 //
 // A live run may show a bug one time in twenty, so a run that does not show it proves little, and
-// delta debugging (shrink.hpp) stops early. This only learns from the runs that do show it. Each
-// candidate is a random few of the faults of such a run, mostly those just before the failure. A
-// candidate counts as confirmed once it has shown the finding a second time. Attempts are
-// independent, so any number can be under way at once. For a finding about time, a new candidate
-// gets a short wait, and only the runs that confirm it get the full one.
+// delta debugging (shrink.hpp) stops early. This only learns from the runs that do show it. The
+// first candidate has no faults. Each other is a random few of the faults of such a run, mostly
+// those just before the failure. A candidate counts as confirmed once it has shown the finding a
+// second time. Attempts are independent, so any number can be under way at once. For a finding
+// about time, a new candidate gets a short wait, and only the runs that confirm it get the full
+// one.
 
 class Reproduction {
  public:
@@ -60,6 +61,7 @@ class Reproduction {
   std::size_t size_of(std::size_t candidate) const;
   std::optional<std::size_t> next_to_confirm() const;
   Attempt repeat(std::size_t candidate);
+  RunPlan plan_without_faults(const Candidate& candidate) const;
   RunPlan smaller_plan(const Candidate& candidate, Random& random) const;
 
   Finding finding_;
@@ -72,6 +74,7 @@ class Reproduction {
 class SearchFindings {
  public:
   bool empty() const { return entries_.empty(); }
+  bool contains(const std::string& name) const { return entries_.contains(name); }
 
   // Takes every run that has ended, and returns the names of the findings that are new.
   std::vector<std::string> add(const Trial& trial);

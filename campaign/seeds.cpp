@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "campaign/ending.hpp"
+#include "checkers/history/shown_text.hpp"
 #include "reports/words.hpp"
 #include "runner/interruption.hpp"
 #include "runner/output.hpp"
@@ -21,7 +22,8 @@ class AttemptStrategy final : public Strategy {
       : plan_(plan), first_seed_(first_seed), options_(options) {}
 
   CampaignRules rules() const override {
-    return {static_cast<std::uint64_t>(plan_.expected_attempts), options_.threads == 1};
+    return {static_cast<std::uint64_t>(plan_.expected_attempts),
+            options_.threads == 1 && plan_.expected_finding.empty()};
   }
 
   std::vector<RunRequest> next_batch(Tally& tally) override {
@@ -53,8 +55,7 @@ class AttemptStrategy final : public Strategy {
 
   bool learn(std::size_t, const RunResult& result) override {
     if (result.validity == Validity::invalid) {
-      return plan_.expected_verdict == "invalid" &&
-             !meets_guarantee(plan_, result.validity, result.verdicts);
+      return plan_.expected_verdict == "invalid" && !meets_expectation(plan_, result);
     }
     return result.exit_code == ExitCode::valid || result.exit_code == ExitCode::unknown;
   }
@@ -107,6 +108,10 @@ ExitCode run_attempts(Runner& runner, std::uint64_t first_seed, const AttemptOpt
       fmt::print("{} of {} attempts: {} valid, {} invalid, {} unknown\n", tally.runs(),
                  tally.rules.max_runs, tally.valid, tally.invalid, tally.unknown);
       print_tally(tally);
+    }
+    const std::string& expected = runner.experiment().plan.expected_finding;
+    if (tally.invalid > 0 && !expected.empty() && !tally.met_expectation) {
+      fmt::print("no attempt had the expected finding, `{}`\n", visible_line(expected));
     }
     const bool is_control = tally.first_failure && !tally.first_failure->request.control_of.empty();
     return worse(code, end_campaign(runner, tally,

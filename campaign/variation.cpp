@@ -22,6 +22,8 @@ using std::chrono::milliseconds;
 
 // The speed of the clocks is chosen for this many requests a second, and is lower for more.
 constexpr int light_rate = 50;
+// Small clusters cost less, and one fault takes them closer to losing their quorum.
+constexpr int light_nodes = 3;
 
 // Within their families these would be drawn too seldom, and no other kind has their effect.
 std::string group_name_of(const FaultDescription& fault) {
@@ -191,6 +193,7 @@ RunPlan PlanVariation::smoke_test(std::uint64_t seed) const {
   plan.fault_script.clear();
   plan.has_given_faults = true;
   plan.duration = std::min(plan.duration, length);
+  set_nodes(plan, light_nodes);
   if (!has_own_load() && is_open(&RunPlan::rate)) set_rate(plan, 100);
   const TargetManifest& manifest = default_.manifest;
   for (const VariedOption& option : manifest.varied) {
@@ -210,7 +213,28 @@ std::optional<RunPlan> PlanVariation::sync_test(std::uint64_t seed) const {
   step.set("targets", Value(Value::List{Value("all")}));
   step.set("sync_delay_ms", 1);
   step.set("for_ms", plan.duration.count());
+  if (!has_group("kill") || is_application(default_.manifest)) return plan;
+  Options& kill = plan.fault_script.emplace_back("", "nemesis.script");
+  kill.set("fault", "kill-one");
+  kill.set("at_ms", plan.duration.count() * 19 / 20);
+  kill.set("for_ms", plan.duration.count());  // so healing starts the node
   return plan;
+}
+
+std::optional<RunPlan> PlanVariation::membership_test(std::uint64_t seed) const {
+  if (!has_group("membership") || left_out_.contains("leave")) return std::nullopt;
+  const Random random = Random(seed).fork("variation");
+  RunPlan plan = seeded(seed);
+  vary_size(plan, true, random.fork("size"));
+  vary_load(plan, true, random.fork("load"));
+  set_clock_speed(plan);
+  plan.has_given_faults = true;
+  try_change(plan, [](RunPlan& changed) { changed.faults = {"leave"}; });
+  return resolved(std::move(plan));
+}
+
+bool PlanVariation::is_slow_to_start() const {
+  return start_time_ > std::max<Duration>(std::chrono::seconds(5), max_duration_ / 5);
 }
 
 RunPlan PlanVariation::speed_test(std::uint64_t seed, int speed, bool has_stalls) const {
@@ -253,12 +277,16 @@ RunPlan PlanVariation::with_everything_varied(std::uint64_t seed) {
   if (std::optional<RunPlan> plan = with_long_faults(seed)) return *std::move(plan);
   const Random random = Random(seed).fork("variation");
   RunPlan plan = seeded(seed);
-  vary_size(plan, random.fork("size"));
-  vary_load(plan, random.fork("load"));
-  set_unless_given(plan.nemesis_options, "require_all", false);  // the next run can try that kind
   // Isolation bugs need many concurrent transactions, and faults only get in their way.
   const std::vector<std::string> isolation = isolation_workloads();
-  if (varies_faults_ && !isolation.empty() && plans_++ % 3 == 0) {
+  const bool tests_isolation = varies_faults_ && !isolation.empty() && plans_++ % 3 == 0;
+  // An application's bugs need a request in flight when a fault comes, and so a steady load.
+  const bool is_light = !tests_isolation && !is_application(default_.manifest) &&
+                        random.fork("weight").chance({3, 4});
+  vary_size(plan, is_light || is_slow_to_start(), random.fork("size"));
+  vary_load(plan, is_light, random.fork("load"));
+  set_unless_given(plan.nemesis_options, "require_all", false);  // the next run can try that kind
+  if (tests_isolation) {
     const std::string& name = plans_ % 9 == 7 ? isolation.back() : isolation.front();
     try_change(plan, [&](RunPlan& changed) { set_workload(changed, name); });
     if (!has_own_load() && is_open(&RunPlan::rate)) set_rate(plan, 300);
@@ -266,7 +294,12 @@ RunPlan PlanVariation::with_everything_varied(std::uint64_t seed) {
     return resolved(std::move(plan));
   }
   set_clock_speed(plan);
-  vary_faults(plan, random.fork("faults"));
+  if (is_light) {
+    choose_pair(plan, random.fork("faults"));
+  } else {
+    vary_faults(plan, random.fork("faults"));
+  }
+  if (trusts_membership_) set_unless_given(plan.nemesis_options, "membership_works", true);
   vary_timing(plan, random.fork("timing"));
   return resolved(std::move(plan));
 }
@@ -285,21 +318,26 @@ void PlanVariation::set_clock_speed(RunPlan& plan) const {
   if (speed > 1) own_backend_options(plan).set("speed", speed);
 }
 
-void PlanVariation::vary_size(RunPlan& plan, Random random) const {
+void PlanVariation::set_nodes(RunPlan& plan, int nodes) const {
   // A scripted step may name a node, and given hosts or services fix their number.
-  const bool has_fixed_nodes = default_.machines.machines || !asked_.fault_script.empty();
-  if (is_open(&RunPlan::nodes) && !has_fixed_nodes) {
-    // Small clusters cost less, and one fault takes them closer to losing their quorum.
-    const int nodes = random.pick(std::vector{3, 3, 3, 4, 5, 5});
-    try_change(plan, [&](RunPlan& changed) {
-      changed.nodes = nodes;
-      changed.given.emplace_back(&RunPlan::nodes);
-    });
-  }
-  if (is_open(&RunPlan::duration) && asked_.fault_script.empty()) {
-    const milliseconds length = std::chrono::seconds(random.pick(std::vector{10, 15, 20, 20}));
-    plan.duration = std::min(length, max_duration_ * speed_);
-  }
+  if (!is_open(&RunPlan::nodes) || default_.machines.machines || !asked_.fault_script.empty())
+    return;
+  try_change(plan, [&](RunPlan& changed) {
+    changed.nodes = nodes;
+    changed.given.emplace_back(&RunPlan::nodes);
+  });
+}
+
+void PlanVariation::vary_size(RunPlan& plan, bool is_light, Random random) const {
+  using std::chrono::seconds;
+  set_nodes(plan, is_light ? light_nodes : random.pick(std::vector{3, 3, 4, 5, 5}));
+  if (!is_open(&RunPlan::duration) || !asked_.fault_script.empty()) return;
+  const seconds length(
+      random.pick(is_light ? std::vector{8, 10, 12} : std::vector{10, 15, 20, 20}));
+  // A slow system gets time for a few restarts, and a run that is worth its start.
+  const auto min_length = std::chrono::ceil<seconds>(std::max(start_time_, 6 * restart_time_));
+  plan.duration =
+      std::min<milliseconds>(std::clamp(min_length, length, seconds(60)), max_duration_ * speed_);
 }
 
 // A limit on the rate or the latency is meant for the load that the plan has.
@@ -307,7 +345,7 @@ bool PlanVariation::has_own_load() const {
   return !asked_.workload_script.empty() || !asked_.challenge.empty() || !asked_.limits.empty();
 }
 
-void PlanVariation::vary_load(RunPlan& plan, Random random) const {
+void PlanVariation::vary_load(RunPlan& plan, bool is_light, Random random) const {
   if (!workloads_.empty()) {
     const std::string& workload = random.pick(workloads_);
     try_change(plan, [&](RunPlan& changed) { set_workload(changed, workload); });
@@ -315,10 +353,12 @@ void PlanVariation::vary_load(RunPlan& plan, Random random) const {
   if (has_own_load()) return;
   // Requests take most of the CPU, but snapshots and full queues need many of them.
   if (is_open(&RunPlan::rate)) {
-    set_rate(plan, random.pick(std::vector{20, 30, 30, 50, 50, 100, 100, 250}));
+    set_rate(plan, random.pick(is_light ? std::vector{15, 20, 30}
+                                        : std::vector{30, 50, 50, 100, 100, 250}));
   }
   if (is_open(&RunPlan::clients)) {
-    const int clients = random.pick(std::vector{6, 10, 10, 20});
+    const int clients = is_light ? std::max(light_nodes, resolved(plan).nodes)
+                                 : random.pick(std::vector{6, 10, 10, 20});
     try_change(plan, [&](RunPlan& changed) { changed.clients = clients; });
   }
   const auto try_option = [&](Ratio odds, const char* name, const Value& value) {
@@ -326,9 +366,38 @@ void PlanVariation::vary_load(RunPlan& plan, Random random) const {
     try_change(plan,
                [&](RunPlan& changed) { set_unless_given(changed.workload_options, name, value); });
   };
-  try_option({1, 3}, "load", "bursts");
-  try_option({1, 4}, "hot_key", true);
-  try_option({1, 6}, "value_bytes", log_uniform(1'024, 32'768, random));
+  try_option({is_light ? 2U : 1U, 4}, "hot_key", true);
+  if (is_light) return;
+  try_option({1, 2}, "load", "bursts");
+  // A few hundred such values are megabytes of state, so that a snapshot takes many messages.
+  try_option({1, 3}, "value_bytes", log_uniform(4'096, 32'768, random));
+  try_option({1, 6}, "value_bytes", 1'024);
+}
+
+// The second group is the one that has met the first least often. Most bugs need a lagging node, a
+// change of leader or a restart, so some groups count less.
+void PlanVariation::choose_pair(RunPlan& plan, Random random) {
+  if (groups_.empty()) return;
+  const FaultGroup& first = groups_[turn_++ % groups_.size()];
+  const auto must_be_alone = [&](const FaultGroup& group) {
+    return !trusts_membership_ &&
+           find_fault(group.kinds.front())->family == FaultFamily::membership;
+  };
+  std::vector<const FaultGroup*> others;
+  for (const FaultGroup& group : groups_) {
+    if (&group != &first && !must_be_alone(group)) others.push_back(&group);
+  }
+  random.shuffle(others);
+  plan.has_given_faults = true;
+  add_group(plan, first, random);
+  if (others.empty() || must_be_alone(first)) return;
+  const FaultGroup* const second = std::ranges::min(others, {}, [&](const FaultGroup* group) {
+    const bool is_basic =
+        group->name == "partition" || group->name == "kill" || group->name == "membership";
+    return (2 * pairs_[{first.name, group->name}] + 1) * (is_basic ? 1 : 3);
+  });
+  ++pairs_[{first.name, second->name}];
+  add_group(plan, *second, random);
 }
 
 void PlanVariation::vary_faults(RunPlan& plan, Random random) {
@@ -389,9 +458,13 @@ void PlanVariation::vary_timing(RunPlan& plan, Random random) const {
     families.insert(kind != nullptr ? kind->family_name() : word);
   }
   for (const std::string& family : families) {
+    // A node needs time to serve between two restarts, and to stop after a SIGTERM.
+    const bool restarts = family == "kill" || family == "power" || family == "maintenance";
+    const std::int64_t restart_ms =
+        restarts ? restart_time_ * clock_speed(plan) / milliseconds(1) : 0;
     const std::pair<const char*, std::int64_t> times[] = {
-        {"interval_ms", log_uniform(150, 2'500, random)},
-        {"duration_ms", log_uniform(150, 4'000, random)}};
+        {"interval_ms", restart_ms + log_uniform(150, 2'500, random)},
+        {"duration_ms", log_uniform(150, family == "maintenance" ? 10'000 : 4'000, random)}};
     for (const auto& [name, length] : times) {
       if (plan.nemesis_options.has(name)) continue;
       set_unless_given(family_options(plan, family), name, length);

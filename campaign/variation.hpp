@@ -1,6 +1,9 @@
 // Plans for live runs that differ in whatever the user has left open: faults and their timing,
 // workload, load, number of nodes, length, and the options for which the manifest gives ranges.
 //
+// Three of four runs are light: three nodes, few clients, a low rate and two groups of faults. They
+// cost a fraction of the others, and most bugs need no more.
+//
 // Faults hide one another, so a run has only one to three groups of them (Groce et al., "Swarm
 // Testing", ISSTA 2012). The groups take turns as the first, so each gets its share of a short
 // budget, and partitions and kills often join them. What a backend or a target supports is not
@@ -55,15 +58,25 @@ class PlanVariation {
   // set one. Otherwise later plans have that of set_speed, unless their workload checks timing.
   std::optional<int> fixed_speed() const;
   void set_speed(int speed) { speed_ = speed; }
+  // How long the cluster takes to get ready, and one node to start again, in real time.
+  void set_start_times(Duration start, Duration restart) {
+    start_time_ = start;
+    restart_time_ = restart;
+  }
+  bool is_slow_to_start() const;  // compared with the budget
+  // Membership changes have worked, so other faults may interrupt them, and they must complete.
+  void trust_membership() { trusts_membership_ = true; }
   bool has_group(std::string_view name) const;
 
   // These plans are complete.
   RunPlan smoke_test(std::uint64_t seed) const;  // short, without faults, with default options
-  // The same with slow syncs on all nodes, which shows whether the system syncs at all. Nothing if
-  // no plan would have a power failure.
+  // The same with slow syncs on all nodes, which shows whether the system syncs at all. It ends
+  // with a restart of one node. Nothing if no plan would have a power failure.
   std::optional<RunPlan> sync_test(std::uint64_t seed) const;
   // The smoke test with fast clocks, and with the briefest stalls if `has_stalls`.
   RunPlan speed_test(std::uint64_t seed, int speed, bool has_stalls) const;
+  // A node leaves and joins again, with no other fault. Nothing if no plan would change members.
+  std::optional<RunPlan> membership_test(std::uint64_t seed) const;
   RunPlan with_other_faults(std::uint64_t seed);
   RunPlan with_everything_varied(std::uint64_t seed);
 
@@ -80,10 +93,12 @@ class PlanVariation {
   std::vector<std::string> isolation_workloads() const;
   void set_workload(RunPlan& plan, const std::string& name) const;
   void set_clock_speed(RunPlan& plan) const;
-  void vary_size(RunPlan& plan, Random random) const;
+  void set_nodes(RunPlan& plan, int nodes) const;
+  void vary_size(RunPlan& plan, bool is_light, Random random) const;
   bool has_own_load() const;
-  void vary_load(RunPlan& plan, Random random) const;
+  void vary_load(RunPlan& plan, bool is_light, Random random) const;
   void vary_faults(RunPlan& plan, Random random);
+  void choose_pair(RunPlan& plan, Random random);
   void add_group(RunPlan& plan, const FaultGroup& group, Random& random) const;
   void vary_timing(RunPlan& plan, Random random) const;
 
@@ -97,6 +112,9 @@ class PlanVariation {
   std::map<std::string, std::string> left_out_;
   std::set<std::string> unsupported_;
   int speed_ = 1;
+  Duration start_time_{}, restart_time_{};
+  bool trusts_membership_ = false;
+  std::map<std::set<std::string>, int> pairs_;  // how many light runs had these two groups
   std::size_t plans_ = 0;
   std::size_t application_plans_ = 0;
   std::size_t turn_ = 0;  // the group that comes first in the next plan

@@ -11,6 +11,7 @@
 #include "checkers/built_in_checks.hpp"
 #include "checkers/strings.hpp"
 #include "experiment/evidence.hpp"
+#include "experiment/suspicion.hpp"
 #include "harness/faults/fault_catalog.hpp"
 #include "harness/run/service.hpp"
 #include "reports/story/crash_story.hpp"
@@ -90,6 +91,49 @@ void excuse_starvation(Verdict& verdict, const RunRecord& record) {
                      record.recovery->starvation));
 }
 
+std::string describe_pending(const PendingChange& pending, const RunRecord& record) {
+  const bool joins = pending.change == MemberChange::add;
+  const Duration waited = pending.has_precedent ? record.recovery->timeout : record.plan.settle;
+  return fmt::format("{} could not {} the cluster in the {} after the last fault was healed{}{}",
+                     pending.node, joins ? "join" : "leave", seconds(waited),
+                     pending.responses.empty() ? "" : ": ", fmt::join(pending.responses, "; "));
+}
+
+// Why a membership change that never ends may not be the system's bug; empty if it is.
+std::string doubt_about(const PendingChange& pending, const RunRecord& record) {
+  const char* const key =
+      pending.change == MemberChange::add ? "membership.add" : "membership.remove";
+  if (!pending.exit.empty()) {
+    return fmt::format("{} was not running, since it had ended with {}", pending.node,
+                       pending.exit);
+  }
+  if (!pending.has_precedent) return fmt::format("`{}` has never worked in this run", key);
+  const auto is_other_down = [&](const NodeRecord& node) {
+    return node.name != pending.node && !node.down_at_end.empty();
+  };
+  const auto damages_data = [](const FaultRecord& fault) {
+    const FaultDescription* const known = find_fault(fault.kind);
+    return known != nullptr && known->use == FaultUse::unpromised;
+  };
+  if (!record.recovered || std::ranges::any_of(record.nodes, is_other_down) ||
+      std::ranges::any_of(record.faults, damages_data)) {
+    return "the rest of the cluster is not known to have been healthy";
+  }
+  const std::string text = strings::lower_case(fmt::to_string(fmt::join(pending.responses, " ")));
+  if (strings::contains_any(text,
+                            {"in progress", "pending", "joining", "leaving", "catching up"})) {
+    return "";
+  }
+  // A command may also ask the wrong node, or stumble over what its last attempt has left behind.
+  const bool may_be_done = strings::contains_any(
+      text, {"already", "exist", "duplicate", "not found", "no such", "unknown", "member"});
+  if (!text.empty() && !pending.is_command && !may_be_done) return "";
+  return fmt::format(
+      "`{}` may be at fault: it must reach the leader, succeed if the change has already been "
+      "made, and otherwise print the system's response",
+      key);
+}
+
 Verdict verdict_on(const CrashList& failures, std::string_view checker, std::string procedure) {
   Verdict verdict;
   verdict.checker = checker;
@@ -156,8 +200,21 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
         fmt::format("{} was running, but responded to none of {} in the {}, while other nodes did",
                     node, counted(unserved.size(), "request"), waited));
   }
+  for (const std::string& node : recovery.refusing) {
+    std::vector<Operation> refused;
+    std::ranges::copy_if(operations, std::back_inserter(refused), [&](const Operation& operation) {
+      return operation.node == node && operation.invoke_time >= record.connected;
+    });
+    verdict.reasons.push_back(fmt::format(
+        "{} had served before the faults, like every node, but served none of {} in the {}: {}",
+        node, counted(refused.size(), "request"), waited,
+        fmt::join(frequent_errors(refused), "; ")));
+  }
   for (const std::string& node : recovery.without_updates) {
-    if (recovery.unserved_since || std::ranges::count(recovery.unresponsive, node) > 0) continue;
+    if (recovery.unserved_since || std::ranges::count(recovery.unresponsive, node) > 0 ||
+        std::ranges::count(recovery.refusing, node) > 0) {
+      continue;
+    }
     std::vector<Operation> before, unserved;
     for (const Operation& operation : operations) {
       if (operation.invoke_time < record.connected) {
@@ -179,6 +236,11 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
         fmt::format("{} had served {} earlier, but served none of {} in the {}: {}", node, what,
                     unserved.size(), waited, fmt::join(frequent_errors(unserved), "; ")));
   }
+  std::string membership_doubt;
+  if (verdict.reasons.empty() && !recovery.pending_changes.empty()) {
+    verdict.reasons.push_back(describe_pending(recovery.pending_changes.front(), record));
+    membership_doubt = doubt_about(recovery.pending_changes.front(), record);
+  }
   if (verdict.reasons.empty()) {
     const bool is_whole = std::ranges::all_of(
         record.nodes, [](const NodeRecord& node) { return node.down_at_end.empty(); });
@@ -189,8 +251,11 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
     return verdict;
   }
   verdict.validity = Validity::invalid;
+  if (!membership_doubt.empty()) {
+    excuse(verdict, {UnknownCause::no_recovery, "membership"}, membership_doubt);
+  }
   if (recovery.needs_operator && may_have_lost_quorum(record)) {
-    excuse(verdict, {UnknownCause::no_recovery},
+    excuse(verdict, {UnknownCause::no_recovery, awaits_operator},
            "the system may have lost its quorum, after which its manifest says that it needs an "
            "operator");
   }

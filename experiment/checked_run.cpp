@@ -15,6 +15,7 @@
 #include "experiment/evidence.hpp"
 #include "experiment/misplaced_data.hpp"
 #include "experiment/service_limits.hpp"
+#include "experiment/suspicion.hpp"
 #include "harness/run/service.hpp"
 #include "workloads/lua/scripted_checker.hpp"
 
@@ -244,7 +245,7 @@ void doubt_anomalies(const std::string& why, Judgement& judgement, UnknownCause 
     if (verdict.validity != Validity::invalid) continue;
     verdict.validity = Validity::unknown;
     verdict.reasons.insert(verdict.reasons.begin(), why);
-    verdict.why = {cause};
+    verdict.why = {cause, cause == UnknownCause::undecided ? possible_anomaly : ""};
     verdict.evidence = {};
   }
 }

@@ -12,6 +12,7 @@
 #include "checkers/built_in_checks.hpp"
 #include "checkers/invariants/shown.hpp"
 #include "experiment/stopped_service.hpp"
+#include "experiment/suspicion.hpp"
 #include "harness/faults/fault_catalog.hpp"
 #include "harness/generators/run_facts.hpp"
 #include "harness/run/service.hpp"
@@ -302,7 +303,7 @@ void doubt_malformed_values(std::span<const Operation> operations, const RunReco
   if (malformed.empty()) return;
   const Operation& first = *malformed.front();
   add_doubt(
-      verdict, {UnknownCause::undecided},
+      verdict, {UnknownCause::undecided, possible_anomaly},
       fmt::format("{} of the responses could not be checked, although the same requests had "
                   "worked before; the first, to a `{}` on {}, was a {}",
                   malformed.size(), first.f, first.node, printable(first.error.value_or(""), 200)));

@@ -62,7 +62,11 @@ std::string_view name_of(BrokenBank::Kind kind) {
 // Whether two findings of this check are different failures if their details differ. They are not
 // for most checks: one defect shows as a stale read in one run and as a lost write in a smaller
 // one.
-bool is_identified_by_detail(std::string_view check) {
+bool is_identified_by_detail(const Finding& finding) {
+  const std::string& check = finding.check;
+  if (check == checks::recovery) {
+    return finding.detail.starts_with(failed_start_name) && finding.detail != failed_start_name;
+  }
   return check == checks::invariants || check == checks::crashes || check == checks::assertions;
 }
 
@@ -102,12 +106,7 @@ std::vector<Finding> findings_of(const JudgedRun& run) {
       detail = transactions->anomalies.front().name;
     }
     if (verdict.checker == checks::recovery && run.record.recovery) {
-      const RecoveryRecord& recovery = *run.record.recovery;
-      detail = !recovery.failed_starts.empty()   ? "a node cannot start"
-               : !recovery.not_listening.empty() ? "a node refuses connections"
-               : !recovery.unresponsive.empty()  ? "a node does not respond"
-               : recovery.unserved_since         ? "no request is served"
-                                                 : "a node serves no updates";
+      detail = recovery_failure(*run.record.recovery);
     }
     // That nodes do not agree has one name, whether seen inside them or in final reads.
     const auto* broken = std::get_if<BrokenProperties>(&verdict.evidence);
@@ -134,7 +133,7 @@ std::optional<Finding> failure_of(std::span<const Finding> findings) {
   Finding failure = seen != findings.end() ? *seen
                     : is_invariant         ? findings.front()
                                            : findings.back();
-  if (!is_identified_by_detail(failure.check)) failure.detail.clear();
+  if (!is_identified_by_detail(failure)) failure.detail.clear();
   return failure;
 }
 

@@ -9,6 +9,7 @@
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "checkers/strings.hpp"
+#include "experiment/suspicion.hpp"
 #include "harness/stored_files.hpp"
 
 namespace faultrig {
@@ -98,7 +99,7 @@ void doubt_run_with_misplaced_data(const RunRecord& record, Judgement& judgement
     }
     verdict.validity = Validity::unknown;
     verdict.reasons.insert(verdict.reasons.begin(), why);
-    verdict.why = {UnknownCause::undecided, "data folder"};
+    verdict.why = {UnknownCause::undecided, is_invalid ? possible_anomaly : "data folder"};
     verdict.evidence = {};
   }
 }

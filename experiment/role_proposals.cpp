@@ -23,7 +23,7 @@ constexpr std::size_t max_example_length = 90;
 // loose pattern, and then goes into the proposal as it was logged.
 struct LineShape {
   struct Part {
-    std::string before, field, value;
+    std::string before, field, value;  // without a value, the part is only its text
   };
   std::vector<Part> parts;
 };
@@ -35,9 +35,11 @@ const std::string takes_role =
 const std::string applied_index = R"(\b[Aa]ppl(?:ied|y|ying)[A-Za-z_ ]{0,14}[ =:]+)";
 
 std::vector<LineShape> leader_shapes() {
-  return {{{{takes_role + R"((?:[Ll]eader|LEADER)\b\D{0,20}?)" + term_word, "term", R"(\d+)"}}},
-          {{{R"(\b(?:election won|[Ww]on (?:the )?election)\D{0,20}?)" + term_word, "term",
-             R"(\d+)"}}}};
+  return {
+      {{{takes_role + R"((?:[Ll]eader|LEADER)\b\D{0,20}?)" + term_word, "term", R"(\d+)"}}},
+      {{{R"(\b(?:election won|[Ww]on (?:the )?election)\D{0,20}?)" + term_word, "term", R"(\d+)"}}},
+      {{{R"(\b)" + term_word, "term", R"(\d+)"},
+        {R"([:,\] ]{1,3})" + takes_role + R"((?:[Ll]eader|LEADER)\b)", "role", ""}}}};
 }
 
 std::vector<LineShape> term_shapes() {
@@ -97,8 +99,8 @@ RoleProposal proposal_for(const std::vector<LineShape>& shapes,
         if (!words) continue;
         std::string pattern;
         for (const LineShape::Part& part : shape.parts) {
-          pattern += fmt::format("{}(?<{}>{})", generalized(words->string_or(part.field, "")),
-                                 part.field, part.value);
+          pattern += generalized(words->string_or(part.field, ""));
+          if (!part.value.empty()) pattern += fmt::format("(?<{}>{})", part.field, part.value);
         }
         alternatives.insert(std::move(pattern));
         if (example.empty()) example = line;

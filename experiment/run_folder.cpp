@@ -248,6 +248,14 @@ void RunResult::ignore(std::string_view check) {
   for (const Verdict& verdict : verdicts) validity = worst(validity, verdict.validity);
 }
 
+bool meets_expectation(const RunPlan& plan, const RunResult& result) {
+  const auto is_expected = [&](const Finding& finding) {
+    return finding.name() == plan.expected_finding || finding.check == plan.expected_finding;
+  };
+  return meets_guarantee(plan, result.validity, result.verdicts) &&
+         (plan.expected_finding.empty() || std::ranges::any_of(result.findings, is_expected));
+}
+
 RunResult result_of(const JudgedRun& run) {
   const RunRecord& record = run.record;
   RunResult result;

@@ -42,6 +42,9 @@ struct RunResult : VerdictSummary {
   void ignore(std::string_view check);
 };
 
+// Whether the run had the verdict, the checker and the finding that the plan's [expect] names.
+bool meets_expectation(const RunPlan& plan, const RunResult& result);
+
 RunResult result_of(const JudgedRun& run);
 // The result of a run that did not get as far as a verdict.
 RunResult unfinished_result(UnknownCause cause, std::string reason);

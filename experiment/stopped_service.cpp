@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 
+#include "experiment/suspicion.hpp"
 #include "harness/client.hpp"
 #include "harness/run/service.hpp"
 #include "reports/words.hpp"
@@ -51,7 +52,7 @@ void doubt_stopped_updates(std::span<const Operation> operations, const RunRecor
   const Duration silence = last_failure->invoke_time - last_success->invoke_time;
   if (silence < std::max<Duration>(record.plan.duration / 4, 2 * record.plan.timeout)) return;
   add_doubt(
-      verdict, {UnknownCause::undecided},
+      verdict, {UnknownCause::undecided, possible_anomaly},
       fmt::format(
           "updates stopped at {} without any fault: the {} after that failed, the last with {}",
           seconds(last_success->invoke_time), failures,
@@ -91,7 +92,7 @@ void doubt_stuck_locks(std::span<const Operation> operations, const RunRecord& r
       continue;
     }
     return add_doubt(
-        verdict, {UnknownCause::undecided},
+        verdict, {UnknownCause::undecided, possible_anomaly},
         fmt::format("lock {} stayed taken after its release at {}: {} acquires were declined, and "
                     "none succeeded",
                     printable(key.to_string()), seconds(lock.free_since), lock.refusals));

@@ -129,6 +129,9 @@ const Key& nemesis_options() {
                     "Whether a run is extended, or else unknown, until each family took effect."),
             boolean("keep_service", false,
                     "Whether faults with an `interval_ms` wait while clients are hardly served."),
+            boolean("membership_works", false,
+                    "Whether `[membership]` has worked in other runs, so that even the first "
+                    "change of this run must complete."),
             boolean("scripted", false, "Disables random faults even if the script is empty.")},
            trigger_keys()}));
   return key;

@@ -198,9 +198,14 @@ std::vector<int> StruckMembers::tend(std::vector<FaultRecord>& records) {
     changed.push_back(cause.id);
   }
   for (const auto& [node, what] : told_) {
-    if (what != MemberChange::add || presence_.is_held_down(node)) continue;
-    if (presence_.with_failing_disk.contains(node) || !cluster_.members().may_start_joining(node))
+    if (presence_.is_held_down(node) || presence_.with_failing_disk.contains(node)) continue;
+    if (what == MemberChange::remove) {
+      // A fault has killed it, and many systems need a node's own help to remove it.
+      const bool is_live = !traits_of(cluster_.backend()).is_simulated;
+      if (is_live && cluster_.status(node).state == NodeState::stopped) cluster_.start(node);
       continue;
+    }
+    if (!cluster_.members().may_start_joining(node)) continue;
     if (is_down(node)) cluster_.start(node);
     started_early_.insert(node);
   }

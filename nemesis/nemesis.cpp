@@ -3,11 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 
 #include "nemesis/injector.hpp"
 #include "nemesis/long_faults.hpp"
 #include "nemesis/members.hpp"
 #include "nemesis/orders.hpp"
+#include "nemesis/processes.hpp"
 #include "nemesis/script.hpp"
 
 namespace faultrig {
@@ -94,6 +96,7 @@ Nemesis make_nemesis(const FaultChoice& faults, std::uint64_t seed, Cluster& clu
 
 std::vector<std::string> warnings_of(const Nemesis& nemesis) {
   std::vector<std::string> warnings = failed_actions(nemesis.injector->records());
+  std::ranges::move(ignored_sigterms(nemesis.injector->records()), std::back_inserter(warnings));
   for (const std::string& name : nemesis.triggers->names()) {
     const Trigger trigger{name};
     if (nemesis.triggers->firings(trigger).has_started_fault) continue;

@@ -11,6 +11,9 @@
 namespace faultrig {
 namespace {
 
+constexpr const char* outlived_sigterm =
+    "still running after SIGTERM when the fault ended, so it was killed";
+
 // The next one last. Nodes that are named are restarted in the order of their names in the plan.
 std::vector<std::string> restart_order(const std::vector<std::string>& words,
                                        std::vector<std::string> nodes, Random& random) {
@@ -151,7 +154,33 @@ std::string StruckProcesses::finish_stop(const std::string& node) {
   still_.erase(node);
   if (status.state == NodeState::exited) return fmt::format("stopped by SIGTERM ({})", status.how);
   if (status.state == NodeState::stopped) return "killed by another fault after SIGTERM";
-  return "still running after SIGTERM when the fault ended, so it was killed";
+  return outlived_sigterm;
+}
+
+std::vector<std::string> ignored_sigterms(const std::vector<FaultRecord>& records) {
+  constexpr std::chrono::seconds max_shutdown_time{5};
+  std::map<std::string, std::chrono::seconds> longest;  // by node
+  for (const FaultRecord& stop : records) {
+    const auto length =
+        std::chrono::round<std::chrono::seconds>(stop.ended.value_or(stop.started) - stop.started);
+    for (const FaultEvidence& evidence : stop.evidence) {
+      const auto pauses_it = [&](const FaultRecord& other) {
+        return other.kind.starts_with("pause") && other.started < stop.ended &&
+               other.ended > stop.started && std::ranges::count(other.targets, evidence.target) > 0;
+      };
+      if (evidence.what == outlived_sigterm && length >= max_shutdown_time &&
+          std::ranges::none_of(records, pauses_it)) {
+        longest[evidence.target] = std::max(longest[evidence.target], length);
+      }
+    }
+  }
+  std::vector<std::string> warnings;
+  warnings.reserve(longest.size());
+  for (const auto& [node, length] : longest) {
+    warnings.push_back(fmt::format("{} was still running {} s after SIGTERM, and had to be killed",
+                                   node, length.count()));
+  }
+  return warnings;
 }
 
 std::vector<int> StruckProcesses::tend(std::vector<FaultRecord>& records) {

@@ -91,4 +91,7 @@ class StruckProcesses final : public Subject {
   DamagedMinority damaged_;
 };
 
+// One warning for each node that outlived a SIGTERM by several seconds.
+std::vector<std::string> ignored_sigterms(const std::vector<FaultRecord>& records);
+
 }  // namespace faultrig

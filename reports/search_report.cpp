@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <iterator>
 #include <span>
 #include <utility>
 
@@ -36,8 +37,42 @@ std::string describe_frequency(const SearchFinding& finding, const LiveSearchRep
       finding.attempts == 0 ? "its plan was not run again"
                             : fmt::format("its plan reproduced it in {} of {}", finding.reproduced,
                                           counted(finding.attempts, "attempt"));
-  return fmt::format("in {} of {}; {}", finding.runs,
-                     counted(report.valid + report.invalid + report.unknown, "run"), plan);
+  const std::string stopped =
+      finding.stopped_runs == 0
+          ? ""
+          : fmt::format("; {} more had its symptom and did not wait", finding.stopped_runs);
+  return fmt::format("in {} of {}{}; {}", finding.runs,
+                     counted(report.valid + report.invalid + report.unknown, "run"), stopped, plan);
+}
+
+// "52% load and faults, 31% shrinking, ..."; empty if no time was measured.
+std::string describe_times(const LiveSearchReport& report) {
+  Duration total{};
+  std::multimap<Duration, std::string, std::greater<>> longest_first;
+  for (const auto& [purpose, time] : report.times) {
+    total += time;
+    if (time > Duration{}) longest_first.emplace(time, purpose);
+  }
+  std::vector<std::string> shares;
+  shares.reserve(longest_first.size());
+  for (const auto& [time, purpose] : longest_first) {
+    const double share = std::chrono::duration<double>(time) / total;
+    shares.push_back(fmt::format("{:.0f}% {}", 100 * share, purpose));
+  }
+  return fmt::to_string(fmt::join(shares, ", "));
+}
+
+std::vector<SearchNote> unresolved_notes(const LiveSearchReport& report) {
+  std::vector<SearchNote> notes = report.unfinished;
+  for (SearchNote& note : notes) note.text += "; stopped before the full wait had passed";
+  std::ranges::copy_if(report.unknowns, std::back_inserter(notes), &SearchNote::is_suspicious);
+  return notes;
+}
+
+std::vector<SearchNote> other_unknowns(const LiveSearchReport& report) {
+  std::vector<SearchNote> notes = report.unknowns;
+  std::erase_if(notes, [](const SearchNote& note) { return note.is_suspicious; });
+  return notes;
 }
 
 std::vector<const SearchFinding*> findings_under(const std::string& cause,
@@ -162,8 +197,7 @@ std::string unconfirmed_section(const LiveSearchReport& report, const std::strin
 }
 
 std::string note_rows(const char* title, const std::vector<SearchNote>& notes,
-                      std::size_t max_rows = 4) {
-  constexpr std::size_t max_length = 200;
+                      std::size_t max_rows = 4, std::size_t max_length = 200) {
   std::string text;
   for (const SearchNote& note : std::span(notes).first(std::min(notes.size(), max_rows))) {
     text += search_row(std::exchange(title, ""), fmt::format("{}: {}", counted(note.runs, "run"),
@@ -215,6 +249,15 @@ Value text_values(const std::vector<std::string>& texts) {
   return Value(Value::List(texts.begin(), texts.end()));
 }
 
+Value note_values(const std::vector<SearchNote>& notes, const char* text_field) {
+  Value::List values;
+  for (const SearchNote& note : notes) {
+    values.push_back(
+        Value::map({{text_field, note.text}, {"runs", note.runs}, {"folder", note.folder}}));
+  }
+  return Value(std::move(values));
+}
+
 }  // namespace
 
 std::string search_counts(const LiveSearchReport& report) {
@@ -242,9 +285,13 @@ std::string search_text(const LiveSearchReport& report) {
     text += fmt::format("  {:<11}{}\n", "reproduce", visible_line(finding->command));
   }
   text += unconfirmed_rows(report) + "\n";
+  text += note_rows("unresolved", unresolved_notes(report), 10, 500);
   if (!report.clocks.empty()) text += search_row("clocks", shown(report.clocks, 400));
-  text += traceback_rows(report.tracebacks);
-  text += note_rows("warnings", report.warnings) + note_rows("unknown", report.unknowns);
+  if (const std::string times = describe_times(report); !times.empty()) {
+    text += search_row("time", times);
+  }
+  text += traceback_rows(report.tracebacks) + note_rows("log errors", report.error_lines);
+  text += note_rows("warnings", report.warnings) + note_rows("unknown", other_unknowns(report));
   const char* title = "not tried";
   for (const auto& [reason, names] : report.not_exercised) {
     text += search_row(std::exchange(title, ""), fmt::format("{}: {}", listed(names), reason));
@@ -253,9 +300,14 @@ std::string search_text(const LiveSearchReport& report) {
 }
 
 std::string search_page(const LiveSearchReport& report, const std::string& link_prefix) {
-  std::string body = finding_sections(report, link_prefix) +
-                     unconfirmed_section(report, link_prefix) +
-                     traceback_sections(report, link_prefix);
+  std::string body =
+      finding_sections(report, link_prefix) + unconfirmed_section(report, link_prefix) +
+      note_section("Unresolved", unresolved_notes(report), link_prefix) +
+      traceback_sections(report, link_prefix) +
+      note_section("Errors that were logged only under faults", report.error_lines, link_prefix);
+  if (const std::string times = describe_times(report); !times.empty()) {
+    body += fmt::format("<h2>Where the time went</h2>\n<p>{}.</p>\n", times);
+  }
   if (!report.clocks.empty()) {
     body += fmt::format("<h2>Clocks</h2>\n<p>{}.</p>\n",
                         markup_with_code(shown(capital(report.clocks), 400)));
@@ -266,7 +318,7 @@ std::string search_page(const LiveSearchReport& report, const std::string& link_
                         markup_with_code(reason));
   }
   body += note_section("Warnings", report.warnings, link_prefix);
-  body += note_section("Runs without a verdict", report.unknowns, link_prefix);
+  body += note_section("Runs without a verdict", other_unknowns(report), link_prefix);
   body +=
       "<h2>Faults</h2>\n<div class='scroll'><table><tr><th>kind</th><th>injected</th>"
       "<th>took effect</th></tr>\n";
@@ -293,6 +345,7 @@ std::string search_json(const LiveSearchReport& report) {
                                    {"attempts", finding.attempts},
                                    {"reproduced", finding.reproduced},
                                    {"command", finding.command},
+                                   {"stopped_runs", finding.stopped_runs},
                                    {"listed_under", finding.cause}}));
   }
   Value::List unconfirmed;
@@ -311,10 +364,9 @@ std::string search_json(const LiveSearchReport& report) {
                                      {"programming_error", traceback.is_programming_error},
                                      {"folder", traceback.folder}}));
   }
-  Value::List unknowns;
-  for (const SearchNote& note : report.unknowns) {
-    unknowns.push_back(
-        Value::map({{"reason", note.text}, {"runs", note.runs}, {"folder", note.folder}}));
+  Value::Map times;
+  for (const auto& [purpose, time] : report.times) {
+    times.emplace_back(purpose, time / std::chrono::milliseconds(1));
   }
   Value::Map not_exercised;
   for (const auto* by_reason : {&report.not_exercised, &report.unsupported}) {
@@ -331,7 +383,10 @@ std::string search_json(const LiveSearchReport& report) {
                              {"clocks", report.clocks},
                              {"findings", Value(std::move(findings))},
                              {"unconfirmed", Value(std::move(unconfirmed))},
-                             {"unknown_causes", Value(std::move(unknowns))},
+                             {"unknown_causes", note_values(report.unknowns, "reason")},
+                             {"unresolved", note_values(unresolved_notes(report), "reason")},
+                             {"error_lines", note_values(report.error_lines, "line")},
+                             {"time_ms", Value(std::move(times))},
                              {"tracebacks", Value(std::move(tracebacks))},
                              {"not_exercised", Value(std::move(not_exercised))}})) +
          "\n";

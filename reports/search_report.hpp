@@ -27,8 +27,9 @@ struct SearchFinding {
   std::uint64_t attempts = 0, reproduced = 0;
   std::string cause = {};  // the name of the finding that it is listed under; may be empty
   std::optional<Time> failed_at = {};
-  Time length{};                 // until the end of the main phase
-  std::string explanation = {};  // from the run's report, with the log lines that it quotes
+  Time length{};                   // until the end of the main phase
+  std::string explanation = {};    // from the run's report, with the log lines that it quotes
+  std::uint64_t stopped_runs = 0;  // which had its symptom, and did not get the full wait
 };
 
 // A failure that faultrig's fast clocks or trapped system calls may have caused.
@@ -42,8 +43,9 @@ struct SearchUnconfirmed {
 // Runs that have one warning, or one cause for their lack of a verdict.
 struct SearchNote {
   std::uint64_t runs = 0;
-  std::string text;    // of the first
-  std::string folder;  // of the first, relative to LiveSearchReport::folder; may be empty
+  std::string text;            // of the first
+  std::string folder;          // of the first, relative to LiveSearchReport::folder; may be empty
+  bool is_suspicious = false;  // these unknown runs may have shown a bug
 };
 
 // One distinct traceback of a node that kept running. The texts are those of its first occurrence.
@@ -76,6 +78,10 @@ struct LiveSearchReport {
   std::uint64_t attempts = 0;  // runs that were made to reproduce and shrink findings
   std::string clocks = {};     // how fast they ran, and why; may be empty
   std::vector<SearchUnconfirmed> unconfirmed = {};
+  // Runs that were stopped while they waited for the system, by a symptom that is not a finding.
+  std::vector<SearchNote> unfinished = {};
+  std::vector<SearchNote> error_lines = {};  // that no run without faults has; ranked as tracebacks
+  std::map<std::string, Duration> times = {};  // of all runs together, by what they were spent on
 };
 
 // "41 runs: 30 valid, 8 invalid, 3 unknown; 2 distinct findings".

@@ -51,6 +51,8 @@ struct RunRequest {
   // Once a run in a child process has had its planned duration, it ends early only if this is
   // requested too. It may be waiting for a system that will never recover.
   std::optional<Cancellation> overtime = {};
+  // A run in a child process is cancelled as soon as this returns true for RunRecord::symptom.
+  std::function<bool(const std::string&)> is_known_symptom = {};
 };
 
 // One run that has ended.
@@ -64,6 +66,8 @@ struct Trial {
   std::vector<std::string> request_log = {};  // all that its VM was asked; see SharedPast
   std::any backend_state = {};                // for Runner::keep
   std::vector<Finding> unconfirmed = {};      // taken from the result; see campaign/controls.hpp
+  bool had_known_symptom = false;             // and was cancelled for that
+  Duration elapsed{};                         // in real time; only known for a child process
 };
 
 class Runner {

@@ -91,15 +91,22 @@ class SubprocessRunner final : public Runner {
       ++running_;
     }
     constexpr std::chrono::milliseconds poll_interval{50};
-    const std::chrono::nanoseconds due = machine_time() + plan.duration / clock_speed(plan);
+    const std::chrono::nanoseconds began = machine_time();
+    const std::chrono::nanoseconds due = began + plan.duration / clock_speed(plan);
     std::optional<ChildProcesses::Ended> ended;
     while (!(ended = child.wait(poll_interval))) {
-      if (trial.was_cancelled || !cancellation.is_requested()) continue;
-      if (request.overtime && machine_time() > due && !request.overtime->is_requested()) continue;
+      if (trial.was_cancelled) continue;
+      const bool is_late = machine_time() > due;
+      trial.had_known_symptom = is_late && request.is_known_symptom &&
+                                request.is_known_symptom(current_symptom(folder->path));
+      const bool may_continue = !cancellation.is_requested() ||
+                                (request.overtime && is_late && !request.overtime->is_requested());
+      if (may_continue && !trial.had_known_symptom) continue;
       trial.was_cancelled = true;
       child.ask_all_to_end();  // it heals its faults first
     }
     --running_;
+    trial.elapsed = machine_time() - began;
     read_result(trial, folder->path, ended->exit_code);
     return trial;
   }
@@ -145,6 +152,12 @@ class SubprocessRunner final : public Runner {
     std::vector<std::string> command = command_for_plan(file);
     command.emplace_back("--no-controls");
     start_run(child, 0, std::move(command), *plan.seed, folder);
+  }
+
+  static std::string current_symptom(const fs::path& folder) {
+    const fs::path run = latest_run(folder);
+    std::uint64_t read = 0;
+    return run.empty() ? "" : read_from(run / symptom_file, read);
   }
 
   static void read_result(Trial& trial, const fs::path& folder, int exit_code) {

@@ -128,6 +128,12 @@ void apply_setting(RunPlan& plan, const std::string& setting) {
   }
   const std::string table = setting.substr(0, dot);
   const std::string_view text = std::string_view(setting).substr(equals + 1);
+  if (setting.starts_with("expect.finding=")) {
+    plan.expected_verdict = "invalid";
+    plan.expected_checker.clear();
+    plan.expected_finding = text;
+    return;
+  }
   Value value = setting_value(text);
   // As a number, 12.10 would become 12.1.
   if (setting.starts_with("target.version=") && value.kind() == Value::Kind::real) value = text;
@@ -172,6 +178,7 @@ void leave_out_bugs(RunPlan& plan) {
   plan.bugs.clear();
   plan.expected_verdict.clear();
   plan.expected_checker.clear();
+  plan.expected_finding.clear();
 }
 
 void apply_flags(RunPlan& plan, const RunFlags& flags) {

@@ -186,6 +186,16 @@ bool is_runtime_frame(std::string_view frame) {
   return std::ranges::any_of(prefixes, [&](auto prefix) { return frame.starts_with(prefix); });
 }
 
+// Whether these innermost frames are those of a program's own handler for fatal signals.
+bool is_signal_handler(const std::vector<std::string>& frames) {
+  const auto handles = [](const std::string& frame) {
+    return contains_any(strings::replace_all(strings::lower_case(frame), "_", ""),
+                        {"stacktrace", "backtrace", "sigsegv", "signalhandler", "sighandler",
+                         "fatalsignal", "crashhandler"});
+  };
+  return std::ranges::any_of(frames, handles) && !frames.back().starts_with("main+");
+}
+
 }  // namespace
 
 std::string demangled(std::string_view frame) {
@@ -324,6 +334,10 @@ void CrashScanner::open(Runtime runtime, Severity severity, std::string_view mes
 
 void CrashScanner::add_frame(std::string_view frame) {
   std::vector<std::string>& stack = reports_.back().stack;
+  // The kernel calls a handler through a nameless frame of the C library. The crash is below that.
+  const bool may_be_trampoline =
+      frame.starts_with("libc.so.6+") || frame.starts_with("libpthread.so.0+");
+  if (may_be_trampoline && is_signal_handler(stack)) return stack.clear();
   // The way from assert() or `throw` to the signal is the same in every program.
   if (stack.empty() && contains_any(frame, {"libc.so.6", "libstdc++.so.6"})) return;
   if (is_cpp_library_frame(frame)) return;

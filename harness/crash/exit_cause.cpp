@@ -290,7 +290,8 @@ std::vector<std::string> ProcessLog::last_lines(std::size_t count) const {
   // The reason for an exit often comes before a summary or a farewell.
   const auto window = recent_.end() - std::min<std::ptrdiff_t>(error_window, std::ssize(recent_));
   const auto error = std::find_if(window, recent_.end(), [](const Line& line) {
-    return contains_any(line.text, {"rror", "ERROR", "atal", "FATAL", "PANIC", "annot", "ailed"});
+    return contains_any(line.text, {"rror", "ERROR", "atal", "FATAL", "PANIC", "annot", "ailed"}) &&
+           !contains_any(line.text, {"WARN", "Warning"});
   });
   if (error != recent_.end() &&
       std::ranges::count(lines, shown(error->text, max_frame_length)) == 0) {

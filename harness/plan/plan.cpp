@@ -124,6 +124,13 @@ void read_expect(const DeclaredOptions& expect, RunPlan& plan) {
   }
   plan.expected_checker = expect.text("checker", "");
   if (plan.expected_checker == "check_history") plan.expected_checker = "judge";  // as it is stored
+  plan.expected_finding = expect.text("finding", "");
+  if (!plan.expected_finding.empty()) {
+    if (plan.expected_verdict == "valid") {
+      throw expect.error("finding", "a valid run has no finding", "remove `expect.verdict`");
+    }
+    plan.expected_verdict = "invalid";
+  }
   read_fields(expect, plan);
 }
 
@@ -179,6 +186,7 @@ PlanTable expect_table(const RunPlan& plan) {
   Options expect("", "expect");
   expect.set("verdict", plan.expected_verdict);
   expect.set("checker", plan.expected_checker);
+  if (!plan.expected_finding.empty()) expect.set("finding", plan.expected_finding);
   write_fields(plan, expect);
   return table_of("expect", expect);
 }

@@ -54,11 +54,13 @@ struct RunPlan : PlanValues {
   // What a plan that ships with a planted bug promises to find.
   std::string expected_verdict;  // "valid", "invalid" or empty
   std::string expected_checker;
+  std::string expected_finding;  // the name of a finding, or of its checker
 
   // For a plan that is derived from this one, and makes a single run.
   void clear_expectation() {
     expected_verdict.clear();
     expected_checker.clear();
+    expected_finding.clear();
     expected_attempts = 1;
   }
   bool is_given(PlanMember member) const { return std::ranges::count(given, member) > 0; }

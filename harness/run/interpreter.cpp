@@ -144,6 +144,7 @@ void Interpreter::complete(WorkerId id, const Completion& completion, Time now,
   }
   Invocation ended = std::move(*slot.in_flight);
   slot.in_flight.reset();
+  has_leader_hint_ = !leader.empty() && leader != ended.node;
   --in_flight_;
   if (completion.outcome == Outcome::info && id != nemesis_worker) replace_process(id);
   if (id != nemesis_worker) rest_if_refused(slot, completion, now);

@@ -122,6 +122,9 @@ class Interpreter {
   // How far the driver has fallen behind the request rate of the facts, if they have one.
   Duration delay() const { return delay_ ? delay_->total() : Duration{}; }
 
+  // Whether the latest completion named another node as the leader.
+  bool has_leader_hint() const { return has_leader_hint_; }
+
   const std::vector<std::string>& nodes() const { return options_.nodes; }
   int in_flight() const;
 
@@ -166,7 +169,8 @@ class Interpreter {
   std::optional<RunFacts> facts_;
   const ClientCodec* codec_ = nullptr;  // tells updates from the rest
   bool has_updates_ = false;            // one has succeeded since
-  std::vector<std::string> turns_;      // nodes that all workers ask in turn
+  bool has_leader_hint_ = false;
+  std::vector<std::string> turns_;  // nodes that all workers ask in turn
   std::set<std::string> left_out_;
   std::optional<LeaderRouting> routing_;
   std::optional<SendDelay> delay_;

@@ -19,6 +19,22 @@ Duration recovery_timeout(const FailurePolicy& policy, const RunPlan& plan) {
   return fast + std::max<Duration>({std::chrono::minutes(1), plan.settle, plan.ready});
 }
 
+std::string recovery_failure(const RecoveryRecord& recovery) {
+  if (!recovery.failed_starts.empty()) {
+    const std::string& cause = recovery.failed_starts.front().cause;
+    return fmt::format("{}{}{}", failed_start_name, cause.empty() ? "" : ": ", cause);
+  }
+  if (!recovery.pending_changes.empty()) {
+    const bool joins = recovery.pending_changes.front().change == MemberChange::add;
+    return joins ? "a node cannot join" : "a node cannot leave";
+  }
+  if (!recovery.not_listening.empty()) return "a node refuses connections";
+  if (!recovery.unresponsive.empty()) return "a node does not respond";
+  if (recovery.unserved_since) return "no request is served";
+  if (!recovery.refusing.empty()) return "a node refuses requests";
+  return std::string(recovery.without_updates.empty() ? "" : no_updates_name);
+}
+
 bool shows_service(const Event& event) {
   if (event.type != EventType::fail) return event.type == EventType::ok;
   if (!event.error) return true;

@@ -5,13 +5,51 @@
 #include "harness/run/service.hpp"
 
 namespace faultrig {
+namespace {
 
-void Responsiveness::see(const Event& event) {
+// Such an error is about the client, its rate or its request, and shows that the node is working.
+bool is_about_client(std::string_view error) {
+  return http_status_in(error) / 100 == 3 || http_status_in(error) / 100 == 4 ||
+         is_unreadable_response(error);
+}
+
+}  // namespace
+
+void Responsiveness::see(const Event& event, bool names_leader, bool is_before_faults) {
   if (event.type == EventType::invoke || event.node.empty()) return;
   const std::string_view error = event.error ? *event.error : std::string_view();
   const auto failure = transport_failure_of(error);
-  if (failure == TransportFailure::timed_out) nodes_[event.node].timeout = event.time;
-  if (!failure && error_word(error) != cut_off_word) nodes_[event.node].response = event.time;
+  if (error_word(error) == cut_off_word) return;
+  LastOutcomes& last = nodes_[event.node];
+  if (!failure) last.response = event.time;
+  if (names_leader) last.leader_hint = event.time;
+  if (is_before_faults && (names_leader || event.type == EventType::ok)) {
+    last.served_before_faults = true;
+  }
+  const bool is_served = shows_service(event) && !says_unavailable(error);
+  (is_served ? success_ : failure_) = event.time;
+  if (failure == TransportFailure::timed_out) {
+    last.timeout = event.time;
+  } else {
+    (is_served || names_leader || is_about_client(error) ? last.service : last.refusal) =
+        event.time;
+  }
+}
+
+std::vector<NodeName> Responsiveness::refusing_since(Time since,
+                                                     const std::vector<NodeName>& all) const {
+  if (success_ < since) return {};
+  std::vector<NodeName> refusing;
+  for (const NodeName& node : all) {
+    const auto last = nodes_.find(node);
+    if (last == nodes_.end() || !last->second.served_before_faults) return {};
+    if (last->second.refusal >= since && last->second.service < since) refusing.push_back(node);
+  }
+  return refusing;
+}
+
+bool Responsiveness::has_named_leader_since(Time since, const NodeName& node) const {
+  return nodes_.contains(node) && nodes_.at(node).leader_hint >= since;
 }
 
 std::vector<NodeName> Responsiveness::silent_since(Time since) const {
@@ -36,6 +74,7 @@ void take_stacks_if_stuck(RunParts& parts, RunRecord& record) {
     stuck.insert(stuck.end(), recovery->unresponsive.begin(), recovery->unresponsive.end());
     stuck.insert(stuck.end(), recovery->not_listening.begin(), recovery->not_listening.end());
     stuck.insert(stuck.end(), recovery->without_updates.begin(), recovery->without_updates.end());
+    stuck.insert(stuck.end(), recovery->refusing.begin(), recovery->refusing.end());
     serves_nobody = serves_nobody || recovery->unserved_since;
   }
   // The nodes outside the healed majority were down or cut off then, so their stacks say nothing.

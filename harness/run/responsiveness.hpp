@@ -11,22 +11,32 @@
 namespace faultrig {
 
 // Finds nodes that have stopped responding. A deadlocked follower keeps its port open while the
-// others serve the clients, so only its timeouts give it away. A refusal counts as a response.
+// others serve the clients, so only its timeouts give it away. A node that has lost its cluster
+// still responds, but only with refusals.
 //
 // Cost: a lookup for each completed operation.
 
 class Responsiveness {
  public:
-  void see(const Event& event);
+  void see(const Event& event, bool names_leader = false, bool is_before_faults = false);
   // The nodes that responded before `since`, and at which requests have only timed out from then
   // on. There are none unless two others still respond, because in some systems only the leader
   // does.
   std::vector<NodeName> silent_since(Time since) const;
+  // The nodes that have refused requests from `since` on and served none, while another has. There
+  // are none unless each of `all` served before the first fault. Naming the leader is serving.
+  std::vector<NodeName> refusing_since(Time since, const std::vector<NodeName>& all) const;
+  // Whether requests have failed from `since` on, and none has succeeded.
+  bool has_only_failed_since(Time since) const { return failure_ >= since && success_ < since; }
+  bool has_named_leader_since(Time since, const NodeName& node) const;
 
  private:
   struct LastOutcomes {
     Time response = Time::min(), timeout = Time::min();
+    Time service = Time::min(), refusal = Time::min(), leader_hint = Time::min();
+    bool served_before_faults = false;
   };
+  Time success_ = Time::min(), failure_ = Time::min();  // the last, on any node
   std::map<NodeName, LastOutcomes> nodes_;
 };
 

@@ -11,6 +11,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "checkers/built_in_checks.hpp"
 #include "harness/generators/combinators.hpp"
 #include "harness/generators/run_facts.hpp"
 #include "harness/plan/clock_speed.hpp"
@@ -36,6 +37,9 @@ constexpr Duration shortest_extra = milliseconds(5'000), longest_extra = millise
 // Replicas often repair each other once a minute.
 constexpr Duration max_gossip_interval = std::chrono::seconds(75);
 constexpr Duration max_fast_silence = std::chrono::seconds(5);
+// A system that has not recovered this long after healing has a symptom.
+constexpr Duration brief_wait = std::chrono::seconds(10);
+constexpr Duration symptom_interval = std::chrono::seconds(1);
 constexpr int most_settles = 4;  // where clients are served and nodes go on changing
 
 class RunInProgress {
@@ -118,7 +122,10 @@ class RunInProgress {
     GeneratorPtr (*const pause)(Duration) = &sleep;
     Interpreter idle(pause(length), {1, parts_.cluster.nodes(), false}, Random(0),
                      [](const Event&) {});
-    parts_.driver.drive(idle, parts_.codec, injector_, [&] { return watch_.look(nullptr); });
+    parts_.driver.drive(idle, parts_.codec, injector_, [&] {
+      attempt([&] { publish_symptom(); });
+      return watch_.look(nullptr);
+    });
     return watch_.stopped().empty();
   }
 
@@ -164,7 +171,9 @@ class RunInProgress {
     if (parts_.setup != nullptr) parts_.setup->see(event, !injector_.records().empty());
     history_->write(event);
     if (progress_) progress_->see(event);
-    if (!parts_.is_simulated) responsiveness_.see(event);
+    if (!parts_.is_simulated) {
+      responsiveness_.see(event, interpreter_->has_leader_hint(), injector_.records().empty());
+    }
     if (parts_.resumed_load != nullptr) {
       using enum UpdateRecovery::Period;
       const auto earlier = injector_.records().empty() ? before_faults : under_faults;
@@ -225,6 +234,7 @@ class RunInProgress {
       unasked.insert(parts_.liars.begin(), parts_.liars.end());
       interpreter_->leave_out(unasked);
       attempt([&] { check_setup(); });
+      if (record_.healed) attempt([&] { publish_symptom(); });
       return (watch_.*look)(&*history_);
     };
     const auto cut_off = [&](std::string_view why) {
@@ -249,7 +259,7 @@ class RunInProgress {
     }
     // A majority is one of members: those that left are back before it is counted.
     if (!injector_.unsettled().empty()) injector_.heal(now());
-    if (!await_members(now() + plan_.progress)) return;
+    if (!await_members(now() + plan_.progress)) return warn_of_missing_members();
     const std::vector<NodeName> core = draw_core(parts_.cluster, *plan_.seed);
     injector_.heal_within(core, now());
     cut_off_all_but(core, parts_.cluster);
@@ -270,13 +280,46 @@ class RunInProgress {
     if (are_few) interpreter_->ask_in_turn({});
   }
 
-  // False when somebody is not back by then, which is told, and when the run is to stop.
+  // False when somebody is not back by then, and when the run is to stop.
   bool await_members(Time deadline) {
     while (!injector_.unsettled().empty()) {
-      if (now() >= deadline) record_.warnings.push_back(injector_.unsettled());
       if (now() >= deadline || !wait(between_probes)) return false;
     }
     return true;
+  }
+
+  std::vector<PendingChange> pending_changes() const {
+    std::vector<PendingChange> changes = parts_.supervisor->pending_changes();
+    if (plan_.nemesis_options.boolean("membership_works", false)) {
+      for (PendingChange& change : changes) change.has_precedent = true;
+    }
+    return changes;
+  }
+
+  // A change that is known to work gets the whole recovery timeout, and after a disk error the
+  // nodes get a restart. False if some node is still missing, or if the run is to stop.
+  bool await_members_after_healing() {
+    const auto is_overdue = [this] {
+      return record_.recovery && watch_.stopped().empty() &&
+             std::ranges::any_of(pending_changes(), &PendingChange::has_precedent);
+    };
+    const Time began = now();
+    if (await_members(began + plan_.settle)) return true;
+    // Each of several changes gets that time.
+    for (Time since = began; is_overdue(); since = now()) {
+      const std::size_t completed = parts_.supervisor->completed_changes();
+      if (await_members(since + record_.recovery->timeout)) return true;
+      const bool has_advanced = parts_.supervisor->completed_changes() > completed;
+      if (has_advanced || !watch_.stopped().empty()) continue;
+      if (!parts_.supervisor->restart_after_disk_errors()) break;
+    }
+    if (record_.recovery) changes_at_timeout_ = parts_.supervisor->completed_changes();
+    warn_of_missing_members();
+    return false;
+  }
+
+  void warn_of_missing_members() {
+    if (watch_.stopped().empty()) record_.warnings.push_back(injector_.unsettled());
   }
 
   // A workload without final reads still has questions.
@@ -450,13 +493,17 @@ class RunInProgress {
     // Unless every node accepts updates, as when followers forward them, any one may be the leader.
     const bool needs_one_node = is_replicated && !updates_.have_all_served(nodes_with_clients());
     const auto unserved = [&] {
-      return needs_one_node && updates_.has_recovered() ? std::vector<NodeName>()
-                                                        : updates_.awaited();
+      std::vector<NodeName> nodes = updates_.awaited();
+      std::erase_if(nodes, [&](const NodeName& node) {
+        return updates_.has_recovered() &&
+               (needs_one_node || responsiveness_.has_named_leader_since(*record_.connected, node));
+      });
+      return nodes;
     };
     const Time deadline = (is_replicated ? now() : *record_.connected) + record_.recovery->timeout;
     bool is_asking = true;
     for (bool is_last = false; !is_last && is_asking && !unserved().empty();) {
-      const std::vector<NodeName> awaited = unserved();
+      const std::vector<NodeName> awaited = awaited_for_updates_ = unserved();
       watch_.begin_phase(RunPhase::recovery, deadline);
       is_last = now() >= deadline;
       const std::int64_t before = completed();
@@ -469,6 +516,7 @@ class RunInProgress {
       is_asking = completed() > before && is_able_to_serve();
     }
     if (is_asking) record_.recovery->without_updates = unserved();
+    awaited_for_updates_.clear();
     if (!is_replicated) served_after_healing_ = false;  // reads have to show that they work too
   }
 
@@ -524,20 +572,82 @@ class RunInProgress {
   void await_responses() {
     if (!record_.recovery || !record_.recovered || !record_.connected) return;
     if (parts_.supervisor->has_corrupted_data()) return;
-    const auto silent = [this] { return responsiveness_.silent_since(*record_.connected); };
+    record_.recovery->unresponsive =
+        ask_until_none([this] { return responsiveness_.silent_since(*record_.connected); });
+  }
+
+  // Bundled systems and scripts say for themselves which nodes must serve.
+  std::vector<NodeName> nodes_refusing_requests() const {
+    if (parts_.setup == nullptr || !plan_.workload_script.empty() || injector_.records().empty()) {
+      return {};
+    }
+    return responsiveness_.refusing_since(*record_.connected, nodes_with_clients());
+  }
+
+  // This comes last, because a node may learn of the leader only from an update.
+  void await_service_of_each_node() {
+    if (!record_.recovered) return;
+    wait_for_system([&] {
+      if (!is_able_to_serve()) return;
+      record_.recovery->refusing = ask_until_none([this] { return nodes_refusing_requests(); });
+    });
+  }
+
+  // Sends requests to the suspects until there are none. Returns those that remain once the
+  // recovery timeout has passed.
+  std::vector<NodeName> ask_until_none(const std::function<std::vector<NodeName>()>& suspects) {
     const Time deadline = *record_.connected + record_.recovery->timeout;
     bool is_asking = true;
-    for (bool is_last = false; !is_last && is_asking && !silent().empty();) {
+    for (bool is_last = false; !is_last && is_asking && !suspects().empty();) {
       watch_.begin_phase(RunPhase::recovery, deadline);
       is_last = now() >= deadline;
       const std::int64_t before = completed();
       interpreter_->route(Routing::own_node);
-      interpreter_->ask_in_turn(silent());
+      const std::vector<NodeName> asked = suspects();
+      interpreter_->ask_in_turn(asked);
       drive(time_limit(plan_.timeout, until_ok(probe())));
       interpreter_->ask_in_turn({});
       is_asking = completed() > before && watch_.stopped().empty();
+      is_last = is_last && suspects().size() >= asked.size();  // one success ends a round for all
     }
-    if (is_asking) record_.recovery->unresponsive = silent();
+    return is_asking ? suspects() : std::vector<NodeName>();
+  }
+
+  // See RunRecord::symptom.
+  std::string symptom() const {
+    if (record_.recovery->needs_operator || parts_.supervisor->has_corrupted_data()) return "";
+    RecoveryRecord so_far = *record_.recovery;
+    so_far.failed_starts = parts_.supervisor->failed_starts();
+    so_far.pending_changes = pending_changes();
+    if (const std::optional<Time> since = record_.connected) {
+      so_far.unresponsive = responsiveness_.silent_since(*since);
+      so_far.refusing = nodes_refusing_requests();
+      if (!awaited_for_updates_.empty()) {
+        so_far.without_updates = awaited_for_updates_;
+      } else if (responsiveness_.has_only_failed_since(*since)) {
+        so_far.unserved_since = since;
+      }
+    } else {
+      so_far.not_listening = refusing_nodes();
+    }
+    const std::string failure = recovery_failure(so_far);
+    if (!failure.empty()) return fmt::format("{}: {}", checks::recovery, failure);
+    return std::string(parts_.stuck_nodes().empty() ? "" : checks::catch_up);
+  }
+
+  // A search reads the file, and ends the wait if it has that finding already. A symptom must show
+  // twice in a row, since every step of the recovery takes a moment.
+  void publish_symptom() {
+    if (parts_.is_simulated || parts_.folder == nullptr || !record_.healed || !record_.recovery ||
+        !watch_.stopped().empty() ||
+        now() < std::max(next_symptom_, *record_.healed + brief_wait)) {
+      return;
+    }
+    next_symptom_ = now() + symptom_interval;
+    std::string current = symptom();
+    if (std::exchange(last_symptom_, current) != current) current.clear();
+    if (std::exchange(record_.symptom, current) == current) return;
+    write_file(parts_.folder->file(symptom_file), current);
   }
 
   void come_to_rest() {
@@ -560,9 +670,10 @@ class RunInProgress {
   void retry_after_disk_errors() {
     if (parts_.supervisor == nullptr || !record_.healed || !watch_.stopped().empty()) return;
     RecoveryRecord* const recovery = record_.recovery ? &*record_.recovery : nullptr;
-    const bool has_failed = recovery != nullptr &&
-                            (recovery->unserved_since || !recovery->not_listening.empty() ||
-                             !recovery->unresponsive.empty() || !recovery->without_updates.empty());
+    const bool has_failed =
+        recovery != nullptr && (recovery->unserved_since || !recovery->not_listening.empty() ||
+                                !recovery->unresponsive.empty() || !recovery->refusing.empty() ||
+                                !recovery->without_updates.empty());
     if (!has_failed && parts_.stuck_nodes().empty()) return;
     if (!parts_.supervisor->restart_after_disk_errors()) return;
     if (recovery != nullptr) *recovery = {recovery->timeout, recovery->needs_operator};
@@ -572,6 +683,7 @@ class RunInProgress {
     if (watch_.stopped().empty()) wait_for_system([&] { await_responses(); });
     if (record_.connected && watch_.stopped().empty()) wait_for_system([&] { come_to_rest(); });
     if (has_failed) await_updates_of_replicas();
+    if (has_failed) await_service_of_each_node();
   }
 
   // --- ending ---
@@ -596,7 +708,7 @@ class RunInProgress {
       // Where no node runs, waiting for connections and answers is for nothing.
       bool some_runs = false;
       wait_for_system([&] {
-        const bool all_are_back = await_members(now() + plan_.settle);
+        const bool all_are_back = await_members_after_healing();
         if (!await_restarts()) return;
         some_runs = warn_of_missing_nodes(parts_.cluster, record_.warnings);
         if (some_runs && all_are_back) measure_connectivity();
@@ -613,7 +725,15 @@ class RunInProgress {
       wait_for_system([&] { come_to_rest(); });
     }
     if (has_questions && !is_stuck) await_updates_of_replicas();
+    if (has_questions && !is_stuck) await_service_of_each_node();
     if (has_questions && !broken_promise_) attempt([&] { retry_after_disk_errors(); });
+    if (has_questions && record_.recovery && watch_.stopped().empty()) {
+      // Only a change that has had its whole wait counts.
+      if (parts_.supervisor->completed_changes() == changes_at_timeout_) {
+        record_.recovery->pending_changes = pending_changes();
+      }
+      if (!record_.symptom.empty()) record_.symptom = symptom();
+    }
     watch_.begin_phase(RunPhase::stopping, Time{});
     if (record_.ready) {
       watch_.look_at_everything();
@@ -642,6 +762,8 @@ class RunInProgress {
     for (NodeRecord& node : record_.nodes) {
       node.log_tail = last_lines(parts_.folder->file(node.log_file), log_lines);
     }
+    std::error_code ignored;
+    std::filesystem::remove(parts_.folder->file(symptom_file), ignored);
     write_file(parts_.folder->file("run.json"), to_value(record_).to_string() + "\n");
   }
 
@@ -660,6 +782,10 @@ class RunInProgress {
   LastWord last_word_;
   Responsiveness responsiveness_;
   UpdateRecovery updates_;
+  std::vector<NodeName> awaited_for_updates_;      // during await_updates
+  std::optional<std::size_t> changes_at_timeout_;  // of members, completed when that wait ended
+  std::string last_symptom_;
+  Time next_symptom_{};
   bool served_after_healing_ = false;
   std::optional<ProgressProbe> progress_;  // during the progress check
   std::string waited_for_;                 // beyond the time of the main phase

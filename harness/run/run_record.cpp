@@ -240,6 +240,8 @@ static void list_fields(StoredFields& fields, RunRecord& record) {
   fields("saw_enough", record.saw_enough);
   fields("environment_error", record.environment_error);
   fields("unready", record.unready);
+  fields.unless_empty("error_lines", record.error_lines);
+  fields.unless_empty("symptom", record.symptom);
   fields.unless_empty("cpu", record.cpu);
   fields.unless_empty("slowed_down", record.slowed_down);
   fields.unless_empty("varied_options", record.varied_options);

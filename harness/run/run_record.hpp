@@ -7,12 +7,14 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "checkers/history/event.hpp"
 #include "harness/cluster.hpp"
 #include "harness/crash/crash.hpp"
+#include "harness/crash/error_lines.hpp"
 #include "harness/crash/thread_dump.hpp"
 #include "harness/faults/fault_injector.hpp"
 #include "harness/node/host_wire.hpp"
@@ -34,6 +36,17 @@ struct FailedStart {
   int attempts = 0;
   std::string exit;              // of the last attempt: "exit status 1"
   std::vector<std::string> log;  // its last lines
+  std::string cause = {};        // see cause_of_exit; may be empty
+};
+
+// A membership change that has been requested and has not succeeded.
+struct PendingChange {
+  std::string node;
+  MemberChange change{};
+  bool has_precedent = false;  // such a change has succeeded before
+  bool is_command = false;     // else it is a request, which goes to every node in turn
+  std::vector<std::string> responses = {};  // the last lines that the attempts have printed
+  std::string exit = {};                    // how the node has exited meanwhile; usually empty
 };
 
 struct RecoveryRecord {
@@ -53,7 +66,20 @@ struct RecoveryRecord {
   std::vector<std::string> without_updates = {};
   // Why the setup may be to blame if no request is served (setup_check.hpp); usually empty.
   std::string setup_doubt = {};
+  // Nodes that refused every request for the whole timeout, though all nodes had served before.
+  std::vector<std::string> refusing = {};
+  // Those with a precedent have had the whole timeout, and the others the plan's `settle`.
+  std::vector<PendingChange> pending_changes = {};
 };
+
+// The kind of failure, such as "a node does not respond". Empty if the record has none.
+std::string recovery_failure(const RecoveryRecord& recovery);
+inline constexpr std::string_view failed_start_name = "a node cannot start";
+inline constexpr std::string_view no_updates_name = "a node serves no updates";
+
+// While a live run waits for a system that is slow to recover, this file in its folder holds
+// RunRecord::symptom.
+inline constexpr const char* symptom_file = "symptom.txt";
 
 struct CatchUpRecord {
   struct Replica {
@@ -222,7 +248,7 @@ struct RunCosts {
 };
 
 // What the threads of a live run, ours included, got from the host during the main phase. These are
-// real times, however fast the run's clock is. Threads that ended meanwhile are left out.
+// real times, however fast the run's clock is. The waits of threads that have ended are left out.
 struct CpuUse {
   Duration elapsed{};
   Duration used{};       // by all threads together
@@ -269,6 +295,10 @@ struct RunRecord {
   std::optional<CrashList> crashes;            // absent if the nodes were never supervised
   CrashList tracebacks;                        // of processes that kept running
   std::optional<AssertionsRecord> assertions;  // present if a node uses an Antithesis SDK
+  ErrorLines error_lines;                      // that the nodes logged
+  // The name of the finding that a live run gets if the system does not recover any further. It is
+  // empty until the run has waited for a while after healing.
+  std::string symptom;
   // These four are not stored in run.json, because the verdicts say all that they hold.
   std::optional<RecoveryRecord> recovery;
   std::optional<CatchUpRecord> catch_up;

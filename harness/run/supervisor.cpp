@@ -6,9 +6,12 @@
 #include <algorithm>
 #include <cerrno>
 #include <filesystem>
+#include <span>
 #include <stdexcept>
 #include <utility>
 
+#include "checkers/history/shown_text.hpp"
+#include "checkers/strings.hpp"
 #include "harness/faults/fault_catalog.hpp"
 #include "harness/plan/manifest_services.hpp"
 #include "harness/run/member_log.hpp"
@@ -34,6 +37,7 @@ constexpr Duration wait_before_early_start = std::chrono::milliseconds(500);
 // A service may wait this long for a dependency before it gives up starting.
 constexpr Duration max_connect_time = std::chrono::seconds(10);
 constexpr std::size_t failed_start_lines = 3;
+constexpr std::size_t max_startup_lines = 2'000;
 // A worker may exit with status 0 after every batch of work.
 constexpr Duration max_worker_backoff = std::chrono::seconds(1);
 constexpr int max_early_exits = 3;
@@ -147,11 +151,12 @@ void Supervisor::tell_members(const NodeName& name, MemberChange change) {
   if (change == MemberChange::add) {
     node.joining_since = clock_();
     node.has_data_to_join = membership_.keeps_data;
-    if (logs_ != nullptr) {
-      std::error_code missing;
-      const auto size = std::filesystem::file_size(logs_->node(name) / teller_log, missing);
-      node.member_log_read = missing ? 0 : size;
-    }
+  }
+  node.pending_change = change;
+  if (logs_ != nullptr) {
+    std::error_code missing;
+    const auto size = std::filesystem::file_size(logs_->node(name) / teller_log, missing);
+    node.member_log_read = missing ? 0 : size;
   }
   inner().members().tell_members(name, change);
 }
@@ -160,6 +165,10 @@ void Supervisor::tell_members(const NodeName& name, MemberChange change) {
 std::optional<std::string> Supervisor::members_answer(const NodeName& name) {
   std::optional<std::string> answer = inner().members().members_answer(name);
   Node& node = node_named(name);
+  if (answer && node.pending_change) {
+    completed_changes_.insert(*node.pending_change);
+    node.pending_change.reset();
+  }
   if (!answer || !node.joining_since) return answer;
   if (!node.is_stopped && status(name).state == NodeState::exited) end_process(node);
   node.joining_since.reset();
@@ -358,6 +367,10 @@ void Supervisor::take_line(Node& node, std::string_view line) {
   if (!has_filled_disk_ && mentions_full_disk(line) && has_less_space_than(ample_free_bytes)) {
     note_full_disk(node);
   }
+  note_error_line(line, error_lines_);
+  if (!node.is_restarted && !has_had_faults() && startup_line_count_++ < max_startup_lines) {
+    startup_lines_.insert(line_signature(line));
+  }
   // systemd may restart a unit before its status shows the exit, but the journal always has it.
   const std::string how = runs_under_systemd_ ? exit_in_journal(line) : "";
   if (how.empty()) return node.log.take(line, clock_());
@@ -409,6 +422,9 @@ void Supervisor::explain_exit(Node& node) {
   if (is_attempt && outcome.cause == ExitCause::unexplained && node.restart_at) {
     node.failed_start = {node.name, node.failed_start.attempts + 1, outcome.exit,
                          node.log.last_lines(failed_start_lines)};
+    if (logs_ != nullptr) {
+      node.failed_start.cause = cause_of_exit(node.failed_start.log, startup_lines_);
+    }
   } else {
     node.failed_start = {};
   }
@@ -494,6 +510,31 @@ std::vector<FailedStart> Supervisor::failed_starts() const {
   return failed;
 }
 
+std::vector<PendingChange> Supervisor::pending_changes() const {
+  std::vector<PendingChange> changes;
+  for (const Node& node : nodes_) {
+    if (!node.pending_change || logs_ == nullptr) continue;
+    const MemberChange change = *node.pending_change;
+    const MemberOrder& order = change == MemberChange::add ? membership_.add : membership_.remove;
+    PendingChange pending{node.name, change, completed_changes_.contains(change),
+                          !order.command.empty()};
+    std::uint64_t read = node.member_log_read;
+    const std::string output = read_from(logs_->node(node.name) / teller_log, read);
+    std::set<std::string> seen = {"", line_signature(data_reset_line)};
+    const std::vector<std::string_view> lines = strings::split(output, '\n');
+    for (const auto line : std::span(lines).last(std::min(lines.size(), nodes_.size() + 1))) {
+      if (seen.insert(line_signature(line)).second) pending.responses.push_back(shown(line));
+    }
+    if (node.exit && node.exit->outcome) {
+      const std::vector<std::string> log = node.log.last_lines(1);
+      pending.exit = fmt::format("{}{}{}", node.exit->outcome->exit, log.empty() ? "" : ": ",
+                                 fmt::join(log, " | "));
+    }
+    changes.push_back(std::move(pending));
+  }
+  return changes;
+}
+
 void Supervisor::note_in(RunRecord& record) {
   if (!startup_time_) return;
   for (const NodeName& node : restarted_after_disk_errors_) {
@@ -527,6 +568,7 @@ void Supervisor::note_in(RunRecord& record) {
   if (error_ && record.environment_error.empty()) record.environment_error = error_->what();
   record.crashes = crashes_;
   record.tracebacks = tracebacks_;
+  record.error_lines = error_lines_;
   record.assertions = assertions_.record();
 }
 

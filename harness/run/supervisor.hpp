@@ -13,6 +13,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -80,6 +81,9 @@ class Supervisor final : public ForwardingCluster, public DiskControl, public Me
   // The nodes that have exited every time they were started since begin_recovery, without a crash
   // and without a reason to.
   std::vector<FailedStart> failed_starts() const;
+  // The membership changes of a live run that have not succeeded yet.
+  std::vector<PendingChange> pending_changes() const;
+  std::size_t completed_changes() const { return completed_changes_.size(); }
   // Call this after the nodes have been released.
   void note_in(RunRecord& record);
 
@@ -106,7 +110,8 @@ class Supervisor final : public ForwardingCluster, public DiskControl, public Me
     bool is_disk_failing = false;
     std::optional<Time> last_exit;
     std::optional<Time> joining_since;  // `add` has been tried since then, and has not succeeded
-    std::uint64_t member_log_read = 0;  // bytes
+    std::uint64_t member_log_read = 0;  // its size when the latest change was requested
+    std::optional<MemberChange> pending_change;
     FaultExposure faults;
     bool has_data_to_join = false;  // its data folder is as it should be for that
     bool has_given_up = false;      // one of its processes exited without a report or a reason
@@ -163,6 +168,10 @@ class Supervisor final : public ForwardingCluster, public DiskControl, public Me
   std::optional<EnvironmentError> error_;  // the first one; poll() throws it
   std::vector<NodeName> restarted_after_disk_errors_;
   CrashList crashes_, tracebacks_;
+  ErrorLines error_lines_;
+  std::set<std::string> startup_lines_;  // signatures of what the first processes logged at first
+  std::size_t startup_line_count_ = 0;
+  std::multiset<MemberChange> completed_changes_;
   SdkAssertions assertions_;
   std::vector<Node> nodes_;
 };

@@ -109,6 +109,7 @@ class Local final : public SwitchedCluster, public ActionControl {
   std::vector<NodePlace> all_places_;
   std::map<NodeName, NodePlace> places_;
   std::map<NodeName, NodeProgram> programs_;
+  std::map<NodeName, SharedRunFolder> shared_runs_;
   MemberPrograms tellers_;
   std::map<NodeName, NodeProgram> upgraded_programs_;  // empty unless the plan may upgrade nodes
   std::set<NodeName> upgraded_;
@@ -153,6 +154,11 @@ void preload_backtrace(NodeProgram& program, const fs::path& programs) {
   append_to_variable(program, "ASAN_OPTIONS", "verify_asan_link_order=0");
 }
 
+bool has_commands_beside_nodes(const TargetManifest& manifest) {
+  return !manifest.actions.empty() || !manifest.membership.add.command.empty() ||
+         !manifest.membership.remove.command.empty();
+}
+
 void Local::plan_nodes(const RunPlan& plan, const RunFolder& folder, const fs::path& programs) {
   std::string hosts = "127.0.0.1 localhost\n";
   for (const auto& [name, address] : addresses())
@@ -182,6 +188,8 @@ void Local::plan_nodes(const RunPlan& plan, const RunFolder& folder, const fs::p
       write_file(program.hosts_file, hosts + more);
     }
     program.changes = places_.at(program.name).folder / node_changes;
+    if (has_commands_beside_nodes(manifest_))
+      shared_runs_.try_emplace(program.name, program.changes);
     program.network = space_of(program.name).descriptor();
     if (options_.boot_times) program.since_boot = time_since_boot(plan, program.name);
     give_clock(program);

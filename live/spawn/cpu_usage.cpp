@@ -37,7 +37,12 @@ CpuUse CpuWaits::since_last_call() {
   const auto elapsed = now - std::exchange(measured_, now);
   std::chrono::nanoseconds longest{}, used{}, waited{};
   std::int64_t all_turns = 0;
-  for (const pid_t process : process_ids_in("/proc")) {
+  auto child_ticks_before = std::exchange(child_ticks_, {});
+  for (const auto& [process, stat] : process_stats_in("/proc")) {
+    // A manifest's short-lived commands may use more than its nodes.
+    child_ticks_[process] = stat.ticks_of_children;
+    const long long ticks = std::max(0LL, stat.ticks_of_children - child_ticks_before[process]);
+    used += std::chrono::milliseconds(ticks * 1000 / ::sysconf(_SC_CLK_TCK));
     const std::filesystem::path threads = "/proc/" + std::to_string(process) + "/task";
     for (const pid_t thread : process_ids_in(threads)) {
       const std::string id = std::to_string(thread);

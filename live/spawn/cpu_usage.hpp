@@ -28,7 +28,8 @@ class CpuWaits {
     std::chrono::nanoseconds running{}, waiting{};
     std::int64_t turns = 0;
   };
-  std::map<std::string, Times> totals_;  // by thread id
+  std::map<std::string, Times> totals_;   // by thread id
+  std::map<int, long long> child_ticks_;  // of the children that have ended, by process id
   std::chrono::steady_clock::time_point measured_;
 };
 

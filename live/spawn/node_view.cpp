@@ -85,7 +85,11 @@ void make_own_folders(const NodeProgram& program) {
                          [&](const std::string& path) { return is_below(folder, path); });
   }
   const std::vector<Held> held = hold(kept);
-  for (const fs::path& folder : covered) cover_own_folder(folder, program.changes, program.name);
+  const Descriptor shared_run(
+      ::open(SharedRunFolder::path_in(program.changes).c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
+  for (const fs::path& folder : covered) {
+    cover_own_folder(folder, program.changes, program.name, shared_run.get());
+  }
   for (const Held& item : held) show_again(item);
 }
 

@@ -45,19 +45,38 @@ bool lay_over(const fs::path& folder, const fs::path& changes, const std::string
   return is_laid;
 }
 
+bool mount_empty_run(const fs::path& path) {
+  return ::mount("tmpfs", path.c_str(), "tmpfs", MS_NOSUID | MS_NODEV, "mode=0755") == 0;
+}
+
 // Some distributions keep the way to all their programs in links there.
-void empty_run() {
+void cover_run(int shared_run, bool is_boot) {
   std::vector<std::pair<fs::path, fs::path>> links;
   std::error_code ignored;
   for (const auto& entry : fs::directory_iterator("/run", ignored)) {
     if (entry.is_symlink(ignored)) links.emplace_back(entry, fs::read_symlink(entry, ignored));
   }
-  if (::mount("tmpfs", "/run", "tmpfs", MS_NOSUID | MS_NODEV, "mode=0755") != 0) return;
+  const std::string shared = fmt::format("/proc/self/fd/{}", shared_run);
+  if (shared_run >= 0 && is_boot) {
+    for (const auto& entry : fs::directory_iterator(shared, ignored))
+      fs::remove_all(entry, ignored);
+  }
+  const bool is_shared =
+      shared_run >= 0 && ::mount(shared.c_str(), "/run", nullptr, MS_BIND, nullptr) == 0;
+  if (!is_shared && !mount_empty_run("/run")) return;
   for (const auto& [link, target] : links) fs::create_symlink(target, link, ignored);
   fs::create_directory("/run/lock", ignored);
 }
 
 }  // namespace
+
+SharedRunFolder::SharedRunFolder(const fs::path& changes) : path_(path_in(changes)) {
+  std::error_code ignored;
+  fs::create_directories(path_, ignored);
+  if (!mount_empty_run(path_)) fs::remove(path_, ignored);
+}
+
+SharedRunFolder::~SharedRunFolder() { ::umount2(path_.c_str(), MNT_DETACH); }
 
 std::vector<std::string> mounts_below_own_folders() {
   std::vector<std::string> places;
@@ -73,9 +92,10 @@ std::vector<std::string> mounts_below_own_folders() {
   return places;
 }
 
-void cover_own_folder(const fs::path& folder, const fs::path& changes, const std::string& program) {
+void cover_own_folder(const fs::path& folder, const fs::path& changes, const std::string& program,
+                      int shared_run) {
   if (folder == "/run") {
-    empty_run();
+    cover_run(shared_run, program == changes.parent_path().filename());
     return;
   }
   if (folder != "/var") {

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "experiment/suspicion.hpp"
 #include "harness/faults/fault_catalog.hpp"
 #include "harness/plan/clock_speed.hpp"
 #include "harness/store.hpp"
@@ -61,6 +62,17 @@ TEST(PlanVariation, gives_every_group_a_turn_and_leaves_out_corruption) {
   EXPECT_GT(nodes.size(), 1u);
   EXPECT_GT(rates.size(), 1u);
   EXPECT_TRUE(variation.left_out().contains("disk-flip"));
+}
+
+TEST(PlanVariation, makes_most_runs_light) {
+  PlanVariation variation = variation_of();
+  int light = 0;
+  for (std::uint64_t seed = 1; seed <= 60; ++seed) {
+    const RunPlan plan = variation.with_everything_varied(seed);
+    if (plan.nodes == 3 && plan.clients == 3 && plan.rate <= 30) ++light;
+  }
+  EXPECT_GT(light, 35);
+  EXPECT_LT(light, 55);
 }
 
 TEST(PlanVariation, keeps_what_the_user_has_named) {
@@ -447,6 +459,95 @@ TEST_F(SpeedOfSearch, is_normal_at_once_after_a_warning_about_fast_clocks) {
   EXPECT_FALSE(speed.next_probe());
 }
 
+TEST_F(SpeedOfSearch, leaves_a_node_time_to_restart) {
+  Trial normal;
+  normal.run.record.cpu = CpuUse{seconds(100), seconds(1)};
+  EXPECT_EQ(SearchSpeed(normal, std::nullopt, false, std::chrono::milliseconds(300)).speed(), 3);
+  EXPECT_EQ(SearchSpeed(normal, std::nullopt, false, seconds(4)).speed(), 1);
+}
+
+TEST_F(SpeedOfSearch, is_not_probed_if_the_cluster_is_slow_to_start) {
+  int runs = 0;
+  const auto start_slowly = [&](Trial& trial) {
+    ++runs;
+    trial.run.record.ready = seconds(40);
+  };
+  EXPECT_EQ(speeds(1, start_slowly), std::vector(30, 1));
+  EXPECT_EQ(runs, variation.sync_test(1) ? 32 : 31);
+}
+
+TEST(VariedRuns, that_are_unknown_prevent_a_valid_result_only_if_they_are_suspicious) {
+  using enum UnknownCause;
+  const std::pair<WhyUnknown, bool> cases[] = {
+      {{too_few_changes}, false},  {{undecided, "linearizable"}, false},
+      {{no_recovery, awaits_operator}, false}, {{undecided, possible_anomaly}, true},
+      {{node_down, "n2"}, true}, {{no_recovery}, true}};
+  for (const auto& [why, is_suspicious] : cases) {
+    ScriptedSystem system;
+    system.has_bugs = false;
+    system.amend = [&why = why](Trial& trial) {
+      if (trial.request.seed != 3) return;
+      trial.result = unfinished_result(why.cause, "something is odd");
+      trial.result.verdicts.front().why = why;
+    };
+    PlanVariation variation = variation_of();
+    LiveSearch search(system, variation, {1, 4}, false, [](const auto&, const auto&) {});
+    const Tally tally = search.explore({1});
+    EXPECT_EQ(tally.suspicious_variants, is_suspicious ? 1U : 0U);
+    EXPECT_EQ(validity_of(tally), is_suspicious ? Validity::unknown : Validity::valid);
+    EXPECT_EQ(search_text(search.finish()).find("unresolved") != std::string::npos, is_suspicious);
+  }
+}
+
+TEST_F(LiveSearchOfSystem, waits_once_for_a_symptom_and_counts_the_later_runs) {
+  system.has_bugs = false;
+  system.amend = [](Trial& trial) {
+    const auto& is_known = trial.request.is_known_symptom;
+    if (!is_known || trial.request.seed % 10 != 5) return;
+    trial.run.record.symptom = "catch-up";
+    trial.was_cancelled = trial.had_known_symptom = is_known("catch-up");
+    EXPECT_FALSE(is_known("recovery: a node cannot join"));
+    if (trial.was_cancelled) return;
+    trial.result.validity = Validity::invalid;
+    trial.result.findings.push_back({"catch-up"});
+  };
+  EXPECT_FALSE(live_search.explore({1}).was_cancelled);
+  const SearchFinding finding = live_search.finish().findings.at(0);
+  EXPECT_EQ(finding.runs, 1U);
+  EXPECT_EQ(finding.stopped_runs, 2U);
+}
+
+TEST_F(LiveSearchOfSystem, is_not_valid_if_a_run_was_stopped_with_a_symptom) {
+  system.has_bugs = false;
+  system.amend = [](Trial& trial) {
+    trial.was_cancelled = trial.request.seed == 30;
+    if (trial.was_cancelled) trial.run.record.symptom = "catch-up";
+  };
+  EXPECT_EQ(validity_of(explore()), Validity::unknown);
+  EXPECT_TRUE(system.kept.contains(live_search.finish().unfinished.at(0).folder));
+}
+
+TEST_F(LiveSearchOfSystem, needs_no_successful_cas_in_a_run_once_another_has_had_one) {
+  system.has_bugs = false;
+  system.amend = [](Trial& trial) {
+    RunResult& result = trial.result;
+    result.operations = {{"read", {20, 0, 0}}, {"write", {20, 0, 0}}};
+    if (trial.request.seed == 5) result.operations["cas"].ok = 1;
+    if (trial.request.seed != 3 && trial.request.seed != 7) return;
+    result.validity = Validity::unknown;
+    result.verdicts.emplace_back().checker = "activity";
+    add_doubt(result.verdicts.back(), {UnknownCause::no_success, "cas"}, "no cas succeeded");
+  };
+  EXPECT_EQ(live_search.explore({1}).unknown, 1U);
+}
+
+TEST(Reproduction, first_tries_no_faults) {
+  ScriptedSystem system;
+  const Trial failed = system.run({1, variation_of().with_other_faults(1)}, {});
+  const RunPlan plan = Reproduction(failed.result.findings.at(0), failed).next(Random(1)).plan;
+  EXPECT_TRUE(fault_words(plan).empty());
+}
+
 TEST_F(SpeedOfSearch, falls_on_a_starved_host) {
   const std::vector<int> seen = speeds(
       1, [](Trial& trial) { trial.run.record.cpu->mean_wait = std::chrono::milliseconds(4); });
@@ -506,6 +607,7 @@ TEST(LiveSearchReport, shows_what_a_system_wrote_as_text) {
   report.findings.back().faults.push_back({1, hostile, hostile, {}, hostile, {}, {}, false, {}});
   report.findings.back().explanation = report.clocks = hostile;
   report.unknowns.push_back({1, hostile, hostile});
+  report.unfinished = report.error_lines = report.unknowns;
   report.tracebacks.push_back({1, hostile, {hostile}, hostile, false, hostile});
   report.unconfirmed.push_back({hostile, 1, hostile, hostile});
   report.not_exercised[hostile] = {hostile};

@@ -236,6 +236,14 @@ TEST(RoleProposals, leave_out_what_a_run_without_faults_violates) {
   EXPECT_TRUE(propose_roles(manifest_with_roles(""), {{"n1", log}, {"n2", log}}).empty());
 }
 
+TEST(RoleProposals, find_a_term_that_precedes_the_role) {
+  const auto proposals =
+      propose_roles(manifest_with_roles(""), {{"n1", "INFO|term 4: elected leader by 2 of 3\n"},
+                                              {"n2", "INFO|term 4: n1 is now leader\n"}});
+  ASSERT_EQ(proposals.size(), 1U);
+  EXPECT_EQ(proposals.front().pattern, R"(term (?<term>\d+): elected leader)");
+}
+
 TEST(RoleProposals, are_not_made_for_several_groups) {
   const std::string leads = "[shard 1] became leader at term 1\n";
   const std::string follows = "[shard 2] became follower at term 1\n";

@@ -42,11 +42,13 @@ Key check_table() {
 }
 
 Key expect_table() {
-  return table("expect", "The result that the plan must give.",
-               joined({fields_of("expect"),
-                       {choice("verdict", "", {"valid", "invalid", ""},
-                               "The expected verdict; a run with another one is at best unknown."),
-                        text("checker", "", "The checker that must report the violation.")}}));
+  return table(
+      "expect", "The result that the plan must give.",
+      joined({fields_of("expect"),
+              {choice("verdict", "", {"valid", "invalid", ""},
+                      "The expected verdict; a run with another one is at best unknown."),
+               text("checker", "", "The checker that must report the violation."),
+               text("finding", "", "The finding that a run must have, as a search names it.")}}));
 }
 
 Keys backend_tables() {

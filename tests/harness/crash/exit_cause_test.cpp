@@ -94,6 +94,10 @@ TEST(ExitCause, each_runtime_gives_its_message_and_the_top_of_its_stack) {
        "raft::Log::get(int)+0x1c (kv)"},
       {"faultrig: fatal signal 11\nfaultrig: at apply+0x1b (kv)\n", "exit 139",
        "SIGSEGV (segmentation fault) in apply", "apply+0x1b (kv)"},
+      {"# Redis 4.0.0 crashed by signal: 11\nBacktrace:\nkv(logStackTrace+0x4)[0x55]\n"
+       "kv(sigsegvHandler+0xa)[0x55]\n/lib/libc.so.6(+0x3c050)[0x7f]\n"
+       "/lib/libc.so.6(+0x15a)[0x7f]\nkv(loadConfig+0x1b)[0x55]\n/lib/libc.so.6(+0x27)[0x7f]\n",
+       "signal 11", "SIGSEGV (segmentation fault) in loadConfig", "loadConfig+0x1b (kv)"},
       {"", "signal 8 (SIGFPE)", "SIGFPE (arithmetic error)", ""},
       {"terminate called after throwing an instance of 'std::logic_error'\n  what():  no term\n",
        "signal 6", "terminate called after throwing an instance of 'std::logic_error': no term",

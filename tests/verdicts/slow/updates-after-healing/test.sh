@@ -14,3 +14,5 @@ expect_no_output 'served none'
 # Whatever its error says, a store that fills up without faults has not failed to recover from them.
 expect_exit 2 faultrig run --plan plan.toml --set target.mode=has-a-limit -w set
 expect_output 'also stopped accepting updates in a control run without faults'
+expect_exit 2 faultrig run --plan plan.toml --set target.mode=has-a-limit -w set --attempts 2 --threads 2
+expect_output 'also stopped accepting updates in a control run without faults'

@@ -1,0 +1,7 @@
+# shellcheck shell=bash
+# A restarted node may send clients to the leader or load for a while, and a standby never had to serve.
+require python3
+sed -i '/^recovery.within/d' target.toml
+for mode in redirects loads standby; do
+  expect_exit 0 faultrig run --plan plan.toml --set target.mode=$mode
+done
