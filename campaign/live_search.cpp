@@ -206,7 +206,7 @@ RunRole LiveSearch::inspect(std::size_t index, Trial& trial) {
     smoke_test_ = trial;
   } else if (speed_) {
     speed_->learn_from_run(trial.run.record);
-    if (!trial.unconfirmed.empty()) avoid_instrument_of(trial);
+    if (!trial.unconfirmed.empty() && !budget_.is_requested()) avoid_instrument_of(trial);
   }
   excuse_missing_cas(trial.result);
   const bool is_probe = phase_ == Phase::probing || is_sync_test;

@@ -39,6 +39,7 @@ std::string describe_settings(const RunPlan& plan, const TargetManifest& manifes
   for (const auto& [name, option] : plan.workload_options.entries()) {
     // These follow from the manifest's unsupported operations and its requests.
     if (name.ends_with("_weight") || name == "whole_reads" || name == "merged_reads") continue;
+    if (name == "readers" && option.value == Value(0)) continue;  // as in every light run
     text += fmt::format(", {} = {}", name, option.value.to_string());
   }
   const auto& defaults = manifest.options.entries();

@@ -362,12 +362,17 @@ void PlanVariation::vary_load(RunPlan& plan, bool is_light, Random random) const
     try_change(plan, [&](RunPlan& changed) { changed.clients = clients; });
   }
   const auto try_option = [&](Ratio odds, const char* name, const Value& value) {
-    if (!random.chance(odds)) return;
+    if (!random.chance(odds) || default_.plan.workload_options.has(name)) return;
     try_change(plan,
                [&](RunPlan& changed) { set_unless_given(changed.workload_options, name, value); });
   };
   try_option({is_light ? 2U : 1U, 4}, "hot_key", true);
-  if (is_light) return;
+  if (is_light) {
+    // Few requests must still meet on a key, and the only client of a node must also write.
+    if (resolved(plan).workload != "register") return;
+    if (!plan.workload_options.has("hot_key")) try_option({1, 1}, "keys", 2);
+    return try_option({1, 1}, "readers", 0);
+  }
   try_option({1, 2}, "load", "bursts");
   // A few hundred such values are megabytes of state, so that a snapshot takes many messages.
   try_option({1, 3}, "value_bytes", log_uniform(4'096, 32'768, random));

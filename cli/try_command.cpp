@@ -252,7 +252,13 @@ class Tryout final : public RunObserver {
       is_done_ = ++step_ == steps_.size();
       return;
     }
-    const std::string problem = problem_with(steps_[step_], event, is_http_);
+    std::string problem = problem_with(steps_[step_], event, is_http_);
+    if (problem.empty() && event.f == "generate" &&
+        std::exchange(last_id_, event.value) == event.value) {
+      problem =
+          "Two requests got the same ID. Check that the response, or the field that "
+          "`client.answer` names, is the new ID.";
+    }
     const bool may_move = !is_http_ || problem.find("redirected to") != std::string::npos;
     const bool was_refused = event.type == EventType::fail && has_success_ && !is_mistake &&
                              may_move && word != "precondition-failed";
@@ -326,6 +332,7 @@ class Tryout final : public RunObserver {
   const std::vector<TryStep> steps_;
   const int workers_;  // each has a node of its own
   const bool is_script_, is_counter_;
+  Value last_id_;
   std::vector<std::int64_t> sums_ = {0};  // of a counter, after each add
   const SetupCheck* setup_ = nullptr;     // valid while the run lasts; may be null
   std::set<std::pair<std::string, std::string>> printed_outcomes_;

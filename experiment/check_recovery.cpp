@@ -84,6 +84,15 @@ bool has_lost_session(const Operation& operation) {
              error, {"session", "csrf", "token", "cookie", "logged in", "log in", "login"});
 }
 
+bool ends_throttled(std::span<const Operation> operations) {
+  constexpr std::size_t last_requests = 10;
+  return std::ranges::any_of(
+      operations.last(std::min(operations.size(), last_requests)), [](const Operation& operation) {
+        return strings::contains_any(strings::lower_case(operation.error.value_or("")),
+                                     {"status 429", "rate limit", "throttl", "quota"});
+      });
+}
+
 void excuse_starvation(Verdict& verdict, const RunRecord& record) {
   if (!record.recovery || record.recovery->starvation.empty()) return;
   excuse(verdict, {UnknownCause::no_recovery},
@@ -272,6 +281,9 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
     blame_setup(verdict,
                 "the system no longer accepts the clients' session; give them credentials that "
                 "outlast a restart");
+  }
+  if (is_only_unserved && recovery.unserved_since && ends_throttled(operations)) {
+    blame_setup(verdict, "the system limits the clients' rate; raise that limit for the test");
   }
   excuse_starvation(verdict, record);
   if (is_slow) {

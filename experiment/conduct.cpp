@@ -71,6 +71,7 @@ class CatchUpWatch final : public RunObserver {
   std::map<NodeName, PositionBatches> batches_;  // only where positions come from the logs
   bool reads_logs_, has_user_setup_;
   bool has_moved_ = false;  // some node has reported two positions
+  std::size_t falls_ = 0;   // of a node's position, as a restart may cause
   std::map<NodeName, Time> first_advances_;
   std::map<NodeName, std::int64_t> snapshots_;  // the latest index, since the node's last position
   std::optional<CatchUpRecord> record_;
@@ -251,6 +252,7 @@ void CatchUpWatch::take(const TraceEvent& event, Time now) {
   CatchUpRecord::Replica& known = positions_[event.node];
   if (position->as_integer() > known.position.value_or(0))
     first_advances_.try_emplace(event.node, now);
+  if (known.position > position->as_integer()) ++falls_;
   has_moved_ = has_moved_ || (known.position && known.position != position->as_integer());
   if (known.position != position->as_integer()) known = {event.node, position->as_integer(), now};
 }
@@ -279,8 +281,12 @@ bool CatchUpWatch::has_caught_up(Cluster& cluster, Time now) {
       const auto snapshot = snapshots_.find(node);
       record.behind.back().has_logged_snapshot =
           snapshot != snapshots_.end() && snapshot->second >= record.furthest->position;
-      record.behind.back().may_be_buffered =
-          batches_[node].may_hide(record.furthest->position.value_or(0));
+      const std::int64_t goal = record.furthest->position.value_or(0);
+      const double lag =
+          static_cast<double>(goal) - static_cast<double>(positions_[node].position.value_or(0));
+      const bool logs_occasionally = lag <= 2 * batches_[record.furthest->node].occasional_step() &&
+                                     !batches_[node].has_line_since(*record.began);
+      record.behind.back().may_be_buffered = logs_occasionally || batches_[node].may_hide(goal);
     }
   }
   return record.behind.empty();
@@ -302,6 +308,12 @@ std::string CatchUpWatch::setup_doubt(const RunRecord& record) const {
         "no position changed in this run, so {} may be another number; check [catch_up] in the "
         "manifest",
         furthest->position.value_or(0));
+  }
+  if (falls_ > (record.faults.size() + 2) * replicas_.size() && furthest &&
+      furthest->position < 10) {
+    return "the positions kept falling and had one digit, so `catch_up.log` seems to capture only "
+           "a "
+           "part of them";
   }
   const Time first_fault = record.faults.empty() ? Time::max() : record.faults.front().started;
   const bool had_time = std::ranges::any_of(first_advances_, [&](const auto& advance) {

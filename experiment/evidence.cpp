@@ -13,6 +13,7 @@
 #include "checkers/invariants/shown.hpp"
 #include "experiment/stopped_service.hpp"
 #include "experiment/suspicion.hpp"
+#include "experiment/unclear_effects.hpp"
 #include "harness/faults/fault_catalog.hpp"
 #include "harness/generators/run_facts.hpp"
 #include "harness/run/service.hpp"
@@ -286,16 +287,16 @@ void doubt_malformed_values(std::span<const Operation> operations, const RunReco
   std::map<std::pair<std::string, std::string>, Time> readable_since;  // by node and operation
   std::vector<const Operation*> malformed;
   for (const Operation& operation : operations) {
-    if (operation.f != "read" && operation.f != "generate") continue;
+    if (operation.f != "read" && operation.f != "generate" && operation.f != "dequeue") continue;
     const Value& output = operation.output;
     if (operation.outcome == Outcome::ok && !output.is_nil() && output != Value::list({})) {
       readable_since.try_emplace({operation.node, operation.f},
                                  operation.complete_time.value_or(Time::max()));
     }
     const std::string error = operation.error.value_or("");
-    if (!error.starts_with("malformed reply: expected ") ||
-        error.starts_with("malformed reply: expected field "))
-      continue;
+    const bool has_other_form = error.starts_with("malformed reply: expected ") &&
+                                !error.starts_with("malformed reply: expected field ");
+    if (!has_other_form && error.find(": expected valid JSON") == error.npos) continue;
     const auto since = readable_since.find({operation.node, operation.f});
     if (since != readable_since.end() && since->second < operation.invoke_time)
       malformed.push_back(&operation);
@@ -305,7 +306,7 @@ void doubt_malformed_values(std::span<const Operation> operations, const RunReco
   add_doubt(
       verdict, {UnknownCause::undecided, possible_anomaly},
       fmt::format("{} of the responses could not be checked, although the same requests had "
-                  "worked before; the first, to a `{}` on {}, was a {}",
+                  "worked before; the first, to a `{}` on {}, ended with: {}",
                   malformed.size(), first.f, first.node, printable(first.error.value_or(""), 200)));
 }
 
@@ -410,6 +411,8 @@ std::optional<ServiceRecord> check_evidence(const History& history, const Client
     doubt_unreadable_keys(history.operations(), record, service);
     doubt_malformed_values(history.operations(), record, service);
     doubt_stopped_updates(history.operations(), record, service);
+    doubt_declined_cas(history.operations(), record, service);
+    doubt_unclear_effects(history.operations(), record, service);
     doubt_stuck_locks(history.operations(), record, service);
     const auto activity =
         std::find_if(judgement.verdicts.begin(), judgement.verdicts.end(),

@@ -30,6 +30,8 @@ class PositionBatches {
     if (last_line_ && step > 0) {
       recent_steps_.push_back(static_cast<std::int64_t>(std::min(step, max_step)));
       if (recent_steps_.size() > max_recent_steps) recent_steps_.pop_front();
+      max_step_seen_ = std::max(max_step_seen_, step);
+      if (now - *last_line_ < max_prompt_gap) ++prompt_steps_;
       min_step_ = min_step_ == 0 ? step : std::min(min_step_, step);
     }
     ++current_.lines;
@@ -45,12 +47,20 @@ class PositionBatches {
            (lag < min_step_ && has_regular_steps());
   }
 
+  // The largest step if the log has a position only now and then, as at a start or once a second.
+  // Otherwise 0.
+  double occasional_step() const {
+    return prompt_steps_ < min_lines && max_step_seen_ > 1 ? max_step_seen_ : 0;
+  }
+  bool has_line_since(Time time) const { return last_line_ > time; }
+
  private:
   struct Batch {
     std::int64_t lines = 0;
     double advance = 0;
   };
   static constexpr Duration max_gap = std::chrono::milliseconds(20);
+  static constexpr Duration max_prompt_gap = std::chrono::milliseconds(200);
   static constexpr std::int64_t min_lines = 5;
   static constexpr std::size_t max_recent_steps = 32;
   static constexpr double max_step = 1e18;
@@ -73,7 +83,8 @@ class PositionBatches {
   Batch current_ = {0, 0};
   std::optional<Batch> smallest_;  // of those before it
   std::optional<Time> last_line_;
-  double position_ = 0, min_step_ = 0;
+  double position_ = 0, min_step_ = 0, max_step_seen_ = 0;
+  std::int64_t prompt_steps_ = 0;  // that came soon after the line before
   std::deque<std::int64_t> recent_steps_;
 };
 

@@ -4,8 +4,10 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
+#include <utility>
 
 #include "experiment/suspicion.hpp"
 #include "harness/client.hpp"
@@ -16,6 +18,7 @@ namespace faultrig {
 namespace {
 
 constexpr std::size_t min_failed_updates = 10, min_refused_acquires = 20;
+constexpr int min_declined_cas = 6;
 constexpr Duration min_time_stuck = std::chrono::seconds(2);
 
 bool is_users_random_load(const RunRecord& record) {
@@ -57,6 +60,45 @@ void doubt_stopped_updates(std::span<const Operation> operations, const RunRecor
           "updates stopped at {} without any fault: the {} after that failed, the last with {}",
           seconds(last_success->invoke_time), failures,
           printable(error_for_users(last_failure->error.value_or("")))));
+}
+
+void doubt_declined_cas(std::span<const Operation> operations, const RunRecord& record,
+                        Verdict& verdict) {
+  if (!is_users_random_load(record) || record.plan.workload != "register") return;
+  struct Register {
+    std::optional<Value> value;    // if the last update was alone and has succeeded
+    std::int64_t busy_until = -1;  // the event by which all its acknowledged updates had ended
+    std::int64_t declined_until = -1;
+  };
+  std::map<Value, Register> registers;
+  int declined = 0;  // since the last success
+  std::optional<Time> last_success;
+  for (const Operation& update : operations) {
+    if (update.f == "read") continue;
+    Register& key = registers[update.key.value_or(Value())];
+    const bool is_cas = update.f == "cas", is_alone = update.invoked_at > key.busy_until;
+    if (update.outcome == Outcome::fail) {
+      if (is_cas && is_alone && key.value == update.input.as_list().front() &&
+          error_word(update.error.value_or("")) == "precondition-failed") {
+        ++declined;
+        key.declined_until = update.completed_at;
+      }
+      continue;
+    }
+    if (update.invoked_at < std::exchange(key.declined_until, -1)) --declined;
+    key.value.reset();
+    if (update.outcome != Outcome::ok) continue;
+    if (is_alone) key.value = is_cas ? update.input.as_list().back() : update.input;
+    key.busy_until = std::max(key.busy_until, update.completed_at);
+    if (!is_cas) continue;
+    declined = 0;
+    last_success = update.invoke_time;
+  }
+  if (!last_success || declined < min_declined_cas) return;
+  add_doubt(verdict, {UnknownCause::undecided, possible_anomaly},
+            fmt::format("no cas succeeded after {}, although {} of them expected the last value "
+                        "written",
+                        seconds(*last_success), declined));
 }
 
 void doubt_stuck_locks(std::span<const Operation> operations, const RunRecord& record,

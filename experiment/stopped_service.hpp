@@ -19,4 +19,9 @@ void doubt_stopped_updates(std::span<const Operation> operations, const RunRecor
 void doubt_stuck_locks(std::span<const Operation> operations, const RunRecord& record,
                        Verdict& verdict);
 
+// Adds a doubt if the run ended with several compare-and-sets that were declined, although each
+// expected the last value written and no other update of its key was under way.
+void doubt_declined_cas(std::span<const Operation> operations, const RunRecord& record,
+                        Verdict& verdict);
+
 }  // namespace faultrig

@@ -16,7 +16,7 @@ namespace faultrig {
 
 // What the built-in clients sent for each operation, and what came back: `transcript.jsonl` in the
 // run folder. Reports quote it, and `faultrig shrink` replays its SQL.
-// A verdict depends on it only where responses may be refusals (runner/soft_refusals.hpp).
+// A verdict depends on it only where responses may have been misread (runner/misreadings).
 //
 //   {"event":12,"sent":[{"at":..., "end":..., "request":"COMMIT", "response":"ok"}, ...]}
 //   {"sql":{"protocol":"postgres", ...}}     written whenever it changes; the last one counts

@@ -68,7 +68,8 @@ void print_chapter(const Chapter& chapter, std::string_view lead, ScreenText& te
   // The headline may be the first step. A list of short, independent reasons is still printed in
   // full.
   constexpr std::size_t max_repeated_length = 160;
-  const bool is_list = chapter.steps.size() > 1 && !checks::is_about_liveness(chapter.checker) &&
+  const bool is_list = chapter.steps.size() > 1 && chapter.validity == Validity::invalid &&
+                       !checks::is_about_liveness(chapter.checker) &&
                        lead.size() <= max_repeated_length;
   const bool has_lead =
       !chapter.steps.empty() && !is_list && says_the_same(lead, chapter.steps[0].text);

@@ -47,12 +47,12 @@
 #include "runner/long_run/long_run.hpp"
 #include "runner/machine/machine_turn.hpp"
 #include "runner/machine/vm_context.hpp"
+#include "runner/misreadings/misreadings.hpp"
 #include "runner/output.hpp"
 #include "runner/program_target.hpp"
 #include "runner/progress.hpp"
 #include "runner/read_logs.hpp"
 #include "runner/service_startup.hpp"
-#include "runner/soft_refusals.hpp"
 #include "runner/transcript_writer.hpp"
 #include "runner/unread_count.hpp"
 
@@ -259,7 +259,7 @@ class LiveRunner final : public InProcessRunner {
     if (run.judgement.validity == Validity::invalid && client.text("protocol", "") == "http" &&
         find_workload(plan.workload) != nullptr && plan.has_own_manifest()) {
       const std::optional<Transcript> transcript = read_transcript(folder.path());
-      if (transcript) doubt_soft_refusals(run, *transcript, workload, client);
+      if (transcript) doubt_misread_responses(run, *transcript, workload, client);
     }
     if (run.judgement.validity == Validity::invalid && has_user_setup(plan, experiment.manifest)) {
       doubt_unread_count(run);

@@ -258,6 +258,7 @@ class WithoutOldItems final : public ForwardingCodec {
     if (data_->has_templates) item = unquoted_integer(item);
     if (invocation.f != "dequeue" || completion.outcome != Outcome::ok || item.is_nil())
       return completion;
+    if (is_placeholder(item)) return {Outcome::ok, Value(), std::nullopt};
     if (data_->is_final) {
       data_->has_read_number = data_->has_read_number || item.is_integer();
       const bool is_mistake = data_->has_templates && !data_->has_read_number &&
@@ -269,7 +270,21 @@ class WithoutOldItems final : public ForwardingCodec {
   }
 
  private:
+  // An item that comes out again and again before the first enqueue is how the empty queue
+  // responds, unless a client may enqueue it.
+  bool is_placeholder(const Value& item) const {
+    constexpr int min_repeats = 20;
+    if (!data_->has_templates || is_between(item, 1, max_reachable_row)) return false;
+    if (!data_->is_final) {
+      repeats_ = std::exchange(repeated_, item) == item ? repeats_ + 1 : 1;
+      if (repeats_ == min_repeats) data_->old_items -= min_repeats - 1;
+    }
+    return repeats_ >= min_repeats && item == repeated_;
+  }
+
   std::shared_ptr<ExistingData> data_;
+  mutable Value repeated_;
+  mutable int repeats_ = 0;
   mutable bool is_empty_not_found_ = false;
 };
 
@@ -483,6 +498,12 @@ std::shared_ptr<const ExistingData> avoid_existing_data(const std::string& name,
   workload.main = clients(std::make_unique<AfterFirstReads>(
       std::move(workload.main), data, facts, facts.has_templates && name == "register"));
   return data;
+}
+
+Value without_run_offset(const Value& value) {
+  return is_between(value, unlikely_number, max_reachable_row)
+             ? Value(value.as_integer() % offset_step)
+             : value;
 }
 
 std::string describe_avoidance(const ExistingData& data) {

@@ -23,6 +23,8 @@ struct ExistingData;
 
 // If the first read never succeeds, clients use numbers above this one, which old data hardly has.
 inline constexpr std::int64_t unlikely_number = 1'000'000;
+// A key's value as the history has it, if the clients have added an offset to it.
+Value without_run_offset(const Value& value);
 
 struct ClientFacts {
   // Otherwise the system speaks our own protocol, and its responses are taken as they are.

@@ -80,6 +80,13 @@ std::string Ledger::contradiction(const Value& balances) const {
   return is_explained ? "" : contradiction(balances, {false, 0, 1});
 }
 
+bool Ledger::is_reversed(const Value& balances) const {
+  return contradiction(balances, {true, 0, 1}).empty() &&
+         !contradiction(balances, {false, 0, 1}).empty() &&
+         !contradiction(balances, {false, 1, 1}).empty() &&
+         !contradiction(balances, {false, 0, 100}).empty();
+}
+
 bool is_declined_transfer(Outcome outcome, const std::optional<std::string>& error) {
   if (outcome != Outcome::fail || !error) return false;
   return error->starts_with("precondition-failed") ||
@@ -125,8 +132,15 @@ Verdict TransfersChecker::check(const History& history, const CheckBudget&) cons
   for (const Operation* read : final_reads) {
     if (!seen.insert(read->output).second) continue;
     const std::string contradiction = ledger.contradiction(read->output);
-    if (contradiction.empty()) continue;
+    const bool is_reversed = ledger.is_reversed(read->output);
+    if (contradiction.empty() && !is_reversed) continue;
     if (ledger.may_have_ignored_some() && !may_overdraw_) return verdict;
+    if (is_reversed) {
+      add_doubt(verdict, {},
+                "the final balances fit the transfers only if each has moved its money the other "
+                "way; either the bank or the request has swapped `from` and `to`");
+      break;
+    }
     verdict.validity = Validity::invalid;
     verdict.reasons = {fmt::format("a transfer was lost or applied twice: {}{}",
                                    read->node.empty() ? "" : "on " + read->node + ", ",

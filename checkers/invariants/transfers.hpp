@@ -32,6 +32,8 @@ class Ledger {
   bool may_have_ignored_some() const { return may_have_lacked_funds_ && !has_declined_; }
   // Why the transfers cannot have led to these balances; empty if they can. Requires initial ones.
   std::string contradiction(const Value& balances) const;
+  // Whether these balances follow only if every transfer has moved its money the other way.
+  bool is_reversed(const Value& balances) const;
 
  private:
   __extension__ using Sum = __int128;

@@ -179,7 +179,8 @@ bool says_unavailable(std::string_view error) {
 
 bool is_unreadable_response(std::string_view error) {
   return (error.starts_with("malformed") && error_word(error) != "malformed-request") ||
-         strings::contains_any(error, {": expected field `", ": expected one row"});
+         strings::contains_any(
+             error, {": expected field `", ": expected one row", ": expected valid JSON"});
 }
 
 std::string_view error_for_users(std::string_view error) {

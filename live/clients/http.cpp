@@ -13,6 +13,7 @@
 #include "live/clients/client_settings.hpp"
 #include "live/clients/conversation.hpp"
 #include "live/clients/declined_requests.hpp"
+#include "live/clients/error_bodies.hpp"
 #include "live/clients/http_pages.hpp"
 #include "live/clients/http_template.hpp"
 #include "live/clients/node_lookup.hpp"
@@ -75,61 +76,6 @@ bool is_self_delimiting(const std::string& text) {
   try {
     const Value value = parse_json(text);
     return value.is_map() || value.is_list() || value.is_string();
-  } catch (const JsonError&) {
-    return false;
-  }
-}
-
-// GraphQL and JSON-RPC report errors with status 200.
-bool reports_errors(const std::string& text) {
-  if (text.find("\"error") == text.npos) return false;
-  try {
-    const Value body = parse_json(text);
-    const Value* const errors = body.find("errors");
-    return (errors != nullptr && errors->is_list() && !errors->as_list().empty()) ||
-           (body.find("jsonrpc") != nullptr && !body.field_or_nil("error").is_nil());
-  } catch (const JsonError&) {
-    return false;
-  }
-}
-
-// Some servers report errors as plain text with status 200.
-bool is_error_text(const std::string& text) {
-  const std::string start = strings::lower_case(text.substr(0, 7));
-  return start.starts_with("error:") || start.starts_with("error ") || start.starts_with("err ");
-}
-
-bool is_no_error(const std::string& text) {
-  constexpr std::string_view words[] = {"",    "0",        "ok",      "none", "null",
-                                        "nil", "no error", "success", "false"};
-  return std::ranges::count(words, text) > 0;
-}
-
-bool speaks_of_duplicate(const std::string& text) {
-  return strings::contains_any(strings::lower_case(text), {"duplicate", "already", "exists"});
-}
-
-// An envelope such as {"ok": false} or {"status": "error"}, unless it says that the request had
-// been done before.
-bool reports_failure(const std::string& text) {
-  const std::string lower = strings::lower_case(text);
-  if (speaks_of_duplicate(text)) return false;
-  if (!strings::contains_any(lower, {"false", "error", "fail", "code"})) return false;
-  try {
-    const Value body = parse_json(lower);
-    const auto names_failure = [&](const char* field) {
-      const Value& word = body.field_or_nil(field);
-      return word == Value("error") || (word.is_string() && word.as_string().starts_with("fail"));
-    };
-    const Value& error = body.field_or_nil("error");
-    const bool has_error = error == Value(true) || (error.is_map() && !error.as_map().empty()) ||
-                           (error.is_string() && !is_no_error(error.as_string()));
-    const bool has_error_code =
-        body.field_or_nil("message").is_string() &&
-        (body.integer_or("code", 0) / 100 == 4 || body.integer_or("code", 0) / 100 == 5);
-    return body.field_or_nil("ok") == Value(false) ||
-           body.field_or_nil("success") == Value(false) || names_failure("status") ||
-           names_failure("result") || has_error || has_error_code;
   } catch (const JsonError&) {
     return false;
   }
@@ -330,7 +276,7 @@ class HttpConversation final : public Conversation {
     if (type == "acquire" && reports_taken_lock(answer.body)) {
       return rejection(ErrorCode::precondition_failed, answer);
     }
-    if (type == "acquire" && reports_failure(answer.body)) {
+    if ((type == "acquire" || type == "generate") && reports_failure(answer.body)) {
       return rejection(ErrorCode::crash, answer);
     }
     const bool says_duplicate = !returns_value(type) && speaks_of_duplicate(answer.body);
@@ -342,7 +288,11 @@ class HttpConversation final : public Conversation {
                         : rejection(ErrorCode::crash, answer);
     }
     if (returns_value(type)) {
-      const Value value = value_in(answer.body, type);
+      if (reports_failed_lookup(answer.body)) return rejection(ErrorCode::crash, answer);
+      Value value = value_in(answer.body, type);
+      const bool is_placeholder = value == Value(0) || value == Value(-1) || value == Value("");
+      if (is_placeholder && may_find_nothing(type) && reports_no_value(answer.body))
+        value = Value();
       return workload_answer(settings_.workload, type,
                              type == "acquire" ? unquoted_integer(value) : value);
     }
@@ -390,13 +340,16 @@ class HttpConversation final : public Conversation {
   Value value_in(const std::string& text, const std::string& type) const {
     if (text.empty()) return Value();
     if (text.starts_with("\x1f\x8b")) throw StrangeAnswer("the response is compressed with gzip");
+    const std::string& path = templates_->answers.at(type);
     Value value;
     try {
       value = parse_json(text);
     } catch (const JsonError&) {
+      if (!path.empty() && (text.starts_with('{') || text.starts_with('['))) {
+        throw StrangeAnswer(fmt::format("expected valid JSON, but got {}", shown_body(text)));
+      }
       value = Value(text);
     }
-    const std::string& path = templates_->answers.at(type);
     // The IDs "1.1" and "1.10" differ, although they are one number.
     const bool is_number = value.is_integer() || value.kind() == Value::Kind::real;
     const std::string_view bare = strings::trim(text, " \r\n");

@@ -298,9 +298,9 @@ std::string supported_cause(const RunRecord& record, const Verdict& verdict,
     return fault_during(record, family, period) != nullptr;
   };
   if ((verdict.checker == "unique-ids" || verdict.checker == "fencing") &&
-      (was_active("pause") || was_active("link"))) {
-    return "A service was paused or waiting at that time, so a lock may have expired while it was "
-           "held. The database must reject the late write, for example by a fencing token.";
+      (was_active("pause") || was_active("link")) && !was_active("kill")) {
+    return "A service was paused or waiting at that time. If it relies on a lock, that may have "
+           "expired. The database must then reject the late write, for example by a fencing token.";
   }
   if (verdict.checker == freshness_check && cited.size() > 1) {
     const Operation& newer = cited[cited.size() - 2];

@@ -127,6 +127,19 @@ bool has_only_one_token(std::span<const Operation> operations) {
   return std::ssize(tokens) >= min_reads && *tokens.begin() == *tokens.rbegin();
 }
 
+// Whether a third of all tokens had already been granted by another node.
+bool do_nodes_repeat_tokens(std::span<const Operation> operations) {
+  std::map<std::pair<std::optional<Value>, Value>, std::string> first_nodes;
+  int grants = 0, repeats = 0;
+  for (const Operation& one : operations) {
+    if (one.f != "acquire" || one.outcome != Outcome::ok) continue;
+    ++grants;
+    if (first_nodes.try_emplace({one.key, one.output}, one.node).first->second != one.node)
+      ++repeats;
+  }
+  return repeats >= min_reads && 3 * repeats >= grants;
+}
+
 bool is_query_broken_without_faults(const RunRecord& record) {
   if (record.broken_invariants.empty()) return false;
   const BrokenInvariant& broken = record.broken_invariants.front();
@@ -158,7 +171,7 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
   };
   const bool is_about_reads = verdict.checker == "linearizable" || verdict.checker == "counter" ||
                               verdict.checker.starts_with("set") || verdict.checker == "deleted" ||
-                              verdict.checker == "durability" ||
+                              verdict.checker == "durability" || verdict.checker == "freshness" ||
                               verdict.checker.starts_with("causal");
   const bool shows_no_write = std::ranges::any_of(report.verdicts, saw_no_write);
   if (report.record->plan.workload == "queue" &&
@@ -211,6 +224,10 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
   if (report.record->plan.workload == "lock" && has_only_one_token(report.operations)) {
     return "Every acquire got the same token. Either the tokens do not increase, or "
            "`client.acquire_answer` names another field.";
+  }
+  if (report.record->plan.workload == "lock" && do_nodes_repeat_tokens(report.operations)) {
+    return "Different nodes keep granting the same tokens. If they are separate lock servers, set "
+           "`nodes = 1` or give them one database; otherwise check how they find each other.";
   }
   if (verdict.checker != "unique-ids") return "";
   std::set<Value> ids;

@@ -53,5 +53,15 @@ TEST(PositionBatches, only_regular_steps_hide_a_small_lag) {
   EXPECT_FALSE(log_with({2, 16, 48, 92, 129, 202, 264, 297}).may_hide(304));
 }
 
+TEST(PositionBatches, tell_a_log_of_every_change_from_an_occasional_one) {
+  PositionBatches every_change, every_second;
+  for (std::int64_t line = 1; line <= 10; ++line) {
+    every_change.take(line * line, std::chrono::milliseconds(50 * line));
+    every_second.take(line * line, std::chrono::seconds(line));
+  }
+  EXPECT_EQ(every_change.occasional_step(), 0);
+  EXPECT_EQ(every_second.occasional_step(), 19);
+}
+
 }  // namespace
 }  // namespace faultrig

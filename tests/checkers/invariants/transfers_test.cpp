@@ -113,7 +113,7 @@ TEST(Transfers, only_final_reads_count_and_later_transfers_do_not) {
   EXPECT_FALSE(bank.check().statistics.empty());
 }
 
-TEST(Transfers, a_manifest_may_swap_accounts_number_them_from_one_or_read_cents) {
+TEST(Transfers, may_number_accounts_from_one_or_read_cents_but_not_go_backwards) {
   Bank swapped, from_one, cents;
   for (Bank* bank : {&swapped, &from_one, &cents}) bank->record(1, 2, 4, Outcome::ok);
   swapped.move(2, 1, 4);
@@ -121,7 +121,7 @@ TEST(Transfers, a_manifest_may_swap_accounts_number_them_from_one_or_read_cents)
   cents.move(1, 2, 400);
   for (Bank* bank : {&swapped, &from_one, &cents}) {
     bank->read();
-    EXPECT_EQ(bank->check().validity, Validity::valid);
+    EXPECT_EQ(bank->check().validity, bank == &swapped ? Validity::unknown : Validity::valid);
   }
 }
 

@@ -1,0 +1,18 @@
+// Finds signs of lost or repeated work that the checker of `exactly_once` cannot count, because
+// they depend on what a text means. They make the verdict unknown. Cost: linear in the history.
+#pragma once
+
+#include <span>
+
+#include "checkers/history/operation.hpp"
+#include "checkers/verdict.hpp"
+#include "harness/run/run_record.hpp"
+
+namespace faultrig {
+
+// Adds a doubt if a request was declined as a duplicate but never took effect, or if a new row such
+// as "order-17-2" seems to be a second effect of a request that was repeated.
+void doubt_unclear_effects(std::span<const Operation> operations, const RunRecord& record,
+                           Verdict& verdict);
+
+}  // namespace faultrig

@@ -1,0 +1,31 @@
+#include "runner/misreadings/misreadings.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "runner/misreadings/responses.hpp"
+
+namespace faultrig {
+
+void doubt_misread_responses(JudgedRun& run, const Transcript& transcript, const Workload& workload,
+                             const Options& client) {
+  std::vector<const Checker*> violated;
+  for (const Verdict& verdict : run.judgement.verdicts) {
+    if (verdict.validity != Validity::invalid) continue;
+    const auto checker = std::ranges::find_if(
+        workload.checkers, [&](const auto& one) { return one->name() == verdict.checker; });
+    if (checker == workload.checkers.end()) return;  // it does not depend on the responses
+    violated.push_back(checker->get());
+  }
+  const InvalidRun invalid(run, transcript, client, std::move(violated));
+  for (const auto explain :
+       {explain_by_other_field, explain_by_other_column, explain_by_key_column, explain_by_refusals,
+        explain_by_error_codes, explain_by_current_state, explain_by_fallback_page,
+        explain_by_missing_owner, explain_by_swapped_accounts}) {
+    const std::string explanation = explain(invalid);
+    if (explanation.empty()) continue;
+    return doubt_anomalies(explanation, run.judgement, UnknownCause::undecided);
+  }
+}
+
+}  // namespace faultrig

@@ -1,0 +1,263 @@
+// Readings under which some responses with a 2xx status were refusals or errors.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+#include <functional>
+#include <set>
+#include <utility>
+
+#include "checkers/history/shown_text.hpp"
+#include "checkers/strings.hpp"
+#include "live/clients/error_bodies.hpp"
+#include "runner/misreadings/responses.hpp"
+
+namespace faultrig {
+namespace {
+
+using ResponseGroup = std::vector<const SuccessResponse*>;
+
+bool is_update_kind(const std::string& f) {
+  return f != "read" && f != "dequeue" && f != "generate";
+}
+
+// The manifest has then said what an acknowledgment looks like.
+bool names_sign_of_success(const InvalidRun& run, const std::string& f) {
+  return is_update_kind(f) && f != "acquire" && run.client().has(f + "_answer");
+}
+
+// The indexes of the operations that repeat an earlier request.
+std::set<std::size_t> retries_in(const InvalidRun& run) {
+  const std::string& workload = run.record().plan.workload;
+  if (workload != "exactly_once" && workload != "delivery") return {};
+  const std::vector<Operation> operations = run.copy_of_operations();
+  std::set<Value> sent;
+  std::set<std::size_t> retries;
+  for (std::size_t index = 0; index < operations.size(); ++index) {
+    const Operation& add = operations[index];
+    if (add.f == "add" && !sent.insert(add.input).second) retries.insert(index);
+  }
+  return retries;
+}
+
+// What only retries are told, such as "duplicate", promises that the request has taken effect.
+bool are_all_retries(const ResponseGroup& group, const std::set<std::size_t>& retries) {
+  return std::ranges::all_of(group, [&](const auto* one) { return retries.contains(one->index); });
+}
+
+Validity recheck_with(Outcome outcome, const ResponseGroup& group, const InvalidRun& run) {
+  std::vector<Operation> operations = run.copy_of_operations();
+  // A process ends with an operation whose outcome is unknown.
+  ProcessId last_process = std::ranges::max_element(operations, {}, &Operation::process)->process;
+  for (const SuccessResponse* response : group) {
+    Operation& operation = operations[response->index];
+    operation.outcome = outcome;
+    operation.output = {};
+    operation.error = outcome == Outcome::fail ? "precondition-failed" : "crash";
+    if (outcome == Outcome::info) operation.process = ++last_process;
+  }
+  return run.recheck(operations);
+}
+
+std::string describe_group(const ResponseGroup& group, const InvalidRun& run) {
+  return fmt::format(
+      "there is an anomaly only if responses to `{}` like `{}` are successes ({} of them)",
+      run.operation_of(*group.front()).f, shown(group.front()->text), group.size());
+}
+
+// The words of a response, and each flag with its field. Anything with a digit may be an ID.
+std::set<std::string> marks_of(const std::string& response) {
+  std::set<std::string> marks;
+  std::string previous, word;
+  for (const char c : response + " ") {
+    if (std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_' || c == '-' || c == '.') {
+      word += c;
+      continue;
+    }
+    if (word.empty()) continue;
+    if (word == "true" || word == "false" || word == "null" || word == "0") {
+      marks.insert(fmt::format("{}:{}", previous, word));
+    } else if (word.find_first_of("0123456789") == std::string::npos) {
+      marks.insert(word);
+    }
+    previous = std::exchange(word, {});
+  }
+  return marks;
+}
+
+// The fields in which APIs put a code or a message, unless they say that all is well.
+std::string status_in(const SuccessResponse& response) {
+  constexpr std::string_view names[] = {
+      "code",   "status", "statuscode", "resultcode",   "errcode", "errorcode",
+      "errno",  "ret",    "retcode",    "rc",           "err",     "error",
+      "errmsg", "msg",    "message",    "errormessage", "reason"};
+  std::string status;
+  for (const auto& [path, value] : response.fields) {
+    const std::string name = strings::replace_all(strings::lower_case(path), "_", "");
+    if (!strings::is_among(name, names) || value.is_nil()) continue;
+    std::string text = strings::lower_case(value.to_string());
+    if (value.is_string()) std::erase_if(text, [](char c) { return c >= '0' && c <= '9'; });
+    const bool is_success =
+        (value.is_integer() && value.as_integer() / 100 == 2) ||
+        strings::contains_any(text, {"\"ok", "\"success", "\"created", "\"updated", "\"accepted",
+                                     "\"queued", "\"pending", "\"done", "\"stored", "\"saved"});
+    if (!is_success) status += name + text;
+  }
+  return status;
+}
+
+// The responses whose status differs from that of most responses before the first fault.
+std::vector<ResponseGroup> unusual_statuses(const std::vector<SuccessResponse>& responses,
+                                            const InvalidRun& run) {
+  const std::vector<FaultRecord>& faults = run.record().faults;
+  std::map<std::string, ResponseGroup> by_status;
+  std::map<std::string, std::size_t> before_faults;
+  for (const SuccessResponse& response : responses) {
+    const std::string status = status_in(response);
+    by_status[status].push_back(&response);
+    const bool is_early =
+        faults.empty() || run.operation_of(response).complete_time < faults.front().started;
+    if (is_early || before_faults.empty()) ++before_faults[status];
+  }
+  by_status.erase("");
+  by_status.erase(std::ranges::max_element(before_faults, {}, [](const auto& one) {
+                    return one.second;
+                  })->first);
+  // A read before the first write shows how the API says that a key does not exist.
+  if (run.operation_of(responses.front()).f == "read") {
+    std::erase_if(by_status, [&](const auto& one) { return before_faults.contains(one.first); });
+  }
+  std::vector<ResponseGroup> groups;
+  groups.reserve(by_status.size());
+  for (auto& [status, group] : by_status) groups.push_back(std::move(group));
+  return groups;
+}
+
+// An error has no result, or a constant in its place.
+bool may_lack_results(const ResponseGroup& group, const InvalidRun& run) {
+  const Value& first = run.operation_of(*group.front()).output;
+  const bool is_result = (first.is_integer() && first.as_integer() > 0) ||
+                         (first.is_list() && !first.as_list().empty());
+  return !is_result && std::ranges::all_of(group, [&](const SuccessResponse* one) {
+    return run.operation_of(*one).output == first && !live::says_not_found(one->text);
+  });
+}
+
+// The responses in which this field is not what the request has sent, if it is in enough others.
+ResponseGroup not_echoing(const std::string& path, const std::vector<SuccessResponse>& responses,
+                          const std::function<Value(const SuccessResponse&)>& sent) {
+  constexpr std::size_t min_distinct_echoes = 4, one_echo_in = 6;
+  ResponseGroup others;
+  std::set<Value> echoes;
+  for (const SuccessResponse& response : responses) {
+    const auto field = response.fields.find(path);
+    if (field != response.fields.end() && field->second == sent(response)) {
+      echoes.insert(field->second);
+    } else {
+      others.push_back(&response);
+    }
+  }
+  const bool is_echo = echoes.size() >= min_distinct_echoes &&
+                       (responses.size() - others.size()) * one_echo_in >= responses.size();
+  return is_echo ? others : ResponseGroup();
+}
+
+}  // namespace
+
+// Some responses to one kind of update share a word or a flag that the others lack.
+std::string explain_by_refusals(const InvalidRun& run) {
+  const std::set<std::size_t> retries = retries_in(run);
+  std::vector<ResponseGroup> groups;
+  std::set<ResponseGroup> known;
+  for (const auto& [f, responses] : run.responses()) {
+    if (!is_update_kind(f) || names_sign_of_success(run, f)) continue;
+    std::map<std::string, ResponseGroup> by_mark;
+    for (const SuccessResponse& response : responses) {
+      for (const std::string& mark : marks_of(response.text)) by_mark[mark].push_back(&response);
+    }
+    for (auto& [mark, group] : by_mark) {
+      if (group.size() == responses.size() || are_all_retries(group, retries)) continue;
+      if (known.insert(group).second) groups.push_back(std::move(group));
+    }
+  }
+  // The largest come first, since a refusal's own words are in all refusals.
+  std::ranges::stable_sort(groups, std::greater(), &ResponseGroup::size);
+  groups.resize(std::min(groups.size(), max_readings));
+  for (const ResponseGroup& group : groups) {
+    if (recheck_with(Outcome::fail, group, run) != Validity::valid) continue;
+    return fmt::format(
+        "{}, but they may be refusals; name the field that shows success in `client.{}_answer`",
+        describe_group(group, run), run.operation_of(*group.front()).f);
+  }
+  return "";
+}
+
+// Unlike a refusal, an error can hit any kind of request, and leaves its outcome unknown.
+std::string explain_by_error_codes(const InvalidRun& run) {
+  const std::set<std::size_t> retries = retries_in(run);
+  ResponseGroup errors;
+  for (const auto& [f, responses] : run.responses()) {
+    for (const ResponseGroup& group : unusual_statuses(responses, run)) {
+      const bool may_be_error =
+          is_update_kind(f)
+              ? !are_all_retries(group, retries) && !live::speaks_of_duplicate(group.front()->text)
+              : may_lack_results(group, run);
+      if (may_be_error) errors.insert(errors.end(), group.begin(), group.end());
+    }
+  }
+  if (errors.empty() || recheck_with(Outcome::info, errors, run) != Validity::valid) return "";
+  return fmt::format(
+      "{}, but they may be errors; name a field that only successes have in `client.{}_answer`, or "
+      "have the server send an error status",
+      describe_group(errors, run), run.operation_of(*errors.front()).f);
+}
+
+// A lock may respond with its holder, and a compare-and-set with the value that it has found.
+std::string explain_by_current_state(const InvalidRun& run) {
+  std::size_t tried = 0;
+  for (const auto& [f, responses] : run.responses()) {
+    if (f != "acquire" && f != "cas") continue;
+    for (const auto& [path, example] : responses.back().fields) {
+      if (path == run.client().text("acquire_answer", "")) continue;
+      for (std::size_t part = 0; part < (f == "cas" ? 2U : 1U); ++part) {
+        const ResponseGroup group = not_echoing(path, responses, [&](const SuccessResponse& one) {
+          const Value& input = run.operation_of(one).input;
+          return input.is_list() ? input.as_list().at(part) : input;
+        });
+        if (group.empty() || tried++ >= max_readings ||
+            recheck_with(Outcome::fail, group, run) != Validity::valid) {
+          continue;
+        }
+        return fmt::format(
+            "{}, but their field `{}` differs from the request, so they may be refusals; have the "
+            "server decline with status 409, or use a client program",
+            describe_group(group, run), shown(path));
+      }
+    }
+  }
+  return "";
+}
+
+// Many servers respond to any unknown path with their front page.
+std::string explain_by_fallback_page(const InvalidRun& run) {
+  for (const auto& [f, responses] : run.responses()) {
+    ResponseGroup pages;
+    for (const SuccessResponse& response : responses) {
+      if (strings::contains_any(strings::lower_case(response.text), {"<!doctype html", "<html"})) {
+        pages.push_back(&response);
+      }
+    }
+    if (pages.size() < responses.size() ||
+        recheck_with(Outcome::fail, pages, run) == Validity::invalid) {
+      continue;
+    }
+    return fmt::format(
+        "every `{0}` got a web page, and none is known to have worked; check the method and the "
+        "path "
+        "of `client.{0}`. The first response was `{1}`",
+        f, shown(pages.front()->text, 200));
+  }
+  return "";
+}
+
+}  // namespace faultrig

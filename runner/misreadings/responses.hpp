@@ -1,0 +1,67 @@
+// The responses of an invalid run, and the readings of them that may explain its anomaly.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "experiment/checked_run.hpp"
+#include "harness/transcript.hpp"
+
+namespace faultrig {
+
+// How many readings of one kind are tried.
+inline constexpr std::size_t max_readings = 8;
+
+// The response to an operation that counted as successful.
+struct SuccessResponse {
+  std::size_t index = 0;  // of the operation in the history
+  std::string text;       // from its status line on; empty unless it is HTTP
+  // The values of a JSON object, by their paths as in `client.answer`. Numbers are unquoted, and a
+  // list has only its first item. Empty if the transcript does not have the whole object.
+  std::map<std::string, Value> fields;
+};
+
+// Everything that it is given must outlive it.
+class InvalidRun {
+ public:
+  InvalidRun(const JudgedRun& run, const Transcript& transcript, const Options& client,
+             std::vector<const Checker*> violated);
+
+  const RunRecord& record() const { return run_.record; }
+  const Options& client() const { return client_; }
+  // By the kind of operation, and then in the order of the history.
+  const std::map<std::string, std::vector<SuccessResponse>>& responses() const {
+    return responses_;
+  }
+  const Operation& operation_of(const SuccessResponse& response) const {
+    return run_.history.operations()[response.index];
+  }
+  std::vector<Operation> copy_of_operations() const;
+  // The worst verdict that the violated checkers give these operations.
+  Validity recheck(const std::vector<Operation>& operations) const;
+
+ private:
+  const JudgedRun& run_;
+  const Options& client_;
+  std::vector<const Checker*> violated_;
+  std::map<std::string, std::vector<SuccessResponse>> responses_;
+};
+
+// Each of these returns the explanation for the user, or "" if its reading does not fit.
+
+// refusals.cpp: some responses with a 2xx status were not successes.
+std::string explain_by_refusals(const InvalidRun& run);
+std::string explain_by_error_codes(const InvalidRun& run);
+std::string explain_by_current_state(const InvalidRun& run);
+std::string explain_by_fallback_page(const InvalidRun& run);
+
+// wrong_fields.cpp: the templates name the wrong fields.
+std::string explain_by_other_field(const InvalidRun& run);
+std::string explain_by_other_column(const InvalidRun& run);
+std::string explain_by_key_column(const InvalidRun& run);
+std::string explain_by_missing_owner(const InvalidRun& run);
+std::string explain_by_swapped_accounts(const InvalidRun& run);
+
+}  // namespace faultrig

@@ -1,0 +1,82 @@
+"""A correct API that says everything with status 200. The modes add habits and bugs."""
+import itertools
+import sys
+import threading
+
+from web import serve
+
+modes, lock = sys.argv[1].split(","), threading.Lock()
+values, holders, queue, rows, claimed = {}, {}, [], [], set()
+requests, ids = itertools.count(1), itertools.count(5000)
+
+
+def register(method, key, *numbers):
+    old = values.get(key)
+    if method == "GET":
+        return 200, {"value": old, "version": next(ids)}
+    if len(numbers) == 2 and (old != numbers[0] or "conflicts" in modes):
+        return 200 if "tells-state" in modes else 409, {"previous": old}
+    if "loses" not in modes or numbers[-1] % 3:
+        values[key] = numbers[-1]
+    return 200, {"previous": old}
+
+
+def add(element):
+    is_repeated = element in claimed
+    claimed.add(element)
+    if is_repeated and "slugs" in modes:
+        rows.append(f"order-{element}-{next(ids)}")
+    elif is_repeated:
+        return 409, {"error": "already processed"}
+    elif "claims-early" in modes and element == 10:
+        return 500, {"error": "the insert timed out"}
+    else:
+        rows.append(f"order-{element}")
+    return 200, {}
+
+
+def act(method, action, numbers):
+    if action == "keys":
+        return register(method, *numbers)
+    if action == "acquire":
+        key, owner = numbers
+        if "shares-locks" in modes:
+            holders.pop(key, None)
+        return 200, holders.setdefault(key, {"owner": str(owner), "token": next(ids)})
+    if action == "release":
+        is_held = holders.get(numbers[0], {}).get("owner") == str(numbers[1])
+        return (200, holders.pop(numbers[0])) if is_held else (409, {})
+    if action == "enqueue":
+        queue.append({"id": next(ids), "value": numbers[0]})
+        return 200, {}
+    if action == "dequeue":
+        empty = {"value": "", "found": False} if "flags" in modes else {"value": 0, "id": 0}
+        return 200, queue.pop(0) if queue else empty
+    if action == "ids":
+        return 200, {"value": next(ids)}
+    if action == "rows":
+        return add(*numbers) if numbers else (200, {"value": rows, "prices": [25] * len(rows)})
+    return 200, b"<!doctype html><html></html>"
+
+
+def route(method, path):
+    _, action, *numbers = path.split("/")
+    with lock:
+        count = next(requests)
+        if "jams" in modes and count == 100:
+            modes.append("conflicts")
+        if "throttles" in modes and count > 40:
+            return 429, {"detail": "slow down"}
+        is_hit = count > 20 and count % 7 == 0
+        if is_hit and "outages" in modes:
+            return 200, {"success": False, "error": "database unavailable", "value": 0}
+        if is_hit and "tears" in modes and method == "GET":
+            return 200, b'{"value": 1'
+        if is_hit and "codes" in modes and method != "GET":
+            if count % 2:  # the error came after the commit
+                act(method, action, [int(number) for number in numbers])
+            return 200, {"errcode": 50001, "value": 0}
+        return act(method, action, [int(number) for number in numbers])
+
+
+serve(route)
