@@ -214,9 +214,11 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
     std::ranges::copy_if(operations, std::back_inserter(refused), [&](const Operation& operation) {
       return operation.node == node && operation.invoke_time >= record.connected;
     });
+    const bool serves_updates = std::ranges::count(refused, Outcome::ok, &Operation::outcome) > 0;
+    std::erase_if(refused, [&](const Operation& one) { return serves_updates && one.f != "read"; });
     verdict.reasons.push_back(fmt::format(
         "{} had served before the faults, like every node, but served none of {} in the {}: {}",
-        node, counted(refused.size(), "request"), waited,
+        node, counted(refused.size(), serves_updates ? "read" : "request"), waited,
         fmt::join(frequent_errors(refused), "; ")));
   }
   for (const std::string& node : recovery.without_updates) {

@@ -11,6 +11,7 @@
 #include "checkers/built_in_checks.hpp"
 #include "checkers/invariants/applications.hpp"
 #include "checkers/invariants/findings.hpp"
+#include "checkers/strings.hpp"
 #include "experiment/challenges.hpp"
 #include "experiment/evidence.hpp"
 #include "experiment/misplaced_data.hpp"
@@ -76,6 +77,32 @@ void doubt_backlog_without_work(const RunRecord& record, Judgement& judgement) {
       "an eventual invariant never held, but no work was seen either; check that every "
       "worker runs, and try the requests with faultrig try",
       judgement, UnknownCause::undecided);
+}
+
+// A command such as `curl` exits with 0 whatever the response. The node has then lost its data
+// while it was still a member.
+void doubt_failed_membership_command(const RunRecord& record, Judgement& judgement) {
+  if (judgement.validity != Validity::invalid || !record.plan.has_own_manifest()) return;
+  for (const char* change : {"left", "joined"}) {
+    std::vector<const FaultEvidence*> responses;
+    for (const FaultRecord& fault : record.faults) {
+      for (const FaultEvidence& evidence : fault.evidence) {
+        if (evidence.what.starts_with(change)) responses.push_back(&evidence);
+      }
+    }
+    const auto is_error = [](const FaultEvidence* response) {
+      return strings::contains_any(
+          strings::lower_case(response->what),
+          {"not found", "not allowed", "html>", "usage:", "unknown command", ": error", ": err ",
+           "{\"error\":\"", "{\"error\": \"", "unauthorized", "forbidden", "bad request"});
+    };
+    if (responses.empty() || !std::ranges::all_of(responses, is_error)) continue;
+    return doubt_anomalies(
+        fmt::format("a command under [membership] exited with 0, but seems to have failed ({}); it "
+                    "must succeed only if the change was made",
+                    printable(to_text(*responses.front()), 240)),
+        judgement, UnknownCause::undecided);
+  }
 }
 
 // Final requests that a node declines for a reason show too little, but not that it is unavailable.
@@ -205,6 +232,7 @@ JudgedRun judge_run(RunRecord record, History history, const Workload& workload)
   doubt_fickle_nodes(run.record, run.judgement);
   doubt_misread_redirects(run.record, run.judgement);
   doubt_backlog_without_work(run.record, run.judgement);
+  doubt_failed_membership_command(run.record, run.judgement);
   doubt_run_with_misplaced_data(run.record, run.judgement);
   check_goals(run);
   if (const ScriptedJudge* const scripted = scripted_judge_of(workload.checkers)) {

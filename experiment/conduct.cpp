@@ -16,6 +16,7 @@
 #include "checkers/history/json.hpp"
 #include "checkers/invariants/activity.hpp"
 #include "checkers/models/catalog.hpp"
+#include "checkers/strings.hpp"
 #include "experiment/log_watch.hpp"
 #include "experiment/misplaced_data.hpp"
 #include "experiment/position_batches.hpp"
@@ -29,6 +30,7 @@
 #include "harness/backend_traits.hpp"
 #include "harness/faults/roles.hpp"
 #include "harness/generators/combinators.hpp"
+#include "harness/generators/without_reads.hpp"
 #include "harness/plan/manifest.hpp"
 #include "harness/plan/manifest_services.hpp"
 #include "harness/run/message_log.hpp"
@@ -64,6 +66,7 @@ class CatchUpWatch final : public RunObserver {
   std::string setup_doubt(const RunRecord& record) const;
   void take(const TraceEvent& event, Time now);
   bool has_caught_up(Cluster& cluster, Time now);
+  bool may_have_restarted(const NodeName& node, Time since) const;
 
   std::string event_, field_;
   std::vector<NodeName> replicas_;
@@ -71,7 +74,8 @@ class CatchUpWatch final : public RunObserver {
   std::map<NodeName, PositionBatches> batches_;  // only where positions come from the logs
   bool reads_logs_, has_user_setup_;
   bool has_moved_ = false;  // some node has reported two positions
-  std::size_t falls_ = 0;   // of a node's position, as a restart may cause
+  std::size_t falls_ = 0;   // of a node's position, without a restart
+  const FaultInjector* injector_ = nullptr;
   std::map<NodeName, Time> first_advances_;
   std::map<NodeName, std::int64_t> snapshots_;  // the latest index, since the node's last position
   std::optional<CatchUpRecord> record_;
@@ -170,7 +174,8 @@ bool checks_updates_last(const RunPlan& plan, const TargetManifest& manifest,
   const auto is_eventual = [](const auto& checker) {
     return checker->name() == checks::convergence;
   };
-  return (plan.workload == "register" || plan.workload == "bank") && plan.workload_script.empty() &&
+  constexpr std::string_view workloads[] = {"register", "bank", "set", "counter"};
+  return strings::is_among(plan.workload, workloads) && plan.workload_script.empty() &&
          has_user_setup(plan, manifest) && plan.convergence.count() == 0 &&
          std::ranges::none_of(workload.checkers, is_eventual);
 }
@@ -225,6 +230,7 @@ void CatchUpWatch::follow(RunParts& parts, RunCallbacks&) {
     if (!parts.liars.contains(node)) replicas_.push_back(node);
   }
   Driver& driver = parts.driver;
+  injector_ = &parts.injector;
   parts.on_trace.join([this, &driver](const TraceEvent& event) { take(event, driver.now()); });
   const Duration other_rest = parts.at_rest ? parts.rest : Duration{};
   parts.rest = std::max(other_rest, record_->timeout);
@@ -242,6 +248,13 @@ void CatchUpWatch::follow(RunParts& parts, RunCallbacks&) {
   });
 }
 
+bool CatchUpWatch::may_have_restarted(const NodeName& node, Time since) const {
+  return std::ranges::any_of(injector_->records(), [&](const FaultRecord& fault) {
+    return fault.ended.value_or(since) + std::chrono::seconds(1) >= since &&
+           std::ranges::count(fault.targets, node) > 0;
+  });
+}
+
 void CatchUpWatch::take(const TraceEvent& event, Time now) {
   if (event.event == snapshot_event) snapshots_[event.node] = event.fields.integer_or("index", 0);
   if (event.event != event_) return;
@@ -252,7 +265,8 @@ void CatchUpWatch::take(const TraceEvent& event, Time now) {
   CatchUpRecord::Replica& known = positions_[event.node];
   if (position->as_integer() > known.position.value_or(0))
     first_advances_.try_emplace(event.node, now);
-  if (known.position > position->as_integer()) ++falls_;
+  if (known.position > position->as_integer() && !may_have_restarted(event.node, known.reported))
+    ++falls_;
   has_moved_ = has_moved_ || (known.position && known.position != position->as_integer());
   if (known.position != position->as_integer()) known = {event.node, position->as_integer(), now};
 }
@@ -309,11 +323,9 @@ std::string CatchUpWatch::setup_doubt(const RunRecord& record) const {
         "manifest",
         furthest->position.value_or(0));
   }
-  if (falls_ > (record.faults.size() + 2) * replicas_.size() && furthest &&
-      furthest->position < 10) {
-    return "the positions kept falling and had one digit, so `catch_up.log` seems to capture only "
-           "a "
-           "part of them";
+  if (falls_ > 2 * replicas_.size()) {
+    return "the positions keep falling while the nodes run, so [catch_up] in the manifest seems to "
+           "capture another number, or only its last digits";
   }
   const Time first_fault = record.faults.empty() ? Time::max() : record.faults.front().started;
   const bool had_time = std::ranges::any_of(first_advances_, [&](const auto& advance) {
@@ -440,6 +452,10 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
   parts.probe = workload.probe;
   if (resumes_load) parts.resumed_load = workload.main;
   parts.resumes_after_final_reads = resumes_load && !updates_first;
+  // A read after the final ones would make an update that is still spreading look lost.
+  if (parts.resumes_after_final_reads && (plan.workload == "set" || plan.workload == "counter")) {
+    parts.resumed_load = std::make_unique<WithoutReads>(workload.main);
+  }
   parts.final_wait = workload.final_wait;
   // A script may well expect some of its requests to be rejected.
   std::optional<SetupCheck> setup;

@@ -229,6 +229,17 @@ bool has_led_clients_elsewhere(const std::string& node, std::span<const Operatio
   return !contacted.empty() && std::ranges::includes(served, contacted);
 }
 
+// After healing, no fault explains a node's silence.
+bool keeps_timing_out(const std::string& node, std::span<const Operation> operations,
+                      const RunRecord& record) {
+  constexpr std::ptrdiff_t min_timeouts = 5;
+  if (record.simulation || !record.connected || !record.plan.has_own_manifest()) return false;
+  return std::ranges::count_if(operations, [&](const Operation& operation) {
+           return operation.node == node && operation.invoke_time >= *record.connected &&
+                  transport_failure_of(operation.error.value_or("")) == TransportFailure::timed_out;
+         }) >= min_timeouts;
+}
+
 // "no operation succeeded: 250 timed-out, 12 not-sent"; empty when some did.
 std::string why_nothing_succeeded(std::span<const Operation> operations) {
   if (operations.empty()) return "no operation was invoked";
@@ -381,10 +392,10 @@ Verdict check_service(const ServiceRecord& service, const RunRecord& record,
     for (const std::string& doubt : record.dropped->doubts) add_doubt(verdict, {}, doubt);
   }
   for (const auto& [name, node] : service.nodes) {
-    if (node.answered > 0 || name.empty() || is_kept_away(name, record) ||
-        has_led_clients_elsewhere(name, operations, record)) {
-      continue;
-    }
+    if (node.answered > 0 || name.empty()) continue;
+    const bool is_excused =
+        is_kept_away(name, record) || has_led_clients_elsewhere(name, operations, record);
+    if (is_excused && !keeps_timing_out(name, operations, record)) continue;
     add_doubt(verdict, {UnknownCause::silent_node, name},
               fmt::format("{} never responded, although it was contacted {}", name,
                           node.asked == 1 ? "once" : fmt::format("{} times", node.asked)));

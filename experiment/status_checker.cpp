@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "checkers/history/json.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "checkers/history/whole.hpp"
+#include "checkers/strings.hpp"
 #include "harness/plain_log_line.hpp"
 #include "reports/words.hpp"
 
@@ -15,6 +17,7 @@ namespace {
 
 constexpr std::string_view status_prefix = "faultrig: status ";  // see live/node/node_life.hpp
 constexpr std::size_t max_kept_votes = 1'000, max_kept_states = 50'000, max_quoted_bytes = 240;
+constexpr std::uint64_t min_states_to_doubt = 6;
 // Logs are read every 100 ms, and an election takes longer than this.
 constexpr Duration max_replay_time = std::chrono::milliseconds(250);
 
@@ -66,6 +69,28 @@ bool is_about_no_real_vote(const std::string& line) {
   return (pre_vote.is_in(line) && !no_pre_vote.is_in(line)) || refusal.is_in(line);
 }
 
+// Hides the terms of log entries, such as "logterm: 1", from a pattern for the node's own term.
+std::string without_entry_terms(std::string line) {
+  const std::string lower = strings::lower_case(line);
+  for (std::size_t at = lower.find("term"); at != std::string::npos;
+       at = lower.find("term", at + 1)) {
+    const std::string_view before = strings::trim_end(std::string_view(lower).substr(0, at), "_-");
+    if (before.ends_with("log") || before.ends_with("last") || before.ends_with("prev") ||
+        before.ends_with("snapshot") || before.ends_with("included")) {
+      line.replace(at, 4, "____");
+    }
+  }
+  return line;
+}
+
+// A word that describes an election, and so is not the name of a candidate.
+bool is_election_word(const Value& vote) {
+  constexpr std::string_view words[] = {"follower", "candidate", "leader", "election",
+                                        "vote",     "self",      "myself", "itself",
+                                        "me",       "node",      "peer"};
+  return vote.is_string() && strings::is_among(strings::lower_case(vote.as_string()), words);
+}
+
 }  // namespace
 
 std::string describe_partial_number(const std::string& logged, std::int64_t number) {
@@ -99,7 +124,9 @@ StatusChecker::StatusChecker(const TargetManifest& manifest)
       term_(expression_if_given(manifest.status.term_log)),
       vote_(expression_if_given(manifest.status.vote_log)),
       state_(expression_if_given(manifest.status.state_log)),
-      has_query_(manifest.status.query.is_given()) {
+      has_query_(manifest.status.query.is_given()),
+      ignores_entry_terms_(without_entry_terms(manifest.status.term_log) ==
+                           manifest.status.term_log) {
   if (leader_ && !leader_->has_group()) leader_.reset();
   const bool has_groups = manifest.leader_log.find("(?<group>") != std::string::npos;
   if (leader_ && manifest.status.infers_terms && !has_groups && manifest.processes.size() < 2) {
@@ -117,8 +144,9 @@ void StatusChecker::take(const NodeName& name, const std::string& line, Time now
   has_leader_line_ = has_leader_line_ || leader;
   if (leader) take_term(Source::leader, *leader, led_term, report);
   if (role_change_ && !is_query) take_inferred(report, led_term.has_value());
-  if (const auto fields = term_ ? term_->fields_in(line) : std::nullopt) {
-    const auto term = term_in(*term_, *fields, line);
+  const std::string own_terms = term_ && ignores_entry_terms_ ? without_entry_terms(line) : line;
+  if (const auto fields = term_ ? term_->fields_in(own_terms) : std::nullopt) {
+    const auto term = term_in(*term_, *fields, own_terms);
     has_term_line_ = has_term_line_ || term;
     has_query_result_ = has_query_result_ || is_query;
     take_term(is_query ? Source::query : Source::log, *fields, term, report);
@@ -244,6 +272,11 @@ void StatusChecker::take_vote(const Value& fields, Report report) {
   std::map<std::int64_t, Report>& votes = node.groups[group_in(fields)].votes;
   const Report& first = votes.try_emplace(*term, report).first->second;
   if (first.value != report.value) {
+    for (const Report* one : {&first, &std::as_const(report)}) {
+      if (!is_election_word(one->value) || !word_as_vote_.empty()) continue;
+      word_as_vote_ = fmt::format("`roles.vote_log` captures {}, which is not a node, in `{}`",
+                                  value_words(one->value), shown(one->line, max_quoted_bytes));
+    }
     const bool is_restarted = first.process != report.process;
     add(conflict(is_restarted ? "durable-vote" : "single-vote",
                  fmt::format("Two votes of {} in term {}{}: for {}, and{} for {}", report.node,
@@ -266,6 +299,8 @@ void StatusChecker::take_state(const Value& fields, Report report) {
   const auto [entry, is_new] = states_.try_emplace({*index, group_in(fields)}, report);
   const Report& first = entry->second;
   if (!is_new) ++counts_.states;
+  if (!is_new && first.value == report.value) ++equal_states_;
+  if (counts_.states == min_states_to_doubt) have_states_never_agreed_ = equal_states_ == 0;
   if (first.value != report.value) {
     add(conflict(
         "state-machine-safety",
@@ -364,6 +399,10 @@ void StatusChecker::note_in(RunRecord& record) const {
     record.status.emplace().not_checked.push_back(partial_number_);
     return;
   }
+  std::erase_if(found, [&](const BrokenInvariant& one) {
+    return (!word_as_vote_.empty() && one.property.ends_with("-vote")) ||
+           (have_states_never_agreed_ && one.property == "state-machine-safety");
+  });
   std::vector<BrokenInvariant>& broken = record.broken_invariants;
   for (const BrokenInvariant& violation : found) {
     if (std::ranges::count(broken, violation.property, &BrokenInvariant::property) > 0) continue;
@@ -384,6 +423,13 @@ void StatusChecker::note_in(RunRecord& record) const {
     not_checked.push_back(
         "a pattern under [roles] seems to match the terms or votes of other nodes: " +
         line_about_peer_);
+  }
+  if (!word_as_vote_.empty()) not_checked.push_back(word_as_vote_);
+  if (have_states_never_agreed_) {
+    not_checked.push_back(fmt::format(
+        "the nodes' hashes differed from the first index on, so they may include a time or a name; "
+        "one is {}",
+        value_words(states_.begin()->second.value)));
   }
   if (term_ && !has_term_line_) not_checked.emplace_back("no line matched `roles.term_log`");
   if (state_ && !has_state_line_) not_checked.emplace_back("no line matched `roles.state_log`");

@@ -109,6 +109,8 @@ class StatusChecker {
 
   std::optional<LogExpression> leader_, term_, vote_, state_, role_change_;
   bool has_query_;
+  bool have_states_never_agreed_ = false;  // in the first few comparisons
+  bool ignores_entry_terms_;               // unless `term_log` names one
   std::map<NodeName, Node> nodes_;
   std::map<std::pair<std::int64_t, Value>, Report> states_;  // by index and group
   std::vector<BrokenInvariant> violations_;
@@ -119,8 +121,10 @@ class StatusChecker {
   bool has_query_result_ = false;
   bool has_sole_voter_ = false;
   std::set<NodeName> restarted_within_;  // their terms fell to 0
-  std::string partial_number_;           // the first sign that a pattern captures only some digits
-  std::string line_about_peer_;          // the first that a violation would rest on
+  std::uint64_t equal_states_ = 0;
+  std::string word_as_vote_;     // the first sign that `vote_log` matches other lines
+  std::string partial_number_;   // the first sign that a pattern captures only some digits
+  std::string line_about_peer_;  // the first that a violation would rest on
   StatusRecord counts_;
 };
 

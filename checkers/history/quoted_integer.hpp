@@ -1,17 +1,24 @@
-// Text columns and many brokers return 17 as "17".
+// Text columns and many brokers return 17 as "17". A decimal column returns "17.00", and one of
+// a fixed width pads it with spaces.
 #pragma once
 
 #include <cstdint>
 #include <optional>
+#include <string_view>
 
 #include "checkers/history/value.hpp"
 #include "checkers/history/whole.hpp"
+#include "checkers/strings.hpp"
 
 namespace faultrig {
 
 // The integer if the value is a string of one, and otherwise the value itself.
 inline Value unquoted_integer(const Value& value) {
-  const auto number = value.is_string() ? whole<std::int64_t>(value.as_string()) : std::nullopt;
+  if (!value.is_string()) return value;
+  const std::string_view text = strings::trim_end(value.as_string(), " ");
+  const std::size_t point = text.find('.');
+  const bool is_whole = text.ends_with('0') && text.find_last_not_of('0') == point;
+  const auto number = whole<std::int64_t>(is_whole ? text.substr(0, point) : text);
   return number ? Value(*number) : value;
 }
 

@@ -474,6 +474,8 @@ bool CrashScanner::start_report(std::string_view line) {
     } else {
       open(Runtime::python, is_thread ? Severity::thread : Severity::logged, "Traceback",
            Expect::python_frames);
+      reports_.back().follows_log_message =
+          !is_thread && contains_any(previous_, {"ERROR", "WARN"});
     }
     return true;
   }

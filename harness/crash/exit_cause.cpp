@@ -107,7 +107,27 @@ bool is_programming_error(const CrashReport& report) {
                "RecursionError",    "NullPointer",       "OutOfBounds",      "ClassCast",
                "StackOverflow",     "std::out_of_range", "std::logic_error", "std::bad_optional"});
   };
-  return report.runtime == sanitizer || names_bug(report.message);
+  const bool misuses_runtime = contains_any(report.message, {"closed channel",
+                                                             "nil channel",
+                                                             "nil map",
+                                                             "sync: unlock",
+                                                             "sync: Unlock",
+                                                             "sync: RUnlock",
+                                                             "WaitGroup",
+                                                             "goroutines are asleep",
+                                                             "interface conversion",
+                                                             "stack overflow",
+                                                             "entered unreachable code",
+                                                             "already borrowed",
+                                                             "already mutably borrowed",
+                                                             "divide by zero",
+                                                             "ConcurrentModification",
+                                                             "ArithmeticException",
+                                                             "IllegalMonitorState",
+                                                             "changed size during iteration",
+                                                             "release unlocked lock",
+                                                             "un-acquired lock"});
+  return report.runtime == sanitizer || names_bug(report.message) || misuses_runtime;
 }
 
 // Whether a process can print this report and carry on. Python and Ruby print a caught exception
@@ -312,6 +332,11 @@ std::optional<CrashReport> ProcessLog::take_cause(const ExitStatus& status, Time
       return false;
     }
     if (report.last_seen + (may_be_slow ? abort_window : report_window) < at) return false;
+    // A logger has printed this exception, and the program went on to log more.
+    if (report.follows_log_message && report.last_line < scanner_.lines() && !is_signal &&
+        !is_programming_error(report)) {
+      return false;
+    }
     if (report.severity == fatal) return status.code != 0;
     if (is_network_error(report)) return false;
     // The JVM exits with 0 when its last thread dies of an exception.

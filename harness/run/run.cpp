@@ -172,7 +172,9 @@ class RunInProgress {
     history_->write(event);
     if (progress_) progress_->see(event);
     if (!parts_.is_simulated) {
-      responsiveness_.see(event, interpreter_->has_leader_hint(), injector_.records().empty());
+      const bool names_leader = interpreter_->has_leader_hint();
+      responsiveness_.see(event, names_leader, injector_.records().empty());
+      if (event.f == "read") reads_.see(event, names_leader, injector_.records().empty());
     }
     if (parts_.resumed_load != nullptr) {
       using enum UpdateRecovery::Period;
@@ -581,6 +583,8 @@ class RunInProgress {
     if (parts_.setup == nullptr || !plan_.workload_script.empty() || injector_.records().empty()) {
       return {};
     }
+    std::vector<NodeName> nodes = reads_.refusing_since(*record_.connected, nodes_with_clients());
+    if (!nodes.empty()) return nodes;
     return responsiveness_.refusing_since(*record_.connected, nodes_with_clients());
   }
 
@@ -589,7 +593,10 @@ class RunInProgress {
     if (!record_.recovered) return;
     wait_for_system([&] {
       if (!is_able_to_serve()) return;
+      const std::size_t suspects = nodes_refusing_requests().size();
       record_.recovery->refusing = ask_until_none([this] { return nodes_refusing_requests(); });
+      // The first response of a node that has just come back may be stale.
+      if (record_.recovery->refusing.size() < suspects && watch_.stopped().empty()) final_reads();
     });
   }
 
@@ -780,7 +787,7 @@ class RunInProgress {
   RunFacts facts_;
   CalmBefore calm_;
   LastWord last_word_;
-  Responsiveness responsiveness_;
+  Responsiveness responsiveness_, reads_;  // to all requests, and to reads alone
   UpdateRecovery updates_;
   std::vector<NodeName> awaited_for_updates_;      // during await_updates
   std::optional<std::size_t> changes_at_timeout_;  // of members, completed when that wait ended

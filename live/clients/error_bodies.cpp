@@ -1,6 +1,7 @@
 #include "live/clients/error_bodies.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "checkers/history/json.hpp"
 #include "checkers/strings.hpp"
@@ -14,7 +15,45 @@ bool is_no_error(const std::string& text) {
   return std::ranges::count(words, text) > 0;
 }
 
+// Whether a field of a JSON body, at any depth and in lower case, satisfies the predicate.
+template <typename Predicate>
+bool has_body_field(const std::string& text, Predicate matches) {
+  Value::List open;
+  try {
+    open.push_back(parse_json(strings::lower_case(text)));
+  } catch (const JsonError&) {
+    return false;
+  }
+  while (!open.empty()) {
+    const Value next = std::move(open.back());
+    open.pop_back();
+    if (next.is_list() && next.as_list().size() == 1) open.push_back(next.as_list().front());
+    if (!next.is_map()) continue;
+    for (const auto& [name, value] : next.as_map()) {
+      if (matches(strings::replace_all(name, "_", ""), value)) return true;
+      open.push_back(value);
+    }
+  }
+  return false;
+}
+
 }  // namespace
+
+bool reports_deleted_row(const std::string& text) {
+  return has_body_field(text, [](const std::string& name, const Value& value) {
+    // Go prints a time that is not set as the year 1.
+    if (name == "deletedat") return value.is_string() && value.as_string().starts_with('2');
+    return (name == "deleted" || name == "isdeleted" || name == "tombstone") &&
+           (value == Value(true) || value == Value(1));
+  });
+}
+
+bool reports_lack_of_funds(const std::string& text) {
+  return has_body_field(text, [](const std::string&, const Value& value) {
+    return value.is_string() && strings::contains(value.as_string(), "insufficient") &&
+           strings::contains_any(value.as_string(), {"funds", "balance"});
+  });
+}
 
 bool reports_errors(const std::string& text) {
   if (text.find("\"error") == text.npos) return false;
@@ -40,7 +79,7 @@ bool speaks_of_duplicate(const std::string& text) {
 bool reports_failure(const std::string& text) {
   const std::string lower = strings::lower_case(text);
   if (speaks_of_duplicate(text)) return false;
-  if (!strings::contains_any(lower, {"false", "error", "fail", "code"})) return false;
+  if (!strings::contains_any(lower, {"false", "error", "fail", "code", "reject"})) return false;
   try {
     const Value body = parse_json(lower);
     const auto names_failure = [&](const char* field) {
@@ -54,7 +93,11 @@ bool reports_failure(const std::string& text) {
     const bool has_message =
         body.field_or_nil("message").is_string() || body.field_or_nil("msg").is_string();
     const bool has_error_code = has_message && (code < 0 || code / 100 == 4 || code / 100 == 5);
-    return body.field_or_nil("ok") == Value(false) ||
+    const auto lists_failures = [&](const char* field) {  // as an API for batches does
+      return !body.list_or_empty(field).empty();
+    };
+    return lists_failures("rejected") || lists_failures("failed") || lists_failures("failures") ||
+           body.field_or_nil("ok") == Value(false) ||
            body.field_or_nil("success") == Value(false) || names_failure("status") ||
            names_failure("result") || has_error || has_error_code;
   } catch (const JsonError&) {

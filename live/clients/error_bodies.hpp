@@ -17,6 +17,10 @@ bool reports_failure(const std::string& text);
 bool reports_failed_lookup(const std::string& text);
 // A flag such as {"found": false}, beside which the field of the value is only a placeholder.
 bool reports_no_value(const std::string& text);
+// A row that a soft delete has marked, as with {"deleted": true} or a time in "deleted_at".
+bool reports_deleted_row(const std::string& text);
+// A code such as "insufficient_funds", which is not the name of a field.
+bool reports_lack_of_funds(const std::string& text);
 
 bool speaks_of_duplicate(const std::string& text);
 bool says_not_found(const std::string& text);

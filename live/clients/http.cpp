@@ -81,6 +81,30 @@ bool is_self_delimiting(const std::string& text) {
   }
 }
 
+// A query without ORDER BY returns the rows of a bank in any order. `path` has led to the balances.
+Value sorted_by_account(const Value& balances, const Value& body, const std::string& path) {
+  if (!balances.is_list() || !strings::contains(path, "*.")) return balances;
+  const std::string rows = path.substr(0, path.rfind('.') + 1);
+  for (const char* name :
+       {"account", "account_id", "accountId", "number", "id", "ID", "Id", "_id"}) {
+    const Value accounts = pick(body, rows + name).value_or(Value());
+    if (!accounts.is_list() || accounts.as_list().size() != balances.as_list().size()) continue;
+    std::map<std::int64_t, Value> by_account;
+    for (std::size_t row = 0; row < accounts.as_list().size(); ++row) {
+      const Value account = unquoted_integer(accounts.as_list()[row]);
+      if (account.is_integer()) by_account.emplace(account.as_integer(), balances.as_list()[row]);
+    }
+    const bool are_accounts = !by_account.empty() &&
+                              by_account.size() == accounts.as_list().size() &&
+                              by_account.rbegin()->first <= std::ssize(by_account);
+    if (!are_accounts) continue;
+    Value::List sorted;
+    for (const auto& [account, balance] : by_account) sorted.push_back(balance);
+    return {std::move(sorted)};
+  }
+  return balances;
+}
+
 class HttpConversation final : public Conversation {
  public:
   HttpConversation(const ClientPlace& place, ClientSettings settings,
@@ -272,7 +296,14 @@ class HttpConversation final : public Conversation {
       return rejection(ErrorCode::precondition_failed, answer);
     }
     if (meaning != Meaning::done) return rejection(error_of(meaning), answer);
-    if (reports_errors(answer.body)) return rejection(ErrorCode::crash, answer);
+    if (type == "transfer" && reports_lack_of_funds(answer.body)) {
+      return rejection(ErrorCode::precondition_failed, answer);
+    }
+    const bool redirects_to_error =
+        answer.status / 100 == 3 &&
+        strings::contains_any(strings::lower_case(answer.location), {"error", "fail"});
+    if (reports_errors(answer.body) || redirects_to_error)
+      return rejection(ErrorCode::crash, answer);
     if (type == "acquire" && reports_taken_lock(answer.body)) {
       return rejection(ErrorCode::precondition_failed, answer);
     }
@@ -290,6 +321,7 @@ class HttpConversation final : public Conversation {
     if (returns_value(type)) {
       if (reports_failed_lookup(answer.body)) return rejection(ErrorCode::crash, answer);
       Value value = value_in(answer.body, type);
+      if (settings_.workload == "delete" && reports_deleted_row(answer.body)) value = Value();
       const bool is_placeholder = value == Value(0) || value == Value(-1) || value == Value("");
       if (is_placeholder && may_find_nothing(type) && reports_no_value(answer.body))
         value = Value();
@@ -355,7 +387,10 @@ class HttpConversation final : public Conversation {
     const std::string_view bare = strings::trim(text, " \r\n");
     if (type == "generate" && is_number && (!value.is_integer() || value.to_string() != bare))
       value = std::string(bare);
-    if (std::optional<Value> picked = pick(value, path)) return *std::move(picked);
+    if (std::optional<Value> picked = pick(value, path)) {
+      return settings_.workload == "bank" ? sorted_by_account(*picked, value, path)
+                                          : *std::move(picked);
+    }
     if (may_find_nothing(type) && ends_in_nothing(value, path) && !reports_failure(text)) return {};
     throw StrangeAnswer(fmt::format("expected field `{}` in {}", path, shown_body(text)));
   }

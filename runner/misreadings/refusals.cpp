@@ -45,6 +45,13 @@ bool are_all_retries(const ResponseGroup& group, const std::set<std::size_t>& re
   return std::ranges::all_of(group, [&](const auto* one) { return retries.contains(one->index); });
 }
 
+bool promises_work(const SuccessResponse& response) {
+  return std::ranges::any_of(response.fields, [](const auto& field) {
+    return field.second == Value("queued") || field.second == Value("accepted") ||
+           field.second == Value("scheduled");
+  });
+}
+
 Validity recheck_with(Outcome outcome, const ResponseGroup& group, const InvalidRun& run) {
   std::vector<Operation> operations = run.copy_of_operations();
   // A process ends with an operation whose outcome is unknown.
@@ -69,7 +76,7 @@ std::string describe_group(const ResponseGroup& group, const InvalidRun& run) {
 std::set<std::string> marks_of(const std::string& response) {
   std::set<std::string> marks;
   std::string previous, word;
-  for (const char c : response + " ") {
+  for (const char c : strings::replace_all(response, "[]", "null") + " ") {
     if (std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_' || c == '-' || c == '.') {
       word += c;
       continue;
@@ -109,15 +116,12 @@ std::string status_in(const SuccessResponse& response) {
 // The responses whose status differs from that of most responses before the first fault.
 std::vector<ResponseGroup> unusual_statuses(const std::vector<SuccessResponse>& responses,
                                             const InvalidRun& run) {
-  const std::vector<FaultRecord>& faults = run.record().faults;
   std::map<std::string, ResponseGroup> by_status;
   std::map<std::string, std::size_t> before_faults;
   for (const SuccessResponse& response : responses) {
     const std::string status = status_in(response);
     by_status[status].push_back(&response);
-    const bool is_early =
-        faults.empty() || run.operation_of(response).complete_time < faults.front().started;
-    if (is_early || before_faults.empty()) ++before_faults[status];
+    if (run.precedes_faults(response) || before_faults.empty()) ++before_faults[status];
   }
   by_status.erase("");
   by_status.erase(std::ranges::max_element(before_faults, {}, [](const auto& one) {
@@ -177,6 +181,7 @@ std::string explain_by_refusals(const InvalidRun& run) {
     }
     for (auto& [mark, group] : by_mark) {
       if (group.size() == responses.size() || are_all_retries(group, retries)) continue;
+      if (promises_work(*group.front())) continue;
       if (known.insert(group).second) groups.push_back(std::move(group));
     }
   }

@@ -1,5 +1,6 @@
 #include "runner/misreadings/responses.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "checkers/guarded_check.hpp"
@@ -19,6 +20,7 @@ void add_response_fields(const Value& value, const std::string& path,
     fields[path] = unquoted_integer(value);
   } else if (!value.as_list().empty()) {
     add_response_fields(value.as_list().front(), prefix + "0", fields);
+    if (value.as_list().size() > 1) fields[prefix + "1"] = Value();
   }
 }
 
@@ -52,6 +54,10 @@ InvalidRun::InvalidRun(const JudgedRun& run, const Transcript& transcript, const
 
 std::vector<Operation> InvalidRun::copy_of_operations() const {
   return {run_.history.operations().begin(), run_.history.operations().end()};
+}
+
+bool InvalidRun::is_violated(std::string_view checker) const {
+  return std::ranges::count(violated_, checker, &Checker::name) > 0;
 }
 
 Validity InvalidRun::recheck(const std::vector<Operation>& operations) const {

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "experiment/checked_run.hpp"
@@ -19,7 +20,8 @@ struct SuccessResponse {
   std::size_t index = 0;  // of the operation in the history
   std::string text;       // from its status line on; empty unless it is HTTP
   // The values of a JSON object, by their paths as in `client.answer`. Numbers are unquoted, and a
-  // list has only its first item. Empty if the transcript does not have the whole object.
+  // list has only its first item, and nil for a second. Empty if the transcript does not have the
+  // whole object.
   std::map<std::string, Value> fields;
 };
 
@@ -39,6 +41,11 @@ class InvalidRun {
     return run_.history.operations()[response.index];
   }
   std::vector<Operation> copy_of_operations() const;
+  bool is_violated(std::string_view checker) const;
+  bool precedes_faults(const SuccessResponse& response) const {
+    return record().faults.empty() ||
+           operation_of(response).complete_time < record().faults.front().started;
+  }
   // The worst verdict that the violated checkers give these operations.
   Validity recheck(const std::vector<Operation>& operations) const;
 
@@ -61,6 +68,10 @@ std::string explain_by_fallback_page(const InvalidRun& run);
 std::string explain_by_other_field(const InvalidRun& run);
 std::string explain_by_other_column(const InvalidRun& run);
 std::string explain_by_key_column(const InvalidRun& run);
+std::string explain_by_formatted_values(const InvalidRun& run);
+std::string explain_by_ignored_field(const InvalidRun& run);
+std::string explain_by_batches(const InvalidRun& run);
+std::string explain_by_unordered_rows(const InvalidRun& run);
 std::string explain_by_missing_owner(const InvalidRun& run);
 std::string explain_by_swapped_accounts(const InvalidRun& run);
 

@@ -68,11 +68,15 @@ std::string explain_by_other_field(const InvalidRun& run) {
                                   [](const auto& one) { return one.fields.size(); });
     if (!example.fields.contains(answer)) continue;  // it is a list or a map
     std::set<Value> results;
-    for (const SuccessResponse& one : responses) results.insert(run.operation_of(one).output);
+    std::size_t repeats = 0;  // before the first fault, which cannot have caused them
+    for (const SuccessResponse& one : responses) {
+      if (run.precedes_faults(one) && !results.insert(run.operation_of(one).output).second)
+        ++repeats;
+    }
     for (const auto& [path, value] : example.fields) {
       // Nothing shows which field is an ID, and any row has a unique one.
       const bool may_be_id =
-          2 * results.size() < responses.size() && is_name_of_id(path) && !is_name_of_id(answer);
+          repeats > 2 * results.size() && is_name_of_id(path) && !is_name_of_id(answer);
       if (path == answer || (returns_id && !may_be_id)) continue;
       const std::vector<Operation> operations = reading_field(path, responses, run);
       if (operations.empty() || tried++ >= max_readings) continue;
@@ -127,6 +131,87 @@ std::string explain_by_key_column(const InvalidRun& run) {
   }
   if (keys.size() < min_keys) return "";
   return "every read returned its own key; make the value the first column of `client.read`";
+}
+
+// The system returns every value as a text such as "v17" or "17 EUR".
+std::string explain_by_formatted_values(const InvalidRun& run) {
+  std::vector<Operation> operations = run.copy_of_operations();
+  std::set<std::string> forms;
+  Value example;
+  for (Operation& read : operations) {
+    if ((read.f != "read" && read.f != "dequeue") || read.output.is_nil()) continue;
+    if (!read.output.is_string()) return "";
+    example = read.output;
+    std::string form = example.as_string();
+    std::erase_if(form, [](char c) { return (c >= '0' && c <= '9') || c == ','; });
+    forms.insert(std::move(form));
+    read.output = as_number_if_possible(example);
+  }
+  if (forms.size() != 1 || run.recheck(operations) != Validity::valid) return "";
+  return fmt::format(
+      "there is no anomaly if results such as {} stand for their numbers; send and read the plain "
+      "number",
+      shown(example.to_string()));
+}
+
+// The response to an update shows a default in a field that the request does not have.
+std::string explain_by_ignored_field(const InvalidRun& run) {
+  constexpr std::size_t min_updates = 3;
+  const Options& client = run.client();
+  const std::string answer =
+      client.text("read_answer", client.text("dequeue_answer", client.text("answer", "")));
+  const std::string name = answer.substr(answer.rfind('.') + 1);
+  for (const auto& [f, responses] : run.responses()) {
+    const std::string request = client.text(f, "");
+    const bool stores_value = f == "write" || f == "cas" || f == "enqueue" || f == "add";
+    if (!stores_value || responses.size() < min_updates || !strings::contains(request, "\":") ||
+        strings::contains(request, '"' + name + '"')) {
+      continue;
+    }
+    const auto shows_default = [&](const SuccessResponse& response) {
+      const auto field = response.fields.find(response.fields.contains(answer) ? answer : name);
+      return field != response.fields.end() &&
+             (field->second.is_nil() || field->second == Value(0) || field->second == Value(""));
+    };
+    // An envelope has such a field in every response, whatever the request.
+    if (name == "data" || name == "result" || !std::ranges::all_of(responses, shows_default))
+      continue;
+    return fmt::format(
+        "`client.{0}` does not send the field `{1}`, which is empty in every response to it, as in "
+        "`{2}`; check the names in its body",
+        f, shown(name), shown(responses.front().text));
+  }
+  return "";
+}
+
+std::string explain_by_batches(const InvalidRun& run) {
+  const std::string answer = run.client().text("dequeue_answer", run.client().text("answer", ""));
+  const std::size_t first_item = ("." + answer + ".").find(".0.");
+  if (!run.responses().contains("dequeue") || first_item == std::string::npos) return "";
+  const std::string name = '"' + answer.substr(answer.rfind('.') + 1) + '"';
+  for (const SuccessResponse& response : run.responses().at("dequeue")) {
+    // The transcript may have only a part of a long batch.
+    if (!response.fields.contains(answer.substr(0, first_item) + "1") &&
+        response.text.find(name) == response.text.rfind(name)) {
+      continue;
+    }
+    return fmt::format(
+        "a `dequeue` returned several items, but `{}` takes only the first; ask for one item at a "
+        "time. The response was `{}`",
+        shown(answer), shown(response.text));
+  }
+  return "";
+}
+
+// The order of the rows does not matter for the total.
+std::string explain_by_unordered_rows(const InvalidRun& run) {
+  const std::string query = strings::lower_case(run.client().text("read", ""));
+  if (run.record().plan.workload != "bank" || run.is_violated("bank") ||
+      !strings::contains(query, "select ") ||
+      strings::contains_any(query, {"order by", "object"})) {
+    return "";
+  }
+  return "`client.read` has no ORDER BY, so the balances may belong to other accounts";
 }
 
 std::string explain_by_missing_owner(const InvalidRun& run) {

@@ -57,6 +57,26 @@ Properties broken_by(const std::string& roles, const std::vector<std::string>& s
   return properties;
 }
 
+TEST(StatusChecker, the_term_of_an_entry_is_not_that_of_its_node) {
+  const std::string roles = R"(term_log = 'term:? (\d+)')";
+  EXPECT_EQ(broken_by(roles, {"term 2", "[logterm: 1] votes at term 2"}), Properties());
+  EXPECT_EQ(broken_by(roles, {"term 2", "[logterm: 2] votes at term 1"}),
+            Properties{"monotonic-term"});
+}
+
+TEST(StatusChecker, a_pattern_that_captures_a_word_or_a_time_is_doubted) {
+  std::vector<std::string> lines = {"term 1", "voted for myself in 1", "voted for n1 in 1"};
+  for (int index = 1; index <= 8; ++index) {
+    lines.push_back("applied " + std::to_string(index) + " hash a_3ms");
+    lines.push_back("n2: applied " + std::to_string(index) + " hash a_4ms");
+  }
+  const RunRecord record = record_after(all_status_logs, lines);
+  EXPECT_TRUE(record.broken_invariants.empty());
+  EXPECT_EQ(record.status.value_or(StatusRecord()).not_checked.size(), 2U);
+  lines.insert(lines.begin(), {"applied 0 hash b", "n2: applied 0 hash b"});
+  EXPECT_EQ(broken_by(all_status_logs, lines), Properties{"state-machine-safety"});
+}
+
 TEST(StatusChecker, a_falling_term_is_reported_with_both_lines) {
   const RunRecord record = record_after(all_status_logs, {"term 7", "n2: term 1", "term 4"});
   ASSERT_EQ(record.broken_invariants.size(), 1U);

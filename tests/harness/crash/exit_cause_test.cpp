@@ -75,6 +75,26 @@ const std::string broken_pipe =
     "self._sock.sendall(b)\n"
     "BrokenPipeError: [Errno 32] Broken pipe\n";
 
+TEST(ExitCause, a_logged_exception_does_not_make_a_later_exit_a_crash) {
+  const auto is_crash = [](const std::string& exception, const std::string& after) {
+    return ExitedProcess("ERROR poll failed\n" + python_uncaught(exception) + after)
+        .exit("exit 1")
+        .crash.has_value();
+  };
+  EXPECT_FALSE(is_crash("TimeoutError: timed out", "lost the lease, exiting\n"));
+  EXPECT_TRUE(is_crash("TimeoutError: timed out", ""));
+  EXPECT_TRUE(is_crash("KeyError: 5", "exiting\n"));
+}
+
+TEST(ExitCause, a_failing_disk_does_not_excuse_a_misused_channel_or_lock) {
+  FaultExposure faults = during_disk_fault;
+  faults.is_disk_failing = true;
+  for (const char* message : {"close of closed channel", "sync: unlock of unlocked mutex"}) {
+    EXPECT_TRUE(ExitedProcess(go_panic(message)).exit("exit 2", faults).crash) << message;
+  }
+  EXPECT_FALSE(ExitedProcess(go_panic("fsync: no room")).exit("exit 2", faults).crash);
+}
+
 TEST(ExitCause, a_colored_traceback_is_a_crash) {
   ExitedProcess process(python_uncaught("\033[1;35mKeyError\033[0m: \033[35m7\033[0m\r"));
   const ProcessLog::Outcome outcome = process.exit("exit 1");

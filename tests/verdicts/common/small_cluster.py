@@ -1,4 +1,4 @@
-"""Registers on n1, to which the other nodes forward requests. The mode says what is special."""
+"""Registers and a set on n1, to which the other nodes forward requests. The mode says what is special."""
 import json
 import os
 import signal
@@ -9,7 +9,7 @@ import threading
 import time
 
 node, port, mode = sys.argv[1], int(sys.argv[2]), sys.argv[3]
-values, removals, lock = {}, [], threading.Lock()
+values, removals, lock = {None: []}, [], threading.Lock()
 is_restarted, started = os.path.exists("started"), time.monotonic()
 open("started", "w").close()
 
@@ -39,9 +39,13 @@ def refusal(text, **more):
 
 
 def follow(body):
+    if mode == "deaf" and node == "n3":
+        threading.Event().wait()
     is_loading = mode == "loads" and time.monotonic() < started + 2
     if mode == "standby" or (is_restarted and (is_loading or mode in ("refuses", "forgets"))):
         return refusal("not part of the cluster")
+    if is_restarted and mode == "refuses-" + body["type"]:
+        return refusal("the index is closed")
     if mode == "forgets" or (is_restarted and mode == "redirects") or "member" in body["type"]:
         return refusal("not the leader", leader="n1")
     with socket.create_connection(("n1", port), 1) as leader:
@@ -53,6 +57,8 @@ def lead(body):
     kind = body["type"]
     if kind == "write":
         values[body["key"]] = body["value"]
+    elif kind == "add":
+        values[None].append(body["element"])
     elif kind == "remove_member":
         removals.append(body["node"])
     elif kind == "add_member":

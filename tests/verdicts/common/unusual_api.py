@@ -7,17 +7,24 @@ from web import serve
 
 modes, lock = sys.argv[1].split(","), threading.Lock()
 values, holders, queue, rows, claimed = {}, {}, [], [], set()
+deleted, balances = set(), {account: 13 if account < 4 else 12 for account in range(8)}
 requests, ids = itertools.count(1), itertools.count(5000)
 
 
 def register(method, key, *numbers):
     old = values.get(key)
     if method == "GET":
-        return 200, {"value": old, "version": next(ids)}
+        if old is not None and ("decimal" in modes or "euros" in modes):
+            old = f"{old}.00" if "decimal" in modes else f"{old} EUR"
+        return 200, {"value": old, "version": next(ids), "deleted": key in deleted}
+    if not numbers:
+        values[key] = None
+        return 200, {"value": None}
     if len(numbers) == 2 and (old != numbers[0] or "conflicts" in modes):
         return 200 if "tells-state" in modes else 409, {"previous": old}
     if "loses" not in modes or numbers[-1] % 3:
         values[key] = numbers[-1]
+        deleted.discard(key)
     return 200, {"previous": old}
 
 
@@ -35,7 +42,24 @@ def add(element):
     return 200, {}
 
 
+def transfer(source, destination, amount):
+    if balances[source] < amount:
+        return 200, {"state": "insufficient_funds"}
+    if "loses" not in modes or amount != 3:
+        balances[source] = balances.pop(source) - amount  # this moves its row to the end
+        balances[destination] += amount
+    return 200, {"state": "posted"}
+
+
 def act(method, action, numbers):
+    if action == "bank":
+        accounts = [{"id": account, "balance": money} for account, money in balances.items()]
+        return transfer(*numbers) if numbers else (200, accounts)
+    if action == "delete":
+        deleted.add(numbers[0])
+        return 200, {}
+    if action == "batch":
+        return 200, [queue.pop(0) for _ in queue[:3]]
     if action == "keys":
         return register(method, *numbers)
     if action == "acquire":
@@ -70,6 +94,10 @@ def route(method, path):
         is_hit = count > 20 and count % 7 == 0
         if is_hit and "outages" in modes:
             return 200, {"success": False, "error": "database unavailable", "value": 0}
+        if is_hit and "bulk" in modes and method != "GET":
+            return 200, {"accepted": [], "rejected": numbers}
+        if is_hit and "forms" in modes and method != "GET":
+            return 303, b"", ("Location", "/checkout?error=unavailable")
         if is_hit and "tears" in modes and method == "GET":
             return 200, b'{"value": 1'
         if is_hit and "codes" in modes and method != "GET":
