@@ -150,7 +150,8 @@ std::vector<RunRequest> LiveSearch::next_batch(Tally& tally) {
 void LiveSearch::prepare(RunRequest& request) {
   const std::lock_guard lock(mutex_);
   if (phase_ == Phase::opening || phase_ == Phase::probing) return;
-  const bool is_turn = (explored_ + attempted_) % 3 == 2 && findings_.needs_attempts();
+  const bool is_turn = ((explored_ + attempted_) % 3 == 2 || exploring_time_.is_requested()) &&
+                       findings_.needs_attempts();
   if (phase_ == Phase::shrinking || is_turn) {
     ++attempted_;
     request = findings_.next_attempt();

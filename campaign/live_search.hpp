@@ -16,6 +16,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "campaign/campaign.hpp"
@@ -51,6 +52,8 @@ class LiveSearch final : public Strategy {
   bool learn(std::size_t index, const RunResult& result) override;
   std::string doubt() const override;
 
+  // From then on, new runs explore only if no finding needs shrinking. Those under way continue.
+  void prefer_shrinking_after(Cancellation deadline) { exploring_time_ = std::move(deadline); }
   Tally explore(CampaignOptions options);
 
   // The first run has no faults. If it gets no request to the system, it is the only one.
@@ -95,7 +98,7 @@ class LiveSearch final : public Strategy {
   bool stops_at_failure_;
   bool checks_responses_;
   Progress progress_;
-  Cancellation budget_;
+  Cancellation budget_, exploring_time_;
   ControlRuns controls_;
   Phase phase_ = Phase::opening;  // changes only between batches
 

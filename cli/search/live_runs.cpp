@@ -2,7 +2,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <atomic>
 #include <chrono>
 #include <cstdio>
 #include <filesystem>
@@ -96,9 +95,7 @@ ExitCode run_hunt(Experiment experiment, const RunFlags& flags) {
                                : runner->default_threads();
   const LiveSearch::Progress show = live_search_progress(budget);
   const Interruption interruption;
-  // The last fifth of the budget is for findings that still have no small plan.
   const Cancellation whole = interruption.cancellation().with_budget(budget);
-  const Cancellation early = interruption.cancellation().with_budget(budget * 4 / 5);
   LiveSearch live_search(
       *runner, variation, seeds, flags.until_anomaly,
       [&](const LiveSearchReport& report, const std::vector<std::string>& fresh) {
@@ -107,13 +104,10 @@ ExitCode run_hunt(Experiment experiment, const RunFlags& flags) {
       },
       whole);
 
-  std::atomic<bool> ends_early = false;
-  const Cancellation exploring([&] {
-    if (early.is_requested() && live_search.needs_shrinking()) ends_early = true;
-    return ends_early ? early.reason() : whole.reason();
-  });
+  // The last fifth of the budget is for findings that still have no small plan.
+  live_search.prefer_shrinking_after(interruption.cancellation().with_budget(budget * 4 / 5));
   Tally tally;
-  ExitCode code = report_errors([&] { tally = live_search.explore({threads, exploring}); });
+  ExitCode code = report_errors([&] { tally = live_search.explore({threads, whole}); });
   if (!flags.quiet && on_terminal(stderr)) fmt::print(stderr, "\r\033[K");
   if (const std::optional<Trial>& failed = live_search.failed_smoke_test()) {
     fmt::print("The search stopped because its first run, without faults, {}:\n\n{}",
