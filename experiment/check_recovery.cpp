@@ -116,7 +116,11 @@ std::string doubt_about(const PendingChange& pending, const RunRecord& record) {
     return fmt::format("{} was not running, since it had ended with {}", pending.node,
                        pending.exit);
   }
-  if (!pending.has_precedent) return fmt::format("`{}` has never worked in this run", key);
+  if (!pending.has_precedent) {
+    const bool is_unanswered = !pending.is_command && pending.responses.empty();
+    return fmt::format("`{}` has never worked in this run{}", key,
+                       is_unanswered ? ", and no node responded to it on `node.port`" : "");
+  }
   const auto is_other_down = [&](const NodeRecord& node) {
     return node.name != pending.node && !node.down_at_end.empty();
   };

@@ -289,6 +289,36 @@ void doubt_unreadable_keys(std::span<const Operation> operations, const RunRecor
   }
 }
 
+// Such a node responds, so it has recovered, but what became of its data is not known.
+void doubt_unreadable_nodes(std::span<const Operation> operations, const RunRecord& record,
+                            Verdict& verdict) {
+  constexpr std::size_t min_reads = 5;
+  if (record.simulation || !record.connected || !record.plan.has_own_manifest()) return;
+  std::set<std::string> read_before, read_after;
+  std::map<std::string, std::vector<const Operation*>> failed;
+  for (const Operation& read : operations) {
+    if (read.f != "read") continue;
+    const bool is_after_healing = read.invoke_time >= *record.connected;
+    const std::string error = read.error.value_or("");
+    if (read.outcome == Outcome::ok) {
+      (is_after_healing ? read_after : read_before).insert(read.node);
+    } else if (is_after_healing &&
+               (is_unreadable_response(error) || error_word(error) == "key-does-not-exist")) {
+      failed[read.node].push_back(&read);
+    }
+  }
+  for (const auto& [node, reads] : failed) {
+    if (reads.size() < min_reads || !read_before.contains(node) || read_after.empty() ||
+        read_after.contains(node)) {
+      continue;
+    }
+    return add_doubt(verdict, {UnknownCause::no_success, "final read"},
+                     fmt::format("unlike other nodes, {} could not be read after healing, so its "
+                                 "data was not checked: {} reads failed, the last with {}",
+                                 node, reads.size(), printable(reads.back()->error.value_or(""))));
+  }
+}
+
 // A node that has returned values in the right form is not misread when it returns another form, so
 // such a response may be a corrupt value. No checker sees it, since its outcome is unknown. Some
 // servers omit the field for an empty result.
@@ -420,6 +450,7 @@ std::optional<ServiceRecord> check_evidence(const History& history, const Client
       add_doubt(service, {UnknownCause::too_few_changes}, little);
     }
     doubt_unreadable_keys(history.operations(), record, service);
+    doubt_unreadable_nodes(history.operations(), record, service);
     doubt_malformed_values(history.operations(), record, service);
     doubt_stopped_updates(history.operations(), record, service);
     doubt_declined_cas(history.operations(), record, service);

@@ -111,7 +111,10 @@ void judge_phases(const RunRecord& record, Verdict& verdict) {
     add_doubt(verdict, {UnknownCause::recovery_unmeasured}, "recovery was not measured: " + why);
     return;
   }
-  if (!record.connected) {
+  // Connectivity is measured only once every node is a member, and `recovery` reports those that
+  // are not.
+  const bool lacks_members = record.recovery && !record.recovery->pending_changes.empty();
+  if (!record.connected && !lacks_members) {
     std::string gap = "connectivity was never fully restored after healing";
     if (!record.connectivity.broken.empty()) {
       const Connectivity::Broken& broken = record.connectivity.broken.front();

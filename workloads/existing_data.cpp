@@ -12,6 +12,7 @@
 
 #include "checkers/history/quoted_integer.hpp"
 #include "checkers/invariants/bank.hpp"
+#include "checkers/strings.hpp"
 #include "harness/generators/basics.hpp"
 #include "harness/generators/combinators.hpp"
 #include "harness/generators/run_facts.hpp"
@@ -270,11 +271,14 @@ class WithoutOldItems final : public ForwardingCodec {
   }
 
  private:
-  // An item that comes out again and again before the first enqueue is how the empty queue
-  // responds, unless a client may enqueue it.
+  // A zero or a word such as "empty" that comes out again and again before the first enqueue is how
+  // the empty queue responds.
   bool is_placeholder(const Value& item) const {
-    constexpr int min_repeats = 20;
-    if (!data_->has_templates || is_between(item, 1, max_reachable_row)) return false;
+    constexpr int min_repeats = 3;
+    constexpr std::string_view words[] = {"0",     "-1",         "false",     "{}",      "[]",
+                                          R"("")", R"("empty")", R"("none")", R"("nil")"};
+    if (!data_->has_templates || !strings::is_among(strings::lower_case(item.to_string()), words))
+      return false;
     if (!data_->is_final) {
       repeats_ = std::exchange(repeated_, item) == item ? repeats_ + 1 : 1;
       if (repeats_ == min_repeats) data_->old_items -= min_repeats - 1;

@@ -70,6 +70,8 @@ std::string explain_by_other_column(const InvalidRun& run);
 std::string explain_by_key_column(const InvalidRun& run);
 std::string explain_by_formatted_values(const InvalidRun& run);
 std::string explain_by_ignored_field(const InvalidRun& run);
+std::string explain_by_reported_count(const InvalidRun& run);
+std::string explain_by_ignored_filter(const InvalidRun& run);
 std::string explain_by_batches(const InvalidRun& run);
 std::string explain_by_unordered_rows(const InvalidRun& run);
 std::string explain_by_missing_owner(const InvalidRun& run);

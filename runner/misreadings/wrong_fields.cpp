@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 #include <set>
 #include <utility>
 
@@ -33,6 +34,7 @@ std::vector<Operation> reading_field(const std::string& path,
     written.insert(Value::list({update.key.value_or(Value()), value}));
   }
   std::size_t changed = 0, foreign = 0;
+  std::optional<std::int64_t> initial_count;
   for (const SuccessResponse& response : responses) {
     const auto field = response.fields.find(path);
     if (field == response.fields.end()) continue;
@@ -46,12 +48,54 @@ std::vector<Operation> reading_field(const std::string& path,
         ++foreign;
       }
     }
+    if (run.record().plan.workload == "counter" && value.is_integer()) {
+      initial_count = initial_count.value_or(value.as_integer());
+      std::int64_t added = 0;
+      if (!__builtin_sub_overflow(value.as_integer(), *initial_count, &added)) value = added;
+    }
     seen.insert(value);
     if (std::exchange(operation.output, value) != value) ++changed;
   }
   const bool is_plausible = seen.size() >= min_distinct_values && 2 * foreign < responses.size() &&
                             changed * one_change_in >= responses.size();
   return is_plausible ? operations : std::vector<Operation>();
+}
+
+// Whether any read or dequeue has shown an effect of these updates.
+bool was_read_back(const std::vector<SuccessResponse>& updates, const InvalidRun& run) {
+  std::set<std::pair<std::optional<Value>, Value>> sent;
+  for (const SuccessResponse& response : updates) {
+    const Operation& update = run.operation_of(response);
+    sent.emplace(update.key, update.input.is_list() ? update.input.as_list().back() : update.input);
+  }
+  for (const auto& [f, responses] : run.responses()) {
+    if (f != "read" && f != "dequeue") continue;
+    for (const SuccessResponse& response : responses) {
+      const Operation& read = run.operation_of(response);
+      const auto was_sent = [&](const Value& value) { return sent.contains({read.key, value}); };
+      const bool has_counted = run.record().plan.workload == "counter" && read.output != Value(0);
+      if (has_counted || was_sent(read.output) ||
+          (read.output.is_list() && std::ranges::any_of(read.output.as_list(), was_sent))) {
+        return true;
+      }
+    }
+  }
+  return false;
+}
+
+// A field such as "inserted" that has this number in every response; empty if there is none.
+std::string constant_count_in(const std::vector<SuccessResponse>& responses, int number) {
+  for (const auto& field : responses.front().fields) {
+    const std::string& path = field.first;
+    const auto has_number = [&](const SuccessResponse& one) {
+      return one.fields.contains(path) && one.fields.at(path) == Value(number);
+    };
+    const bool is_count =
+        strings::contains_any(strings::lower_case(path),
+                              {"inserted", "added", "affected", "accepted", "delta", "amount"});
+    if (is_count && std::ranges::all_of(responses, has_number)) return path;
+  }
+  return "";
 }
 
 }  // namespace
@@ -173,6 +217,7 @@ std::string explain_by_ignored_field(const InvalidRun& run) {
       return field != response.fields.end() &&
              (field->second.is_nil() || field->second == Value(0) || field->second == Value(""));
     };
+    if (was_read_back(responses, run)) continue;
     // An envelope has such a field in every response, whatever the request.
     if (name == "data" || name == "result" || !std::ranges::all_of(responses, shows_default))
       continue;
@@ -182,6 +227,50 @@ std::string explain_by_ignored_field(const InvalidRun& run) {
         f, shown(name), shown(responses.front().text));
   }
   return "";
+}
+
+// The responses say that each update has added nothing, or one whatever its amount.
+std::string explain_by_reported_count(const InvalidRun& run) {
+  for (const auto& [f, responses] : run.responses()) {
+    if (f != "add" && f != "write" && f != "enqueue") continue;
+    std::string field = constant_count_in(responses, 0);
+    if (!field.empty() && was_read_back(responses, run)) continue;
+    if (field.empty() && run.record().plan.workload == "counter") {
+      field = constant_count_in(responses, 1);
+      std::vector<Operation> operations = run.copy_of_operations();
+      for (Operation& add : operations) {
+        if (add.f == "add") add.input = 1;
+      }
+      if (field.empty() || run.recheck(operations) != Validity::valid) continue;
+    }
+    if (field.empty()) continue;
+    return fmt::format(
+        "`{1}` is the same in every response to `{0}`, as in `{2}`, and the reads agree with it; "
+        "check the names in `client.{0}`",
+        f, shown(field), shown(responses.front().text));
+  }
+  return "";
+}
+
+// Servers ignore a filter that they do not know, and return the rows of any key.
+std::string explain_by_ignored_filter(const InvalidRun& run) {
+  const std::string request = run.client().text("read", "");
+  const std::string answer = run.client().text("read_answer", run.client().text("answer", ""));
+  if (!run.responses().contains("read") || !strings::contains(request, "={key}") ||
+      strings::contains_any(request, {"?key={key}", "&key={key}"})) {
+    return "";
+  }
+  const std::string path = answer.substr(0, answer.rfind('.') + 1) + "key";
+  const std::vector<SuccessResponse>& reads = run.responses().at("read");
+  const auto has_other_key = [&](const SuccessResponse& read) {
+    const auto field = read.fields.find(path);
+    return field != read.fields.end() && field->second.is_integer() &&
+           field->second != run.operation_of(read).key;
+  };
+  if (2 * std::ranges::count_if(reads, has_other_key) <= std::ssize(reads)) return "";
+  return fmt::format(
+      "most reads returned the row of another key, as in `{}`; check the filter in `client.read`",
+      shown(std::ranges::find_if(reads, has_other_key)->text));
 }
 
 std::string explain_by_batches(const InvalidRun& run) {

@@ -244,12 +244,12 @@ void allow_for_background_work(const TargetManifest& manifest, RunPlan& plan) {
   const bool may_lag = is_queue || plan.workload == "set" || plan.workload == "counter" ||
                        (plan.workload == "bank" && options.boolean("check_transfers", false));
   if (!may_lag || is_stated) return;
-  // A single server may have a cache or a worker of its own. Replicas have their own wait.
+  // A web server may have a cache or a worker of its own.
   const bool is_immediate =
       plan.promise == "linearizable" ||
       options.text("consistency", options.text("promise", "")) == "linearizable";
   const bool is_web_service = plan.has_own_manifest() && uses_http(manifest, plan) &&
-                              !is_immediate && (plan.nodes == 1 || is_queue) &&
+                              !is_immediate && (plan.nodes == 1 || plan.workload != "bank") &&
                               plan.workload_script.empty() && manifest.convergence.unit.empty() &&
                               manifest.convergence.fixed.count() == 0;
   if (!is_application(manifest) && !is_web_service) return;

@@ -478,10 +478,12 @@ TEST_F(SpeedOfSearch, is_not_probed_if_the_cluster_is_slow_to_start) {
 
 TEST(VariedRuns, that_are_unknown_prevent_a_valid_result_only_if_they_are_suspicious) {
   using enum UnknownCause;
-  const std::pair<WhyUnknown, bool> cases[] = {
-      {{too_few_changes}, false},  {{undecided, "linearizable"}, false},
-      {{no_recovery, awaits_operator}, false}, {{undecided, possible_anomaly}, true},
-      {{node_down, "n2"}, true}, {{no_recovery}, true}};
+  const std::pair<WhyUnknown, bool> cases[] = {{{too_few_changes}, false},
+                                               {{undecided, "linearizable"}, false},
+                                               {{no_recovery, awaits_operator}, false},
+                                               {{undecided, possible_anomaly}, true},
+                                               {{node_down, "n2"}, true},
+                                               {{no_recovery}, true}};
   for (const auto& [why, is_suspicious] : cases) {
     ScriptedSystem system;
     system.has_bugs = false;

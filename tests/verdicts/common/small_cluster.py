@@ -1,4 +1,4 @@
-"""Registers and a set on n1, to which the other nodes forward requests. The mode says what is special."""
+"""Registers and a set on n1, to which the other nodes forward requests. Modes add bugs."""
 import json
 import os
 import signal
@@ -44,6 +44,8 @@ def follow(body):
     is_loading = mode == "loads" and time.monotonic() < started + 2
     if mode == "standby" or (is_restarted and (is_loading or mode in ("refuses", "forgets"))):
         return refusal("not part of the cluster")
+    if is_restarted and mode == "finds-nothing" and body["type"] == "read":
+        return {"type": "error", "code": 20}
     if is_restarted and mode == "refuses-" + body["type"]:
         return refusal("the index is closed")
     if mode == "forgets" or (is_restarted and mode == "redirects") or "member" in body["type"]:

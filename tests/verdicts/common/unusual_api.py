@@ -6,7 +6,7 @@ import threading
 from web import serve
 
 modes, lock = sys.argv[1].split(","), threading.Lock()
-values, holders, queue, rows, claimed = {}, {}, [], [], set()
+values, holders, queue, rows, likes, claimed = {}, {}, [], [], [], set()
 deleted, balances = set(), {account: 13 if account < 4 else 12 for account in range(8)}
 requests, ids = itertools.count(1), itertools.count(5000)
 
@@ -20,12 +20,14 @@ def register(method, key, *numbers):
     if not numbers:
         values[key] = None
         return 200, {"value": None}
+    if len(numbers) == 2 and "tells-state" in modes and numbers[1] % 3 == 1:
+        return 200, {"previous": numbers[0] + 1000, "value": None}  # declines need no race
     if len(numbers) == 2 and (old != numbers[0] or "conflicts" in modes):
-        return 200 if "tells-state" in modes else 409, {"previous": old}
+        return 200 if "tells-state" in modes else 409, {"previous": old, "value": None}
     if "loses" not in modes or numbers[-1] % 3:
         values[key] = numbers[-1]
         deleted.discard(key)
-    return 200, {"previous": old}
+    return 200, {"previous": old, "value": None}
 
 
 def add(element):
@@ -55,6 +57,13 @@ def act(method, action, numbers):
     if action == "bank":
         accounts = [{"id": account, "balance": money} for account, money in balances.items()]
         return transfer(*numbers) if numbers else (200, accounts)
+    if action == "likes":
+        likes.extend([1 if "ignores-amount" in modes else number for number in numbers])
+        total = {"value": 500 + sum(likes), "version": len(likes)}
+        return 200, {"added": likes[-1]} if numbers else total
+    if action.startswith("newest?"):
+        key = max(values, default=0)
+        return 200, {"key": key, "value": values.get(key)}
     if action == "delete":
         deleted.add(numbers[0])
         return 200, {}

@@ -5,7 +5,7 @@ run() { expect_exit "$1" faultrig run ./target.toml --faults none --duration 2s 
 run 2 lock plain
 expect_output 'field .owner. differs from the request'
 run 1 lock shares-locks
-run 2 register tells-state
+run 2 register tells-state --clients 1
 expect_output 'may be refusals'
 run 1 register tells-state,loses
 run 0 queue flags
