@@ -11,7 +11,6 @@
 #include <stdexcept>
 #include <utility>
 
-#include "checkers/built_in_checks.hpp"
 #include "harness/generators/combinators.hpp"
 #include "harness/generators/run_facts.hpp"
 #include "harness/plan/clock_speed.hpp"
@@ -638,8 +637,8 @@ class RunInProgress {
       so_far.not_listening = refusing_nodes();
     }
     const std::string failure = recovery_failure(so_far);
-    if (!failure.empty()) return fmt::format("{}: {}", checks::recovery, failure);
-    return std::string(parts_.stuck_nodes().empty() ? "" : checks::catch_up);
+    if (!failure.empty()) return "recovery: " + failure;
+    return parts_.stuck_nodes().empty() ? "" : "catch-up";
   }
 
   // A search reads the file, and ends the wait if it has that finding already. A symptom must show

@@ -83,7 +83,8 @@ TEST(docker_compose, stores_that_do_not_know_each_other_are_convicted) {
   const Result result =
       run_compose(scratch, store(false) + asked, {"--faults", "none", "--workload", "register"});
   EXPECT_EQ(result.exit_code, 1) << result.output;
-  EXPECT_TRUE(says(result.output, "stale read"));
+  // Timing decides whether the first anomaly is a stale read or a value that goes back.
+  EXPECT_TRUE(says(result.output, "INVALID: linearizable"));
   EXPECT_TRUE(says(result.output, "kv"));
 }
 
