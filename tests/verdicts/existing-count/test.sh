@@ -12,7 +12,7 @@ for status in 500 502; do
   expect_output 'the counter began at 42'
 done
 expect_exit 2 "${run[@]}" --duration 2s --set target.mode=unreadable-until-added
-expect_output 'no read succeeded before the first add'
+expect_output 'No read succeeded before the first add'
 # A request without {delta} adds one.
 expect_exit 0 "${run[@]}" --duration 2s --set 'client.add=PUT /count'
 # `try` reads the count back.
