@@ -6,4 +6,4 @@ expect_exit 1 faultrig run --plan plan.toml --set target.mode=read-only-after-re
 expect_output 'INVALID: recovery .* served updates earlier, but served none'
 # If all nodes served updates, all must do so again.
 expect_exit 1 faultrig run --plan plan.toml --set target.mode=breaker-stays-open --settle 1s
-expect_output 'INVALID: recovery n[23] had served before the faults.* the circuit is open'
+expect_output 'INVALID: recovery n[23] had served before the faults.*the circuit is open'
