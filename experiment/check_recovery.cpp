@@ -108,6 +108,20 @@ std::string describe_pending(const PendingChange& pending, const RunRecord& reco
                      pending.responses.empty() ? "" : ": ", fmt::join(pending.responses, "; "));
 }
 
+// "Error joining" and "Joining the cluster..." only say what a command has tried.
+bool reports_unfinished_change(const std::string& text) {
+  constexpr std::string_view before_state[] = {"is", "still", "already", "status", "state"};
+  std::string_view previous;
+  for (const std::string_view word : strings::words(text, " \t\"'\\:=,.;_-()[]{}")) {
+    if (word == "pending") return true;
+    if ((word == "joining" || word == "leaving") && strings::is_among(previous, before_state)) {
+      return true;
+    }
+    previous = word;
+  }
+  return strings::contains_any(text, {"in progress", "catching up"});
+}
+
 // Why a membership change that never ends may not be the system's bug; empty if it is.
 std::string doubt_about(const PendingChange& pending, const RunRecord& record) {
   const char* const key =
@@ -133,10 +147,7 @@ std::string doubt_about(const PendingChange& pending, const RunRecord& record) {
     return "the rest of the cluster is not known to have been healthy";
   }
   const std::string text = strings::lower_case(fmt::to_string(fmt::join(pending.responses, " ")));
-  if (strings::contains_any(text,
-                            {"in progress", "pending", "joining", "leaving", "catching up"})) {
-    return "";
-  }
+  if (reports_unfinished_change(text)) return "";
   // A command may also ask the wrong node, or stumble over what its last attempt has left behind.
   const bool may_be_done = strings::contains_any(
       text, {"already", "exist", "duplicate", "not found", "no such", "unknown", "member"});
