@@ -12,6 +12,7 @@
 #include "checkers/built_in_checks.hpp"
 #include "experiment/suspicion.hpp"
 #include "harness/plan/clock_speed.hpp"
+#include "harness/run/setup_check.hpp"
 #include "reports/words.hpp"
 
 namespace faultrig {
@@ -97,10 +98,15 @@ void LiveSearch::note_time(const Trial& trial) {
   }
 }
 
-std::vector<RunRequest> LiveSearch::opening_tests() const {
+// The sync test has scripted faults, which do not wait for the check of the setup. So with a user's
+// manifest it follows the run without faults.
+std::vector<RunRequest> LiveSearch::opening_tests() {
   std::vector<RunRequest> tests = {{seeds_.first, variation_.smoke_test(seeds_.first)}};
-  std::optional<RunPlan> sync_test = variation_.sync_test(seeds_.first);
-  if (sync_test && checks_responses_) tests.push_back({seeds_.first, std::move(sync_test)});
+  if (checks_responses_) sync_test_ = variation_.sync_test(seeds_.first);
+  const Experiment& experiment = runner_.experiment();
+  if (sync_test_ && !has_user_setup(experiment.plan, experiment.manifest)) {
+    tests.push_back({seeds_.first, std::exchange(sync_test_, {})});
+  }
   return tests;
 }
 
@@ -138,6 +144,7 @@ std::vector<RunRequest> LiveSearch::next_batch(Tally& tally) {
   if (phase_ == Phase::shrinking) return std::vector<RunRequest>(runs_per_batch);
   if (tally.runs() == 0) return opening_tests();
   if (!checks_responses_) return {};
+  if (sync_test_) return {{seeds_.first, std::exchange(sync_test_, {})}};
   if (phase_ != Phase::exploring) {
     phase_ = Phase::probing;
     if (std::vector<RunRequest> probe = next_probe(); !probe.empty()) return probe;
@@ -192,10 +199,10 @@ void LiveSearch::learn_from_sync_test(const Trial& trial) {
   }
 }
 
-RunRole LiveSearch::inspect(std::size_t index, Trial& trial) {
+RunRole LiveSearch::inspect(std::size_t, Trial& trial) {
   const RunResult& result = trial.result;
   const std::lock_guard lock(mutex_);
-  const bool is_sync_test = phase_ == Phase::opening && index > 0;
+  const bool is_sync_test = phase_ == Phase::opening && !trial.request.plan->fault_script.empty();
   if (phase_ == Phase::probing) {
     speed_->learn_from_probe(trial);
   } else if (is_sync_test) {

@@ -77,7 +77,7 @@ class LiveSearch final : public Strategy {
     bool is_suspicious = false;
   };
 
-  std::vector<RunRequest> opening_tests() const;
+  std::vector<RunRequest> opening_tests();
   std::vector<RunRequest> next_probe();
   void learn_from_sync_test(const Trial& trial);
   void choose_pace();
@@ -100,7 +100,8 @@ class LiveSearch final : public Strategy {
   Progress progress_;
   Cancellation budget_, exploring_time_;
   ControlRuns controls_;
-  Phase phase_ = Phase::opening;  // changes only between batches
+  Phase phase_ = Phase::opening;      // changes only between batches
+  std::optional<RunPlan> sync_test_;  // until it starts; also changes only between batches
 
   mutable std::mutex mutex_;                    // guards the members below
   std::uint64_t explored_ = 0, attempted_ = 0;  // runs that were started
