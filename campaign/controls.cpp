@@ -15,6 +15,7 @@
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "checkers/promises.hpp"
+#include "experiment/suspicion.hpp"
 #include "harness/plan/clock_speed.hpp"
 #include "reports/words.hpp"
 #include "runner/backend.hpp"
@@ -96,7 +97,7 @@ void doubt_checks(std::vector<Verdict>& verdicts, const std::vector<Finding>& co
     }
     verdict.validity = Validity::unknown;
     verdict.reasons.insert(verdict.reasons.begin(), reason->second);
-    verdict.why = {UnknownCause::undecided, "unconfirmed"};
+    verdict.why = {UnknownCause::undecided, unconfirmed_anomaly};
     verdict.evidence = {};
   }
 }

@@ -10,6 +10,7 @@
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/json.hpp"
 #include "checkers/history/jsonl.hpp"
+#include "experiment/suspicion.hpp"
 #include "harness/errors.hpp"
 #include "harness/store.hpp"
 #include "harness/stored_fields.hpp"
@@ -62,6 +63,12 @@ std::vector<FaultRecord> faults_in_file(const fs::path& path) {
 bool looks_beyond_history(const std::string& checker) {
   return checker == checks::activity || checker == checks::convergence ||
          checker == checks::workload;
+}
+
+// The responses, the nodes' files or control runs have cast doubt on what the history shows.
+bool was_set_aside(const Verdict& verdict) {
+  return verdict.validity == Validity::unknown &&
+         (verdict.why.subject == possible_anomaly || verdict.why.subject == unconfirmed_anomaly);
 }
 
 // For a run.json without `typed_findings`. It has only their names, or in the first release none.
@@ -134,7 +141,8 @@ void add_stored_verdicts(const fs::path& folder, std::vector<Verdict>& verdicts)
     const auto again = std::ranges::find(verdicts, found.checker, &Verdict::checker);
     if (again == verdicts.end()) {
       verdicts.push_back(std::move(found));
-    } else if (looks_beyond_history(found.checker) && again->validity < found.validity) {
+    } else if (was_set_aside(found) ||
+               (looks_beyond_history(found.checker) && again->validity < found.validity)) {
       *again = std::move(found);
     }
   }

@@ -11,6 +11,7 @@ namespace faultrig {
 
 // Values of WhyUnknown::subject.
 inline constexpr const char* possible_anomaly = "possible anomaly";  // or a mistake in the setup
+inline constexpr const char* unconfirmed_anomaly = "unconfirmed";    // by its control runs
 inline constexpr const char* awaits_operator = "operator";           // as the manifest allows
 
 // The first verdict that makes the run suspicious, or nullptr.

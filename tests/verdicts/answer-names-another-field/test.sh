@@ -4,6 +4,9 @@ require python3
 run() { expect_exit "$1" faultrig run ./target.toml --faults none --duration 2s --rate 150 --seed 1 -w "$2" --set "target.mode=$3" "${@:4}"; }
 run 2 register plain --set client.answer=version
 expect_output 'no anomaly if .value. holds the result'
+expect_exit 2 faultrig check runs/latest
+expect_output 'no anomaly if .value. holds the result'
+expect_exit 1 faultrig check runs/latest/history.jsonl
 run 2 queue plain --set client.answer=id --set workload.within_ms=500
 expect_output 'no anomaly if .value. holds the result'
 run 2 set plain --set 'client.read=GET /rows' --set client.answer=prices --set workload.within_ms=500

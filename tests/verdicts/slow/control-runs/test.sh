@@ -7,6 +7,7 @@ expect_no_output INVALID
 grep -q '"validity": *"unknown"' runs/latest/verdict.json
 grep -q unconfirmed out.xml
 [ -e runs/latest/controls/latest/verdict.json ]
+expect_exit 2 faultrig check runs/latest
 
 # The same if it takes a fault to get there.
 printf '[[nemesis.script]]\nat_ms = 1000\nfault = "kill-one"\nfor_ms = 200\n' >kill.toml
