@@ -325,6 +325,16 @@ std::optional<CrashReport> ProcessLog::take_cause(const ExitStatus& status, Time
   using enum CrashReport::Severity;
   std::deque<CrashReport>& reports = scanner_.reports();
   const bool is_signal = !crash_meaning(status.signal).empty();
+  // The main module may print an exception that it has caught, just as the interpreter would. More
+  // lines follow then, and the program has survived the exception before or says that it stops.
+  const auto was_caught_in_main = [&](const CrashReport& report) {
+    if (report.runtime != CrashReport::Runtime::python || report.last_line == scanner_.lines() ||
+        is_programming_error(report) || recent_.empty()) {
+      return false;
+    }
+    return std::ranges::count(reports, report.message, &CrashReport::message) > 1 ||
+           contains_any(recent_.back().text, {"hutting down", "xiting", "iving up", "topping"});
+  };
   const auto is_cause = [&](const CrashReport& report) {
     const bool may_be_slow = is_signal && report.severity == fatal;
     // A program that dies of an exception exits, or aborts at once.
@@ -336,6 +346,15 @@ std::optional<CrashReport> ProcessLog::take_cause(const ExitStatus& status, Time
     if (report.follows_log_message && report.last_line < scanner_.lines() && !is_signal &&
         !is_programming_error(report)) {
       return false;
+    }
+    if (!is_signal && was_caught_in_main(report)) return false;
+    // A program may log its own bug and then exit, and a pipe into `tee` hides any status.
+    const bool is_just_before = report.last_seen + 2 * consequence_window >= at &&
+                                report.last_line + context_lines >= scanner_.lines();
+    if (is_just_before && status.signal == 0 &&
+        ((report.severity == fatal && !may_be_survived(report)) ||
+         (is_programming_error(report) && (status.code != 0 || report.severity == fatal)))) {
+      return true;
     }
     if (report.severity == fatal) return status.code != 0;
     if (is_network_error(report)) return false;

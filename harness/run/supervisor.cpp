@@ -207,7 +207,7 @@ int Supervisor::begin_removal(const NodeName& name, const NodeName& other) {
 void Supervisor::follow(RunParts& parts) {
   injector_ = &parts.injector;
   setup_ = parts.setup;
-  if (std::ranges::any_of(nodes_, &Node::is_service)) {
+  if (logs_ != nullptr || std::ranges::any_of(nodes_, &Node::is_service)) {
     parts.on_event.join([this](const Event& event) { see(event); });
   }
 }
@@ -433,8 +433,8 @@ void Supervisor::explain_exit(Node& node) {
 void Supervisor::schedule_restart(Node& node, ExitCause cause, Duration lifetime) {
   const bool failed_to_start =
       !node.is_between_runs &&
-      (node.faults.is_starting ||
-       (node.is_restarted && !node.has_served && lifetime < startup_time_.value_or(Duration{})));
+      (node.faults.is_starting || (node.is_restarted && !(node.has_served && node.is_service) &&
+                                   lifetime < startup_time_.value_or(Duration{})));
   if (recovery_began_ && cause == ExitCause::crash) ++node.crashes_in_recovery;
   const bool has_finished =
       node.may_be_job && node.is_between_runs && !node.is_restarted && !has_had_faults();
@@ -452,6 +452,9 @@ void Supervisor::schedule_restart(Node& node, ExitCause cause, Duration lifetime
           failed_to_start || (status && status->code == 0) || was_disturbed(node, clock_());
       node.has_given_up = node.has_given_up || !has_reason;
     } else {
+      // A later fault may start the node again, which does not explain this exit.
+      const bool was_working = logs_ != nullptr && (node.has_served || !failed_to_start);
+      node.has_given_up = node.has_given_up || was_working;
       if (!status || (!failed_to_start && (status->code == 0 || !policy_.checks_recovery))) return;
       node.has_given_up = node.has_given_up || !failed_to_start;
       node.waits_for_healing = !failed_to_start;

@@ -86,6 +86,41 @@ TEST(ExitCause, a_logged_exception_does_not_make_a_later_exit_a_crash) {
   EXPECT_TRUE(is_crash("KeyError: 5", "exiting\n"));
 }
 
+TEST(ExitCause, a_bug_that_is_logged_just_before_a_failing_exit_is_a_crash) {
+  const auto is_crash = [](const std::string& exception, const char* how, Time at = {}) {
+    const std::string output =
+        "ERROR fatal\nTraceback (most recent call last):\n"
+        "  File \"/srv/kv.py\", line 12, in step\n    store[key]\n" +
+        exception + "\nbye\n";
+    return ExitedProcess(output).exit(how, {}, at).crash.has_value();
+  };
+  EXPECT_TRUE(is_crash("KeyError: 5", "exit 1"));
+  EXPECT_FALSE(is_crash("KeyError: 5", "exit 0"));
+  EXPECT_FALSE(is_crash("KeyError: 5", "exit 1", seconds(3)));
+  EXPECT_FALSE(is_crash("TimeoutError: timed out", "exit 1"));
+}
+
+TEST(ExitCause, the_main_module_may_catch_an_exception_and_then_stop_on_purpose) {
+  const auto is_crash = [](const std::string& output) {
+    return ExitedProcess(output).exit("exit 1").crash.has_value();
+  };
+  const std::string refused = python_uncaught("ConnectionRefusedError: [Errno 111] refused");
+  EXPECT_FALSE(is_crash(refused + "will retry\n" + refused + "lost the primary\n"));
+  EXPECT_FALSE(is_crash(refused + "shutting down\n"));
+  EXPECT_TRUE(is_crash(refused + "will retry\n" + refused));
+  EXPECT_TRUE(is_crash(refused + "GET /keys/1 200\n"));
+}
+
+TEST(ExitCause, a_pipe_that_exits_with_0_does_not_hide_a_crash) {
+  const auto is_crash = [](const std::string& output, Time at = {}) {
+    return ExitedProcess(output).exit("exit 0", {}, at).crash.has_value();
+  };
+  EXPECT_TRUE(is_crash(go_panic("no such entry")));
+  EXPECT_TRUE(is_crash(python_uncaught("KeyError: 5")));
+  EXPECT_FALSE(is_crash(python_uncaught("ConnectionError: the lease has ended")));
+  EXPECT_FALSE(is_crash(go_panic("no such entry"), seconds(3)));
+}
+
 TEST(ExitCause, a_failing_disk_does_not_excuse_a_misused_channel_or_lock) {
   FaultExposure faults = during_disk_fault;
   faults.is_disk_failing = true;
