@@ -23,10 +23,12 @@ void Responsiveness::see(const Event& event, bool names_leader, bool is_before_f
   LastOutcomes& last = nodes_[event.node];
   if (!failure) last.response = event.time;
   if (names_leader) last.leader_hint = event.time;
+  const bool is_served = shows_service(event) && !says_unavailable(error);
   if (is_before_faults && (names_leader || event.type == EventType::ok)) {
     last.served_before_faults = true;
+  } else if (is_before_faults && !is_served && !failure && !is_about_client(error)) {
+    last.served_before_faults = false;  // it may have served only while it was the leader
   }
-  const bool is_served = shows_service(event) && !says_unavailable(error);
   (is_served ? success_ : failure_) = event.time;
   if (failure == TransportFailure::timed_out) {
     last.timeout = event.time;

@@ -24,7 +24,7 @@ class Responsiveness {
   // does.
   std::vector<NodeName> silent_since(Time since) const;
   // The nodes that have refused requests from `since` on and served none, while another has. There
-  // are none unless each of `all` served before the first fault. Naming the leader is serving.
+  // are none unless each of `all` was serving when the faults began. Naming the leader is serving.
   std::vector<NodeName> refusing_since(Time since, const std::vector<NodeName>& all) const;
   // Whether requests have failed from `since` on, and none has succeeded.
   bool has_only_failed_since(Time since) const { return failure_ >= since && success_ < since; }

@@ -381,6 +381,12 @@ class RunInProgress {
     }
     if (record_.recovery && !parts_.supervisor->has_corrupted_data()) {
       record_.recovery->not_listening = refusing_nodes();
+      const auto is_refused = [](const Connectivity::Broken& pair) {
+        return pair.why == std::strerror(ECONNREFUSED);
+      };
+      // The network works then, and `recovery` names the nodes.
+      if (!refusing_nodes().empty() && std::ranges::all_of(record_.connectivity.broken, is_refused))
+        return;
     }
     record_.warnings.push_back(
         fmt::format("the network was not fully connected {} ms after healing: {}", patience.count(),

@@ -44,6 +44,9 @@ void UpdateRecovery::see(const Event& event, Period period, const ClientCodec& c
     if (period != Period::before_faults) return;
     served_before_faults_.insert(event.node);
     awaited_kinds_.insert(event.f);
+  } else if (period == Period::before_faults && !transport_failure_of(event.error.value_or("")) &&
+             (!shows_service(event) || says_unavailable(event.error.value_or("")))) {
+    served_before_faults_.erase(event.node);  // it may have served only while it was the leader
   }
 }
 

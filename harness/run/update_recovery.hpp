@@ -26,7 +26,7 @@ class UpdateRecovery {
   // standby is not among them. Last, those that serve one kind of update must serve all that
   // worked.
   std::vector<NodeName> awaited() const;
-  // Whether each of these nodes served an update before the first fault.
+  // Whether each of these nodes was serving updates when the faults began.
   bool have_all_served(const std::vector<NodeName>& nodes) const;
   // Whether each kind of update has been served since healing, by any node.
   bool has_recovered() const { return !served_after_healing_.empty() && awaited_kinds_.empty(); }

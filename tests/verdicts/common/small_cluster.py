@@ -1,4 +1,5 @@
 """Registers and a set on n1, to which the other nodes forward requests. Modes add bugs."""
+import itertools
 import json
 import os
 import signal
@@ -10,6 +11,7 @@ import time
 
 node, port, mode = sys.argv[1], int(sys.argv[2]), sys.argv[3]
 values, removals, lock = {None: []}, [], threading.Lock()
+turns = itertools.count()
 is_restarted, started = os.path.exists("started"), time.monotonic()
 open("started", "w").close()
 
@@ -42,6 +44,8 @@ def follow(body):
     if mode == "deaf" and node == "n3":
         threading.Event().wait()
     is_loading = mode == "loads" and time.monotonic() < started + 2
+    if mode == "takes-turns" and next(turns) >= 3:  # it has served only while it seemed to lead
+        return refusal("not the leader")
     if mode == "standby" or (is_restarted and (is_loading or mode in ("refuses", "forgets"))):
         return refusal("not part of the cluster")
     if is_restarted and mode == "finds-nothing" and body["type"] == "read":
