@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "experiment/progress_watch.hpp"
 #include "harness/plan/clock_speed.hpp"
 
 namespace faultrig {
@@ -76,6 +77,7 @@ std::optional<SearchSpeed::Probe> SearchSpeed::next_probe() const {
 
 std::string SearchSpeed::new_warning(const Trial& probe) const {
   for (const std::string& warning : probe.run.record.warnings) {
+    if (warning.starts_with(progress_unchecked)) continue;  // it never is under stalls
     if (std::ranges::count(normal_warnings_, kind_of_warning(warning)) == 0) return warning;
   }
   return "";

@@ -13,6 +13,7 @@
 #include "harness/plan/secret.hpp"
 #include "harness/random.hpp"
 #include "nemesis/fault.hpp"
+#include "nemesis/long_faults.hpp"
 #include "runner/backend.hpp"
 
 namespace faultrig {
@@ -273,8 +274,37 @@ std::optional<RunPlan> PlanVariation::with_long_faults(std::uint64_t seed) {
   return resolved(std::move(plan));
 }
 
+// Only a fault that outlasts the deadline for progress can show that it is missed.
+std::optional<RunPlan> PlanVariation::with_long_partition(std::uint64_t seed) {
+  const milliseconds deadline = default_.manifest.progress.fixed;
+  if (deadline.count() == 0 || !default_.plan.has_own_manifest() || !has_group("partition") ||
+      is_application(default_.manifest) || !is_open(&RunPlan::duration) ||
+      asked_.nemesis_options.has("duration_ms") || progress_plans_++ % 16 != 3) {
+    return std::nullopt;
+  }
+  const Random random = Random(seed).fork("variation");
+  RunPlan plan = seeded(seed);
+  set_nodes(plan, light_nodes);
+  vary_load(plan, true, random.fork("load"));
+  const milliseconds length = time_to_test_failover(deadline, default_.plan.timeout);
+  plan.duration = length + milliseconds(6'000);
+  if (plan.duration > 2 * max_duration_ * speed_) return std::nullopt;
+  set_clock_speed(plan);
+  Options& step = plan.fault_script.emplace_back("", "nemesis.script");
+  step.set("fault", left_out_.contains("partition-leader") ? "partition-one" : "partition-leader");
+  step.set("at_ms", 3'000);
+  step.set("for_ms", length.count());
+  plan.has_given_faults = true;
+  try {
+    return resolved(std::move(plan));
+  } catch (const UsageError&) {
+    return std::nullopt;  // there are too few nodes
+  }
+}
+
 RunPlan PlanVariation::with_everything_varied(std::uint64_t seed) {
   if (std::optional<RunPlan> plan = with_long_faults(seed)) return *std::move(plan);
+  if (std::optional<RunPlan> plan = with_long_partition(seed)) return *std::move(plan);
   const Random random = Random(seed).fork("variation");
   RunPlan plan = seeded(seed);
   // Isolation bugs need many concurrent transactions, and faults only get in their way.

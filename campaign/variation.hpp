@@ -88,6 +88,7 @@ class PlanVariation {
   void try_change(RunPlan& plan, const std::function<void(RunPlan&)>& change) const;
 
   std::optional<RunPlan> with_long_faults(std::uint64_t seed);
+  std::optional<RunPlan> with_long_partition(std::uint64_t seed);
   void find_groups();
   void find_workloads();
   std::vector<std::string> isolation_workloads() const;
@@ -116,7 +117,7 @@ class PlanVariation {
   bool trusts_membership_ = false;
   std::map<std::set<std::string>, int> pairs_;  // how many light runs had these two groups
   std::size_t plans_ = 0;
-  std::size_t application_plans_ = 0;
+  std::size_t application_plans_ = 0, progress_plans_ = 0;
   std::size_t turn_ = 0;  // the group that comes first in the next plan
 };
 

@@ -12,6 +12,7 @@
 #include "harness/plan/clock_speed.hpp"
 #include "harness/run/service.hpp"
 #include "harness/run/supervisor.hpp"
+#include "nemesis/long_faults.hpp"
 
 namespace faultrig {
 namespace {
@@ -138,6 +139,10 @@ void ProgressWatch::look(Time now) {
       has_outage_under_stalls_ || (is_unserved && std::ranges::any_of(records, is_active_stall));
   const std::vector<NodeName> majority = healthy_majority(now);
   const bool has_changed = faults != faults_ || majority != majority_;
+  if (has_changed) changed_ = now;
+  if (!majority.empty() && majority.size() < cluster_->nodes().size()) {
+    longest_minority_outage_ = std::max(longest_minority_outage_, now - changed_);
+  }
   faults_ = faults;
   majority_ = majority;
   if (has_changed || majority.empty() || latencies_.empty()) return restart_wait(now);
@@ -268,6 +273,20 @@ std::string ProgressWatch::why_unchecked() const {
   return "";
 }
 
+// A cluster that never fails over passes as long as its leader is back in time.
+void ProgressWatch::note_short_faults(RunRecord& record) const {
+  if (has_services_ || record.nodes.size() < 3 || record.faults.empty() ||
+      !record.plan.has_own_manifest() || longest_minority_outage_ > within_) {
+    return;
+  }
+  const auto length = time_to_test_failover(
+      within_, std::chrono::ceil<std::chrono::milliseconds>(request_timeout_));
+  record.hints.push_back(fmt::format(
+      "no node was away for the {} ms of `progress.within`, so this run could not show a failover "
+      "that takes longer; try --faults partition --duration {}s",
+      within_.count(), std::chrono::ceil<std::chrono::seconds>(2 * length).count()));
+}
+
 void ProgressWatch::note_in(RunRecord& record) {
   if (slowed_down_) record.slowed_down = slowed_down_;
   if (within_.count() == 0 || !record.main_ended) return;
@@ -278,8 +297,9 @@ void ProgressWatch::note_in(RunRecord& record) {
   const std::string why = why_unchecked();
   if (violation_ || why.empty()) {
     record.progress = violation_ ? violation_ : longest_wait_;
+    if (!violation_) note_short_faults(record);
   } else {
-    record.warnings.push_back("`progress.within` was not checked: " + why);
+    record.warnings.push_back(progress_unchecked + why);
   }
 }
 

@@ -27,6 +27,9 @@
 
 namespace faultrig {
 
+// How the warning begins if a run has not measured any wait.
+inline constexpr const char* progress_unchecked = "`progress.within` was not checked: ";
+
 class ProgressWatch final : public RunObserver {
  public:
   // Does nothing if the plan has a progress check of its own, as a simulation has.
@@ -42,6 +45,7 @@ class ProgressWatch final : public RunObserver {
   void see(const Event& event);
   bool is_service(const Event& event) const;
   std::string why_unchecked() const;
+  void note_short_faults(RunRecord& record) const;
   void look(Time now);
   void note_outages(Time now);
   std::vector<NodeName> healthy_majority(Time now) const;
@@ -73,10 +77,12 @@ class ProgressWatch final : public RunObserver {
   std::vector<NodeName> majority_;
   std::pair<std::size_t, std::size_t> faults_;  // injected, and still active
   Time began_{};
+  Time changed_{};                                     // the faults or the majority
   std::map<NodeName, std::pair<int, Time>> unserved_;  // how many, and when the last one was sent
   std::optional<Time> measured_since_;                 // the host's load
   Duration stalled_{};
 
+  Duration longest_minority_outage_{};  // beside a healthy majority, with no change of the faults
   std::optional<Time> slowed_down_;
   Time fast_until_{};  // no wait begins before the clocks have really slowed down
   std::optional<ProgressRecord> violation_;

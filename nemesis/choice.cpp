@@ -341,6 +341,10 @@ FaultChoice read_faults(const RunPlan& plan, const FaultScene& scene) {
   } else if (!plan.faults.empty()) {
     choice.streams = read_families(plan, scene);
     choice.long_faults = plan_long_faults(plan, scene, choice.streams);
+    if (auto partition = plan_long_partition(plan, scene, choice.streams); !partition.empty()) {
+      choice.long_faults = std::move(partition);
+      for (FaultStreamOptions& stream : choice.streams) stream.opening.reset();  // it replaces that
+    }
   }
   return choice;
 }

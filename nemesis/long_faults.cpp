@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "harness/backend_traits.hpp"
 #include "harness/plan/manifest_services.hpp"
 
 namespace faultrig {
@@ -85,6 +86,28 @@ std::vector<ScriptedFault> plan_long_faults(const RunPlan& plan, const FaultScen
     end = fault->at - long_fault_gap;
   }
   return script;
+}
+
+// Earlier faults must end first, and every node must fail a request after the deadline.
+milliseconds time_to_test_failover(milliseconds deadline, milliseconds request_timeout) {
+  constexpr milliseconds min_deadline{6'000}, overlap{3'000};
+  return std::max(deadline, min_deadline) + 3 * request_timeout + overlap;
+}
+
+std::vector<ScriptedFault> plan_long_partition(const RunPlan& plan, const FaultScene& scene,
+                                               const std::vector<FaultStreamOptions>& streams) {
+  constexpr milliseconds time_to_reconnect{5'000};
+  const milliseconds length = time_to_test_failover(scene.progress_deadline, plan.timeout);
+  if (scene.progress_deadline.count() == 0 || scene.is_application || scene.nodes.size() < 3 ||
+      !plan.has_own_manifest() || traits_of(plan.backend).is_simulated || !plan.limits.empty() ||
+      !plan.availability.empty() || plan.duration < 2 * length ||
+      std::ranges::count(plan.faults, "partition") == 0 ||
+      !is_left_to_chance(plan, streams, "partition")) {
+    return {};
+  }
+  FaultOrder order;
+  order.kind = scene.knows_leader ? "partition-leader" : "partition-one";
+  return {{std::move(order), plan.duration - length - time_to_reconnect, length}};
 }
 
 QuietPeriod quiet_period_for(const std::vector<ScriptedFault>& long_faults) {

@@ -199,6 +199,7 @@ FaultScene with_manifest(FaultScene scene, const TargetManifest& manifest) {
   }
   scene.service_links = service_links(manifest);
   scene.is_application = is_application(manifest);
+  scene.progress_deadline = manifest.progress.fixed;
   for (const Service& service : manifest.services) {
     if (!service.is_spared) continue;
     for (std::string& node : replica_names(service)) scene.spared.insert(std::move(node));

@@ -92,6 +92,7 @@ struct FaultScene {
   std::optional<std::vector<std::string>> service_links = {};
   bool is_application = false;     // so there is no majority to keep
   std::set<NodeName> spared = {};  // the replicas of services with `faults = false`
+  std::chrono::milliseconds progress_deadline = {};  // as a user's manifest states it; 0: none
 };
 
 // The scene of a cluster that is not there yet. Where clients have one machine or many is the

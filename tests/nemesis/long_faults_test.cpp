@@ -49,6 +49,24 @@ TEST(LongFaults, leave_out_what_the_plan_or_the_manifest_controls) {
   EXPECT_EQ(long_faults_of(30, "", {"cache"}), FaultLines{"22-30 kill-one db"});
 }
 
+TEST(LongFaults, outlast_the_deadline_of_a_cluster_for_progress) {
+  const auto faults_of = [](int duration_s, milliseconds deadline) {
+    RunPlan plan =
+        read_plan("run.target = './target.toml'\nnemesis.faults = ['partition']", "plan.toml");
+    plan.duration = seconds(duration_s);
+    FaultScene scene{"local", {"n1", "n2", "n3"}, {"c1"}, [](Capability) { return std::string(); }};
+    scene.progress_deadline = deadline;
+    return read_faults(plan, scene).long_faults;
+  };
+  const std::vector<ScriptedFault> faults = faults_of(40, seconds(10));
+  ASSERT_EQ(faults.size(), 1U);
+  EXPECT_EQ(faults[0].order.kind, "partition-leader");
+  EXPECT_GT(faults[0].length, seconds(12));
+  EXPECT_LT(faults[0].at + faults[0].length, seconds(40));
+  EXPECT_TRUE(faults_of(20, seconds(10)).empty());
+  EXPECT_TRUE(faults_of(40, {}).empty());
+}
+
 // When the faults of a minute start, if the check of the setup takes that long.
 std::vector<Time> starts_after_setup(Time setup_ends, QuietPeriod quiet) {
   FaultStreamOptions stream;
