@@ -324,7 +324,8 @@ std::optional<Verdict> check_catch_up(const RunRecord& record) {
   }
   if (!wait.furthest) {
     add_doubt(verdict, {UnknownCause::untried_rule},
-              "no node reported a position; check [catch_up] in the manifest");
+              "no node reported a position; check [catch_up] in the manifest, and that the nodes "
+              "flush their logs");
     return verdict;
   }
   verdict.statistics = {{"furthest position", std::to_string(wait.furthest->position.value_or(0))}};

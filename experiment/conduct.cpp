@@ -20,6 +20,7 @@
 #include "experiment/log_watch.hpp"
 #include "experiment/misplaced_data.hpp"
 #include "experiment/position_batches.hpp"
+#include "experiment/position_trail.hpp"
 #include "experiment/progress_watch.hpp"
 #include "experiment/promises.hpp"
 #include "experiment/rule_watch.hpp"
@@ -64,6 +65,7 @@ class CatchUpWatch final : public RunObserver {
 
  private:
   std::string setup_doubt(const RunRecord& record) const;
+  std::string doubt_about_numbers() const;
   void take(const TraceEvent& event, Time now);
   bool has_caught_up(Cluster& cluster, Time now);
   bool may_have_restarted(const NodeName& node, Time since) const;
@@ -72,6 +74,8 @@ class CatchUpWatch final : public RunObserver {
   std::vector<NodeName> replicas_;
   std::map<NodeName, CatchUpRecord::Replica> positions_;
   std::map<NodeName, PositionBatches> batches_;  // only where positions come from the logs
+  std::map<NodeName, PositionTrail> trails_;     // likewise
+  std::map<NodeName, std::int64_t> range_ends_;  // of the last line with a position
   bool reads_logs_, has_user_setup_;
   bool has_moved_ = false;  // some node has reported two positions
   std::size_t falls_ = 0;   // of a node's position, without a restart
@@ -261,7 +265,11 @@ void CatchUpWatch::take(const TraceEvent& event, Time now) {
   snapshots_.erase(event.node);
   const Value* const position = event.fields.find(field_);
   if (position == nullptr || !position->is_integer()) return;
-  if (reads_logs_) batches_[event.node].take(position->as_integer(), now);
+  if (reads_logs_) {
+    batches_[event.node].take(position->as_integer(), now);
+    trails_[event.node].take(position->as_integer());
+    range_ends_[event.node] = event.fields.integer_or(range_end_field, 0);
+  }
   CatchUpRecord::Replica& known = positions_[event.node];
   if (position->as_integer() > known.position.value_or(0))
     first_advances_.try_emplace(event.node, now);
@@ -327,6 +335,7 @@ std::string CatchUpWatch::setup_doubt(const RunRecord& record) const {
     return "the positions keep falling while the nodes run, so [catch_up] in the manifest seems to "
            "capture another number, or only its last digits";
   }
+  if (std::string doubt = doubt_about_numbers(); !doubt.empty()) return doubt;
   const Time first_fault = record.faults.empty() ? Time::max() : record.faults.front().started;
   const bool had_time = std::ranges::any_of(first_advances_, [&](const auto& advance) {
     return advance.second + min_time_to_follow <= first_fault;
@@ -341,6 +350,30 @@ std::string CatchUpWatch::setup_doubt(const RunRecord& record) const {
       "{} never left position 0, even without faults, so the setup may be wrong; check the "
       "addresses and ports by which the nodes find each other",
       listed(nodes));
+}
+
+// A replica that is stuck has stopped before the others, or at one of their positions.
+std::string CatchUpWatch::doubt_about_numbers() const {
+  if (!reads_logs_ || record_->behind.empty() || !record_->furthest) return "";
+  const CatchUpRecord::Replica& furthest = *record_->furthest;
+  const auto is_at_end_of_range = [&](const CatchUpRecord::Replica& replica) {
+    return replica.position && range_ends_.at(replica.node) >= furthest.position;
+  };
+  if (std::ranges::all_of(record_->behind, is_at_end_of_range)) {
+    return fmt::format(
+        "`catch_up.log` seems to capture the start of a range, which on {} ends at {}; make it "
+        "capture the end",
+        record_->behind.front().node, range_ends_.at(record_->behind.front().node));
+  }
+  const auto counts_otherwise = [&](const CatchUpRecord::Replica& replica) {
+    return replica.position && replica.reported + std::chrono::seconds(1) >= furthest.reported &&
+           trails_.at(replica.node).is_apart_from(trails_.at(furthest.node));
+  };
+  if (!std::ranges::all_of(record_->behind, counts_otherwise)) return "";
+  return fmt::format(
+      "{} advanced for as long as {} did, but through other numbers, so `catch_up.log` seems to "
+      "capture a number that each node counts for itself",
+      record_->behind.front().node, furthest.node);
 }
 
 LogClock::LogClock(const RunFolder& folder, const std::vector<NodeName>& nodes)

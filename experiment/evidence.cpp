@@ -11,6 +11,7 @@
 
 #include "checkers/built_in_checks.hpp"
 #include "checkers/invariants/shown.hpp"
+#include "experiment/skipped_elements.hpp"
 #include "experiment/stopped_service.hpp"
 #include "experiment/suspicion.hpp"
 #include "experiment/unclear_effects.hpp"
@@ -455,6 +456,9 @@ std::optional<ServiceRecord> check_evidence(const History& history, const Client
     doubt_stopped_updates(history.operations(), record, service);
     doubt_declined_cas(history.operations(), record, service);
     doubt_unclear_effects(history.operations(), record, service);
+    if (judgement.validity != Validity::invalid) {
+      doubt_skipped_elements(history.operations(), record, service);
+    }
     doubt_stuck_locks(history.operations(), record, service);
     const auto activity =
         std::find_if(judgement.verdicts.begin(), judgement.verdicts.end(),

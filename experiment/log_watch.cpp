@@ -3,9 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstring>
 #include <utility>
 
 #include "checkers/history/shown_text.hpp"
+#include "checkers/history/whole.hpp"
 #include "harness/cut_line.hpp"
 #include "harness/plain_log_line.hpp"
 #include "harness/store.hpp"
@@ -32,6 +34,19 @@ std::size_t runner_line_in(std::string_view line) {
   return is_ours ? at : std::string_view::npos;
 }
 
+// The end of a range that begins with this position, as in "applied 406 to 407"; else the position.
+std::int64_t end_of_range(std::string_view line, std::int64_t position) {
+  const std::string first = std::to_string(position);
+  for (const char* separator : {" to ", " through ", "-", " - ", "..", "..."}) {
+    const std::size_t at = line.rfind(first + separator);
+    if (at == line.npos) continue;
+    const std::string_view rest = line.substr(at + first.size() + std::strlen(separator));
+    const auto last = whole<std::int64_t>(rest.substr(0, rest.find_first_not_of("0123456789")));
+    if (last > position) return *last;
+  }
+  return position;
+}
+
 }  // namespace
 
 LogWatch::LogWatch(const TargetManifest& manifest)
@@ -52,7 +67,9 @@ LogWatch::LogWatch(const TargetManifest& manifest)
   if (!manifest.catch_up.command.empty()) position_.emplace(says_position);
   if (!manifest.catch_up.log.empty()) {
     position_.emplace(manifest.catch_up.log);
-    snapshot_.emplace(R"([Ss]napshot.*?(?:[Ii]ndex|[Ii]dx| at| to)["' =:]+(\d+))");
+    snapshot_.emplace(
+        R"((?:[Ss]napshot|[Rr]e-?sync|[Ff]ull sync|[Rr]estor|[Ss]tate transfer|[Cc]aught up))"
+        R"(.*?(?:[Ii]ndex|[Ii]dx|[Oo]ffset|[Pp]osition| at| to)["' =:]+(\d+))");
   }
   for (const auto& [name, expression] : manifest.events) events_.emplace(name, expression);
 }
@@ -179,7 +196,8 @@ void LogWatch::take_whole_line(const NodeName& node, const std::string& line) {
     }
   }
   if (const auto position = position_ ? position_->whole_number_in(line) : std::nullopt) {
-    tell_({node, position_event, Value::map({{"index", *position}})});
+    tell_({node, position_event,
+           Value::map({{"index", *position}, {range_end_field, end_of_range(line, *position)}})});
   } else if (const auto index = snapshot_ ? snapshot_->whole_number_in(line) : std::nullopt) {
     tell_({node, snapshot_event, Value::map({{"index", *index}})});
   }

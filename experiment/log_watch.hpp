@@ -21,6 +21,8 @@ namespace faultrig {
 
 // A position from `catch_up.log` or `catch_up.command` comes as this event, with an `index`.
 inline constexpr const char* position_event = "faultrig.position";
+// A field of that event: the end of a range that its line begins with the position.
+inline constexpr const char* range_end_field = "range_end";
 // With `catch_up.log`, so does any other line that names a snapshot and its index.
 inline constexpr const char* snapshot_event = "faultrig.snapshot";
 // The field of a leader's event that has the start of the line that `leader_log` matched.

@@ -9,6 +9,7 @@
 #include "checkers/history/shown_text.hpp"
 #include "checkers/history/whole.hpp"
 #include "checkers/strings.hpp"
+#include "harness/crash/error_lines.hpp"
 #include "harness/plain_log_line.hpp"
 #include "reports/words.hpp"
 
@@ -81,6 +82,16 @@ std::string without_entry_terms(std::string line) {
     }
   }
   return line;
+}
+
+// Whether a lower term seems to be that of a log entry: its line speaks of one, and is not of the
+// kind that gave the node's term before.
+bool is_about_entry(const std::string& line, const std::string& earlier_line) {
+  const std::string text = strings::lower_case(line);
+  return strings::contains_any(text, {"entry", "entries", "index", "appl", "commit", "append",
+                                      "replay", "truncat"}) &&
+         !strings::contains_any(text, {"follower", "candidate", "current", "term is", "now"}) &&
+         line_signature(line) != line_signature(earlier_line);
 }
 
 // A word that describes an election, and so is not the name of a candidate.
@@ -225,6 +236,14 @@ void StatusChecker::take_term(Source source, const Value& fields, std::optional<
     return fmt::format("The term of {}{} fell from {} to {}", report.node, of_group(fields),
                        from.term, *term);
   };
+  const Report* const highest = !earlier.empty()    ? &earlier.back()
+                                : group.stored_term ? &*group.stored_term
+                                                    : nullptr;
+  if (source == Source::log && highest != nullptr && *term < highest->term &&
+      is_about_entry(report.line, highest->line)) {
+    if (line_about_entry_.empty()) line_about_entry_ = shown(report.line, max_quoted_bytes);
+    return;
+  }
   follow_replay(group, report);
   if (!earlier.empty() && *term < earlier.back().term) {
     add(conflict("monotonic-term", fall(earlier.back()), earlier.back(), report));
@@ -423,6 +442,10 @@ void StatusChecker::note_in(RunRecord& record) const {
     not_checked.push_back(
         "a pattern under [roles] seems to match the terms or votes of other nodes: " +
         line_about_peer_);
+  }
+  if (!line_about_entry_.empty()) {
+    not_checked.push_back(fmt::format(
+        "`roles.term_log` seems to match the terms of log entries, as in `{}`", line_about_entry_));
   }
   if (!word_as_vote_.empty()) not_checked.push_back(word_as_vote_);
   if (have_states_never_agreed_) {

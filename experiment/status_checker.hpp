@@ -122,9 +122,10 @@ class StatusChecker {
   bool has_sole_voter_ = false;
   std::set<NodeName> restarted_within_;  // their terms fell to 0
   std::uint64_t equal_states_ = 0;
-  std::string word_as_vote_;     // the first sign that `vote_log` matches other lines
-  std::string partial_number_;   // the first sign that a pattern captures only some digits
-  std::string line_about_peer_;  // the first that a violation would rest on
+  std::string word_as_vote_;      // the first sign that `vote_log` matches other lines
+  std::string partial_number_;    // the first sign that a pattern captures only some digits
+  std::string line_about_peer_;   // the first that a violation would rest on
+  std::string line_about_entry_;  // likewise
   StatusRecord counts_;
 };
 

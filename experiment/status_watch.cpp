@@ -8,6 +8,7 @@
 
 #include "checkers/strings.hpp"
 #include "harness/backend_traits.hpp"
+#include "harness/crash/error_lines.hpp"
 #include "harness/faults/fault_catalog.hpp"
 #include "harness/run/supervisor.hpp"
 #include "reports/words.hpp"
@@ -21,10 +22,17 @@ constexpr Duration remote_log_delay = std::chrono::seconds(2);
 constexpr Duration min_wait_for_indexes = std::chrono::milliseconds(600);
 constexpr Duration max_wait_for_indexes = std::chrono::seconds(2);
 
-// Such as "entering candidate state".
+// Such as "entering candidate state" or "no longer leader".
 bool is_about_other_role(const std::string& line) {
+  static const LogExpression denial(
+      R"((?:no longer|not|lost|losing|leaving|was|former|old|previous) (?:an? |the )?)"
+      R"((?:leader|primary)|step(?:s|ped|ping)?[ _-]?down|resign|demot|)"
+      R"((?:leader|primary)\W* ?(?:to|[-=]>) ?\W*(?:follower|candidate|backup|secondary))");
+  static const LogExpression promotion(
+      R"((?:bec[ao]m\w+|elected|promoted to|[-=]>|now) ?(?:an? |the )?(?:leader|primary)\b)");
   const std::string text = strings::lower_case(line);
   const auto has = [&](const char* word) { return text.find(word) != std::string::npos; };
+  if (denial.is_in(text) && !promotion.is_in(text)) return true;
   return (has("candidate") || has("follower")) && !has("lead") && !has("won") && !has("primary");
 }
 
@@ -234,8 +242,10 @@ void ElectionWatch::take(const TraceEvent& event, Time now) {
     }
   }
   if (violation_ || claim_of_follower_) return;
+  // Two nodes that win an election log the same kind of line.
+  const bool are_alike = line_signature(first.line) == line_signature(claim.line);
   for (const Claim* one : {&first, &claim}) {
-    if (is_about_other_role(one->line) ||
+    if (is_about_other_role(one->line) || (!are_alike && !is_claim_to_lead(one->line, one->node)) ||
         (is_first_term && is_about_other_leader(one->line, one->node, nodes_))) {
       claim_of_follower_ = *one;
       return;
@@ -252,10 +262,12 @@ void ElectionWatch::take(const TraceEvent& event, Time now) {
   const std::string scope = fmt::format("term {}{}", term->as_integer(),
                                         group == nullptr ? "" : " of group " + value_words(*group));
   violation_->headline = fmt::format("Two leaders in {}: {} and {}", scope, node, event.node);
+  const std::string without_line =
+      has_command_ ? fmt::format("that `roles.leader_command` printed {}", term->as_integer())
+                   : "that it became leader in " + scope;
   for (const Claim* one : {&first, &claim}) {
     violation_->events.push_back(
-        {one->node, one->at,
-         one->line.empty() ? "that it became leader in " + scope : fmt::format("`{}`", one->line)});
+        {one->node, one->at, one->line.empty() ? without_line : fmt::format("`{}`", one->line)});
   }
 }
 
@@ -280,6 +292,14 @@ void ElectionWatch::note_in(RunRecord& record) {
           "leaders were not checked, because `roles.leader_command` succeeded on every node before "
           "any fault; it must fail on a follower");
     }
+  }
+  if (violation_ && has_command_ && leaders_.size() == 1) {
+    if (!record.status) record.status.emplace();
+    record.status->not_checked.push_back(fmt::format(
+        "leaders were not checked, because `roles.leader_command` printed {} on every leader, so "
+        "that may not be a term; have it print the term or nothing",
+        leaders_.begin()->first.second));
+    return;
   }
   if (claim_of_follower_) {
     if (!record.status) record.status.emplace();

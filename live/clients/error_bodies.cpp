@@ -69,7 +69,13 @@ bool reports_errors(const std::string& text) {
 
 bool is_error_text(const std::string& text) {
   const std::string start = strings::lower_case(text.substr(0, 7));
-  return start.starts_with("error:") || start.starts_with("error ") || start.starts_with("err ");
+  if (start.starts_with("error:") || start.starts_with("error ") || start.starts_with("err ")) {
+    return true;
+  }
+  // PHP and CGI scripts have sent their status by the time that they fail.
+  return !start.starts_with('{') && !start.starts_with('[') &&
+         strings::contains_any(text, {"<b>Fatal error</b>", "Fatal error: ", "Parse error",
+                                      "Traceback (most recent call last)"});
 }
 
 bool speaks_of_duplicate(const std::string& text) {

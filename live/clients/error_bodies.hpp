@@ -8,7 +8,7 @@ namespace faultrig::live {
 
 // An error of GraphQL or JSON-RPC.
 bool reports_errors(const std::string& text);
-// Plain text such as "Error: database is locked".
+// Plain text such as "Error: database is locked", or the page of an uncaught exception.
 bool is_error_text(const std::string& text);
 // An envelope such as {"ok": false} or {"status": "error"}, unless it says that the request had
 // been done before.

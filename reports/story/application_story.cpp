@@ -363,6 +363,11 @@ void explain_for_application(const Report& report, const Verdict& verdict, Chapt
     if (finding->key) chapter.headline += " on key " + value_words(*finding->key);
     if (count > 1) chapter.headline += fmt::format(", one of {} such cases", count);
     if (has_attempts) return explain_request(report, *finding, chapter);
+    if (!record.plan.workload_options.has("max_stale_ms")) {
+      chapter.helps.emplace_back(
+          "The limit is the default. If this cache may be stale for longer, state that in "
+          "`workload.max_stale_ms`.");
+    }
     chapter.steps.clear();
     for (const Operation& one : finding->operations) chapter.steps.push_back(fate_of(one));
     const auto from_newer = std::span(finding->operations).last(2);

@@ -12,6 +12,7 @@
 #include "checkers/history/shown_text.hpp"
 #include "checkers/invariants/activity.hpp"
 #include "checkers/invariants/applications.hpp"
+#include "checkers/strings.hpp"
 #include "harness/faults/fault_catalog.hpp"
 #include "harness/run/service.hpp"
 #include "reports/json.hpp"
@@ -139,6 +140,15 @@ void explain_broken_rule(const Report& report, Chapter& chapter) {
       "This was observed in the nodes themselves, so it does not depend on any client's responses, "
       "clock or error codes.");
   chapter.doubts = {{"The rule", "only if this system does not guarantee it."}};
+  constexpr std::string_view checks_of_roles[] = {"election-safety", "monotonic-term",
+                                                  "single-vote",     "durable-term",
+                                                  "durable-vote",    "state-machine-safety"};
+  if (record.plan.has_own_manifest() && !record.simulation &&
+      strings::is_among(record.broken_invariants.front().property, checks_of_roles)) {
+    chapter.helps.emplace_back(
+        "This rests on [roles] in the manifest. If the quoted lines do not both give the node's "
+        "own current state, correct the pattern or command there.");
+  }
 }
 
 // The nodes were looked at until time was up; clients may have asked none of those that differ.
@@ -190,6 +200,11 @@ void explain_failed_recovery(const Report& report, Chapter& chapter) {
     chapter.doubts.push_back({"An operator",
                               "if the system needs manual recovery after losing its quorum, set "
                               "`recovery.needs_operator = true`."});
+  }
+  if (chapter.checker == checks::catch_up && record.plan.has_own_manifest() && !record.simulation) {
+    chapter.helps.emplace_back(
+        "This rests on [catch_up] in the manifest, which must give the same number on all replicas "
+        "that have the same data.");
   }
   explain_threads(record, has_subject ? subject->name : "", chapter);
   if (!has_subject || subject->log_tail.empty()) return;

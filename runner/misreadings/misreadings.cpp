@@ -3,9 +3,27 @@
 #include <algorithm>
 #include <utility>
 
+#include "checkers/strings.hpp"
+#include "experiment/findings.hpp"
 #include "runner/misreadings/responses.hpp"
 
 namespace faultrig {
+namespace {
+
+// The rows of a join may well be the effects that the user wants to count, so this is only a hint.
+void note_joined_read(JudgedRun& run, const Options& client) {
+  const auto has_duplicates = [](const Finding& finding) {
+    return strings::contains(finding.detail, "duplicate");
+  };
+  if (strings::contains(strings::lower_case(client.text("read", "")), " join ") &&
+      std::ranges::any_of(findings_of(run), has_duplicates)) {
+    run.record.hints.emplace_back(
+        "`client.read` has a join, which repeats a row for each match; unless each match is an "
+        "effect of the request, the duplicates come from that query");
+  }
+}
+
+}  // namespace
 
 void doubt_misread_responses(JudgedRun& run, const Transcript& transcript, const Workload& workload,
                              const Options& client) {
@@ -28,6 +46,7 @@ void doubt_misread_responses(JudgedRun& run, const Transcript& transcript, const
     if (explanation.empty()) continue;
     return doubt_anomalies(explanation, run.judgement, UnknownCause::undecided);
   }
+  note_joined_read(run, client);
 }
 
 }  // namespace faultrig

@@ -52,6 +52,26 @@ bool promises_work(const SuccessResponse& response) {
   });
 }
 
+// A flag such as "saved": true, and nothing that contradicts it. A conditional update may still
+// have been declined.
+bool confirms_update(const SuccessResponse& response, const InvalidRun& run) {
+  constexpr std::string_view flags[] = {"ok",      "success", "saved",    "stored",
+                                        "created", "queued",  "accepted", "persisted"};
+  const std::string& f = run.operation_of(response).f;
+  const auto is_flag = [&](const auto& field) {
+    return field.second == Value(true) && strings::is_among(field.first, flags);
+  };
+  const auto is_doubtful = [](const auto& field) {
+    return field.second == Value(false) || field.second == Value(0) || field.second.is_nil();
+  };
+  return (f == "add" || f == "write" || f == "enqueue") &&
+         std::ranges::any_of(response.fields, is_flag) &&
+         std::ranges::none_of(response.fields, is_doubtful) &&
+         !strings::contains_any(strings::lower_case(response.text),
+                                {"err", "fail", "not ", "reject", "declin", "refus", "ignor",
+                                 "skip", "drop", "unavailable", "retry", "again", "code", "limit"});
+}
+
 Validity recheck_with(Outcome outcome, const ResponseGroup& group, const InvalidRun& run) {
   std::vector<Operation> operations = run.copy_of_operations();
   // A process ends with an operation whose outcome is unknown.
@@ -98,7 +118,12 @@ std::string status_in(const SuccessResponse& response) {
       "code",   "status", "statuscode", "resultcode",   "errcode", "errorcode",
       "errno",  "ret",    "retcode",    "rc",           "err",     "error",
       "errmsg", "msg",    "message",    "errormessage", "reason"};
-  std::string status;
+  const bool is_error_page =
+      response.fields.empty() &&
+      strings::contains_any(strings::lower_case(response.text),
+                            {"error", "exception", "fail", "unavailable", "try again", "timed out",
+                             "maintenance", "sorry", "went wrong"});
+  std::string status = is_error_page ? "error page" : "";
   for (const auto& [path, value] : response.fields) {
     const std::string name = strings::replace_all(strings::lower_case(path), "_", "");
     if (!strings::is_among(name, names) || value.is_nil()) continue;
@@ -181,7 +206,7 @@ std::string explain_by_refusals(const InvalidRun& run) {
     }
     for (auto& [mark, group] : by_mark) {
       if (group.size() == responses.size() || are_all_retries(group, retries)) continue;
-      if (promises_work(*group.front())) continue;
+      if (promises_work(*group.front()) || confirms_update(*group.front(), run)) continue;
       if (known.insert(group).second) groups.push_back(std::move(group));
     }
   }
@@ -203,10 +228,11 @@ std::string explain_by_error_codes(const InvalidRun& run) {
   ResponseGroup errors;
   for (const auto& [f, responses] : run.responses()) {
     for (const ResponseGroup& group : unusual_statuses(responses, run)) {
-      const bool may_be_error =
-          is_update_kind(f)
-              ? !are_all_retries(group, retries) && !live::speaks_of_duplicate(group.front()->text)
-              : may_lack_results(group, run);
+      const bool may_be_error = is_update_kind(f)
+                                    ? !are_all_retries(group, retries) &&
+                                          !live::speaks_of_duplicate(group.front()->text) &&
+                                          !confirms_update(*group.front(), run)
+                                    : may_lack_results(group, run);
       if (may_be_error) errors.insert(errors.end(), group.begin(), group.end());
     }
   }

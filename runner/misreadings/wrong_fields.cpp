@@ -207,7 +207,8 @@ std::string explain_by_ignored_field(const InvalidRun& run) {
   const std::string name = answer.substr(answer.rfind('.') + 1);
   for (const auto& [f, responses] : run.responses()) {
     const std::string request = client.text(f, "");
-    const bool stores_value = f == "write" || f == "cas" || f == "enqueue" || f == "add";
+    // The fields of a `cas` have names of their own.
+    const bool stores_value = f == "write" || f == "enqueue" || f == "add";
     if (!stores_value || responses.size() < min_updates || !strings::contains(request, "\":") ||
         strings::contains(request, '"' + name + '"')) {
       continue;

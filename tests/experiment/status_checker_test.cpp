@@ -64,6 +64,15 @@ TEST(StatusChecker, the_term_of_an_entry_is_not_that_of_its_node) {
             Properties{"monotonic-term"});
 }
 
+TEST(StatusChecker, a_lower_term_in_a_line_about_an_entry_is_doubted) {
+  const std::string roles = R"(term_log = 'term (\d+)')";
+  const RunRecord record = record_after(roles, {"entered term 2", "applied 7, entry of term 1"});
+  EXPECT_TRUE(record.broken_invariants.empty());
+  EXPECT_EQ(record.status->not_checked.size(), 1U);
+  EXPECT_EQ(broken_by(roles, {"term 2, commit 7", "term 1, commit 8"}),
+            Properties{"monotonic-term"});
+}
+
 TEST(StatusChecker, a_pattern_that_captures_a_word_or_a_time_is_doubted) {
   std::vector<std::string> lines = {"term 1", "voted for myself in 1", "voted for n1 in 1"};
   for (int index = 1; index <= 8; ++index) {

@@ -103,6 +103,12 @@ def route(method, path):
         is_hit = count > 20 and count % 7 == 0
         if is_hit and "outages" in modes:
             return 200, {"success": False, "error": "database unavailable", "value": 0}
+        if is_hit and "php" in modes and method != "GET":
+            return 200, b"<br />\n<b>Fatal error</b>:  Uncaught PDOException"
+        if is_hit and "apologizes" in modes and method != "GET":
+            if count % 2:
+                act(method, action, [int(number) for number in numbers])
+            return 200, b"<h1>Something went wrong</h1>"
         if is_hit and "bulk" in modes and method != "GET":
             return 200, {"accepted": [], "rejected": numbers}
         if is_hit and "forms" in modes and method != "GET":

@@ -9,5 +9,8 @@ expect_output '50001.* may be errors'
 run 2 register codes
 expect_output '50001.* may be (errors|refusals)'
 run 1 register codes,loses
+run 0 register php
+run 2 register apologizes
+expect_output 'went wrong.* may be (errors|refusals)'
 run 2 register tears
 expect_output 'expected valid JSON'

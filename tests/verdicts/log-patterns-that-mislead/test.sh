@@ -26,6 +26,16 @@ expect_output 'succeeded on every node'
 sed "s/^leader_log = .*/leader_log = 'epoch (\\\\d+)'/" target.toml >epoch.toml
 expect_exit 2 faultrig run ./epoch.toml --faults none --duration 1s --rate 40 --set target.mode=constant
 expect_output 'seems to match other nodes too'
+# A node that steps down is no second leader, and the start of a range is no position.
+sed 's/leader at term/(?:became|longer) leader at term/' target.toml >steps.toml
+expect_exit 2 faultrig run ./steps.toml --faults none --duration 1s --rate 40 --set target.mode=steps-down
+expect_output 'seems to match other nodes too: n. logged .no longer leader'
+expect_exit 2 faultrig run ./snapshot.toml --faults none --duration 1s --rate 40 --set target.mode=ranges
+expect_output 'capture the start of a range'
+# A number that is the same for every leader may be no term.
+sed 's/^leader_log = .*/leader_command = ["sh", "-c", "test {node} != n3 \&\& echo 200"]/' target.toml >command.toml
+expect_exit 2 faultrig run ./command.toml --faults none --duration 1s --rate 40
+expect_output 'printed 200 on every leader'
 # A position that never moves shows nothing.
 expect_exit 2 faultrig run ./snapshot.toml --faults none --duration 2s --rate 40 --set target.mode=constant
 expect_output 'no position changed'

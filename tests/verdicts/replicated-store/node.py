@@ -18,6 +18,11 @@ items = dict(line.split() for line in journal)
 print(f"{node if mode == 'all-lead' else 'n1'} is the leader at term 1", flush=True)
 if mode == "candidates":
     print("entering candidate state at term 2", flush=True)
+if mode == "steps-down":
+    print("became leader at term 6" if node == "n1" else "no longer leader at term 6", flush=True)
+if mode == "ranges":
+    for index in range(1, 41, 1 if node == "n1" else 40):
+        print("applied index", index if node == "n1" else "1 to 40", flush=True)
 if mode == "constant":
     print("epoch 4 has a primary, applied index 2", flush=True)
 if mode == "sparse":

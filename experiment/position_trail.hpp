@@ -1,0 +1,42 @@
+// The latest positions that one node has logged. Replicas of one log pass through the same
+// positions, unlike numbers that each node counts for itself, such as the size of a file.
+//
+// Cost: constant for each position. A comparison is linear in the positions that are kept.
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+
+namespace faultrig {
+
+class PositionTrail {
+ public:
+  void take(std::int64_t position) {
+    while (!positions_.empty() && positions_.back() >= position) positions_.pop_back();
+    positions_.push_back(position);
+    if (positions_.size() > max_positions) positions_.pop_front();
+  }
+
+  // Whether the other node has passed through the range of our last positions, and shares less than
+  // half of them. Either node may log only some positions, so the one with fewer counts.
+  bool is_apart_from(const PositionTrail& other) const {
+    if (std::ssize(positions_) < compared_positions) return false;
+    const auto ours = positions_.end() - compared_positions;
+    const auto begin = std::ranges::lower_bound(other.positions_, *ours);
+    const auto end = std::ranges::upper_bound(other.positions_, positions_.back());
+    const auto shared = std::count_if(ours, positions_.end(), [&](std::int64_t position) {
+      return std::binary_search(begin, end, position);
+    });
+    return 2 * shared < std::min(compared_positions, end - begin);
+  }
+
+ private:
+  static constexpr std::size_t max_positions = 4'096;
+  static constexpr std::ptrdiff_t compared_positions = 16;
+
+  std::deque<std::int64_t> positions_;  // increasing
+};
+
+}  // namespace faultrig
