@@ -17,6 +17,7 @@
 #include "checkers/promises.hpp"
 #include "experiment/suspicion.hpp"
 #include "harness/plan/clock_speed.hpp"
+#include "harness/run/setup_check.hpp"
 #include "reports/words.hpp"
 #include "runner/backend.hpp"
 
@@ -34,6 +35,19 @@ constexpr int plain_runs_if_faults_are_not_needed = 2;
 constexpr int plain_runs_if_faults_are_needed = 4;
 // A finding that stays unconfirmed gets another run without instruments when it is seen again.
 constexpr int max_reviews = 3;
+
+constexpr std::uint64_t min_unknown_outcomes = 3;
+constexpr std::chrono::milliseconds max_length_without_faults = std::chrono::seconds(8);
+
+// A history does not show which of these took effect, so each can make up for a lost update.
+std::uint64_t unknown_anonymous_updates(const RunResult& result) {
+  const char* const kind = result.workload == "counter" ? "add"
+                           : result.workload == "bank"  ? "transfer"
+                           : result.workload == "queue" ? "dequeue"
+                                                        : "";
+  const auto counts = result.operations.find(kind);
+  return counts == result.operations.end() ? 0 : counts->second.info;
+}
 
 Finding identity_of(const Finding& finding) { return failure_of({&finding, 1}).value_or(finding); }
 
@@ -107,11 +121,15 @@ void become_unknown(Trial& trial) {
   trial.result.exit_code = exit_code_of(Validity::unknown, trial.run.record);
 }
 
-// Throws what the runner throws. The purpose completes "a control run ...".
+// Throws what the runner throws. The purpose completes "a control run ...", and is empty if the
+// run has no finding.
 Trial run_control(Runner& runner, const Trial& trial, RunPlan plan, std::string_view purpose,
                   const Cancellation& cancellation) {
   const bool is_stored = trial.request.is_stored;
-  if (is_stored && !runner.output().quiet) {
+  if (is_stored && !runner.output().quiet && purpose.empty()) {
+    fmt::print(stderr,
+               "unknown outcomes may hide losses, so a control run without faults follows\n");
+  } else if (is_stored && !runner.output().quiet) {
     fmt::print(stderr, "checking the finding with a control run {}\n", purpose);
   }
   return runner.run({.seed = trial.request.seed,
@@ -274,7 +292,8 @@ class ControlRuns::Examination {
 };
 
 std::vector<Trial> ControlRuns::review(Trial& trial) {
-  if (trial.result.validity != Validity::invalid || runner_.traits().is_deterministic) return {};
+  if (runner_.traits().is_deterministic) return {};
+  if (trial.result.validity != Validity::invalid) return review_unknown_outcomes(trial);
   review_missing_work(trial);
   if (trial.result.validity != Validity::invalid) return {};
   if (!instruments_of(trial.run.record.plan).any()) {
@@ -306,6 +325,50 @@ std::vector<Trial> ControlRuns::review(Trial& trial) {
       }
     }
   }
+  return runs;
+}
+
+std::vector<Trial> ControlRuns::review_unknown_outcomes(Trial& trial) {
+  const RunRecord& record = trial.run.record;
+  const bool is_random = !is_scripted(record.plan) && record.plan.workload_script.empty();
+  if (!record.plan.has_own_manifest() || !ran_to_its_end(trial) || !record.interrupted.empty() ||
+      !has_user_setup(record.plan, runner_.experiment().manifest)) {
+    return {};
+  }
+  const std::uint64_t unknown = unknown_anonymous_updates(trial.result);
+  if (!record.faults.empty() && (!is_random || unknown < min_unknown_outcomes)) return {};
+  {
+    const std::lock_guard lock(mutex_);
+    const bool is_first = checked_without_faults_.insert(record.plan.workload).second;
+    if (!is_first || record.faults.empty() || cancellation_.is_requested()) return {};
+  }
+  RunPlan plan = control_plan(trial, ControlKind::without_instruments);
+  remove_stalls(plan, record);
+  plan.fault_script.clear();
+  plan.duration = std::min(plan.duration, max_length_without_faults);
+  plan.keep_last = {};
+  std::vector<Trial> runs;
+  try {
+    runs.push_back(run_control(runner_, trial, std::move(plan), "", cancellation_));
+  } catch (const std::exception& error) {
+    trial.run.record.warnings.push_back(
+        fmt::format("the control run without faults could not be made: {}", error.what()));
+    return {};
+  }
+  RunResult& result = runs.front().result;
+  ignore_goals(result);  // they are stated for the whole plan
+  result.ignore(limits_verdict);
+  if (result.validity != Validity::invalid) return {};
+  const std::string reason = fmt::format(
+      "a control run without faults showed `{}`, which {} with unknown outcomes can hide in this "
+      "run",
+      shown(result.findings.front().name()), counted(unknown, "update"));
+  const std::map<std::string, std::string> reasons = {{result.findings.front().check, reason}};
+  doubt_checks(trial.result.verdicts, {}, reasons);
+  doubt_checks(trial.run.judgement.verdicts, {}, reasons);
+  become_unknown(trial);
+  const std::lock_guard lock(mutex_);
+  for (const Finding& finding : result.findings) confirm(finding);
   return runs;
 }
 

@@ -10,6 +10,10 @@
 // Updates that are missing get the control runs of missing_work.hpp first, with or without an
 // instrument.
 //
+// A run without a finding may need a control too. In a counter, a bank or a queue, every update
+// with an unknown outcome can make up for a lost one, and faults cause hundreds. A short run
+// without faults has none.
+//
 // Cost: one run for a finding that recurs readily and at most nine for any other, once a campaign.
 #pragma once
 
@@ -69,6 +73,7 @@ class ControlRuns {
   struct Case;
   class Examination;
 
+  std::vector<Trial> review_unknown_outcomes(Trial& trial);
   void review_missing_work(Trial& trial);
   std::vector<Case> claim_cases(const Trial& trial);
   void close_cases(const std::vector<Case>& cases, const std::vector<Trial>& runs, Trial& trial);
@@ -81,6 +86,7 @@ class ControlRuns {
   mutable std::mutex mutex_;  // guards the members below, which use the names of failure_of
   std::condition_variable case_closed_;
   std::set<std::string> confirmed_, under_review_;
+  std::set<std::string> checked_without_faults_;  // workloads
   std::map<std::string, Doubt> doubts_;
   std::map<std::string, UnconfirmedFinding> explained_;  // by missing_work_; by Finding::name
 };

@@ -156,6 +156,9 @@ std::vector<RunRequest> LiveSearch::next_batch(Tally& tally) {
 // While a finding has no good plan, one run in three tries to reproduce it.
 void LiveSearch::prepare(RunRequest& request) {
   const std::lock_guard lock(mutex_);
+  const Cancellation overtime(
+      [this] { return has_findings() ? Stop("the search is over") : reason_to_end_overtime(); });
+  if (phase_ == Phase::opening) request.overtime = overtime;  // it may wait for lost work
   if (phase_ == Phase::opening || phase_ == Phase::probing) return;
   const bool is_turn = ((explored_ + attempted_) % 3 == 2 || exploring_time_.is_requested()) &&
                        findings_.needs_attempts();
@@ -169,8 +172,7 @@ void LiveSearch::prepare(RunRequest& request) {
   if (explored_ == 2) request.plan = variation_.membership_test(request.seed);
   if (!request.plan) request.plan = variation_.with_everything_varied(request.seed);
   request.is_known_symptom = [this](const std::string& name) { return is_known_symptom(name); };
-  request.overtime.emplace(
-      [this] { return has_findings() ? Stop("the search is over") : reason_to_end_overtime(); });
+  request.overtime = overtime;
 }
 
 // A system that never syncs does not try to survive a power failure. The writes that it would lose

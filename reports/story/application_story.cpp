@@ -153,6 +153,18 @@ bool has_late_second_effect(const Report& report, const RequestHistory& request)
   });
 }
 
+// Whether a read showed one effect after all attempts but the last, which copied an accepted one.
+bool is_caused_by_last_copy(const Report& report, const RequestHistory& request) {
+  const auto earlier = std::span(request.attempts).first(request.attempts.size() - 1);
+  if (earlier.empty() || earlier.back().outcome != Outcome::ok) return false;
+  return std::ranges::any_of(report.operations, [&](const Operation& read) {
+    return read.f == "read" && read.output.is_list() &&
+           read.invoke_time > ended_at(earlier.back()) + std::chrono::seconds(1) &&
+           read.invoked_at < request.attempts.back().invoked_at &&
+           std::ranges::count(read.output.as_list(), earlier.back().input) == 1;
+  });
+}
+
 // The first read after `shown` that lacks the element. The finding only has the last one.
 const Operation& first_read_without(const Report& report, const RequestHistory& request) {
   const Operation& shown = request.reads.front();
@@ -279,6 +291,16 @@ void explain_request(const Report& report, const BrokenProperties::Finding& find
   } else if (request.effects() > 1) {
     if (!has_late_second_effect(report, request)) {
       chapter.pitfall = cause_of_duplicate(record, request, finding.property, has_lost_reply);
+      if (finding.property != concurrent_duplicate && is_caused_by_last_copy(report, request)) {
+        const Operation& accepted = request.attempts[request.attempts.size() - 2];
+        const FaultRecord* const kill =
+            fault_during(record, "kill", {ended_at(accepted), ended_at(request.attempts.back())});
+        chapter.pitfall = fmt::format(
+            "A copy of an accepted request was not recognized {} later. Its idempotency key may "
+            "have expired{}.",
+            seconds(request.attempts.back().invoke_time - ended_at(accepted)),
+            kill == nullptr ? "" : ", or was lost when " + fault_clause(*kill));
+      }
     }
     // The second effect may have come at any time before the read.
     if (chapter.pitfall.empty()) period.to = ended_at(request.reads.back());

@@ -123,7 +123,8 @@ std::string status_in(const SuccessResponse& response) {
       strings::contains_any(strings::lower_case(response.text),
                             {"error", "exception", "fail", "unavailable", "try again", "timed out",
                              "maintenance", "sorry", "went wrong"});
-  std::string status = is_error_page ? "error page" : "";
+  const bool is_json = response.text.find_first_of("{[") != std::string::npos;
+  std::string status = is_error_page ? "error page" : is_json ? "" : "text";
   for (const auto& [path, value] : response.fields) {
     const std::string name = strings::replace_all(strings::lower_case(path), "_", "");
     if (!strings::is_among(name, names) || value.is_nil()) continue;

@@ -253,6 +253,27 @@ std::string explain_by_reported_count(const InvalidRun& run) {
   return "";
 }
 
+// A server that does not find the amount in a request may add one.
+std::string explain_by_ignored_amount(const InvalidRun& run) {
+  if (run.record().plan.workload != "counter" ||
+      !strings::contains(run.client().text("add", ""), "{delta}")) {
+    return "";
+  }
+  std::vector<Operation> operations = run.copy_of_operations();
+  std::int64_t acknowledged = 0, unknown = 0, sum = 0;
+  for (Operation& add : operations) {
+    if (add.f != "add" || !add.input.is_integer()) continue;
+    if (add.outcome == Outcome::ok) sum += add.input.as_integer();
+    ++(add.outcome == Outcome::ok ? acknowledged : unknown);
+    add.input = 1;
+  }
+  // With many unknown outcomes, a counter that loses adds fits this reading too.
+  const bool is_distinct = acknowledged + unknown < sum * 3 / 4;
+  if (!is_distinct || run.recheck(operations) != Validity::valid) return "";
+  return "there is no anomaly if every `add` adds one, whatever its amount; check the name of the "
+         "field or parameter that holds {delta} in `client.add`";
+}
+
 // Servers ignore a filter that they do not know, and return the rows of any key.
 std::string explain_by_ignored_filter(const InvalidRun& run) {
   const std::string request = run.client().text("read", "");
