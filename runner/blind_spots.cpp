@@ -20,7 +20,7 @@ std::string blind_spot_of_bank(const JudgedRun& run) {
     });
     return unknown == 0 ? ""
                         : fmt::format(
-                              "transfers with an unknown outcome ({}) may hide a few lost or "
+                              "transfers with an unknown outcome ({}) may hide lost or "
                               "repeated ones; consistency = [\"strict-serializable\"] checks each",
                               unknown);
   }
@@ -32,6 +32,17 @@ std::string blind_spot_of_bank(const JudgedRun& run) {
                       : "lost transfers were not checked: the bank declined none, so it may "
                         "acknowledge those that lack funds; have it decline them with status 409, "
                         "or start it with more money";
+}
+
+std::string blind_spot_of_counter(const JudgedRun& run) {
+  const auto unknown = std::ranges::count_if(run.history.operations(), [](const Operation& one) {
+    return one.f == "add" && one.outcome == Outcome::info;
+  });
+  return unknown == 0 ? ""
+                      : fmt::format(
+                            "adds with an unknown outcome ({}) may hide lost or repeated ones; "
+                            "the workloads `set` and `exactly_once` check each update",
+                            unknown);
 }
 
 std::string blind_spot_of_queue(const JudgedRun& run) {
@@ -52,8 +63,9 @@ std::string blind_spot_of_queue(const JudgedRun& run) {
 void warn_of_blind_spots(JudgedRun& run) {
   const RunPlan& plan = run.record.plan;
   if (run.judgement.validity != Validity::valid || !plan.has_own_manifest()) return;
-  std::string warning =
-      plan.workload == "bank" ? blind_spot_of_bank(run) : blind_spot_of_queue(run);
+  std::string warning = plan.workload == "bank"      ? blind_spot_of_bank(run)
+                        : plan.workload == "counter" ? blind_spot_of_counter(run)
+                                                     : blind_spot_of_queue(run);
   if (!warning.empty()) run.record.warnings.push_back(std::move(warning));
 }
 

@@ -195,6 +195,8 @@ class HttpConversation final : public Conversation {
                                     const HttpRequest& first) {
     HttpRequest request = first;
     std::vector<Value::List> pages;
+    Value::List ids;
+    std::size_t empty_pages = 0;  // in a row
     std::set<std::string> visited;
     const std::uint64_t version = templates_->pages->version();
     while (true) {
@@ -204,15 +206,19 @@ class HttpConversation final : public Conversation {
       if (page == nullptr || !page->is_list()) co_return body;
       visited.insert(request.target);
       request.target = next_page_of(answer, request.target);
+      empty_pages = page->as_list().empty() ? empty_pages + 1 : 0;
       const bool is_last =
-          page->as_list().empty() || request.target.empty() || visited.contains(request.target);
+          request.target.empty() || visited.contains(request.target) ||
+          (empty_pages > 0 && !templates_->pages->continues_after_empty(empty_pages));
       if (is_last && pages.empty()) co_return body;
       pages.push_back(page->as_list());
+      const Value::List page_ids = row_ids_in(answer.body, templates_->answers.at("read"));
+      ids.insert(ids.end(), page_ids.begin(), page_ids.end());
       if (is_last) break;
       pages_read_ = pages.size();
       co_await wire_.connect(address);
     }
-    const Value elements = templates_->pages->join(std::move(pages), version);
+    const Value elements = templates_->pages->join(std::move(pages), version, ids);
     co_return workload_answer(settings_.workload, "read", elements);
   }
 

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <set>
+#include <span>
 #include <string_view>
+#include <utility>
 
 #include "checkers/history/json.hpp"
 #include "checkers/strings.hpp"
@@ -57,6 +59,15 @@ std::string next_in_body(const std::string& text) {
   return "";
 }
 
+Value::List without_repeated_rows(const Value::List& elements, const Value::List& ids) {
+  Value::List distinct;
+  std::set<std::pair<Value, Value>> rows;
+  for (std::size_t row = 0; row < elements.size(); ++row) {
+    if (rows.emplace(ids[row], elements[row]).second) distinct.push_back(elements[row]);
+  }
+  return distinct;
+}
+
 }  // namespace
 
 std::string next_page_of(const HttpAnswer& answer, const std::string& target) {
@@ -74,10 +85,44 @@ std::string next_page_of(const HttpAnswer& answer, const std::string& target) {
   return url.starts_with('?') ? path + url : path.substr(0, path.rfind('/') + 1) + url;
 }
 
-Value::List PageJoiner::join(std::vector<Value::List> pages, std::uint64_t version_at_start) {
+Value::List row_ids_in(const std::string& body, const std::string& path) {
+  const std::size_t rows_end = path.rfind('*');
+  if (rows_end == path.npos) return {};
+  try {
+    const Value page = parse_json(body);
+    for (const char* name : {".id", "._id", ".uuid", ".pk", ".ID", ".Id"}) {
+      const std::string id_path = path.substr(0, rows_end + 1) + name;
+      const Value ids = id_path == path ? Value() : pick(page, id_path).value_or(Value());
+      if (ids.is_list() && std::ranges::count(ids.as_list(), Value()) == 0) return ids.as_list();
+    }
+  } catch (const JsonError&) {
+    return {};
+  }
+  return {};
+}
+
+bool PageJoiner::continues_after_empty(std::size_t pages) {
+  constexpr std::size_t max_empty_pages = 20;
+  has_endless_pages_ = has_endless_pages_ || pages >= max_empty_pages;
+  return !has_endless_pages_;
+}
+
+Value::List PageJoiner::join(std::vector<Value::List> pages, std::uint64_t version_at_start,
+                             const Value::List& ids) {
+  std::erase(pages, Value::List());
+  Value::List elements;
+  for (const Value::List& page : pages) elements.insert(elements.end(), page.begin(), page.end());
+  if (elements.size() == ids.size()) return without_repeated_rows(elements, ids);
+  const auto lacks_overlap = [](const Value::List& page, const Value::List& next) {
+    return page.back() != next.front();
+  };
+  // A single overlap may also be a duplicate, which then shows as the list grows.
+  if (pages.size() > 1 && std::ranges::adjacent_find(pages, lacks_overlap) == pages.end()) {
+    for (Value::List& page : std::span(pages).subspan(1)) page.erase(page.begin());
+  }
   if (pages != previous_) ++version_;
   const bool is_stable = version_ == version_at_start;
-  Value::List elements;
+  elements.clear();
   std::set<Value> on_earlier_pages;
   for (const Value::List& page : pages) {
     for (const Value& element : page) {

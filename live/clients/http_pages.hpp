@@ -15,17 +15,29 @@ namespace faultrig::live {
 // host of a URL is ignored, so a request never leaves the node under test.
 std::string next_page_of(const HttpAnswer& answer, const std::string& target);
 
+// The ID of each row from which `path` picks an element, if the rows have a field such as `id`
+// beside it; otherwise empty.
+Value::List row_ids_in(const std::string& body, const std::string& path);
+
 // Joins the pages of each read of one list.
 //
-// A row that is inserted between two requests shifts the others, so one of them may appear on two
-// pages. Such a repeat counts only if a read that had ended before had exactly the same pages.
+// One row may appear on two pages: a row that is inserted between two requests shifts the others,
+// and a cursor may include the row that it names. IDs tell such a repeat from a duplicate. Without
+// them, it counts only if a read that had ended before had exactly the same pages, and not every
+// page begins with the last element of the one before.
 class PageJoiner {
  public:
   // Take this before asking for the first page.
   std::uint64_t version() const { return version_; }
-  Value::List join(std::vector<Value::List> pages, std::uint64_t version_at_start);
+  // `ids` are those of row_ids_in, for all pages in order.
+  Value::List join(std::vector<Value::List> pages, std::uint64_t version_at_start,
+                   const Value::List& ids = {});
+  // Whether to go on after this many empty pages in a row. A page may be empty because a filter
+  // follows its limit, but some lists also link to empty pages for ever.
+  bool continues_after_empty(std::size_t pages);
 
  private:
+  bool has_endless_pages_ = false;
   std::vector<Value::List> previous_;
   std::uint64_t version_ = 0;  // of `previous_`
 };

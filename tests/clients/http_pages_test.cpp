@@ -27,10 +27,33 @@ TEST(HttpPages, the_next_page_is_on_the_same_node) {
 TEST(HttpPages, a_repeat_on_two_pages_counts_once_the_list_is_stable) {
   PageJoiner joiner;
   const auto before = joiner.version();
-  EXPECT_EQ(joiner.join({{3, 3, 2}, {2, 1}}, before), (Value::List{3, 3, 2, 1}));
+  EXPECT_EQ(joiner.join({{3, 2, 3}, {2, 1}}, before), (Value::List{3, 2, 3, 1}));
   // A concurrent read may have seen the same insert.
-  EXPECT_EQ(joiner.join({{3, 3, 2}, {2, 1}}, before), (Value::List{3, 3, 2, 1}));
-  EXPECT_EQ(joiner.join({{3, 3, 2}, {2, 1}}, joiner.version()), (Value::List{3, 3, 2, 2, 1}));
+  EXPECT_EQ(joiner.join({{3, 2, 3}, {2, 1}}, before), (Value::List{3, 2, 3, 1}));
+  EXPECT_EQ(joiner.join({{3, 2, 3}, {2, 1}}, joiner.version()), (Value::List{3, 2, 3, 2, 1}));
+}
+
+TEST(HttpPages, ids_tell_a_row_that_is_repeated_from_a_duplicate) {
+  EXPECT_EQ(row_ids_in(R"({"rows": [{"id": 7, "n": 1}, {"id": 8, "n": 2}]})", "rows.*.n"),
+            (Value::List{7, 8}));
+  EXPECT_TRUE(row_ids_in(R"([{"id": 7}])", "*.id").empty());
+  EXPECT_TRUE(row_ids_in(R"([{"n": 7}])", "*.n").empty());
+  PageJoiner joiner;
+  EXPECT_EQ(joiner.join({{1, 2}, {2, 1}}, joiner.version(), {7, 8, 8, 9}), (Value::List{1, 2, 1}));
+}
+
+TEST(HttpPages, a_cursor_may_include_its_own_row) {
+  PageJoiner joiner;
+  for (int read = 0; read < 3; ++read) {
+    EXPECT_EQ(joiner.join({{1, 2}, {2, 3}, {}, {3}}, joiner.version()), (Value::List{1, 2, 3}));
+  }
+}
+
+TEST(HttpPages, empty_pages_are_followed_until_they_seem_endless) {
+  PageJoiner joiner;
+  EXPECT_TRUE(joiner.continues_after_empty(3));
+  EXPECT_FALSE(joiner.continues_after_empty(20));
+  EXPECT_FALSE(joiner.continues_after_empty(1));
 }
 
 }  // namespace
