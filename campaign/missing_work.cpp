@@ -104,7 +104,8 @@ std::string last_refusal(const History& history) {
     error = update.error.value_or("");
   }
   for (const auto& [kind, last] : by_kind) {
-    if (last.first >= min_refusals && error_word(last.second) != "precondition-failed") {
+    if (last.first >= min_refusals &&
+        (kind == "write" || error_word(last.second) != "precondition-failed")) {
       return last.second;
     }
   }

@@ -344,7 +344,8 @@ std::optional<Verdict> check_catch_up(const RunRecord& record) {
     } else if (replica.has_logged_snapshot) {
       add_doubt(verdict, {UnknownCause::silent_node, replica.node},
                 fmt::format("{} last logged position {}, and {}, but it seems to have caught up by "
-                            "a snapshot; make `catch_up.log` match that line too",
+                            "a snapshot; if so, make `catch_up.log` match the line that says that "
+                            "it is installed",
                             replica.node, *replica.position, goal));
     } else if (replica.may_be_buffered) {
       add_doubt(verdict, {UnknownCause::silent_node, replica.node},

@@ -15,6 +15,7 @@
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/json.hpp"
 #include "checkers/invariants/activity.hpp"
+#include "checkers/invariants/durability.hpp"
 #include "checkers/models/catalog.hpp"
 #include "checkers/strings.hpp"
 #include "experiment/log_watch.hpp"
@@ -66,6 +67,7 @@ class CatchUpWatch final : public RunObserver {
  private:
   std::string setup_doubt(const RunRecord& record) const;
   std::string doubt_about_numbers() const;
+  std::string doubt_about_other_lines(const RunRecord& record) const;
   void take(const TraceEvent& event, Time now);
   bool has_caught_up(Cluster& cluster, Time now);
   bool may_have_restarted(const NodeName& node, Time since) const;
@@ -164,10 +166,11 @@ std::optional<ClientFacts> facts_of_user_client(const RunPlan& plan, const Targe
 // reads look for. Locks and scripts have steps that cannot stop at any point.
 bool checks_updates_after_healing(const RunPlan& plan, const TargetManifest& manifest) {
   const bool has_effects = plan.workload == "exactly_once" || plan.workload == "delivery";
-  const bool is_plain = has_effects || plan.workload == "register" || plan.workload == "set" ||
-                        plan.workload == "cache" || plan.workload == "counter" ||
-                        plan.workload == "bank" || plan.workload == "queue" ||
-                        plan.workload == "unique_ids" || plan.workload == "lock";
+  const bool is_plain =
+      has_effects || plan.workload == "register" || plan.workload == "set" ||
+      plan.workload == "cache" || plan.workload == "counter" || plan.workload == "bank" ||
+      plan.workload == "queue" || plan.workload == "unique_ids" || plan.workload == "lock" ||
+      plan.workload == "delete" || plan.workload == "causal_register" || plan.workload == "session";
   return is_plain && plan.workload_script.empty() && has_user_setup(plan, manifest) &&
          (has_effects || is_application(manifest) || plan.nodes == 1);
 }
@@ -175,13 +178,14 @@ bool checks_updates_after_healing(const RunPlan& plan, const TargetManifest& man
 // So a replicated store gets its update after the final reads, if its checks hold at any time.
 bool checks_updates_last(const RunPlan& plan, const TargetManifest& manifest,
                          const Workload& workload) {
-  const auto is_eventual = [](const auto& checker) {
-    return checker->name() == checks::convergence;
+  const auto needs_final_state = [](const auto& checker) {
+    return checker->name() == checks::convergence || checker->name() == durability_check;
   };
-  constexpr std::string_view workloads[] = {"register", "bank", "set", "counter"};
+  constexpr std::string_view workloads[] = {
+      "register", "bank", "set", "counter", "delete", "session", "causal_register"};
   return strings::is_among(plan.workload, workloads) && plan.workload_script.empty() &&
          has_user_setup(plan, manifest) && plan.convergence.count() == 0 &&
-         std::ranges::none_of(workload.checkers, is_eventual);
+         std::ranges::none_of(workload.checkers, needs_final_state);
 }
 
 // A cache that the last fault has broken shows that only when a key is read, written and read
@@ -336,6 +340,7 @@ std::string CatchUpWatch::setup_doubt(const RunRecord& record) const {
            "capture another number, or only its last digits";
   }
   if (std::string doubt = doubt_about_numbers(); !doubt.empty()) return doubt;
+  if (std::string doubt = doubt_about_other_lines(record); !doubt.empty()) return doubt;
   const Time first_fault = record.faults.empty() ? Time::max() : record.faults.front().started;
   const bool had_time = std::ranges::any_of(first_advances_, [&](const auto& advance) {
     return advance.second + min_time_to_follow <= first_fault;
@@ -374,6 +379,31 @@ std::string CatchUpWatch::doubt_about_numbers() const {
       "{} advanced for as long as {} did, but through other numbers, so `catch_up.log` seems to "
       "capture a number that each node counts for itself",
       record_->behind.front().node, furthest.node);
+}
+
+// A node may catch up in one step, and say so in a line of another kind.
+std::string CatchUpWatch::doubt_about_other_lines(const RunRecord& record) const {
+  constexpr std::int64_t min_goal = 20;  // smaller numbers stand in many lines
+  if (!reads_logs_ || !record_->furthest || record_->furthest->position < min_goal) return "";
+  const auto has_number = [](const std::string& line, std::optional<std::int64_t> number) {
+    return std::ranges::any_of(strings::words(line, " \t=,;()[]{}\"'"), [&](std::string_view word) {
+      return strings::trim_end(word, ".:") == std::to_string(number.value_or(-1));
+    });
+  };
+  std::string doubt;
+  for (const CatchUpRecord::Replica& replica : record_->behind) {
+    const auto& tail = std::ranges::find(record.nodes, replica.node, &NodeRecord::name)->log_tail;
+    const auto line = std::ranges::find_if(tail, [&](const std::string& one) {
+      return has_number(one, record_->furthest->position) && !has_number(one, replica.position) &&
+             !reports_trouble(one);
+    });
+    if (line == tail.end()) return "";
+    doubt = fmt::format(
+        "{} has logged the furthest position in a line that `catch_up.log` does not match; if it "
+        "means that the node has caught up, make the pattern match it: `{}`",
+        replica.node, printable(*line, 200));
+  }
+  return doubt;
 }
 
 LogClock::LogClock(const RunFolder& folder, const std::vector<NodeName>& nodes)

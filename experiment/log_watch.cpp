@@ -8,6 +8,8 @@
 
 #include "checkers/history/shown_text.hpp"
 #include "checkers/history/whole.hpp"
+#include "checkers/strings.hpp"
+#include "harness/crash/error_lines.hpp"
 #include "harness/cut_line.hpp"
 #include "harness/plain_log_line.hpp"
 #include "harness/store.hpp"
@@ -48,6 +50,14 @@ std::int64_t end_of_range(std::string_view line, std::int64_t position) {
 }
 
 }  // namespace
+
+bool reports_trouble(const std::string& line) {
+  return has_error_level(line) ||
+         strings::contains_any(strings::lower_case(line),
+                               {"fail", "error", "cannot", "can't", "could not", "unable", "reject",
+                                "mismatch", "missing", "behind", "ignor", "abort", "timed out",
+                                "refus", "corrupt", "retry", "waiting"});
+}
 
 LogWatch::LogWatch(const TargetManifest& manifest)
     : awaits_bootstrap_(!manifest.bootstrap.empty()) {
@@ -198,7 +208,8 @@ void LogWatch::take_whole_line(const NodeName& node, const std::string& line) {
   if (const auto position = position_ ? position_->whole_number_in(line) : std::nullopt) {
     tell_({node, position_event,
            Value::map({{"index", *position}, {range_end_field, end_of_range(line, *position)}})});
-  } else if (const auto index = snapshot_ ? snapshot_->whole_number_in(line) : std::nullopt) {
+  } else if (const auto index = snapshot_ ? snapshot_->whole_number_in(line) : std::nullopt;
+             index && !reports_trouble(line)) {
     tell_({node, snapshot_event, Value::map({{"index", *index}})});
   }
   if (leader_) take_leader(node, line);

@@ -23,8 +23,11 @@ namespace faultrig {
 inline constexpr const char* position_event = "faultrig.position";
 // A field of that event: the end of a range that its line begins with the position.
 inline constexpr const char* range_end_field = "range_end";
-// With `catch_up.log`, so does any other line that names a snapshot and its index.
+// With `catch_up.log`, so does any other line that names a snapshot and its index, and no trouble.
 inline constexpr const char* snapshot_event = "faultrig.snapshot";
+
+// Whether a node says in this line that something has not worked, or not yet.
+bool reports_trouble(const std::string& line);
 // The field of a leader's event that has the start of the line that `leader_log` matched.
 inline constexpr const char* leader_line_field = "line";
 

@@ -32,7 +32,9 @@ ProgressWatch::ProgressWatch(const TargetManifest& manifest, const RunPlan& plan
       speed_(clock_speed(plan)),
       ends_run_(plan.expected_checker.empty() || plan.expected_checker == checks::progress),
       has_services_(!manifest.services.empty()),
-      is_script_(has_file_ending(plan.workload, ".lua")) {
+      is_script_(has_file_ending(plan.workload, ".lua")),
+      has_own_manifest_(plan.has_own_manifest()),
+      knows_leader_(!manifest.leader_event.empty()) {
   if (plan.progress.count() > 0) return;
   RunPlan promised = plan;
   promise_progress(promised, manifest);
@@ -85,6 +87,10 @@ void ProgressWatch::see(const Event& event) {
   // A server may listen long before it serves, and needs that time again after a restart.
   if (event.type == EventType::ok && latencies_.empty() && ready_) ready_ = event.time;
   if (event.type == EventType::ok) latencies_[event.f] = event.time - invoked.mapped();
+  // A leader that is cut off may go on serving, which says nothing about the majority.
+  const bool is_outside =
+      has_own_manifest_ && !majority_.empty() && std::ranges::count(majority_, event.node) == 0;
+  if (is_service(event) && is_outside) return;
   if (is_service(event)) {
     last_service_ = event.time;
     has_served_since_resuming_ = has_served_since_resuming_ || std::exchange(is_resumed_, false);
@@ -275,16 +281,23 @@ std::string ProgressWatch::why_unchecked() const {
 
 // A cluster that never fails over passes as long as its leader is back in time.
 void ProgressWatch::note_short_faults(RunRecord& record) const {
-  if (has_services_ || record.nodes.size() < 3 || record.faults.empty() ||
-      !record.plan.has_own_manifest() || longest_minority_outage_ > within_) {
+  if (has_services_ || record.nodes.size() < 3 || record.faults.empty() || !has_own_manifest_) {
+    return;
+  }
+  if (longest_minority_outage_ > within_) {
+    if (knows_leader_) return;
+    record.hints.emplace_back(
+        "the manifest does not identify a leader ([roles]), so this run may not have tested a "
+        "failover against `progress.within`");
     return;
   }
   const auto length = time_to_test_failover(
       within_, std::chrono::ceil<std::chrono::milliseconds>(request_timeout_));
-  record.hints.push_back(fmt::format(
-      "no node was away for the {} ms of `progress.within`, so this run could not show a failover "
-      "that takes longer; try --faults partition --duration {}s",
-      within_.count(), std::chrono::ceil<std::chrono::seconds>(2 * length).count()));
+  record.hints.push_back(
+      fmt::format("no healthy majority was on its own for the {} ms of `progress.within`, so this "
+                  "run could not "
+                  "show a failover that takes longer; try --faults partition --duration {}s",
+                  within_.count(), std::chrono::ceil<std::chrono::seconds>(2 * length).count()));
 }
 
 void ProgressWatch::note_in(RunRecord& record) {

@@ -57,7 +57,7 @@ class ProgressWatch final : public RunObserver {
   int speed_;
   bool ends_run_;
   bool has_services_;
-  bool is_script_;
+  bool is_script_, has_own_manifest_, knows_leader_;
   bool has_byzantine_nodes_ = false;
   bool is_resumed_ = false, has_served_since_resuming_ = false;  // the load, after healing
   std::set<NodeName> unasked_;

@@ -94,6 +94,14 @@ bool is_about_entry(const std::string& line, const std::string& earlier_line) {
          line_signature(line) != line_signature(earlier_line);
 }
 
+bool begins_with_unit(std::string_view text) {
+  constexpr std::string_view units[] = {"ns", "us",  "ms", "s",   "sec",   "seconds", "millis",
+                                        "kb", "kib", "mb", "mib", "bytes", "%"};
+  if (text.starts_with(' ')) text.remove_prefix(1);
+  const std::string word = strings::lower_case(text.substr(0, text.find_first_of(" ,;.)]}\"")));
+  return strings::is_among(word, units);
+}
+
 // A word that describes an election, and so is not the name of a candidate.
 bool is_election_word(const Value& vote) {
   constexpr std::string_view words[] = {"follower", "candidate", "leader", "election",
@@ -108,13 +116,20 @@ std::string describe_partial_number(const std::string& logged, std::int64_t numb
   constexpr std::string_view digits = "0123456789";
   std::string storage;
   const std::string_view line = plain_log_line(logged, storage);
-  bool is_part = false;
+  bool is_part = false, has_unit = false;
   for (std::size_t begin = line.find_first_of(digits); begin != line.npos;) {
     const std::size_t end = line.find_first_not_of(digits, begin);
     const std::string_view run = line.substr(begin, end - begin);
-    if (whole<std::int64_t>(run) == number) return "";
+    if (whole<std::int64_t>(run) == number) {
+      if (!begins_with_unit(line.substr(std::min(end, line.size())))) return "";
+      has_unit = true;
+    }
     is_part = is_part || run.find(std::to_string(number)) != run.npos;
     begin = line.find_first_of(digits, end);
+  }
+  if (has_unit) {
+    return fmt::format("a pattern under [roles] captures {}, which is a time or a size in `{}`",
+                       number, shown(line, max_quoted_bytes));
   }
   return is_part
              ? fmt::format(

@@ -34,8 +34,13 @@ void UpdateRecovery::see(const Event& event, Period period, const ClientCodec& c
     return;
   }
   if (updating_.erase(event.process) == 0) return;
+  const bool is_declined_write =
+      event.f == "write" && event.type != EventType::ok && shows_service(event);
+  if (period == Period::before_faults && is_declined_write) declines_writes_ = true;
   if (period == Period::after_healing) {
-    if ((shows_service(event) && !refuses_every_update(event)) || is_out_of_capacity(event)) {
+    // A plain write has no condition that could fail.
+    const bool is_refused = refuses_every_update(event) || (is_declined_write && !declines_writes_);
+    if ((shows_service(event) && !is_refused) || is_out_of_capacity(event)) {
       served_after_healing_.insert(event.node);
       awaited_kinds_.erase(event.f);
     }

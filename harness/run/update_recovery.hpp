@@ -33,6 +33,7 @@ class UpdateRecovery {
 
  private:
   std::set<ProcessId> updating_;
+  bool declines_writes_ = false;         // even before the first fault
   std::set<std::string> awaited_kinds_;  // these succeeded before the first fault
   std::set<NodeName> ever_served_, served_before_faults_, served_after_healing_;
 };

@@ -239,6 +239,7 @@ void tell_of(const Inactivity& evidence, const Verdict& verdict, const Report& r
   if (verdict.checker == checks::activity && report.record->faults.empty() &&
       report.record->plan.has_own_manifest()) {
     chapter.helps.emplace_back("No fault was injected, so check the requests with faultrig try.");
+    if (strings::contains(advice_on_failures(report.operations), "--faults")) return;
   }
   chapter.helps.emplace_back(
       verdict.checker == checks::activity

@@ -73,6 +73,12 @@ TEST(StatusChecker, a_lower_term_in_a_line_about_an_entry_is_doubted) {
             Properties{"monotonic-term"});
 }
 
+TEST(StatusChecker, a_number_with_a_unit_is_not_a_term) {
+  const std::string roles = R"(term_log = 't:(\d+)')";
+  EXPECT_EQ(broken_by(roles, {"timeout:1261ms", "timeout:1064ms"}), Properties());
+  EXPECT_EQ(broken_by(roles, {"t:3 after 20ms", "t:2 after 2 ms"}), Properties{"monotonic-term"});
+}
+
 TEST(StatusChecker, a_pattern_that_captures_a_word_or_a_time_is_doubted) {
   std::vector<std::string> lines = {"term 1", "voted for myself in 1", "voted for n1 in 1"};
   for (int index = 1; index <= 8; ++index) {

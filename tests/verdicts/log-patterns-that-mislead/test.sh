@@ -32,6 +32,11 @@ expect_exit 2 faultrig run ./steps.toml --faults none --duration 1s --rate 40 --
 expect_output 'seems to match other nodes too: n. logged .no longer leader'
 expect_exit 2 faultrig run ./snapshot.toml --faults none --duration 1s --rate 40 --set target.mode=ranges
 expect_output 'capture the start of a range'
+# Another line may say that a replica has caught up, unless it reports a failure.
+expect_exit 2 faultrig run ./snapshot.toml --faults none --duration 1s --rate 40 --set target.mode=copied
+expect_output 'make the pattern match it: .copied up to 93'
+expect_exit 1 faultrig run ./snapshot.toml --faults none --duration 1s --rate 40 --set target.mode=not-copied
+expect_output 'did not catch up'
 # A number that is the same for every leader may be no term.
 sed 's/^leader_log = .*/leader_command = ["sh", "-c", "test {node} != n3 \&\& echo 200"]/' target.toml >command.toml
 expect_exit 2 faultrig run ./command.toml --faults none --duration 1s --rate 40

@@ -8,7 +8,7 @@ from urllib.request import Request, urlopen
 
 from web import serve
 
-STATUSES = {"forbidden": 403, "unauthorized": 401, "missing": 404}
+STATUSES = {"conflict": 409, "forbidden": 403, "unauthorized": 401, "missing": 404}
 node, mode = sys.argv[1:]
 lock, first_request, errors = threading.Lock(), threading.Lock(), []
 is_restarted = os.path.exists("journal")
@@ -23,6 +23,10 @@ if mode == "steps-down":
 if mode == "ranges":
     for index in range(1, 41, 1 if node == "n1" else 40):
         print("applied index", index if node == "n1" else "1 to 40", flush=True)
+if mode in ("copied", "not-copied"):
+    for index in range(1, 94 if node == "n1" else 13):
+        print("applied index", index, flush=True)
+    print("copied up to 93" if mode == "copied" else "failed: snapshot at index 93", flush=True)
 if mode == "constant":
     print("epoch 4 has a primary, applied index 2", flush=True)
 if mode == "sparse":
@@ -64,7 +68,7 @@ def route(method, path):
         with lock:
             print(key, value[0], file=journal)
             items[key] = value[0]
-    return 200, items.get(key)
+    return 200, None if items.get(key) == "none" else items.get(key)
 
 
 serve(route)

@@ -7,3 +7,6 @@ expect_exit 3 faultrig run --plan plan.toml --set target.mode=unauthorized-after
 expect_output 'Cannot log in to n1'
 expect_exit 1 faultrig run --plan plan.toml --set target.mode=missing-after-restart
 expect_output 'INVALID: recovery .* status 404'
+# A plain write has no condition that could fail.
+expect_exit 1 faultrig run --plan plan.toml --set target.mode=conflict-after-restart
+expect_output 'INVALID: recovery .* status 409'
