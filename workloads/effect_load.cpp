@@ -270,7 +270,8 @@ class EffectFinalPhase final : public Generator {
                                 : max_redelivery_time;
       return std::min(last_arrival_ + wait, first + max_backlog_wait);
     }
-    if (!ledger_->has_lag()) return first + watch_of_direct_effects;
+    const bool may_be_redone = had_faults && context.facts->has_workers;
+    if (!ledger_->has_lag() && !may_be_redone) return first + watch_of_direct_effects;
     return had_faults ? first + max_redelivery_time : first + watch_of_background_work;
   }
 

@@ -65,6 +65,7 @@ struct RunFacts {
   std::optional<Duration> request_gap = std::nullopt;
   bool has_silences = false;      // the load comes in bursts
   bool has_rare_updates = false;  // so a read counts as service too
+  bool has_workers = false;       // services without a port, which may redo a request at any time
   std::size_t faults_started = 0;
   bool is_checking_setup = false;  // random faults wait until that is over
 };

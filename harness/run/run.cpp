@@ -142,6 +142,7 @@ class RunInProgress {
     if (parts_.setup != nullptr && facts_.unrest > Duration{}) {
       facts_.divergence_timeout = max_gossip_interval;
     }
+    facts_.has_workers = parts_.setup != nullptr && parts_.setup->has_running_worker();
     interpreter_->tell(facts_, parts_.codec);
     attempt([&] { drive(main_load(), &RunWatch::look_for_enough); });
     record_.harness_delay = interpreter_->delay();
@@ -755,6 +756,7 @@ class RunInProgress {
       }
       if (watch_.stopped().empty()) attempt([&] { take_stacks_if_stuck(parts_, record_); });
     }
+    if (parts_.setup != nullptr) parts_.setup->note_worker_errors();
     stop_nodes();
     // What they wrote in their last moments.
     if (record_.ready) watch_.look_at_trace();

@@ -338,6 +338,12 @@ bool SetupCheck::holds_faults(Time now) const {
          std::ranges::any_of(workers_, has_exited);
 }
 
+bool SetupCheck::has_running_worker() const {
+  return std::ranges::any_of(workers_, [&](const Worker& worker) {
+    return cluster_.status(worker.name).state == NodeState::running;
+  });
+}
+
 void SetupCheck::conclude(RunRecord& record) {
   if (!has_connected_ && refusals_.count >= min_rejections) reject_request(refusals_);
   for (const auto& [name, kind] : kinds_) {
@@ -374,7 +380,6 @@ void SetupCheck::conclude(RunRecord& record) {
     }
     if (never_worked || never_starts) reject_worker(worker);
   }
-  note_worker_errors();
   if (error_ || !awaits_read_back()) return;
   for (const Worker& worker : workers_) {
     if (worker.logged_error.empty()) continue;

@@ -45,6 +45,8 @@ class SetupCheck {
   void see(const Event& event, bool has_faults);
   // To be called a few times a second. Throws EnvironmentError if the backend does.
   void poll(Time now, bool has_faults);
+  // To be called before the nodes are stopped, which makes workers log errors.
+  void note_worker_errors();
   // After the last request. Withdraws the findings about workers that never ran.
   void conclude(RunRecord& record);
 
@@ -53,6 +55,7 @@ class SetupCheck {
   // Why it has not passed, and what to do; empty if it has.
   std::string what_is_missing() const;
   bool holds_faults(Time now) const;
+  bool has_running_worker() const;
   // Set once the setup is known to be wrong.
   const std::optional<EnvironmentError>& error() const { return error_; }
 
@@ -83,7 +86,6 @@ class SetupCheck {
   void note_failure(const Event& event, const Event& request, bool has_faults);
   Value as_written(const Event& event) const;
   bool shows_update(const Event& read);
-  void note_worker_errors();
   bool is_always_rejected(const Kind& kind) const;
   bool is_evident(const Kind& kind) const;
   bool awaits_read_back() const { return kinds_.contains("read") && !has_read_back_; }

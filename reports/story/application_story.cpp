@@ -254,9 +254,11 @@ SuspectPeriod explain_missing(const Report& report, const RequestHistory& reques
       chapter.helps.emplace_back(
           "No fault was needed, so check that `client.read` returns all rows.");
     } else if (request.attempts.front().outcome == Outcome::ok &&
-               ended_at(request.attempts.front()) < record.faults.front().started) {
+               ended_at(request.attempts.front()) + std::chrono::seconds(2) <
+                   record.faults.front().started) {
       chapter.helps.emplace_back(
-          "It was accepted before the first fault, so check that `client.read` returns all rows, "
+          "It was accepted well before the first fault, so check that `client.read` returns all "
+          "rows, "
           "for example with --faults none.");
     }
   }

@@ -219,7 +219,7 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
   }
   if (verdict.checker == checks::invariants && is_query_broken_without_faults(*report.record)) {
     return "No fault was needed. Either these rows are wrong, or the query selects correct ones "
-           "too.";
+           "too. If they only wait for background work, set `eventually = true`.";
   }
   if (report.record->plan.workload == "lock" && has_only_one_token(report.operations)) {
     return "Every acquire got the same token. Either the tokens do not increase, or "
