@@ -100,6 +100,29 @@ RunPlan control_plan(const Trial& trial, ControlKind control) {
   return plan;
 }
 
+// The first has no faults. The second has only the lost replies that the run had, which make a
+// service repeat an update, but leave few outcomes unknown.
+std::vector<RunPlan> plans_with_few_unknown_outcomes(const Trial& trial) {
+  RunPlan plan = control_plan(trial, ControlKind::without_instruments);
+  remove_stalls(plan, trial.run.record);
+  plan.duration = std::min(plan.duration, max_length_without_faults);
+  plan.keep_last = {};
+  const std::vector<Options> script = std::exchange(plan.fault_script, {});
+  std::vector<RunPlan> plans = {plan};
+  const auto loses_replies = [](const Options& step) {
+    return step.text("fault", "") == "link-lost-reply";
+  };
+  if (std::ranges::none_of(script, loses_replies) || std::ranges::all_of(script, loses_replies)) {
+    return plans;
+  }
+  Options& lost_replies = plan.fault_script.emplace_back("", "nemesis.script");
+  lost_replies.set("fault", "link-lost-reply");
+  lost_replies.set("at_ms", plan.duration.count() / 4);
+  lost_replies.set("for_ms", plan.duration.count() * 3 / 4);
+  plans.push_back(std::move(plan));
+  return plans;
+}
+
 // The checks that have a reason and none of the confirmed findings become unknown.
 void doubt_checks(std::vector<Verdict>& verdicts, const std::vector<Finding>& confirmed,
                   const std::map<std::string, std::string>& reasons_by_check) {
@@ -127,8 +150,7 @@ Trial run_control(Runner& runner, const Trial& trial, RunPlan plan, std::string_
                   const Cancellation& cancellation) {
   const bool is_stored = trial.request.is_stored;
   if (is_stored && !runner.output().quiet && purpose.empty()) {
-    fmt::print(stderr,
-               "unknown outcomes may hide losses, so a control run without faults follows\n");
+    fmt::print(stderr, "unknown outcomes may hide losses, so a short control run follows\n");
   } else if (is_stored && !runner.output().quiet) {
     fmt::print(stderr, "checking the finding with a control run {}\n", purpose);
   }
@@ -342,26 +364,24 @@ std::vector<Trial> ControlRuns::review_unknown_outcomes(Trial& trial) {
     const bool is_first = checked_without_faults_.insert(record.plan.workload).second;
     if (!is_first || record.faults.empty() || cancellation_.is_requested()) return {};
   }
-  RunPlan plan = control_plan(trial, ControlKind::without_instruments);
-  remove_stalls(plan, record);
-  plan.fault_script.clear();
-  plan.duration = std::min(plan.duration, max_length_without_faults);
-  plan.keep_last = {};
   std::vector<Trial> runs;
-  try {
-    runs.push_back(run_control(runner_, trial, std::move(plan), "", cancellation_));
-  } catch (const std::exception& error) {
-    trial.run.record.warnings.push_back(
-        fmt::format("the control run without faults could not be made: {}", error.what()));
-    return {};
+  for (RunPlan& plan : plans_with_few_unknown_outcomes(trial)) {
+    try {
+      runs = {run_control(runner_, trial, std::move(plan), "", cancellation_)};
+    } catch (const std::exception& error) {
+      trial.run.record.warnings.push_back(
+          fmt::format("a control run could not be made: {}", error.what()));
+      return {};
+    }
+    ignore_goals(runs.front().result);  // they are stated for the whole plan
+    runs.front().result.ignore(limits_verdict);
+    if (runs.front().result.validity == Validity::invalid || runs.front().was_cancelled) break;
   }
-  RunResult& result = runs.front().result;
-  ignore_goals(result);  // they are stated for the whole plan
-  result.ignore(limits_verdict);
+  const RunResult& result = runs.front().result;
   if (result.validity != Validity::invalid) return {};
   const std::string reason = fmt::format(
-      "a control run without faults showed `{}`, which {} with unknown outcomes can hide in this "
-      "run",
+      "a control run {} showed `{}`, which {} with unknown outcomes can hide in this run",
+      runs.front().run.record.faults.empty() ? "without faults" : "with only lost replies",
       shown(result.findings.front().name()), counted(unknown, "update"));
   const std::map<std::string, std::string> reasons = {{result.findings.front().check, reason}};
   doubt_checks(trial.result.verdicts, {}, reasons);

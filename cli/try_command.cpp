@@ -116,7 +116,8 @@ class Tryout final : public RunObserver {
         steps_(with_other_nodes(experiment.plan)),
         workers_(std::min(experiment.plan.nodes, experiment.plan.clients)),
         is_script_(is_script_name(experiment.plan.workload)),
-        is_counter_(experiment.plan.workload == "counter") {
+        is_counter_(experiment.plan.workload == "counter"),
+        is_exactly_once_(experiment.plan.workload == "exactly_once") {
     const Options client =
         live::merged_client_options(experiment.manifest.client, experiment.plan.client_options);
     is_http_ = client.text("protocol", "") == "http" && !client.has("command");
@@ -213,6 +214,7 @@ class Tryout final : public RunObserver {
 
   void see(const Event& event) {
     if (!began_) began_ = moved_ = event.time;
+    if (event.type == EventType::invoke && event.f == "add") ++sent_elements_[event.value];
     if (is_done_ || event.type == EventType::invoke) return;
     const std::vector<TriedExchange> wire = std::exchange(wire_, {});
     const std::string word(error_word(event.error.value_or("")));
@@ -277,8 +279,22 @@ class Tryout final : public RunObserver {
     if (is_mistake) problem_ = problem_with({}, event, is_http_);
     is_done_ = is_mistake || (setup_->has_passed() && (!is_counter_ || event.f == "read"));
     if (is_counter_ && event.type == EventType::ok && event.value.is_integer()) see_count(event);
+    if (is_exactly_once_ && event.f == "read" && event.value.is_list()) see_rows(event.value);
     if (printed_outcomes_.emplace(event.f, word).second || is_done_) {
       print(event, wire.empty() ? decoded_[event.process] : wire);
+    }
+  }
+
+  void see_rows(const Value& rows) {
+    for (const auto& [element, sent] : sent_elements_) {
+      const auto shown = std::ranges::count(rows.as_list(), element);
+      if (shown <= sent) continue;
+      is_done_ = true;
+      problem_ = fmt::format(
+          "Request {} was sent {}, but the read shows it {} times. Either the system repeats its "
+          "work, or `client.read` repeats a row, as a join can.",
+          element.to_string(), sent == 1 ? "once" : fmt::format("{} times", sent), shown);
+      return;
     }
   }
 
@@ -332,6 +348,8 @@ class Tryout final : public RunObserver {
   const std::vector<TryStep> steps_;
   const int workers_;  // each has a node of its own
   const bool is_script_, is_counter_;
+  bool is_exactly_once_;
+  std::map<Value, int> sent_elements_;  // how often
   Value last_id_;
   std::vector<std::int64_t> sums_ = {0};  // of a counter, after each add
   const SetupCheck* setup_ = nullptr;     // valid while the run lasts; may be null

@@ -30,6 +30,7 @@
 #include "experiment/targets.hpp"
 #include "experiment/varied_options.hpp"
 #include "harness/backend_traits.hpp"
+#include "harness/crash/error_lines.hpp"
 #include "harness/faults/roles.hpp"
 #include "harness/generators/combinators.hpp"
 #include "harness/generators/without_reads.hpp"
@@ -79,8 +80,9 @@ class CatchUpWatch final : public RunObserver {
   std::map<NodeName, PositionTrail> trails_;     // likewise
   std::map<NodeName, std::int64_t> range_ends_;  // of the last line with a position
   bool reads_logs_, has_user_setup_;
-  bool has_moved_ = false;  // some node has reported two positions
-  std::size_t falls_ = 0;   // of a node's position, without a restart
+  bool has_moved_ = false;     // some node has reported two positions
+  std::size_t falls_ = 0;      // of a node's position, without a restart
+  std::set<NodeName> fallen_;  // their position has fallen, with or without one
   const FaultInjector* injector_ = nullptr;
   std::map<NodeName, Time> first_advances_;
   std::map<NodeName, std::int64_t> snapshots_;  // the latest index, since the node's last position
@@ -279,6 +281,7 @@ void CatchUpWatch::take(const TraceEvent& event, Time now) {
     first_advances_.try_emplace(event.node, now);
   if (known.position > position->as_integer() && !may_have_restarted(event.node, known.reported))
     ++falls_;
+  if (known.position > position->as_integer()) fallen_.insert(event.node);
   has_moved_ = has_moved_ || (known.position && known.position != position->as_integer());
   if (known.position != position->as_integer()) known = {event.node, position->as_integer(), now};
 }
@@ -374,6 +377,18 @@ std::string CatchUpWatch::doubt_about_numbers() const {
     return replica.position && replica.reported + std::chrono::seconds(1) >= furthest.reported &&
            trails_.at(replica.node).is_apart_from(trails_.at(furthest.node));
   };
+  const auto counts_since_start = [&](const CatchUpRecord::Replica& replica) {
+    constexpr std::int64_t min_lag = 10;  // less may be entries that await their commit
+    return replica.position && fallen_.contains(replica.node) &&
+           replica.reported + std::chrono::milliseconds(300) >= furthest.reported &&
+           *replica.position < furthest.position.value_or(0) - min_lag;
+  };
+  if (std::ranges::all_of(record_->behind, counts_since_start)) {
+    return fmt::format(
+        "the position of {} fell in a restart, and then advanced for as long as that of {} did, so "
+        "`catch_up.log` seems to capture a count since the start of the process",
+        record_->behind.front().node, furthest.node);
+  }
   if (!std::ranges::all_of(record_->behind, counts_otherwise)) return "";
   return fmt::format(
       "{} advanced for as long as {} did, but through other numbers, so `catch_up.log` seems to "
@@ -394,8 +409,12 @@ std::string CatchUpWatch::doubt_about_other_lines(const RunRecord& record) const
   for (const CatchUpRecord::Replica& replica : record_->behind) {
     const auto& tail = std::ranges::find(record.nodes, replica.node, &NodeRecord::name)->log_tail;
     const auto line = std::ranges::find_if(tail, [&](const std::string& one) {
+      // A node that is stuck keeps hearing how far the others are.
+      const bool is_hearsay =
+          std::ranges::count(tail, line_signature(one), line_signature) > 1 ||
+          strings::contains_any(strings::lower_case(one), {"heartbeat", "commit", " lag"});
       return has_number(one, record_->furthest->position) && !has_number(one, replica.position) &&
-             !reports_trouble(one);
+             !reports_trouble(one) && !is_hearsay;
     });
     if (line == tail.end()) return "";
     doubt = fmt::format(

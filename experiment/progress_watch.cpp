@@ -90,7 +90,10 @@ void ProgressWatch::see(const Event& event) {
   // A leader that is cut off may go on serving, which says nothing about the majority.
   const bool is_outside =
       has_own_manifest_ && !majority_.empty() && std::ranges::count(majority_, event.node) == 0;
-  if (is_service(event) && is_outside) return;
+  if (is_service(event) && is_outside) {
+    if (!violation_) serving_outside_ = event.node;
+    return;
+  }
   if (is_service(event)) {
     last_service_ = event.time;
     has_served_since_resuming_ = has_served_since_resuming_ || std::exchange(is_resumed_, false);
@@ -127,6 +130,7 @@ void ProgressWatch::restart_wait(Time now) {
   measured_since_.reset();
   stalled_ = {};
   unserved_.clear();
+  if (!violation_) serving_outside_.clear();
 }
 
 void ProgressWatch::look(Time now) {
@@ -311,6 +315,11 @@ void ProgressWatch::note_in(RunRecord& record) {
   if (violation_ || why.empty()) {
     record.progress = violation_ ? violation_ : longest_wait_;
     if (!violation_) note_short_faults(record);
+    if (violation_ && !serving_outside_.empty()) {
+      record.warnings.push_back(fmt::format(
+          "{} served clients while it was cut off, but `progress` counts only the majority",
+          serving_outside_));
+    }
   } else {
     record.warnings.push_back(progress_unchecked + why);
   }

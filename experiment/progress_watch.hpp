@@ -81,6 +81,7 @@ class ProgressWatch final : public RunObserver {
   std::map<NodeName, std::pair<int, Time>> unserved_;  // how many, and when the last one was sent
   std::optional<Time> measured_since_;                 // the host's load
   Duration stalled_{};
+  NodeName serving_outside_;  // of the majority; may be empty
 
   Duration longest_minority_outage_{};  // beside a healthy majority, with no change of the faults
   std::optional<Time> slowed_down_;

@@ -202,7 +202,7 @@ std::string first_screen(const Report& report, const Story& told, const Screen& 
     text.paragraph(told.lead, 0);
     print_chapter(told.chapters.front(), told.lead, text);
     const std::string& pitfall = told.chapters.front().pitfall;
-    if (!pitfall.empty() && (report.record == nullptr || report.record->hints.empty())) {
+    if (!pitfall.empty() && (report.record == nullptr || !has_better_cause(*report.record))) {
       text.entry("likely cause", pitfall);
     }
     print_others(report, told, text);

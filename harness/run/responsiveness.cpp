@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/strings.hpp"
 #include "harness/run/service.hpp"
 
 namespace faultrig {
@@ -9,8 +10,13 @@ namespace {
 
 // Such an error is about the client, its rate or its request, and shows that the node is working.
 bool is_about_client(std::string_view error) {
-  return http_status_in(error) / 100 == 3 || http_status_in(error) / 100 == 4 ||
-         is_unreadable_response(error);
+  const int status = http_status_in(error);
+  const bool is_shut_out =
+      (status == 403 || status == 423) &&
+      !strings::contains_any(strings::lower_case(std::string(error)),
+                             {"session", "csrf", "token", "cookie", "log in", "login", "logged in",
+                              "auth", "credential", "limit", "quota"});
+  return status / 100 == 3 || (status / 100 == 4 && !is_shut_out) || is_unreadable_response(error);
 }
 
 }  // namespace
@@ -23,7 +29,9 @@ void Responsiveness::see(const Event& event, bool names_leader, bool is_before_f
   LastOutcomes& last = nodes_[event.node];
   if (!failure) last.response = event.time;
   if (names_leader) last.leader_hint = event.time;
-  const bool is_served = shows_service(event) && !says_unavailable(error);
+  const bool is_forbidden = http_status_in(error) / 100 == 4 && !is_about_client(error);
+  const bool is_served = shows_service(event) && !says_unavailable(error) &&
+                         (!is_forbidden || event.f == "acquire" || event.f == "release");
   if (is_before_faults && (names_leader || event.type == EventType::ok)) {
     last.served_before_faults = true;
   } else if (is_before_faults && !is_served && !failure && !is_about_client(error)) {
@@ -64,7 +72,10 @@ std::vector<NodeName> Responsiveness::silent_since(Time since) const {
       silent.push_back(node);
     }
   }
-  return responding >= 2 ? silent : std::vector<NodeName>();
+  const bool have_all_served = std::ranges::all_of(
+      nodes_, [](const auto& node) { return node.second.served_before_faults; });
+  return responding >= 2 || (have_all_served && success_ >= since) ? silent
+                                                                   : std::vector<NodeName>();
 }
 
 void take_stacks_if_stuck(RunParts& parts, RunRecord& record) {

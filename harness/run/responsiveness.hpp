@@ -20,8 +20,8 @@ class Responsiveness {
  public:
   void see(const Event& event, bool names_leader = false, bool is_before_faults = false);
   // The nodes that responded before `since`, and at which requests have only timed out from then
-  // on. There are none unless two others still respond, because in some systems only the leader
-  // does.
+  // on. In some systems only the leader responds. So there are none unless two others still
+  // respond, or one serves and all were serving when the faults began.
   std::vector<NodeName> silent_since(Time since) const;
   // The nodes that have refused requests from `since` on and served none, while another has. There
   // are none unless each of `all` was serving when the faults began. Naming the leader is serving.

@@ -499,7 +499,7 @@ class RunInProgress {
       return;
     const bool is_replicated = parts_.resumes_after_final_reads;
     // Unless every node accepts updates, as when followers forward them, any one may be the leader.
-    const bool needs_one_node = is_replicated && !updates_.have_all_served(nodes_with_clients());
+    const bool needs_one_node = is_replicated && !updates_.have_all_served();
     const auto unserved = [&] {
       std::vector<NodeName> nodes = updates_.awaited();
       std::erase_if(nodes, [&](const NodeName& node) {

@@ -13,9 +13,12 @@ namespace {
 
 // A quota or a store that is full stays so for longer than any run, and no fault is to blame.
 bool is_out_of_capacity(const Event& event) {
+  const std::string error = strings::lower_case(event.error.value_or(""));
+  // These empty by themselves, unless the system leaks.
+  const bool is_about_pool = strings::contains_any(error, {"pool", "connection", "thread"});
   return strings::contains_any(
-      strings::lower_case(event.error.value_or("")),
-      {": status 429", ": status 507", "quota", "space exceeded", "maxmemory", "is full"});
+             error, {": status 429", ": status 507", "quota", "space exceeded", "maxmemory"}) ||
+         (strings::contains(error, "is full") && !is_about_pool);
 }
 
 // Unlike a conflict or a lack of funds, such a rejection has nothing to do with the update.
@@ -48,16 +51,17 @@ void UpdateRecovery::see(const Event& event, Period period, const ClientCodec& c
     ever_served_.insert(event.node);
     if (period != Period::before_faults) return;
     served_before_faults_.insert(event.node);
+    refused_before_faults_.erase(event.node);
     awaited_kinds_.insert(event.f);
   } else if (period == Period::before_faults && !transport_failure_of(event.error.value_or("")) &&
              (!shows_service(event) || says_unavailable(event.error.value_or("")))) {
     served_before_faults_.erase(event.node);  // it may have served only while it was the leader
+    refused_before_faults_.insert(event.node);
   }
 }
 
-bool UpdateRecovery::have_all_served(const std::vector<NodeName>& nodes) const {
-  return std::ranges::all_of(
-      nodes, [&](const NodeName& node) { return served_before_faults_.contains(node); });
+bool UpdateRecovery::have_all_served() const {
+  return served_before_faults_.size() > 1 && refused_before_faults_.empty();
 }
 
 std::vector<NodeName> UpdateRecovery::awaited() const {

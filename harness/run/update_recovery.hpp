@@ -26,8 +26,9 @@ class UpdateRecovery {
   // standby is not among them. Last, those that serve one kind of update must serve all that
   // worked.
   std::vector<NodeName> awaited() const;
-  // Whether each of these nodes was serving updates when the faults began.
-  bool have_all_served(const std::vector<NodeName>& nodes) const;
+  // Whether several nodes were serving updates when the faults began, and none was refusing them. A
+  // node whose clients only read has done neither.
+  bool have_all_served() const;
   // Whether each kind of update has been served since healing, by any node.
   bool has_recovered() const { return !served_after_healing_.empty() && awaited_kinds_.empty(); }
 
@@ -36,6 +37,7 @@ class UpdateRecovery {
   bool declines_writes_ = false;         // even before the first fault
   std::set<std::string> awaited_kinds_;  // these succeeded before the first fault
   std::set<NodeName> ever_served_, served_before_faults_, served_after_healing_;
+  std::set<NodeName> refused_before_faults_;
 };
 
 }  // namespace faultrig

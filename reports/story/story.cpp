@@ -204,7 +204,7 @@ void explain_failed_recovery(const Report& report, Chapter& chapter) {
   if (chapter.checker == checks::catch_up && record.plan.has_own_manifest() && !record.simulation) {
     chapter.helps.emplace_back(
         "This rests on [catch_up] in the manifest, which must give the same number on all replicas "
-        "that have the same data.");
+        "that have the same data. If replicas may take longer, raise `recovery.within`.");
   }
   explain_threads(record, has_subject ? subject->name : "", chapter);
   if (!has_subject || subject->log_tail.empty()) return;
@@ -520,6 +520,10 @@ std::string epilogue(const RunRecord& record) {
 
 }  // namespace
 
+bool has_better_cause(const RunRecord& record) {
+  return !record.hints.empty() && (record.simulation || !record.plan.has_own_manifest());
+}
+
 Story tell(const Report& report) {
   std::vector<const Verdict*> verdicts;
   for (const Verdict& verdict : report.verdicts) {
@@ -685,7 +689,7 @@ std::string story(const Report& report, const Story& told) {
   }
   if (!told.caveat.empty()) text += wrapped(told.caveat, "");
   if (report.record != nullptr && report.validity != Validity::valid) {
-    if (report.record->hints.empty() && !told.chapters.empty() &&
+    if (!has_better_cause(*report.record) && !told.chapters.empty() &&
         !told.chapters.front().pitfall.empty()) {
       text += "\nLikely cause\n" + wrapped(told.chapters.front().pitfall, "  ");
     }

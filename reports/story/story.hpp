@@ -95,4 +95,7 @@ std::string drawn_core(const NotLinearizable& evidence);
 std::string drawn_contradiction(const NotCausal& evidence);
 std::string drawn_finding(const BrokenProperties& evidence);
 
+// Whether the run's hints may name a known bug, and so take the place of the likely cause.
+bool has_better_cause(const RunRecord& record);
+
 }  // namespace faultrig

@@ -73,6 +73,7 @@ std::string explain_by_ignored_field(const InvalidRun& run);
 std::string explain_by_reported_count(const InvalidRun& run);
 std::string explain_by_ignored_amount(const InvalidRun& run);
 std::string explain_by_ignored_filter(const InvalidRun& run);
+std::string explain_by_time_window(const InvalidRun& run);
 std::string explain_by_batches(const InvalidRun& run);
 std::string explain_by_unordered_rows(const InvalidRun& run);
 std::string explain_by_missing_owner(const InvalidRun& run);

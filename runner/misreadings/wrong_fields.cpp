@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <set>
 #include <utility>
@@ -312,6 +313,43 @@ std::string explain_by_batches(const InvalidRun& run) {
         shown(answer), shown(response.text));
   }
   return "";
+}
+
+// The list has only the rows of the last so many seconds. A fault loses rows at one time, but these
+// keep leaving after healing, the oldest first.
+std::string explain_by_time_window(const InvalidRun& run) {
+  constexpr int min_shrinking_reads = 3;
+  const auto& responses = run.responses();
+  if (!responses.contains("add") || !responses.contains("read") || !run.record().healed) return "";
+  for (const SuccessResponse& response : responses.at("read")) {
+    const Value& rows = run.operation_of(response).output;
+    const bool has_duplicates =
+        rows.is_list() &&
+        std::set(rows.as_list().begin(), rows.as_list().end()).size() < rows.as_list().size();
+    if (has_duplicates && run.record().plan.workload != "delivery") return "";
+  }
+  std::map<Value, Time> sent;
+  for (const SuccessResponse& add : responses.at("add")) {
+    sent.try_emplace(run.operation_of(add).input, run.operation_of(add).invoke_time);
+  }
+  std::map<std::string, std::pair<std::size_t, Time>> last;  // length and oldest row, by node
+  int shrinking_reads = 0;
+  for (const SuccessResponse& response : responses.at("read")) {
+    const Operation& read = run.operation_of(response);
+    if (read.invoke_time < *run.record().healed || !read.output.is_list()) continue;
+    std::pair<std::size_t, Time> now{read.output.as_list().size(), Time::max()};
+    for (const Value& row : read.output.as_list()) {
+      if (sent.contains(row)) now.second = std::min(now.second, sent.at(row));
+    }
+    const auto before = std::exchange(last.try_emplace(read.node, now).first->second, now);
+    if (now.first >= before.first) continue;
+    if (now.second <= before.second) return "";
+    ++shrinking_reads;
+  }
+  if (shrinking_reads < min_shrinking_reads) return "";
+  return "rows kept leaving the list after healing, the oldest first, so either it shows only "
+         "recent "
+         "ones or they expire; have `client.read` return all rows, or keep them for longer";
 }
 
 // The order of the rows does not matter for the total.

@@ -2,13 +2,14 @@
 import itertools
 import sys
 import threading
+import time
 
 from web import serve
 
 modes, lock = sys.argv[1].split(","), threading.Lock()
 values, holders, queue, rows, likes, claimed = {}, {}, [], [], [], set()
 deleted, balances = set(), {account: 13 if account < 4 else 12 for account in range(8)}
-requests, ids = itertools.count(1), itertools.count(5000)
+requests, ids, times = itertools.count(1), itertools.count(5000), {}
 
 
 def register(method, key, *numbers):
@@ -41,6 +42,7 @@ def add(element):
         return 500, {"error": "the insert timed out"}
     else:
         rows.append(f"order-{element}")
+        times[rows[-1]] = time.monotonic()
     return 200, {}
 
 
@@ -87,6 +89,10 @@ def act(method, action, numbers):
         return 200, queue.pop(0) if queue else empty
     if action == "ids":
         return 200, {"value": next(ids)}
+    if action == "rows" and not numbers and "joins" in modes:
+        return 200, {"value": rows * 2}
+    if action == "rows" and not numbers and "window" in modes:
+        return 200, {"value": [row for row in rows if time.monotonic() < times[row] + 4]}
     if action == "rows":
         return add(*numbers) if numbers else (200, {"value": rows, "prices": [25] * len(rows)})
     return 200, b"<!doctype html><html></html>"

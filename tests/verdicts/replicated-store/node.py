@@ -26,7 +26,8 @@ if mode == "ranges":
 if mode in ("copied", "not-copied"):
     for index in range(1, 94 if node == "n1" else 13):
         print("applied index", index, flush=True)
-    print("copied up to 93" if mode == "copied" else "failed: snapshot at index 93", flush=True)
+    failure = "failed: snapshot at index 93\nheartbeat, commit=93"
+    print("copied up to 93" if mode == "copied" else failure, flush=True)
 if mode == "constant":
     print("epoch 4 has a primary, applied index 2", flush=True)
 if mode == "sparse":

@@ -1,0 +1,75 @@
+// Which nodes must serve again after healing.
+#include <gtest/gtest.h>
+
+#include "harness/run/responsiveness.hpp"
+#include "harness/run/update_recovery.hpp"
+#include "workloads/register.hpp"
+
+namespace faultrig {
+namespace {
+
+using std::chrono::seconds;
+using NodeNames = std::vector<NodeName>;
+
+Event response_of(const NodeName& node, int second, const std::string& error = "") {
+  Event event;
+  event.type = error.empty() ? EventType::ok : EventType::fail;
+  event.f = "write";
+  event.node = node;
+  event.time = seconds(second);
+  if (!error.empty()) event.error = error;
+  return event;
+}
+
+Responsiveness after_all_have_served() {
+  Responsiveness nodes;
+  for (const char* node : {"n1", "n2", "n3"}) nodes.see(response_of(node, 1), false, true);
+  nodes.see(response_of("n1", 11));
+  return nodes;
+}
+
+TEST(NodeRecovery, two_nodes_that_hang_are_no_better_than_one) {
+  Responsiveness nodes = after_all_have_served();
+  for (const char* node : {"n2", "n3"}) nodes.see(response_of(node, 12, "timed-out: no answer"));
+  EXPECT_EQ(nodes.silent_since(seconds(10)), (NodeNames{"n2", "n3"}));
+}
+
+TEST(NodeRecovery, a_node_that_is_fenced_does_not_serve_unlike_one_that_wants_a_login) {
+  Responsiveness nodes = after_all_have_served();
+  nodes.see(response_of("n2", 12, "abort: status 403: node is fenced"));
+  nodes.see(response_of("n3", 12, "abort: status 403: the session has ended"));
+  EXPECT_EQ(nodes.refusing_since(seconds(10), {"n1", "n2", "n3"}), NodeNames{"n2"});
+}
+
+struct UpdatesOfNodes : testing::Test {
+  using enum UpdateRecovery::Period;
+  void write(const NodeName& node, UpdateRecovery::Period period, const std::string& error = "") {
+    Event event = response_of(node, 1, error);
+    const EventType outcome = std::exchange(event.type, EventType::invoke);
+    updates.see(event, period, codec);
+    event.type = outcome;
+    updates.see(event, period, codec);
+  }
+  RegisterCodec codec;
+  UpdateRecovery updates;
+};
+
+TEST_F(UpdatesOfNodes, are_expected_of_several_unless_one_has_refused_them) {
+  write("n2", before_faults);
+  EXPECT_FALSE(updates.have_all_served());
+  write("n3", before_faults);
+  EXPECT_TRUE(updates.have_all_served());
+  write("n1", before_faults, "temporarily-unavailable: not the leader");
+  EXPECT_FALSE(updates.have_all_served());
+}
+
+TEST_F(UpdatesOfNodes, may_meet_a_full_store_but_not_a_full_pool) {
+  write("n1", before_faults);
+  write("n1", after_healing, "crash: status 500: the connection pool is full");
+  EXPECT_FALSE(updates.has_recovered());
+  write("n1", after_healing, "crash: status 500: the table is full");
+  EXPECT_TRUE(updates.has_recovered());
+}
+
+}  // namespace
+}  // namespace faultrig
