@@ -196,20 +196,23 @@ class HttpConversation final : public Conversation {
     HttpRequest request = first;
     std::vector<Value::List> pages;
     Value::List ids;
-    std::size_t empty_pages = 0;  // in a row
     std::set<std::string> visited;
     const std::uint64_t version = templates_->pages->version();
     while (true) {
       const HttpAnswer answer = co_await fetch_value(node, request);
+      const bool follows_empty_page = !pages.empty() && pages.back().empty();
+      const bool is_past_end = answer.status == 400 || answer.status == 404 || answer.status == 416;
+      if (follows_empty_page && is_past_end) break;
       const Value body = answer_of("read", answer);
       const Value* const page = body.find("value");
       if (page == nullptr || !page->is_list()) co_return body;
       visited.insert(request.target);
       request.target = next_page_of(answer, request.target);
-      empty_pages = page->as_list().empty() ? empty_pages + 1 : 0;
-      const bool is_last =
-          request.target.empty() || visited.contains(request.target) ||
-          (empty_pages > 0 && !templates_->pages->continues_after_empty(empty_pages));
+      const bool has_next = !request.target.empty() && !visited.contains(request.target);
+      const bool is_empty = page->as_list().empty();
+      if (follows_empty_page && (!is_empty || !has_next))
+        templates_->pages->note_end_of_empty_pages();
+      const bool is_last = !has_next || (is_empty && !templates_->pages->follows_empty_page());
       if (is_last && pages.empty()) co_return body;
       pages.push_back(page->as_list());
       const Value::List page_ids = row_ids_in(answer.body, templates_->answers.at("read"));

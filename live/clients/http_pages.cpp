@@ -101,12 +101,6 @@ Value::List row_ids_in(const std::string& body, const std::string& path) {
   return {};
 }
 
-bool PageJoiner::continues_after_empty(std::size_t pages) {
-  constexpr std::size_t max_empty_pages = 20;
-  has_endless_pages_ = has_endless_pages_ || pages >= max_empty_pages;
-  return !has_endless_pages_;
-}
-
 Value::List PageJoiner::join(std::vector<Value::List> pages, std::uint64_t version_at_start,
                              const Value::List& ids) {
   std::erase(pages, Value::List());

@@ -32,12 +32,17 @@ class PageJoiner {
   // `ids` are those of row_ids_in, for all pages in order.
   Value::List join(std::vector<Value::List> pages, std::uint64_t version_at_start,
                    const Value::List& ids = {});
-  // Whether to go on after this many empty pages in a row. A page may be empty because a filter
-  // follows its limit, but some lists also link to empty pages for ever.
-  bool continues_after_empty(std::size_t pages);
+  // Whether to follow the link of an empty page. A page may be empty because a filter follows its
+  // limit, but some lists also link to empty pages for ever. The count spans reads, since each may
+  // time out first.
+  bool follows_empty_page() { return ++fruitless_pages_ <= max_fruitless_pages; }
+  // The page after an empty one had rows, or was the last.
+  void note_end_of_empty_pages() { fruitless_pages_ = 0; }
 
  private:
-  bool has_endless_pages_ = false;
+  static constexpr std::uint64_t max_fruitless_pages = 20;
+
+  std::uint64_t fruitless_pages_ = 0;
   std::vector<Value::List> previous_;
   std::uint64_t version_ = 0;  // of `previous_`
 };

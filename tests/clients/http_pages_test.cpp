@@ -51,9 +51,10 @@ TEST(HttpPages, a_cursor_may_include_its_own_row) {
 
 TEST(HttpPages, empty_pages_are_followed_until_they_seem_endless) {
   PageJoiner joiner;
-  EXPECT_TRUE(joiner.continues_after_empty(3));
-  EXPECT_FALSE(joiner.continues_after_empty(20));
-  EXPECT_FALSE(joiner.continues_after_empty(1));
+  for (int page = 0; page < 15; ++page) EXPECT_TRUE(joiner.follows_empty_page());
+  joiner.note_end_of_empty_pages();
+  for (int page = 0; page < 20; ++page) EXPECT_TRUE(joiner.follows_empty_page());
+  EXPECT_FALSE(joiner.follows_empty_page());
 }
 
 }  // namespace
