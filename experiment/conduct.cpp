@@ -67,7 +67,7 @@ class CatchUpWatch final : public RunObserver {
 
  private:
   std::string setup_doubt(const RunRecord& record) const;
-  std::string doubt_about_numbers() const;
+  std::string doubt_about_numbers(const RunRecord& record) const;
   std::string doubt_about_other_lines(const RunRecord& record) const;
   void take(const TraceEvent& event, Time now);
   bool has_caught_up(Cluster& cluster, Time now);
@@ -342,7 +342,7 @@ std::string CatchUpWatch::setup_doubt(const RunRecord& record) const {
     return "the positions keep falling while the nodes run, so [catch_up] in the manifest seems to "
            "capture another number, or only its last digits";
   }
-  if (std::string doubt = doubt_about_numbers(); !doubt.empty()) return doubt;
+  if (std::string doubt = doubt_about_numbers(record); !doubt.empty()) return doubt;
   if (std::string doubt = doubt_about_other_lines(record); !doubt.empty()) return doubt;
   const Time first_fault = record.faults.empty() ? Time::max() : record.faults.front().started;
   const bool had_time = std::ranges::any_of(first_advances_, [&](const auto& advance) {
@@ -361,7 +361,7 @@ std::string CatchUpWatch::setup_doubt(const RunRecord& record) const {
 }
 
 // A replica that is stuck has stopped before the others, or at one of their positions.
-std::string CatchUpWatch::doubt_about_numbers() const {
+std::string CatchUpWatch::doubt_about_numbers(const RunRecord& record) const {
   if (!reads_logs_ || record_->behind.empty() || !record_->furthest) return "";
   const CatchUpRecord::Replica& furthest = *record_->furthest;
   const auto is_at_end_of_range = [&](const CatchUpRecord::Replica& replica) {
@@ -373,6 +373,11 @@ std::string CatchUpWatch::doubt_about_numbers() const {
         "capture the end",
         record_->behind.front().node, range_ends_.at(record_->behind.front().node));
   }
+  const auto logs_trouble = [&](const CatchUpRecord::Replica& replica) {
+    const auto node = std::ranges::find(record.nodes, replica.node, &NodeRecord::name);
+    return std::ranges::any_of(node->log_tail, reports_trouble);
+  };
+  if (std::ranges::any_of(record_->behind, logs_trouble)) return "";
   const auto counts_otherwise = [&](const CatchUpRecord::Replica& replica) {
     return replica.position && replica.reported + std::chrono::seconds(1) >= furthest.reported &&
            trails_.at(replica.node).is_apart_from(trails_.at(furthest.node));

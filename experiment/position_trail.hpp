@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <cstdlib>
 #include <deque>
 
 namespace faultrig {
@@ -19,8 +20,8 @@ class PositionTrail {
     if (positions_.size() > max_positions) positions_.pop_front();
   }
 
-  // Whether the other node has passed through the range of our last positions, and shares less than
-  // half of them. Either node may log only some positions, so the one with fewer counts.
+  // Whether the other node has logged about as many positions in the range of our last ones, but
+  // shares less than half of them. If either has skipped some, they need not meet.
   bool is_apart_from(const PositionTrail& other) const {
     if (std::ssize(positions_) < compared_positions) return false;
     const auto ours = positions_.end() - compared_positions;
@@ -29,7 +30,8 @@ class PositionTrail {
     const auto shared = std::count_if(ours, positions_.end(), [&](std::int64_t position) {
       return std::binary_search(begin, end, position);
     });
-    return 2 * shared < std::min(compared_positions, end - begin);
+    return std::abs((end - begin) - compared_positions) <= compared_positions / 4 &&
+           2 * shared < compared_positions;
   }
 
  private:

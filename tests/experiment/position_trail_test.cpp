@@ -20,6 +20,13 @@ TEST(PositionTrail, replicas_of_one_log_are_not_apart_if_either_skips_positions)
   }
 }
 
+TEST(PositionTrail, a_replica_that_advances_by_snapshots_is_not_apart_from_a_sampled_log) {
+  PositionTrail sampled, by_snapshots;
+  for (std::int64_t position = 0; position < 2'000; position += 10) sampled.take(position);
+  for (std::int64_t position = 5; position < 2'000; position += 100) by_snapshots.take(position);
+  EXPECT_FALSE(by_snapshots.is_apart_from(sampled));
+}
+
 TEST(PositionTrail, the_sizes_of_files_with_different_beginnings_are_apart) {
   PositionTrail small, large;
   for (std::int64_t entry = 0; entry < 100; ++entry) {
