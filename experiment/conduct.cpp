@@ -165,14 +165,15 @@ std::optional<ClientFacts> facts_of_user_client(const RunPlan& plan, const Targe
 }
 
 // In a replicated store, an update after healing may repair the very divergence that the final
-// reads look for. Locks and scripts have steps that cannot stop at any point.
+// reads look for. Locks and scripts have steps that cannot stop at any point. These updates move
+// clients between nodes, which breaks the sessions of a correct causal store.
 bool checks_updates_after_healing(const RunPlan& plan, const TargetManifest& manifest) {
   const bool has_effects = plan.workload == "exactly_once" || plan.workload == "delivery";
-  const bool is_plain =
-      has_effects || plan.workload == "register" || plan.workload == "set" ||
-      plan.workload == "cache" || plan.workload == "counter" || plan.workload == "bank" ||
-      plan.workload == "queue" || plan.workload == "unique_ids" || plan.workload == "lock" ||
-      plan.workload == "delete" || plan.workload == "causal_register" || plan.workload == "session";
+  const bool is_plain = has_effects || plan.workload == "register" || plan.workload == "set" ||
+                        plan.workload == "cache" || plan.workload == "counter" ||
+                        plan.workload == "bank" || plan.workload == "queue" ||
+                        plan.workload == "unique_ids" || plan.workload == "lock" ||
+                        plan.workload == "delete";
   return is_plain && plan.workload_script.empty() && has_user_setup(plan, manifest) &&
          (has_effects || is_application(manifest) || plan.nodes == 1);
 }
@@ -183,8 +184,7 @@ bool checks_updates_last(const RunPlan& plan, const TargetManifest& manifest,
   const auto needs_final_state = [](const auto& checker) {
     return checker->name() == checks::convergence || checker->name() == durability_check;
   };
-  constexpr std::string_view workloads[] = {
-      "register", "bank", "set", "counter", "delete", "session", "causal_register"};
+  constexpr std::string_view workloads[] = {"register", "bank", "set", "counter", "delete"};
   return strings::is_among(plan.workload, workloads) && plan.workload_script.empty() &&
          has_user_setup(plan, manifest) && plan.convergence.count() == 0 &&
          std::ranges::none_of(workload.checkers, needs_final_state);

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Updates must work again after healing, whatever the workload.
+# Writes and deletions must work again after healing.
 require python3
 sed -i 's/^workloads = .*/workloads = ["delete"]/' target.toml
 echo 'delete = "PUT /{key}/none"' >>target.toml
