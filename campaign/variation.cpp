@@ -288,8 +288,8 @@ std::optional<RunPlan> PlanVariation::with_long_partition(std::uint64_t seed) {
   vary_load(plan, true, random.fork("load"));
   const milliseconds length = time_to_test_failover(deadline, default_.plan.timeout);
   plan.duration = length + milliseconds(6'000);
-  if (plan.duration > 2 * max_duration_ * speed_) return std::nullopt;
-  set_clock_speed(plan);
+  // The clocks stay normal, since a wait on fast ones must be repeated and would outlast the fault.
+  if (plan.duration > 2 * max_duration_) return std::nullopt;
   Options& step = plan.fault_script.emplace_back("", "nemesis.script");
   step.set("fault", left_out_.contains("partition-leader") ? "partition-one" : "partition-leader");
   step.set("at_ms", 3'000);
