@@ -275,6 +275,11 @@ void ForeignEvents::settle_keys(Keyed keyed) {
   if (has_key_parts_) settle_key_parts(events_);
   if (keyed == Keyed::find_out) {
     const KeyedLook look = look_for_keys(events_);
+    if (look.is_keyed && look.key_field_line > 0) {
+      refuse(look.key_field_line,
+             "this event has a key field, but most others have [key value] pairs; remove the "
+             "field, or pass --keyed no to use values unchanged");
+    }
     keyed = look.is_keyed ? Keyed::yes : Keyed::no;
     if (look.odd_line > 0) {
       warnings_.push_back(

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <string>
@@ -40,6 +41,28 @@ bool needs_a_key(const Event& event, const Value& value) {
 }
 
 bool is_invocation(const ForeignEvent& told) { return told.event.type == EventType::invoke; }
+
+// Reads may be invoked without a value and return [key value]. All of them must do so, some with
+// a key that other operations name, since a set of two elements has the same form.
+void take_keys_from_results(std::vector<ForeignEvent>& events) {
+  std::unordered_set<Value> keys;
+  std::vector<std::pair<Event*, Value>> reads;
+  for (ForeignEvent& told : events) {
+    Event& event = told.event;
+    if (!is_invocation(told) || event.key) continue;
+    if (const auto pair = taken_apart(event.f, event.value)) keys.insert(pair->key);
+    if (!event.value.is_nil() || !asks_for_a_value(event.f) || told.partner < 0) continue;
+    const Event& result = events[static_cast<std::size_t>(told.partner)].event;
+    if (result.type != EventType::ok) continue;
+    const auto pair = taken_apart(event.f, result.value);
+    if (!pair) return;
+    reads.emplace_back(&event, pair->key);
+  }
+  if (std::ranges::none_of(reads, [&](const auto& read) { return keys.contains(read.second); })) {
+    return;
+  }
+  for (auto& [read, key] : reads) read->value = Value::list({std::move(key), Value()});
+}
 
 // More copies of operations without a key than this for each event are a mistake.
 constexpr std::size_t max_copies = 20;
@@ -87,10 +110,13 @@ class CopiesForEveryKey {
 }  // namespace
 
 void KeyEvidence::add_event(const Event& event, std::int64_t line) {
-  has_key_field_ = has_key_field_ || event.key.has_value();
+  ++events_;
+  if (event.key && with_key_field_++ == 0) look_.key_field_line = std::max<std::int64_t>(line, 1);
   if (event.type != EventType::invoke || event.value.is_nil()) return;
   if (const auto apart = taken_apart(event.f, event.value)) {
-    look_.is_keyed = look_.is_keyed || needs_a_key(event, apart->value);
+    // A cas of [[1 2] [3 4]] may replace one pair by another.
+    const bool may_swap_lists = event.f == "cas" && apart->key.is_list();
+    look_.is_keyed = look_.is_keyed || (needs_a_key(event, apart->value) && !may_swap_lists);
   } else if (look_.odd_line == 0) {
     look_.odd_line = line;
     look_.odd_one = event.f + " " + event.value.to_string().substr(0, 60);
@@ -109,7 +135,7 @@ void KeyEvidence::add_answer(const Event& invocation, const Event& completion) {
 KeyedLook KeyEvidence::look() const {
   const bool is_denied = has_answer_without_key_ && !has_answer_with_key_;
   if (!suggests_keys() || is_denied) return {};
-  return {look_.odd_line == 0, look_.odd_line, look_.odd_one};
+  return {look_.odd_line == 0, look_.odd_line, look_.odd_one, look_.key_field_line};
 }
 
 KeyedLook look_for_keys(const std::vector<ForeignEvent>& events) {
@@ -168,6 +194,7 @@ void settle_key_parts(std::vector<ForeignEvent>& events) {
 
 void split_keys(std::vector<ForeignEvent>& events, const std::string& source,
                 const std::function<ProcessId(ProcessId)>& another_process) {
+  take_keys_from_results(events);
   std::unordered_set<Value> known;
   std::vector<Value> keys;
   std::size_t of_all = 0;

@@ -23,6 +23,7 @@ struct KeyedLook {
   // Where only some invocations look so: the line of one that does not, and it in words.
   std::int64_t odd_line = 0;
   std::string odd_one;
+  std::int64_t key_field_line = 0;  // of the first of a few events that have a key field as well
 };
 
 // Keyed is where every invocation names a key, or nothing at all, and some of them make sense only
@@ -37,12 +38,12 @@ class KeyEvidence {
   // For each ok completion.
   void add_answer(const Event& invocation, const Event& completion);
   // Some invocation makes sense only with a key. Later events may still contradict that.
-  bool suggests_keys() const { return look_.is_keyed && !has_key_field_; }
+  bool suggests_keys() const { return look_.is_keyed && 4 * with_key_field_ < events_; }
   KeyedLook look() const;
 
  private:
   KeyedLook look_;
-  bool has_key_field_ = false;
+  std::size_t events_ = 0, with_key_field_ = 0;
   bool has_answer_with_key_ = false;
   bool has_answer_without_key_ = false;
 };

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <span>
 #include <utility>
 
 #include "checkers/history/any_history.hpp"
@@ -93,6 +94,20 @@ bool has_foreign_nemesis(std::string_view text) {
   return false;
 }
 
+// Our format has a field for the key, so pairs of a key and a value are another tool's.
+bool has_independent_keys(std::span<const Operation> operations, Keyed keyed) {
+  bool has_pair = false;
+  for (const Operation& operation : operations) {
+    const bool is_register_operation =
+        operation.f == "read" || operation.f == "write" || operation.f == "cas";
+    if (operation.key || (keyed != Keyed::yes && !is_register_operation)) return false;
+    const Value& input = operation.input;
+    has_pair = has_pair || (input.is_list() && input.as_list().size() == 2 &&
+                            (keyed == Keyed::yes || operation.f == "read"));
+  }
+  return has_pair && keyed != Keyed::no;
+}
+
 // JSON lines with an index and a time may be ours, or events of another tool that has them too.
 // What ours may not have is refused where it is certain that they are ours.
 void read_json_lines(std::string_view text, const ReadOptions& options, const std::string& source,
@@ -104,7 +119,8 @@ void read_json_lines(std::string_view text, const ReadOptions& options, const st
       JsonLinesHistory read = read_history_jsonl(text, source);
       // Events with another tool's fields have more to report than a history and warnings.
       const auto operations = read.history.operations();
-      if (!operations.empty() && operations.front().origin != nullptr) {
+      if ((!operations.empty() && operations.front().origin != nullptr) ||
+          has_independent_keys(operations, options.keyed)) {
         return read_json(text, options, source, result);
       }
       result.history = std::move(read.history);

@@ -576,6 +576,14 @@ History with_a_loss_left_out(const History& history) {
   return history_of(operations);
 }
 
+// A crash can leave a block of NUL bytes in a file. EDN allows them within a string, and the reader
+// of JSON rejects them by itself.
+bool has_hole(std::string_view line) {
+  const std::size_t nul = line.find('\0');
+  return nul != line.npos && !line.starts_with("{\"") &&
+         std::ranges::count(line.substr(0, nul), '"') % 2 == 0;
+}
+
 }  // namespace
 
 std::string_view plain_characters(std::string_view text, std::string& storage) {
@@ -618,8 +626,13 @@ std::string without_line_prefixes(std::string_view text) {
 std::vector<std::int64_t> lines_left_out(std::string_view text) {
   std::vector<std::int64_t> found;
   bool is_whole = true, is_in_trace = false;
+  const bool has_nul = text.find('\0') != text.npos;
   for (std::int64_t number = 1; !text.empty(); ++number) {
     const std::string_view line = without_blanks(take_line(text, is_whole));
+    if (has_nul && number > 1 && !text.empty() && has_hole(line)) {
+      found.push_back(number);
+      continue;
+    }
     // Most lines are events.
     const bool is_map = line.starts_with("{:") || line.starts_with("{\"index\":");
     if (is_map && line.find('|') == line.npos) {

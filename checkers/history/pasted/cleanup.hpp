@@ -44,7 +44,8 @@ std::string without_line_prefixes(std::string_view text);
 //   ...      [...]      ;; 12 lines omitted      (snip)      | ... | ... |
 //
 // What stood there nobody knows, so a verdict on the events around such a line would be a guess.
-// The rest of a stack trace ("... 12 more") is none. Cost: linear.
+// The rest of a stack trace ("... 12 more") is none. A line with NUL bytes counts too, unless it is
+// the first or the last. Cost: linear.
 
 // Counting from 1, in order.
 std::vector<std::int64_t> lines_left_out(std::string_view text);

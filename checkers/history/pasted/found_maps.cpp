@@ -89,6 +89,18 @@ Notation notation_of(std::string_view text) {
   return is_keyword && first == '"' ? Notation::edn : Notation::json;
 }
 
+// Whether the line is the beginning or the end of an event like `example`.
+bool is_fragment(std::string_view line, std::string_view example) {
+  constexpr std::size_t telling_length = 6;
+  line = without_blanks(line);
+  if (line.empty() || example.empty()) return false;
+  const auto opened = std::ranges::count(line, '{') - std::ranges::count(line, '}');
+  if (opened > 0) return example.starts_with(line.substr(0, telling_length));
+  return opened < 0 && line.ends_with('}') &&
+         has_any(line, {":value ", ":process ", ":index ", ":time ",
+                        "\"value\":", "\"process\":", "\"index\":", "\"time\":"});
+}
+
 class MapFinder {
  public:
   MapFinder(std::string_view text, const std::string& source, std::int64_t line)
@@ -157,6 +169,7 @@ class MapFinder {
     if (says_something && !has_event_in_line_ && !found_.events.empty() && dropped_ == 0) {
       dropped_ = line_;
     }
+    if (!has_event_in_line_ && is_fragment(outside(), bare_event_)) fragments_.push_back(line_);
     outside_from_ = at_ + 1;
     has_event_in_line_ = false;
     ++line_;
@@ -241,8 +254,11 @@ class MapFinder {
     const std::size_t before = at_ == 0 ? text_.npos : text_.find_last_not_of(all_blanks, at_ - 1);
     const bool opens_list = before != text_.npos && (text_[before] == '[' || text_[before] == '(');
     const std::size_t first = found_.events.size();
+    const std::string_view written = text_.substr(at_, length);
     pass(length);
     if (add(*map, line, notation == Notation::edn)) {
+      const bool is_whole_line = name.empty() && line == line_;
+      bare_event_ = is_whole_line ? written : std::string_view();
       found_.events[first].is_named = is_named;
       if (is_named) transactions_[name.substr(0, name.find(' '))] = first;
       found_.events[first].opens_list = opens_list;
@@ -273,6 +289,8 @@ class MapFinder {
 
   void keep(const Value& event, std::int64_t line, bool is_edn) {
     if (found_.first_dropped == 0) found_.first_dropped = dropped_;
+    found_.damaged_lines.insert(found_.damaged_lines.end(), fragments_.begin(), fragments_.end());
+    fragments_.clear();
     has_event_in_line_ = true;
     found_.events.push_back({event, line, is_edn, false, false});
   }
@@ -345,6 +363,8 @@ class MapFinder {
   std::int64_t line_;
   std::int64_t dropped_ = 0;
   bool has_event_in_line_ = false;
+  std::string_view bare_event_;          // the last event, if it had a line to itself
+  std::vector<std::int64_t> fragments_;  // the lines since then that seem to be parts of events
   std::size_t looked_in_vain_ = 0;
   std::string why_not_;
   FoundMaps found_;

@@ -35,7 +35,8 @@ struct FoundMaps {
   bool is_elle = false;  // Elle names them all. Where others stand beside hers, hers are left out
   bool is_bare = true;   // nothing but lists stands around them
   std::vector<std::int64_t> incomplete_lines =
-      {};  // maps that name an operation and are not events
+      {};                                        // maps that name an operation and are not events
+  std::vector<std::int64_t> damaged_lines = {};  // between events, with only a part of one
 };
 
 // Throws HistoryError.

@@ -341,6 +341,10 @@ class WrappedText {
         one.skipped.add("maps that name an operation, but no process or outcome", line,
                         SkippedInput::Risk::explains_anomaly);
       }
+      for (const std::int64_t line : found.damaged_lines) {
+        one.skipped.add("lines with only a part of an event", line,
+                        SkippedInput::Risk::explains_anomaly);
+      }
     }
     // What is wrong with a history of ours is not forgiven, as it would be in another tool's.
     if (is_ours_alone && histories.size() == 1) throw HistoryError(*refusal_);
