@@ -101,10 +101,14 @@ std::string decided_part(const Report& report) {
 
 // What the failure looks like, and what was planted; else what it often comes from.
 std::string hints_part(const Report& report, const Chapter& chapter) {
-  std::vector<std::string> hints;
-  if (report.record != nullptr) hints = report.record->hints;
-  if (hints.empty() && !chapter.pitfall.empty()) hints = {chapter.pitfall};
-  return hints.empty() ? "" : part("alike", "Likely cause", paragraphs(hints));
+  const RunRecord* const record = report.record;
+  if (record != nullptr && has_better_cause(*record)) {
+    return part("alike", "Likely cause", paragraphs(record->hints));
+  }
+  std::string text;
+  if (!chapter.pitfall.empty()) text = part("alike", "Likely cause", paragraphs({chapter.pitfall}));
+  if (record == nullptr || record->hints.empty()) return text;
+  return text + part("alike", "Notes", paragraphs(record->hints));
 }
 
 std::string title_of(const Chapter& chapter, bool is_first) {
