@@ -75,6 +75,10 @@ constexpr std::size_t try_requests = 12;                     // of a workload wi
 constexpr int try_refusals = 5;  // a client may need several to find the primary
 constexpr int try_write_errors = 20;
 
+bool has_empty_result(const Event& read) {
+  return read.value.is_nil() || read.value == Value::list({});
+}
+
 struct TriedExchange {
   bool is_request;
   std::string text;
@@ -175,13 +179,20 @@ class Tryout final : public RunObserver {
       problem = "Too few requests succeeded. Check `client.protocol`, the port and the logs.";
     }
     if (problem.empty()) {
-      if (silent_.empty())
+      if (!separate_.empty()) {
+        fmt::print(
+            "The requests work, but {} did not return what was written through another node.\n"
+            "That is fine if replication takes a while. Otherwise, check that the nodes find\n"
+            "each other or use the same database.\n",
+            visible_line(listed(separate_)));
+      } else if (silent_.empty()) {
         fmt::print("The requests work as expected.\n");
-      else
+      } else {
         fmt::print(
             "The requests work on one node, but failed on {}.\nThat is fine if only a leader "
             "serves requests. Otherwise, check how the\nnodes find each other.\n",
             visible_line(listed(silent_)));
+      }
       fmt::print("{}", clients_->secrets.masked(role_advice(manifest_, record.folder)));
       fmt::print("Now test the system under faults:\n  {}\n", next_command);
       return ExitCode::valid;
@@ -251,10 +262,14 @@ class Tryout final : public RunObserver {
     }
     if (steps_[step_].worker > 0) {
       if (event.type != EventType::ok) silent_.push_back(event.node);
+      const bool lacks_value =
+          event.type == EventType::ok && event.f == "read" && has_empty_result(event);
+      if (lacks_value && has_value_) separate_.push_back(event.node);
       is_done_ = ++step_ == steps_.size();
       return;
     }
     std::string problem = problem_with(steps_[step_], event, is_http_);
+    if (event.f == "read" && event.type == EventType::ok) has_value_ = !has_empty_result(event);
     if (problem.empty() && event.f == "generate" &&
         std::exchange(last_id_, event.value) == event.value) {
       problem =
@@ -366,7 +381,9 @@ class Tryout final : public RunObserver {
   bool has_success_ = false, is_done_ = false;
   std::string problem_;
   int write_errors_ = 0;
-  std::vector<std::string> silent_;  // other nodes that did not serve their request
+  std::vector<std::string> silent_;    // other nodes that did not serve their request
+  bool has_value_ = false;             // in the last read on the first node
+  std::vector<std::string> separate_;  // other nodes whose read lacked that value
 };
 
 class TappedCodec final : public ForwardingCodec {

@@ -7,3 +7,5 @@ expect_output 'No node ever returned what was written through another one'
 try=(faultrig try ./target.toml --nodes 1 -w counter --set 'client.read=GET /count')
 expect_exit 1 "${try[@]}" --set 'client.add=PUT /count {"amount": {delta}}'
 expect_output 'their amount seems to be ignored'
+expect_exit 0 faultrig try ./target.toml --nodes 3 --set target.mode=empty
+expect_output 'n2 and n3 did not return what was written through another node'
