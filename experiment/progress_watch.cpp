@@ -6,6 +6,7 @@
 
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/text_lines.hpp"
+#include "checkers/invariants/shown.hpp"
 #include "experiment/promises.hpp"
 #include "harness/faults/fault_catalog.hpp"
 #include "harness/node/message.hpp"
@@ -13,6 +14,7 @@
 #include "harness/run/service.hpp"
 #include "harness/run/supervisor.hpp"
 #include "nemesis/long_faults.hpp"
+#include "reports/words.hpp"
 
 namespace faultrig {
 namespace {
@@ -90,6 +92,7 @@ void ProgressWatch::see(const Event& event) {
   // A leader that is cut off may go on serving, which says nothing about the majority.
   const bool is_outside =
       has_own_manifest_ && !majority_.empty() && std::ranges::count(majority_, event.node) == 0;
+  if (!is_outside && role_of(event.f).changes) note_update(event, invoked.mapped());
   if (is_service(event) && is_outside) {
     if (!violation_) serving_outside_ = event.node;
     return;
@@ -112,6 +115,15 @@ void ProgressWatch::see(const Event& event) {
   auto& [count, sent] = unserved_[event.node];
   ++count;
   sent = std::max(sent, invoked.mapped());
+}
+
+void ProgressWatch::note_update(const Event& event, Time invoked) {
+  if (is_service(event) || majority_.empty() || invoked < changed_) {
+    return updates_failing_since_.reset();
+  }
+  if (updates_failing_since_ < changed_) updates_failing_since_ = invoked;
+  longest_without_updates_ =
+      std::max(longest_without_updates_, invoked - updates_failing_since_.value_or(invoked));
 }
 
 // The built-in clients report every refusal as `abort`. Only for a script's own requests and for a
@@ -315,6 +327,12 @@ void ProgressWatch::note_in(RunRecord& record) {
   if (violation_ || why.empty()) {
     record.progress = violation_ ? violation_ : longest_wait_;
     if (!violation_) note_short_faults(record);
+    if (!violation_ && has_own_manifest_ && speed_ == 1 && longest_without_updates_ > within_) {
+      record.warnings.push_back(fmt::format(
+          "a healthy majority served only reads for {}; `progress.within` allows that, but updates "
+          "may not fail over",
+          seconds(longest_without_updates_)));
+    }
     if (violation_ && !serving_outside_.empty()) {
       record.warnings.push_back(fmt::format(
           "{} served clients while it was cut off, but `progress` counts only the majority",

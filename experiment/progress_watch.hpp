@@ -44,6 +44,7 @@ class ProgressWatch final : public RunObserver {
   };
   void see(const Event& event);
   bool is_service(const Event& event) const;
+  void note_update(const Event& event, Time invoked);
   std::string why_unchecked() const;
   void note_short_faults(RunRecord& record) const;
   void look(Time now);
@@ -83,6 +84,8 @@ class ProgressWatch final : public RunObserver {
   Duration stalled_{};
   NodeName serving_outside_;  // of the majority; may be empty
 
+  std::optional<Time> updates_failing_since_;  // on the current majority, without a success
+  Duration longest_without_updates_{};
   Duration longest_minority_outage_{};  // beside a healthy majority, with no change of the faults
   std::optional<Time> slowed_down_;
   Time fast_until_{};  // no wait begins before the clocks have really slowed down
