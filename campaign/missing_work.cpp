@@ -14,6 +14,7 @@
 #include "checkers/invariants/applications.hpp"
 #include "experiment/run_folder.hpp"
 #include "harness/run/service.hpp"
+#include "harness/run/update_recovery.hpp"
 #include "reports/words.hpp"
 
 namespace faultrig {
@@ -104,8 +105,8 @@ std::string last_refusal(const History& history) {
     error = update.error.value_or("");
   }
   for (const auto& [kind, last] : by_kind) {
-    if (last.first >= min_refusals &&
-        (kind == "write" || error_word(last.second) != "precondition-failed")) {
+    if (last.first >= min_refusals && (kind == "write" || inserts_new_item(kind) ||
+                                       error_word(last.second) != "precondition-failed")) {
       return last.second;
     }
   }

@@ -84,13 +84,15 @@ bool has_lost_session(const Operation& operation) {
              error, {"session", "csrf", "token", "cookie", "logged in", "log in", "login"});
 }
 
+bool is_throttled(const Operation& operation) {
+  return strings::contains_any(strings::lower_case(operation.error.value_or("")),
+                               {"status 429", "rate limit", "throttl", "quota"});
+}
+
 bool ends_throttled(std::span<const Operation> operations) {
   constexpr std::size_t last_requests = 10;
-  return std::ranges::any_of(
-      operations.last(std::min(operations.size(), last_requests)), [](const Operation& operation) {
-        return strings::contains_any(strings::lower_case(operation.error.value_or("")),
-                                     {"status 429", "rate limit", "throttl", "quota"});
-      });
+  return std::ranges::any_of(operations.last(std::min(operations.size(), last_requests)),
+                             is_throttled);
 }
 
 void excuse_starvation(Verdict& verdict, const RunRecord& record) {
@@ -301,6 +303,14 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
   }
   if (is_only_unserved && recovery.unserved_since && ends_throttled(operations)) {
     blame_setup(verdict, "the system limits the clients' rate; raise that limit for the test");
+  }
+  const bool lacks_only_updates = is_only_unserved && !recovery.unserved_since &&
+                                  recovery.unresponsive.empty() && recovery.refusing.empty();
+  if (lacks_only_updates && !recovery.without_updates.empty() && last != operations.rend() &&
+      last->invoke_time >= record.connected && is_throttled(*last)) {
+    blame_setup(verdict,
+                "updates stayed rate-limited after healing; if that limit is intended, raise it "
+                "for the test");
   }
   excuse_starvation(verdict, record);
   if (is_slow) {

@@ -165,8 +165,7 @@ std::optional<ClientFacts> facts_of_user_client(const RunPlan& plan, const Targe
 }
 
 // In a replicated store, an update after healing may repair the very divergence that the final
-// reads look for. Locks and scripts have steps that cannot stop at any point. These updates move
-// clients between nodes, which breaks the sessions of a correct causal store.
+// reads look for. Locks and scripts have steps that cannot stop at any point.
 bool checks_updates_after_healing(const RunPlan& plan, const TargetManifest& manifest) {
   const bool has_effects = plan.workload == "exactly_once" || plan.workload == "delivery";
   const bool is_plain = has_effects || plan.workload == "register" || plan.workload == "set" ||
@@ -178,6 +177,10 @@ bool checks_updates_after_healing(const RunPlan& plan, const TargetManifest& man
          (has_effects || is_application(manifest) || plan.nodes == 1);
 }
 
+bool has_sessions(const RunPlan& plan) {
+  return plan.workload == "session" || plan.workload == "causal_register";
+}
+
 // So a replicated store gets its update after the final reads, if its checks hold at any time.
 bool checks_updates_last(const RunPlan& plan, const TargetManifest& manifest,
                          const Workload& workload) {
@@ -185,8 +188,9 @@ bool checks_updates_last(const RunPlan& plan, const TargetManifest& manifest,
     return checker->name() == checks::convergence || checker->name() == durability_check;
   };
   constexpr std::string_view workloads[] = {"register", "bank", "set", "counter", "delete"};
-  return strings::is_among(plan.workload, workloads) && plan.workload_script.empty() &&
-         has_user_setup(plan, manifest) && plan.convergence.count() == 0 &&
+  return (strings::is_among(plan.workload, workloads) || has_sessions(plan)) &&
+         plan.workload_script.empty() && has_user_setup(plan, manifest) &&
+         plan.convergence.count() == 0 &&
          std::ranges::none_of(workload.checkers, needs_final_state);
 }
 
@@ -539,6 +543,7 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
   parts.probe = workload.probe;
   if (resumes_load) parts.resumed_load = workload.main;
   parts.resumes_after_final_reads = resumes_load && !updates_first;
+  parts.has_sticky_clients = has_sessions(plan);
   // A read after the final ones would make an update that is still spreading look lost.
   if (parts.resumes_after_final_reads && (plan.workload == "set" || plan.workload == "counter")) {
     parts.resumed_load = std::make_unique<WithoutReads>(workload.main);

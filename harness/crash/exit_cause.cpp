@@ -161,6 +161,15 @@ bool is_waiting_error(const CrashReport& report) {
          is_failed_fetch(report.message);
 }
 
+bool is_lost_connection(const CrashReport& report) {
+  const auto names_one = [](std::string_view text) {
+    return contains_any(text, {"onnect", "ECONN", "imeout", "imed out", "TIMEDOUT", "navailable",
+                               "socket hang up", "unexpected EOF", "gone away"});
+  };
+  return names_one(report.message) || names_one(report.root_cause) || is_network_error(report) ||
+         is_failed_fetch(report.message);
+}
+
 // A lock or a lease that a killed predecessor has left behind, and that may yet expire.
 bool is_lock_error(const CrashReport& report) {
   const auto names_one = [](std::string_view text) {
@@ -436,7 +445,8 @@ ProcessLog::Outcome ProcessLog::explain_exit(std::string_view how, Time at,
     }
     if (was_logged(mentions_port_in_use)) return outcome(ExitCause::port_in_use);
     if (!report || faults.is_connecting || (faults.is_starting && is_waiting_error(*report)) ||
-        (faults.is_restarting && is_lock_error(*report))) {
+        (faults.is_restarting && is_lock_error(*report)) ||
+        (faults.may_have_lost_dependency && is_lost_connection(*report))) {
       return outcome(ExitCause::unexplained);
     }
   }

@@ -57,6 +57,8 @@ struct FaultExposure {
   bool uses_host_disk = false;     // no fault has filled a disk, so a full one is the host's
   bool is_host_disk_full = false;  // as measured
   bool is_disk_failing = false;    // still, or until a moment ago
+  // It is a worker that gets restarted, and a fault may have cut it off from its dependencies.
+  bool may_have_lost_dependency = false;
 };
 
 // The output of one process, from its start to its exit.

@@ -396,14 +396,24 @@ std::vector<std::string> service_links(const TargetManifest& manifest) {
   return links;
 }
 
+bool is_background_worker(const TargetManifest& manifest, const Service& service) {
+  const auto uses_it = [&](const Service& other) {
+    return std::ranges::count(other.depends_on, service.name) > 0;
+  };
+  return !service.gets_clients && service.recipe.empty() && !service.depends_on.empty() &&
+         service.node.failures.restarts && std::ranges::none_of(manifest.services, uses_it);
+}
+
 bool is_application(const TargetManifest& manifest) {
   const bool has_templates = manifest.client.text("protocol", "") == "http";
   return std::ranges::any_of(manifest.services, [&](const Service& service) {
     return std::ranges::any_of(service.depends_on, [&](const std::string& name) {
       const Service& needed = *find_service(manifest, name);
       if (service.gets_clients) return !needed.gets_clients;
-      // The clients put jobs straight into the database of a worker.
-      return has_templates && needed.gets_clients && protocol_of(needed) != "http";
+      if (!has_templates || !needed.gets_clients) return false;
+      // Several replicas of an HTTP server may be a quorum system with a helper beside it.
+      return protocol_of(needed) != "http" ||
+             (needed.replicas == 1 && is_background_worker(manifest, service));
     });
   });
 }

@@ -49,8 +49,11 @@ std::string protocol_of(const Service& service);
 // Who calls whom, as in "clients -> api" and "api -> db". Empty if no service is known to get
 // clients, as in a compose file of a database.
 std::vector<std::string> service_links(const TargetManifest& manifest);
-// Whether the clients use a service that depends on one without clients, or send statements to the
-// database of a worker.
+// Whether the service only calls others: neither clients nor services use it. It may still listen,
+// as for a health check.
+bool is_background_worker(const TargetManifest& manifest, const Service& service);
+// Whether the clients use a service that depends on one without clients, or put jobs into the
+// database or the single server from which a worker takes them.
 bool is_application(const TargetManifest& manifest);
 
 }  // namespace faultrig

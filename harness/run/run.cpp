@@ -516,11 +516,12 @@ class RunInProgress {
       is_last = now() >= deadline;
       const std::int64_t before = completed();
       if (is_replicated) interpreter_->route(Routing::own_node);
-      interpreter_->ask_in_turn(needs_one_node ? nodes_with_clients() : awaited);
+      const bool moves_clients = !parts_.has_sticky_clients;
+      if (moves_clients) interpreter_->ask_in_turn(needs_one_node ? nodes_with_clients() : awaited);
       const Duration more = std::max<Duration>(deadline - now(), plan_.timeout);
       drive(time_limit(between_looks, parts_.resumed_load, more,
                        [&] { return unserved() == awaited; }));
-      interpreter_->ask_in_turn({});
+      if (moves_clients) interpreter_->ask_in_turn({});
       is_asking = completed() > before && is_able_to_serve();
     }
     if (is_asking) record_.recovery->without_updates = unserved();

@@ -116,6 +116,8 @@ struct RunParts {
   GeneratorPtr resumed_load = nullptr;
   // For a replicated store, in which an update may repair what the final reads look for.
   bool resumes_after_final_reads = false;
+  // The resumed load leaves each client on its node, since a move would break its session.
+  bool has_sticky_clients = false;
 };
 
 enum class RunPhase {

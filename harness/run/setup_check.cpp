@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <iterator>
 #include <utility>
 
 #include "checkers/strings.hpp"
@@ -80,6 +81,14 @@ std::string last_logged_error(const RunFolder& folder, const NodeName& node) {
     return strings::contains_any(one, {"rror:", "ERROR", "Exception", "onnection refused"});
   });
   return line == lines.rend() ? "" : printable(*line);
+}
+
+bool sends_credentials(const Options& client) {
+  return std::ranges::any_of(client.entries(), [](const auto& entry) {
+    return entry.first.ends_with("headers") &&
+           strings::contains_any(strings::lower_case(entry.second.value.to_string()),
+                                 {"auth", "cookie", "token", "session", "api-key", "apikey"});
+  });
 }
 
 bool is_clear_mistake(const Event& event) { return kind_of_failure(event) >= FailureKind::refused; }
@@ -170,8 +179,11 @@ SetupCheck::SetupCheck(const RunPlan& plan, const TargetManifest& manifest,
   client_.take(plan.client_options);
   for (const std::string& kind : kinds) kinds_[kind];
   for (const Service& service : manifest.services) {
-    if (service.node.ready_when_port_accepts || !service.recipe.empty()) continue;
-    for (NodeName& name : replica_names(service)) workers_.push_back({std::move(name)});
+    if (!service.node.ready_when_port_accepts && service.recipe.empty()) {
+      for (NodeName& name : replica_names(service)) workers_.push_back({std::move(name)});
+    } else if (is_background_worker(manifest, service)) {
+      std::ranges::move(replica_names(service), std::back_inserter(listening_workers_));
+    }
   }
 }
 
@@ -186,6 +198,9 @@ void SetupCheck::see(const Event& event, bool has_faults) {
   const auto request = in_flight_.extract(event.process);
   if (request.empty() || error_word(event.error.value_or("")) == cut_off_word) return;
   unreadable_kind_ = is_unreadable_response(event.error.value_or("")) ? event.f : "";
+  if (const int status = http_status_in(event.error.value_or("")); status != 0) {
+    ends_forbidden_ = status == 403;
+  }
   if (event.error.value_or("").ends_with(std::strerror(ECONNREFUSED))) {
     refusals_.count += has_faults ? 0 : 1;
     refusals_.last = event;
@@ -339,9 +354,11 @@ bool SetupCheck::holds_faults(Time now) const {
 }
 
 bool SetupCheck::has_running_worker() const {
-  return std::ranges::any_of(workers_, [&](const Worker& worker) {
-    return cluster_.status(worker.name).state == NodeState::running;
-  });
+  const auto is_running = [&](const NodeName& name) {
+    return cluster_.status(name).state == NodeState::running;
+  };
+  return std::ranges::any_of(workers_, is_running, &Worker::name) ||
+         std::ranges::any_of(listening_workers_, is_running);
 }
 
 void SetupCheck::conclude(RunRecord& record) {
@@ -363,6 +380,12 @@ void SetupCheck::conclude(RunRecord& record) {
         "the system responds to `{}`, but the client cannot read the response; either "
         "`client.answer` does not fit it, or the data is damaged",
         unreadable_kind_);
+  }
+  if (record.recovery && record.recovery->setup_doubt.empty() && ends_forbidden_ &&
+      sends_credentials(client_)) {
+    record.recovery->setup_doubt =
+        "requests get status 403, so the system may no longer accept the clients' credentials; "
+        "give them some that outlast a restart";
   }
   for (Worker& worker : workers_) {
     const bool never_worked = worker.first_exit && awaits_read_back();

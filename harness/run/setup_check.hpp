@@ -55,6 +55,7 @@ class SetupCheck {
   // Why it has not passed, and what to do; empty if it has.
   std::string what_is_missing() const;
   bool holds_faults(Time now) const;
+  // Whether a service runs that may do or repeat work at any time.
   bool has_running_worker() const;
   // Set once the setup is known to be wrong.
   const std::optional<EnvironmentError>& error() const { return error_; }
@@ -105,6 +106,7 @@ class SetupCheck {
   Time read_back_from_ = Time::max();  // for a counter
   std::map<std::string, Kind> kinds_;
   std::vector<Worker> workers_;
+  std::vector<NodeName> listening_workers_;  // their port shows that they have started
   std::map<ProcessId, Event> in_flight_;
   std::set<NodeName> asked_nodes_;
   std::set<Value> written_;  // until one of them has been read back
@@ -113,6 +115,7 @@ class SetupCheck {
   std::string last_failed_kind_;
   std::string unreadable_kind_;  // of the last response, if that could not be read
   Rejections refusals_;  // of connections, for all kinds; they count only if there is nothing else
+  bool ends_forbidden_ = false;  // the last HTTP error had status 403
   bool has_connected_ = false, has_update_ = false, has_read_back_ = false;
   std::optional<EnvironmentError> error_;
 };

@@ -78,6 +78,7 @@ Supervisor::Supervisor(Cluster& cluster, const TargetManifest& manifest, const R
       if (replicas_among({name}, service.name).empty()) continue;
       node.is_service = true;
       node.has_dependencies = !service.depends_on.empty();
+      node.works_in_background = is_background_worker(manifest, service);
       node.may_restart = service.node.failures.restarts;
       node.may_be_job = service.node.command.empty() && !service.gets_clients;
       node.is_worker = node.may_be_job || !service.node.ready_when_port_accepts;
@@ -400,6 +401,8 @@ void Supervisor::explain_exit(Node& node) {
   node.faults.is_starting =
       node.has_dependencies && node.is_restarted && !node.has_served && lifetime < max_connect_time;
   node.faults.is_connecting = node.faults.is_starting && was_disturbed(node, exit.at);
+  node.faults.may_have_lost_dependency =
+      node.works_in_background && policy_.restarts && was_disturbed(node, exit.at);
   node.faults.is_disk_failing =
       node.is_disk_failing || exit.at - max_time_to_stop < node.disk_changed;
   node.faults.uses_host_disk = logs_ != nullptr && !has_filled_disk_;

@@ -101,6 +101,7 @@ class Supervisor final : public ForwardingCluster, public DiskControl, public Me
     Time disk_changed = Time::min();  // when its disk last began or ceased to fail
     bool is_service = false;
     bool has_dependencies = false;
+    bool works_in_background = false;  // see is_background_worker
     bool may_restart = true;
     bool is_worker = false;        // a service that need not listen, and has never served a client
     bool may_be_job = false;       // a worker of a compose file, which does not say what it is

@@ -11,24 +11,31 @@
 namespace faultrig {
 namespace {
 
-// A quota or a store that is full stays so for longer than any run, and no fault is to blame.
+constexpr int too_many_requests = 429;
+
+// A quota or a store that is full stays so for longer than any run, and no fault is to blame. A
+// rate limit, which has status 429, should let some request through.
 bool is_out_of_capacity(const Event& event) {
   const std::string error = strings::lower_case(event.error.value_or(""));
   // These empty by themselves, unless the system leaks.
   const bool is_about_pool = strings::contains_any(error, {"pool", "connection", "thread"});
-  return strings::contains_any(
-             error, {": status 429", ": status 507", "quota", "space exceeded", "maxmemory"}) ||
+  if (http_status_in(error) == too_many_requests) return false;
+  return strings::contains_any(error, {": status 507", "quota", "space exceeded", "maxmemory"}) ||
          (strings::contains(error, "is full") && !is_about_pool);
 }
 
 // Unlike a conflict or a lack of funds, such a rejection has nothing to do with the update.
 bool refuses_every_update(const Event& event) {
   const std::string error = event.error.value_or("");
-  constexpr int statuses[] = {400, 401, 403, 404, 405, 423};
+  constexpr int statuses[] = {400, 401, 403, 404, 405, 423, too_many_requests};
   return says_unavailable(error) || std::ranges::count(statuses, http_status_in(error)) > 0;
 }
 
 }  // namespace
+
+bool inserts_new_item(std::string_view f) {
+  return f == "add" || f == "enqueue" || f == "generate";
+}
 
 void UpdateRecovery::see(const Event& event, Period period, const ClientCodec& codec) {
   if (event.type == EventType::invoke) {
@@ -41,8 +48,11 @@ void UpdateRecovery::see(const Event& event, Period period, const ClientCodec& c
       event.f == "write" && event.type != EventType::ok && shows_service(event);
   if (period == Period::before_faults && is_declined_write) declines_writes_ = true;
   if (period == Period::after_healing) {
-    // A plain write has no condition that could fail.
-    const bool is_refused = refuses_every_update(event) || (is_declined_write && !declines_writes_);
+    // A plain write has no condition that could fail. A repeated add may be declined, but the load
+    // also has new ones.
+    const bool is_failed_insert = event.type != EventType::ok && inserts_new_item(event.f);
+    const bool is_refused =
+        refuses_every_update(event) || is_failed_insert || (is_declined_write && !declines_writes_);
     if ((shows_service(event) && !is_refused) || is_out_of_capacity(event)) {
       served_after_healing_.insert(event.node);
       awaited_kinds_.erase(event.f);

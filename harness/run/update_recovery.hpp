@@ -6,6 +6,7 @@
 
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "checkers/history/event.hpp"
@@ -13,6 +14,9 @@
 #include "harness/cluster.hpp"
 
 namespace faultrig {
+
+// Whether updates of this kind depend on no earlier state, so that some of them must succeed.
+bool inserts_new_item(std::string_view f);
 
 class UpdateRecovery {
  public:

@@ -40,6 +40,22 @@ invariants.none = "SELECT 1")");
   EXPECT_FALSE(find_service(manifest, "worker")->node.ready_when_port_accepts);
 }
 
+TEST(ManifestServices, a_single_server_with_a_worker_is_an_application) {
+  const auto with_worker = [](const std::string& server, const std::string& worker) {
+    return is_application(manifest_with_services(
+        "ask = ['api']\nclient = { protocol = 'http', add = 'POST /', read = 'GET /' }\n"
+        "services.api = { command = ['api'], port = 80" +
+        server +
+        " }\n"
+        "services.worker = { command = ['worker'], depends_on = ['api']" +
+        worker + " }"));
+  };
+  EXPECT_TRUE(with_worker("", ""));
+  EXPECT_TRUE(with_worker("", ", port = 81"));
+  EXPECT_FALSE(with_worker("", ", restart = false"));
+  EXPECT_FALSE(with_worker(", replicas = 3", ""));
+}
+
 TEST(ManifestServices, mistakes_are_refused_with_their_line) {
   const std::string api = "[services.api]\ncommand = ['api']\nport = 80\n";
   EXPECT_EQ(refusal_of_services(api + "depends_on = ['db']"), "6: unknown service `db`");

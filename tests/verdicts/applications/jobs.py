@@ -64,7 +64,11 @@ def work(mode):
                     call(f"/ack/{job}")
             if not jobs or mode == "slow":
                 time.sleep(0.2)
-        except OSError:
+        except OSError as error:
+            if mode == "dies-when-disconnected":
+                raise
+            if mode == "mishandles-errors":
+                print(error.job)
             if mode == "gives-up" and time.monotonic() - reached > 6:
                 threading.Event().wait()
             time.sleep(0.1)

@@ -1,7 +1,8 @@
 """An eventually consistent store: `gossip_store.py NODE PEERS MODE GOSSIP_SECONDS`.
 
 Modes: `correct`; `seeded` holds old data; `memory` forgets everything when it is killed; `garbles`
-changes values; `denies` reports writes as failed; in `deaf`, n3 finds no key.
+changes values; `denies` reports writes as failed; in `deaf`, n3 finds no key; `freezes` refuses
+writes after a restart.
 """
 import asyncio
 import json
@@ -25,6 +26,8 @@ def answer(request):
     if request["type"] == "read":
         value = None if (mode, node) == ("deaf", "n3") else items.get(key, [0, "", None])[2]
         return {"type": "read_ok", "value": value}
+    if mode == "freezes" and is_restarted:
+        return {"type": "error", "code": 11}
     if mode == "garbles":
         request["value"] = -request["value"]
     merge({key: [items.get(key, [0])[0] + 1, node, request.get("value")]})
@@ -62,7 +65,8 @@ async def main():
     await asyncio.gather(server.serve_forever(), *map(gossip, addresses))
 
 
-if os.path.exists("log"):
+is_restarted = os.path.exists("log")
+if is_restarted:
     with open("log") as old:
         for entry in old:
             items.update(json.loads(entry))
