@@ -1,0 +1,53 @@
+// Waits after the final reads until every replica has reached the position of the furthest one. The
+// manifest's [catch_up] says how to read a position. Clients that only reach the leader cannot see
+// a follower that stays behind forever.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "experiment/position_batches.hpp"
+#include "experiment/position_trail.hpp"
+#include "harness/plan/manifest.hpp"
+#include "harness/run/run_observer.hpp"
+
+namespace faultrig {
+
+class CatchUpWatch final : public RunObserver {
+ public:
+  // Does nothing if the manifest has no [catch_up], or reads it from logs that the run lacks.
+  CatchUpWatch(const TargetManifest& manifest, const RunPlan& plan, bool has_logs);
+  // Call this after every other observer that keeps the nodes running at the end.
+  void follow(RunParts& parts, RunCallbacks& callbacks) override;
+  void note_in(RunRecord& record) override;
+
+ private:
+  std::string setup_doubt(const RunRecord& record) const;
+  std::string doubt_about_numbers(const RunRecord& record) const;
+  std::string doubt_about_other_lines(const RunRecord& record) const;
+  void take(const TraceEvent& event, Time now);
+  bool has_caught_up(Cluster& cluster, Time now);
+  bool may_have_restarted(const NodeName& node, Time since) const;
+
+  std::string event_, field_;
+  std::vector<NodeName> replicas_;
+  std::map<NodeName, CatchUpRecord::Replica> positions_;
+  std::map<NodeName, PositionBatches> batches_;  // only where positions come from the logs
+  std::map<NodeName, PositionTrail> trails_;     // likewise
+  std::map<NodeName, std::int64_t> range_ends_;  // of the last line with a position
+  bool reads_logs_, has_user_setup_;
+  bool has_moved_ = false;     // some node has reported two positions
+  std::size_t falls_ = 0;      // of a node's position, without a restart
+  std::set<NodeName> fallen_;  // their position has fallen, with or without one
+  const FaultInjector* injector_ = nullptr;
+  std::map<NodeName, Time> first_advances_;
+  std::map<NodeName, std::int64_t> snapshots_;  // the latest index, since the node's last position
+  std::optional<CatchUpRecord> record_;
+};
+
+}  // namespace faultrig
