@@ -7,7 +7,7 @@
 #include <filesystem>
 
 #include "campaign/ending.hpp"
-#include "campaign/live_search.hpp"
+#include "campaign/search/live_search.hpp"
 #include "campaign/seeds.hpp"
 #include "checkers/history/shown_text.hpp"
 #include "cli/resolve/merge.hpp"

@@ -19,7 +19,6 @@
 #include "live/clients/node_lookup.hpp"
 #include "live/clients/outcomes.hpp"
 #include "live/clients/raw_requests.hpp"
-#include "live/clients/service_requests.hpp"
 
 namespace faultrig::live {
 namespace {

@@ -10,6 +10,7 @@
 #include "checkers/strings.hpp"
 #include "harness/archives.hpp"
 #include "harness/plan/manifest.hpp"
+#include "harness/plan/plan.hpp"
 #include "live/clients/client_settings.hpp"
 #include "live/http/message.hpp"
 
@@ -251,6 +252,11 @@ Value workload_answer(const std::string& workload, const std::string& type, cons
     body.emplace_back(type == "generate" ? "id" : type == "acquire" ? "token" : "value", value);
   }
   return {std::move(body)};
+}
+
+std::string service_of_template(const std::string& text) {
+  const std::size_t colon = text.find(": ");
+  return colon != text.npos && is_run_name(text.substr(0, colon)) ? text.substr(0, colon) : "";
 }
 
 }  // namespace faultrig::live

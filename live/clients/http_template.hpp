@@ -66,4 +66,7 @@ bool returns_value(const std::string& type);
 // The body of a successful answer. The balances of `bank` may be a list, in the order of accounts.
 Value workload_answer(const std::string& workload, const std::string& type, const Value& value);
 
+// The service that a template names before a colon, as in "db: SELECT 1"; empty if it names none.
+std::string service_of_template(const std::string& text);
+
 }  // namespace faultrig::live

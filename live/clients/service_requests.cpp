@@ -258,11 +258,6 @@ class RoutingClient final : public NodeClient {
 
 }  // namespace
 
-std::string service_of_template(const std::string& text) {
-  const std::size_t colon = text.find(": ");
-  return colon != text.npos && is_run_name(text.substr(0, colon)) ? text.substr(0, colon) : "";
-}
-
 ClientMaker raw_service_client(const Service& service, std::shared_ptr<ClientRun> run,
                                const SourcePlace& place) {
   const std::string name = protocol_of(service);

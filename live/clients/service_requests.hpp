@@ -8,15 +8,12 @@
 // that. All go to the service's first replica.
 #pragma once
 
-#include <string>
+#include <memory>
 
 #include "harness/plan/manifest.hpp"
 #include "live/clients/client_settings.hpp"
 
 namespace faultrig::live {
-
-// Empty unless the template begins with a name and a colon.
-std::string service_of_template(const std::string& text);
 
 // A client for raw requests (raw_requests.hpp) to the service. Throws UsageError at `place`.
 ClientMaker raw_service_client(const Service& service, std::shared_ptr<ClientRun> run,

@@ -24,7 +24,7 @@
 #include "harness/plan/manifest_services.hpp"
 #include "harness/run/setup_check.hpp"
 #include "live/clients/catalog.hpp"
-#include "live/clients/service_requests.hpp"
+#include "live/clients/http_template.hpp"
 #include "live/host/programs.hpp"
 #include "live/ssh/hosts.hpp"
 #include "nemesis/targets.hpp"

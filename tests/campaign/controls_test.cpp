@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "campaign/ending.hpp"
-#include "campaign/live_search.hpp"
+#include "campaign/search/live_search.hpp"
 #include "campaign/search/search.hpp"
 #include "campaign/seeds.hpp"
 #include "harness/plan/clock_speed.hpp"

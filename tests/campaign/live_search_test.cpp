@@ -1,4 +1,4 @@
-#include "campaign/live_search.hpp"
+#include "campaign/search/live_search.hpp"
 
 #include <gtest/gtest.h>
 

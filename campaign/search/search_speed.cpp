@@ -1,4 +1,4 @@
-#include "campaign/search_speed.hpp"
+#include "campaign/search/search_speed.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "campaign/search_logs.hpp"
+#include "campaign/search/search_logs.hpp"
 
 #include <algorithm>
 #include <utility>
