@@ -5,6 +5,7 @@ option(FAULTRIG_BATCHES "Compile several files of a folder at once" ON)
 # A subfolder is compiled with the folder above it, unless it is in tests or large enough to be named here.
 set(own_batches
     campaign/grade
+    campaign/search
     campaign/suite
     checkers/causal
     checkers/history
