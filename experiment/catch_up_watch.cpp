@@ -137,6 +137,11 @@ std::string CatchUpWatch::setup_doubt(const RunRecord& record) const {
   }
   if (std::string doubt = doubt_about_numbers(record); !doubt.empty()) return doubt;
   if (std::string doubt = doubt_about_other_lines(record); !doubt.empty()) return doubt;
+  if (do_followers_await_commit(record)) {
+    return "all followers stopped just behind the furthest node, so they may learn of a commit "
+           "only "
+           "with the next entry; if so, make [catch_up] read the last stored index";
+  }
   const Time first_fault = record.faults.empty() ? Time::max() : record.faults.front().started;
   const bool had_time = std::ranges::any_of(first_advances_, [&](const auto& advance) {
     return advance.second + min_time_to_follow <= first_fault;
@@ -151,6 +156,18 @@ std::string CatchUpWatch::setup_doubt(const RunRecord& record) const {
       "{} never left position 0, even without faults, so the setup may be wrong; check the "
       "addresses and ports by which the nodes find each other",
       listed(nodes));
+}
+
+// The last commit covers at most one entry of each client.
+bool CatchUpWatch::do_followers_await_commit(const RunRecord& record) const {
+  const std::vector<CatchUpRecord::Replica>& behind = record_->behind;
+  if (!record_->furthest || behind.size() < 2 || behind.size() + 1 != replicas_.size())
+    return false;
+  const std::int64_t goal = record_->furthest->position.value_or(0);
+  return std::ranges::all_of(behind, [&](const CatchUpRecord::Replica& replica) {
+    return replica.position > 0 && replica.position == behind.front().position &&
+           replica.position >= goal - record.plan.clients;
+  });
 }
 
 // A replica that is stuck has stopped before the others, or at one of their positions.

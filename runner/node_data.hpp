@@ -6,9 +6,9 @@
 
 namespace faultrig {
 
-// With `keep_data = false`, this moves the files that `logs.keep` names to nodes/NAME/logs, and then
-// removes nodes/NAME/data and the node's changes to /etc and /var. In files that are kept, runs of
-// zeros become holes, because databases reserve hundreds of megabytes. Errors are ignored.
+// With `keep_data = false`, this moves the files that `logs.keep` names to nodes/NAME/logs, and
+// then removes nodes/NAME/data and the node's changes to /etc and /var. In files that are kept,
+// runs of zeros become holes, because databases reserve hundreds of megabytes. Errors are ignored.
 void tidy_node_data(const RunFolder& folder, const TargetManifest& manifest);
 
 }  // namespace faultrig

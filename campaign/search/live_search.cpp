@@ -403,7 +403,7 @@ void LiveSearch::add_not_exercised(LiveSearchReport& report) const {
   for (const FaultGroup& group : variation_.groups()) {
     for (const std::string& kind : group.kinds) {
       if (faults_.contains(kind)) continue;
-      report.not_exercised["never injected; a longer --budget may reach them"].push_back(kind);
+      report.not_exercised["not injected in a complete run; try a longer --budget"].push_back(kind);
     }
   }
   for (const auto& [kind, count] : faults_) {

@@ -33,6 +33,11 @@ if mode == "constant":
 if mode == "sparse":
     for index in range(0, 74, 1 if node == "n1" else 10):
         print("applied index", index, flush=True)
+if mode in ("followers-trail", "one-trails"):
+    trails = node == "n3" or (node == "n2" and mode == "followers-trail")
+    for index in range(1, 9 if trails else 10):
+        print("applied index", index, flush=True)
+        time.sleep(0.15)
 if mode == "snapshot":
     by_snapshot = "applied index 4\ninstalled snapshot: index=9"
     print(by_snapshot if node == "n3" else "applied index 9", flush=True)

@@ -1,0 +1,1 @@
+../replicated-store/web.py
