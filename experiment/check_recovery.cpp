@@ -61,6 +61,30 @@ bool may_be_too_slow(std::span<const Operation> before, std::span<const Operatio
                              [&](const std::string& node) { return !other_nodes.contains(node); });
 }
 
+// A dequeue may block while the queue is empty, or say so with an error. Its failures then prove
+// nothing, unless an item must have been waiting or an earlier dequeue has reported an empty queue.
+bool may_await_items(std::span<const Operation> before, std::span<const Operation> unserved) {
+  const auto may_mean_empty = [](const Operation& operation) {
+    const std::string error = operation.error.value_or("");
+    return operation.f == "dequeue" &&
+           (transport_failure_of(error) == TransportFailure::timed_out ||
+            error_word(error) == cut_off_word || http_status_in(error) / 100 == 4);
+  };
+  if (unserved.empty() || !std::ranges::all_of(unserved, may_mean_empty)) return false;
+  std::set<Value> waiting;
+  for (const Operation& one : before) {
+    if (one.f == "enqueue" && one.outcome == Outcome::ok) waiting.insert(one.input);
+  }
+  std::size_t unknown_dequeues = 0;
+  for (const Operation& one : before) {
+    if (one.f != "dequeue") continue;
+    if (one.outcome == Outcome::ok && one.output.is_nil()) return false;
+    if (one.outcome == Outcome::ok) waiting.erase(one.output);
+    if (one.outcome == Outcome::info) ++unknown_dequeues;
+  }
+  return waiting.size() <= unknown_dequeues;
+}
+
 // Turns a violation into UNKNOWN, and adds why.
 void excuse(Verdict& verdict, WhyUnknown why, const std::string& because) {
   if (verdict.validity != Validity::invalid) return;
@@ -194,7 +218,7 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
     verdict.reasons.push_back(
         fmt::format("{} was running, but still refused connections {}", node, waited));
   }
-  bool is_slow = false;
+  bool is_slow = false, may_be_empty = false;
   if (recovery.unserved_since) {
     const auto first = std::ranges::find_if(operations, [&](const Operation& operation) {
       return operation.invoke_time >= *recovery.unserved_since;
@@ -205,6 +229,8 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
     const bool has_updates = last_ok.base() != first;
     const std::span<const Operation> unserved(last_ok.base(), operations.end());
     is_slow = may_be_too_slow({operations.begin(), first}, unserved, record.plan.timeout);
+    may_be_empty = record.plan.has_own_manifest() &&
+                   may_await_items({operations.begin(), last_ok.base()}, unserved);
     verdict.reasons.push_back(fmt::format("the cluster served no {} in the {}",
                                           has_updates ? "final read" : "request", waited));
     verdict.reasons.push_back(
@@ -234,7 +260,7 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
     const bool serves_updates = std::ranges::count(refused, Outcome::ok, &Operation::outcome) > 0;
     std::erase_if(refused, [&](const Operation& one) { return serves_updates && one.f != "read"; });
     verdict.reasons.push_back(fmt::format(
-        "{} had served before the faults, like every node, but served none of {} in the {}: {}",
+        "{} had served before the faults, like every node with clients, but served none of {} in the {}: {}",
         node, counted(refused.size(), serves_updates ? "read" : "request"), waited,
         fmt::join(frequent_errors(refused), "; ")));
   }
@@ -289,6 +315,10 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
   }
   const bool is_only_unserved = recovery.failed_starts.empty() && recovery.not_listening.empty();
   if (is_only_unserved) blame_setup(verdict, recovery.setup_doubt);
+  if (is_only_unserved && may_be_empty && recovery.without_updates.empty()) {
+    blame_setup(verdict,
+                "the queue may simply be empty; a dequeue must then return null, within --timeout");
+  }
   const auto is_unserved_update = [](const Operation& operation) {
     return operation.f != "read" && operation.outcome != Outcome::ok &&
            http_status_in(operation.error.value_or("")) != 0;

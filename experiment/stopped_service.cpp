@@ -12,6 +12,7 @@
 #include "experiment/suspicion.hpp"
 #include "harness/client.hpp"
 #include "harness/run/service.hpp"
+#include "harness/run/update_recovery.hpp"
 #include "reports/words.hpp"
 
 namespace faultrig {
@@ -60,6 +61,52 @@ void doubt_stopped_updates(std::span<const Operation> operations, const RunRecor
           "updates stopped at {} without any fault: the {} after that failed, the last with {}",
           seconds(last_success->invoke_time), failures,
           printable(error_for_users(last_failure->error.value_or("")))));
+}
+
+void doubt_lasting_errors(std::span<const Operation> operations, const RunRecord& record,
+                          Verdict& verdict) {
+  if (!is_users_random_load(record) || record.faults.empty() || !record.connected ||
+      !record.recovery) {
+    return;
+  }
+  struct Node {
+    bool has_served = false, erred_before_faults = false;
+    std::optional<Time> first_success;  // after healing; the rest is counted from then on
+    std::size_t updates = 0, errors = 0;
+    int streak = 0, longest_streak = 0;  // of updates without an error
+    const Operation* last_error = nullptr;
+  };
+  std::map<std::string, Node> nodes;
+  for (const Operation& update : operations) {
+    if (!role_of(update.f).changes || !update.complete_time) continue;
+    Node& node = nodes[update.node];
+    const bool is_error = http_status_in(update.error.value_or("")) / 100 == 5;
+    if (update.complete_time < record.faults.front().started) {
+      node.erred_before_faults = node.erred_before_faults || (is_error && node.has_served);
+      node.has_served = node.has_served || update.outcome == Outcome::ok;
+    }
+    if (update.invoke_time < *record.connected) continue;
+    if (!node.first_success && update.outcome == Outcome::ok) node.first_success = update.invoke_time;
+    if (!node.first_success) continue;
+    ++node.updates;
+    node.streak = is_error ? 0 : node.streak + 1;
+    node.longest_streak = std::max(node.longest_streak, node.streak);
+    if (!is_error) continue;
+    ++node.errors;
+    node.last_error = &update;
+  }
+  for (const auto& [name, node] : nodes) {
+    if (!node.has_served || node.erred_before_faults || node.errors < min_failed_updates ||
+        node.longest_streak >= min_steady_updates) {
+      continue;
+    }
+    return add_doubt(
+        verdict, {UnknownCause::undecided, possible_anomaly},
+        fmt::format("{} of {} updates on {} still failed after healing, although none had before "
+                    "the faults; the last ended with {}",
+                    node.errors, node.updates, name,
+                    printable(error_for_users(node.last_error->error.value_or("")))));
+  }
 }
 
 void doubt_declined_cas(std::span<const Operation> operations, const RunRecord& record,

@@ -15,6 +15,11 @@ namespace faultrig {
 void doubt_stopped_updates(std::span<const Operation> operations, const RunRecord& record,
                            Verdict& verdict);
 
+// Adds a doubt if a node serves some updates after healing, but keeps returning server errors that it
+// did not return before the faults.
+void doubt_lasting_errors(std::span<const Operation> operations, const RunRecord& record,
+                          Verdict& verdict);
+
 // Adds a doubt if a lock was refused until the end, although each client had released it.
 void doubt_stuck_locks(std::span<const Operation> operations, const RunRecord& record,
                        Verdict& verdict);

@@ -23,9 +23,10 @@ LinkRule cut_rule() {
 }  // namespace
 
 std::string StruckLinks::kind_that_bites(const FaultOrder& order) const {
-  const bool may_choose = order.keeps_majority && !traits_of(cluster_.backend()).is_simulated &&
-                          cluster_.cannot(Capability::client_links).empty();
-  return may_choose && was_in_vain_ ? std::string(of_clients) : order.kind;
+  const bool may_choose =
+      order.keeps_majority && !traits_of(cluster_.backend()).is_simulated &&
+      (fallback_kind_ != of_clients || cluster_.cannot(Capability::client_links).empty());
+  return may_choose && !fallback_kind_.empty() ? std::string(fallback_kind_) : order.kind;
 }
 
 FaultOrder StruckLinks::aim(const FaultDescription& fault, const FaultOrder& order,
@@ -60,7 +61,7 @@ FaultOrder StruckLinks::aim_partition(const FaultOrder& order, FaultRecord& reco
     record.targets = std::move(partition.targets);
     record.detail = std::move(partition.detail);
     if (!side.note.empty()) record.detail += "; " + side.note;
-    if (record.kind != order.kind) record.detail += "; the nodes did not miss each other before";
+    if (record.kind != order.kind) record.detail += "; the previous partition dropped no packet";
     exact.note = record.kind + ": " + record.detail;
   }
   exact.targets = record.targets;
@@ -125,7 +126,11 @@ void StruckLinks::prove(FaultRecord& record, Time time) {
   }
   record.took_effect = total > 0;
   if (record.family == to_string(FaultFamily::partition)) {
-    was_in_vain_ = total == 0 && record.kind != of_clients;
+    // These two leave every node a link, which is all that a follower needs for its leader.
+    const bool is_partial =
+        record.kind == "partition-bridge" || record.kind == "partition-majorities-ring";
+    fallback_kind_ = is_partial ? "partition-one" : of_clients;
+    if (total > 0 || record.kind == of_clients) fallback_kind_ = {};
   }
   if (total == 0) {
     record.evidence.push_back(

@@ -50,7 +50,7 @@ class StruckLinks final : public Subject {
   Cluster& cluster_;
   Aim& aim_;
   ServiceLinks service_links_;
-  bool was_in_vain_ = false;             // the last partition between nodes
+  std::string_view fallback_kind_;       // set if the last partition between nodes dropped nothing
   std::map<int, Injection> injections_;  // by the record's id
   // Rules ordered and not cleared since; empty where an order was refused, so anything may hold.
   std::map<Link, std::optional<LinkRule>> active_;

@@ -526,7 +526,17 @@ class RunInProgress {
     }
     if (is_asking) record_.recovery->without_updates = unserved();
     awaited_for_updates_.clear();
+    if (is_asking && !is_replicated && now() < deadline) await_steady_updates(deadline);
     if (!is_replicated) served_after_healing_ = false;  // reads have to show that they work too
+  }
+
+  // The check of activity reads from the history whether the errors have ended.
+  void await_steady_updates(Time deadline) {
+    if (updates_.unsteady().empty()) return;
+    interpreter_->ask_in_turn(updates_.unsteady());
+    drive(time_limit(between_looks, parts_.resumed_load, deadline - now(),
+                     [this] { return !updates_.unsteady().empty(); }));
+    interpreter_->ask_in_turn({});
   }
 
   // These come last, because an update may repair a replica that has stayed behind.

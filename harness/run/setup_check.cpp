@@ -135,7 +135,7 @@ std::string advice_on_error(const std::string& error, const std::string& operati
   }
   if (is_http && error_word(error) == "malformed reply") {
     return "Set `client.answer` to the part of the response that the workload expects, such as "
-           "\"orders.*.id\" for a list.";
+           "\"orders.*.number\" for a list whose rows have {element} in that field.";
   }
   if (says("redirected to")) {
     return "If this redirect means success, as after a form, list its status in `client.done`. If "

@@ -44,6 +44,14 @@ void UpdateRecovery::see(const Event& event, Period period, const ClientCodec& c
     return;
   }
   if (updating_.erase(event.process) == 0) return;
+  const bool is_server_error = http_status_in(event.error.value_or("")) / 100 == 5;
+  if (is_server_error && period == Period::before_faults && ever_served_.contains(event.node)) {
+    erred_before_faults_.insert(event.node);
+  } else if (is_server_error && period == Period::after_healing && !is_out_of_capacity(event)) {
+    updates_since_error_[event.node] = 0;
+  } else if (updates_since_error_.contains(event.node)) {
+    ++updates_since_error_[event.node];
+  }
   const bool is_declined_write =
       event.f == "write" && event.type != EventType::ok && shows_service(event);
   if (period == Period::before_faults && is_declined_write) declines_writes_ = true;
@@ -68,6 +76,17 @@ void UpdateRecovery::see(const Event& event, Period period, const ClientCodec& c
     served_before_faults_.erase(event.node);  // it may have served only while it was the leader
     refused_before_faults_.insert(event.node);
   }
+}
+
+std::vector<NodeName> UpdateRecovery::unsteady() const {
+  std::vector<NodeName> nodes;
+  for (const auto& [node, updates] : updates_since_error_) {
+    if (updates < min_steady_updates && served_after_healing_.contains(node) &&
+        !erred_before_faults_.contains(node)) {
+      nodes.push_back(node);
+    }
+  }
+  return nodes;
 }
 
 bool UpdateRecovery::have_all_served() const {

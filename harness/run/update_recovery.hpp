@@ -4,6 +4,7 @@
 // Cost: a set lookup for each completed update.
 #pragma once
 
+#include <map>
 #include <set>
 #include <string>
 #include <string_view>
@@ -18,6 +19,9 @@ namespace faultrig {
 // Whether updates of this kind depend on no earlier state, so that some of them must succeed.
 bool inserts_new_item(std::string_view f);
 
+// After a server error, a node must respond to this many updates in a row without another one.
+inline constexpr int min_steady_updates = 5;
+
 class UpdateRecovery {
  public:
   enum class Period { before_faults, under_faults, after_healing };
@@ -30,6 +34,9 @@ class UpdateRecovery {
   // standby is not among them. Last, those that serve one kind of update must serve all that
   // worked.
   std::vector<NodeName> awaited() const;
+  // The nodes that have served an update since healing, but keep returning server errors too, as
+  // when a pool has kept some dead connections. One that did so before the faults is left out.
+  std::vector<NodeName> unsteady() const;
   // Whether several nodes were serving updates when the faults began, and none was refusing them. A
   // node whose clients only read has done neither.
   bool have_all_served() const;
@@ -41,7 +48,8 @@ class UpdateRecovery {
   bool declines_writes_ = false;         // even before the first fault
   std::set<std::string> awaited_kinds_;  // these succeeded before the first fault
   std::set<NodeName> ever_served_, served_before_faults_, served_after_healing_;
-  std::set<NodeName> refused_before_faults_;
+  std::set<NodeName> refused_before_faults_, erred_before_faults_;
+  std::map<NodeName, int> updates_since_error_;  // for nodes with a server error since healing
 };
 
 }  // namespace faultrig

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "harness/faults/fault_catalog.hpp"
+#include "reports/story/application_story.hpp"
 #include "reports/words.hpp"
 
 namespace faultrig {
@@ -199,6 +200,7 @@ ActiveFaults active_faults(const RunRecord& record, std::span<const Operation> c
 
 ActiveFaults faults_before(const RunRecord& record, Time time, const NodeName& node,
                            std::optional<Time> last_good) {
+  const bool has_services = is_application(record);
   std::vector<Suspect> suspects;
   for (const FaultRecord& fault : record.faults) {
     if (!fault.took_effect || fault.started > time) continue;
@@ -206,6 +208,10 @@ ActiveFaults faults_before(const RunRecord& record, Time time, const NodeName& n
     suspicion.is_on_cited_node = affects(fault, node);
     suspicion.may_lose_data = suspicion.is_on_cited_node && may_lose_data(fault);
     suspicion.is_first_loss = suspicion.may_lose_data && last_good && fault.started >= *last_good;
+    // An application's service also suffers from the faults of those that it depends on.
+    if (has_services && last_good && fault.ended.value_or(Time::max()) >= *last_good) {
+      suspicion.is_first_loss = true;
+    }
     if (suspicion.is_first_loss) last_good.reset();
     suspicion.tie_breaker = fault.started;
     suspects.push_back({&fault, suspicion});

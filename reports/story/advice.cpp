@@ -188,7 +188,10 @@ std::string pitfall_in_run(const std::string& pitfall, const RunRecord& record, 
   }
   if (record.nodes.size() == 1 && pitfall == pitfall_of(Shape::held_by_two)) {
     if (had("power")) return "A power failure loses locks that were granted before an fsync.";
-    if (had("kill")) return "A restart loses locks that are kept only in memory.";
+    if (had("kill")) {
+      return "A restart loses locks that are kept only in memory. If a lock has a lease, that may "
+             "have expired instead.";
+    }
     return had("pause") || had("clock") ? "A lease may have expired while it was held." : "";
   }
   const bool is_about_replicas = pitfall == lost_words ||

@@ -1,14 +1,18 @@
 #include "reports/story/manifest_hints.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <map>
 #include <optional>
 #include <set>
 #include <span>
 #include <utility>
+#include <vector>
 
 #include "checkers/built_in_checks.hpp"
 #include "harness/run/service.hpp"
+#include "reports/words.hpp"
 
 namespace faultrig {
 namespace {
@@ -98,6 +102,25 @@ bool reads_show_no_write(std::span<const Operation> operations) {
     reads += first_write && read.invoke_time > *first_write ? 1 : 0;
   }
   return reads >= min_reads;
+}
+
+// The nodes on which every update had an unknown outcome before the first fault, and many were sent.
+std::vector<std::string> nodes_that_only_fail(const Report& report) {
+  const std::vector<FaultRecord>& faults = report.record->faults;
+  std::map<std::string, int> failures;
+  std::set<std::string> working;
+  for (const Operation& update : report.operations) {
+    if (update.f == "read" || (!faults.empty() && ended_at(update) >= faults.front().started)) {
+      continue;
+    }
+    if (update.outcome == Outcome::info) ++failures[update.node];
+    if (update.outcome == Outcome::ok) working.insert(update.node);
+  }
+  std::vector<std::string> nodes;
+  for (const auto& [node, count] : failures) {
+    if (count >= min_reads && !working.empty() && !working.contains(node)) nodes.push_back(node);
+  }
+  return nodes;
 }
 
 bool repeats_one_item(std::span<const Operation> operations) {
@@ -202,6 +225,13 @@ std::string possible_template_mistake(const Report& report, const Verdict& verdi
     return "No node ever returned what was written through another one. If they are separate "
            "stores, set `nodes = 1` or give them one database; otherwise check how they find each "
            "other.";
+  }
+  if (const std::vector<std::string> nodes = nodes_that_only_fail(report);
+      is_about_reads && !nodes.empty()) {
+    return fmt::format(
+        "Every update on {} failed even without faults. Unless only a leader accepts them, check "
+        "the addresses and ports by which the nodes find each other.",
+        listed(nodes));
   }
   if (verdict.checker == "linearizable" && accepts_every_cas(report.operations)) {
     return "No compare-and-set was ever declined. Either the system ignores the condition, or it "

@@ -35,6 +35,19 @@ TEST(Injector, ACutThatNobodyRanIntoDidNotBite) {
   EXPECT_EQ(to_text(scene.record().evidence.front()), "no packet was dropped on 12 links");
 }
 
+TEST(Injector, a_bridge_that_drops_nothing_is_followed_by_an_isolated_node) {
+  Scene scene;
+  for (int i = 0; i < 3; ++i) {
+    FaultOrder order{"a", "partition-bridge", {}, {}, {}, {}};
+    order.keeps_majority = true;
+    scene.apply("start-partition", to_value(order));
+    scene.stop();
+  }
+  EXPECT_EQ(scene.record(0).kind, "partition-bridge");
+  EXPECT_EQ(scene.record(1).kind, "partition-one");
+  EXPECT_EQ(scene.record(2).kind, "partition-clients");
+}
+
 TEST(Injector, WhereNodesDidNotMissEachOtherChanceCutsClientsOff) {
   Scene scene;
   const auto strike = [&](bool is_left_to_chance) {

@@ -14,6 +14,9 @@ orders = {int(order) for order in journal}
 def route(method, _, order):
     if method == "GET":
         return 200, sorted(orders.copy())
+    if status == 500 and order % 8 == 0:  # one connection of its pool still works
+        orders.add(order)
+        return 200, True
     if status != 200 or len(orders) >= limit:
         return status if status != 200 else 409, "no"
     print(order, file=journal)

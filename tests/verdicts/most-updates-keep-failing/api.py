@@ -1,0 +1,1 @@
+../adds-stay-declined/api.py
