@@ -12,7 +12,7 @@ namespace faultrig {
 
 // Points into the value it was read from.
 struct AccessText {
-  // `unmatched`: a version that a predicate was seen not to match (predicate_reads.hpp).
+  // `unmatched`: a row that a query did not return (predicate_reads.hpp).
   enum class Kind { read, write, append, unmatched };
 
   Kind kind = Kind::read;

@@ -8,16 +8,18 @@
 #include <utility>
 #include <vector>
 
+#include "checkers/transactions/absent_rows.hpp"
 #include "checkers/transactions/known_writers.hpp"
 #include "checkers/transactions/order_search.hpp"
 
 namespace faultrig {
 
-// Decides an isolation level for registers whose reads have several possible writers.
+// Decides an isolation level for registers whose reads have several possible writers, because a
+// value is repeated or a row is absent.
 //
 // The level holds if it holds for some choice of writers. Leaving a read open only removes
 // dependencies, so a partial choice that breaks the level rules out all its completions. The search
-// first guesses the nearest writer of each read. If that fails, bisection finds the first read at
+// first guesses the likeliest writer of each read. If that fails, bisection finds the first read at
 // which it fails, and that read tries its next writer. When a read has none left, bisection finds
 // the earlier choice that is to blame (backjumping).
 // Cost: a check of the history for each attempt; exponential at worst, so the budget limits it.
@@ -33,6 +35,24 @@ namespace {
 constexpr std::uint64_t steps_per_access = 10, steps_per_attempt = 20'000;
 // Choices for which the checker cannot decide the level, after which it is unlikely to.
 constexpr int max_undecided = 16;
+
+// The searches that only complete the list of levels, once the verdict is known.
+constexpr std::uint64_t max_steps_after_verdict = 10'000'000;
+
+bool has_absent_rows(const TransactionHistory& history) {
+  return std::ranges::any_of(history.open_reads, &TransactionHistory::OpenRead::is_absence);
+}
+
+// Empty if no row is absent.
+std::vector<std::uint32_t> guess_within(const TransactionHistory& history, IsolationLevel level,
+                                        CheckBudget& budget) {
+  if (!has_absent_rows(history)) return {};
+  std::uint64_t share = budget.steps / 2;
+  budget.steps -= share;
+  std::vector<std::uint32_t> guesses = guess_absent_versions(history, level, share);
+  budget.steps += share;
+  return guesses;
+}
 
 class WriterSearch {
  public:
@@ -109,13 +129,17 @@ class WriterSearch {
 
   bool rank_writers() {
     const std::vector<std::int64_t> positions = estimate_positions();
-    for (const auto& [reader, access, group] : open_.open_reads) {
+    const std::vector<std::uint32_t> guesses = guess_within(open_, level_, budget_);
+    for (const auto& [reader, access, group, is_absence] : open_.open_reads) {
       if (!spend(open_.equal_versions[group].size() * steps_per_access)) return false;
       reads_.push_back({reader, access, open_.equal_versions[group]});
       Read& read = reads_.back();
       std::ranges::stable_sort(read.versions, {}, [&](std::uint32_t version) {
         return unlikeliness(read, version, positions);
       });
+      if (!is_absence) continue;
+      const auto guess = std::ranges::find(read.versions, guesses[reads_.size() - 1]);
+      if (guess != read.versions.end()) std::rotate(read.versions.begin(), guess, guess + 1);
     }
     std::ranges::stable_sort(reads_, {}, [&](const Read& read) { return positions[read.reader]; });
     return true;
@@ -138,10 +162,7 @@ class WriterSearch {
   }
 
   void choose(const Read& read, std::uint32_t version) {
-    trial_.accesses[read.access].version = version;
-    if (version == TransactionHistory::initial) return;
-    const std::uint32_t writer = trial_.versions[version].writer;
-    if (!trial_.has_failed(writer)) trial_.is_committed[writer] = true;
+    choose_version(trial_, read.access, version);
   }
 
   // Checks the first `count` choices, and that of `extra` with this version.
@@ -214,6 +235,47 @@ void note_search(IsolationAnswer& answer, IsolationLevel level, Validity validit
   answer.without_order.push_back(level);
 }
 
+// Nullptr unless every open read is of an absent row and has a guess.
+std::shared_ptr<GuessedReads> check_guess(const TransactionHistory& history, CheckBudget budget,
+                                          const Assumptions& assumptions,
+                                          std::optional<IsolationLevel> asked) {
+  if (!history.complaints.empty()) return nullptr;
+  const std::vector<std::uint32_t> guesses =
+      guess_within(history, asked.value_or(IsolationLevel::strict_serializable), budget);
+  if (guesses.empty() || std::ranges::count(guesses, TransactionHistory::none) > 0) return nullptr;
+  auto guessed = std::make_shared<GuessedReads>();
+  guessed->history = history;
+  guessed->history.open_reads.clear();
+  for (std::size_t i = 0; i < guesses.size(); ++i) {
+    choose_version(guessed->history, history.open_reads[i].access, guesses[i]);
+  }
+  guessed->answer = check_known_reads(guessed->history, budget, assumptions, asked);
+  return guessed;
+}
+
+// A guess proves the levels that it keeps, and refutes none.
+void keep_levels_of(const IsolationAnswer& guessed, IsolationAnswer& answer) {
+  for (const IsolationLevel level : isolation_levels()) {
+    if (guessed[level] == Validity::valid && answer[level] == Validity::unknown) {
+      validity_at(answer, level) = Validity::valid;
+    }
+  }
+}
+
+std::string why_search_ended(const TransactionHistory& history) {
+  if (has_absent_rows(history)) {
+    return fmt::format(
+        "{} reads may have seen one of several versions, such as a row before its insert or after "
+        "its delete, and the search among these was not conclusive; try a shorter run, or raise "
+        "--check-limit",
+        history.open_reads.size());
+  }
+  return fmt::format(
+      "{} reads returned a value that was written more than once, and the search for their "
+      "writers was not conclusive; write distinct values to each key, or raise --check-limit",
+      history.open_reads.size());
+}
+
 // What is broken without the open reads stays broken. What holds without them needs a search: first
 // for the level that was asked for, and if that is broken, for the weakest one that is.
 void close_open_reads(const TransactionHistory& history, CheckBudget budget,
@@ -221,6 +283,7 @@ void close_open_reads(const TransactionHistory& history, CheckBudget budget,
                       IsolationAnswer& answer) {
   std::ranges::replace(answer.of_level, Validity::valid, Validity::unknown);
   if (!history.complaints.empty()) return;
+  if (answer.guessed) keep_levels_of(answer.guessed->answer, answer);
   const auto search = [&](IsolationLevel level, std::uint64_t steps) {
     if (answer[level] != Validity::unknown) return;
     if (limits_of(level).has_real_time && !history.has_real_time) return;
@@ -230,6 +293,7 @@ void close_open_reads(const TransactionHistory& history, CheckBudget budget,
   };
   if (asked) search(*asked, budget.steps);
   if (!asked || answer[*asked] == Validity::invalid) {
+    if (asked && answer.guessed) budget.steps = std::min(budget.steps, max_steps_after_verdict);
     const auto& levels = isolation_levels();
     std::for_each(levels.rbegin(), levels.rend(),
                   [&](IsolationLevel level) { search(level, budget.steps / 4); });
@@ -237,10 +301,7 @@ void close_open_reads(const TransactionHistory& history, CheckBudget budget,
   if (asked && limits_of(*asked).has_real_time && !history.has_real_time) {
     answer.why_unknown = no_real_time;
   } else if (std::ranges::count(answer.of_level, Validity::unknown) > 0) {
-    answer.why_unknown = fmt::format(
-        "{} reads returned a value that was written more than once, and the search for their "
-        "writers was not conclusive; write distinct values to each key, or raise --check-limit",
-        history.open_reads.size());
+    answer.why_unknown = why_search_ended(history);
   }
 }
 
@@ -277,8 +338,19 @@ Validity search_writers(const TransactionHistory& history, IsolationLevel level,
 IsolationAnswer check_isolation(const TransactionHistory& history, const CheckBudget& budget,
                                 const Assumptions& assumptions,
                                 std::optional<IsolationLevel> asked) {
-  IsolationAnswer answer = check_known_reads(history, budget, assumptions, asked);
-  if (!history.open_reads.empty()) close_open_reads(history, budget, assumptions, asked, answer);
+  std::shared_ptr<const GuessedReads> guessed = check_guess(history, budget, assumptions, asked);
+  IsolationAnswer answer;
+  if (guessed &&
+      guessed->answer[asked.value_or(IsolationLevel::strict_serializable)] == Validity::valid) {
+    answer.of_level.assign(isolation_levels().size(), Validity::unknown);
+    answer.transactions = guessed->answer.transactions;
+    answer.edges = guessed->answer.edges;
+    keep_levels_of(guessed->answer, answer);
+  } else {
+    answer = check_known_reads(history, budget, assumptions, asked);
+    answer.guessed = std::move(guessed);
+    if (!history.open_reads.empty()) close_open_reads(history, budget, assumptions, asked, answer);
+  }
   if (!history.has_real_time) leave_real_time_open(answer);
   return answer;
 }

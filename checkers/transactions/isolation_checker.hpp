@@ -5,11 +5,12 @@
 // for (order_search.hpp) and then checked like any other. Where that search ends
 // without an order, the level is broken; a cycle shows it where the order of versions that is
 // certain at this level closes one.
-// Reads of repeated values are left out at first, and then searched (isolation_checker.cpp).
+// Reads that may have seen one of several versions are guessed or searched (isolation_checker.cpp).
 // Cost: linear when there is no cycle; else what the search for the shortest cycles takes.
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -22,6 +23,8 @@
 #include "checkers/verdict.hpp"
 
 namespace faultrig {
+
+struct GuessedReads;
 
 struct IsolationAnswer {
   struct Found {
@@ -42,6 +45,8 @@ struct IsolationAnswer {
   std::string why_unknown;       // of levels that are neither broken nor shown to hold
   std::size_t transactions = 0;  // that took effect
   std::size_t edges = 0;
+  // Illustrates a level of `without_order` that no choice of versions for the absent rows keeps.
+  std::shared_ptr<const GuessedReads> guessed;
 
   Validity operator[](IsolationLevel level) const {
     return of_level[static_cast<std::size_t>(level)];
@@ -49,6 +54,12 @@ struct IsolationAnswer {
   // Broken levels that contain no other broken one; levels that hold and are in no other that does.
   std::vector<IsolationLevel> weakest_broken() const;
   std::vector<IsolationLevel> strongest_kept() const;
+};
+
+// A history with the likeliest version for each absent row (absent_rows.hpp), and its answer.
+struct GuessedReads {
+  TransactionHistory history;
+  IsolationAnswer answer;
 };
 
 // `asked`: where this level holds, levels that do not follow from it may stay unknown.

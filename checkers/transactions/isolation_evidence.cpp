@@ -410,10 +410,17 @@ NotIsolated isolation_evidence(const TransactionHistory& history, const Isolatio
         (!found.is_of_level && forbids(limits_of(level), found.cycle, only_reads));
     if (is_forbidden) evidence.anomalies.push_back(writer.anomaly_of(found));
   }
+  bool is_illustrated = false;
+  if (answer.guessed && evidence.anomalies.empty() && answer[level] == Validity::invalid) {
+    evidence.anomalies =
+        isolation_evidence(answer.guessed->history, answer.guessed->answer, level).anomalies;
+    std::erase_if(evidence.anomalies, [](const auto& one) { return one.operations.empty(); });
+    is_illustrated = !evidence.anomalies.empty();
+  }
   for (const IsolationLevel broken : answer.without_order) {
     if (!implies(level, broken)) continue;
     NotIsolated::Anomaly anomaly;
-    anomaly.name = "no-order";
+    anomaly.name = is_illustrated ? "no-version" : "no-order";
     anomaly.forbidden = to_string(broken);
     evidence.anomalies.push_back(std::move(anomaly));
   }

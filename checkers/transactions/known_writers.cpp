@@ -71,6 +71,7 @@ class IsolationChecker {
     answer_.edges = graph.edges();
     const Tangle certain = tangle_of(graph);
     find_between(history_, certain.transaction_of, answer_.plain);
+    break_by_views_of_queries(certain);
     if (asked && holds_alone(*asked, certain)) {
       answer_.of_level[number_of(*asked)] = Validity::valid;
       keep_what_is_contained();
@@ -98,6 +99,11 @@ class IsolationChecker {
     if (is_plainly_broken(answer_.plain, level) || has_cycle(certain, limits)) {
       return Validity::invalid;
     }
+    if (level == IsolationLevel::repeatable_read) {
+      only_reads_ = transactions_that_only_read(history_);
+      break_by_views_of_queries(certain);
+      if (answer_[level] == Validity::invalid) return Validity::invalid;
+    }
     const OrderAnswer found = find_order(history_, assumed_.pairs, limits, max_bytes_, steps_);
     if (found.kind == OrderAnswer::Kind::impossible) return Validity::invalid;
     const bool holds =
@@ -108,6 +114,19 @@ class IsolationChecker {
   std::uint64_t steps_left() const { return steps_; }
 
  private:
+  bool has_queries() const { return !is_list_ && !history_.plain_operations.empty(); }
+
+  // Repeatable read implies the views, but its own search ignores the rows that a query missed.
+  void break_by_views_of_queries(const Tangle& certain) {
+    if (!has_queries()) return;
+    for (const IsolationLevel level :
+         {IsolationLevel::monotonic_atomic_view, IsolationLevel::read_atomic}) {
+      if (answer_[level] == Validity::invalid || is_plainly_broken(answer_.plain, level)) return;
+      if (has_cycle(certain, limits_of(level))) return;
+      break_by_view(level);
+    }
+  }
+
   // The levels that allow dirty reads are checked by these alone.
   void look_for_dirty_writes(const Tangle& certain) {
     bool is_weaker_broken = false;
@@ -181,13 +200,14 @@ class IsolationChecker {
   bool holds_alone(IsolationLevel level, const Tangle& certain) {
     const CycleLimits limits = limits_of(level);
     if (!history_.complaints.empty() || is_plainly_broken(answer_.plain, level)) return false;
+    if (answer_[level] == Validity::invalid) return false;
     if (!EventGraph::decides(limits.rule) || has_cycle(certain, limits)) return false;
     if (is_certain(certain)) return true;
     // More is known at a stronger level, so that an order is found sooner.
     for (const IsolationLevel stronger : levels_of_orders) {
       const CycleLimits stricter = limits_of(stronger);
       if (!implies(stronger, level) || is_plainly_broken(answer_.plain, stronger)) continue;
-      if (has_cycle(certain, stricter)) continue;
+      if (answer_[stronger] == Validity::invalid || has_cycle(certain, stricter)) continue;
       const OrderAnswer found = find_order(history_, assumed_.pairs, stricter, max_bytes_, steps_);
       if (found.kind == OrderAnswer::Kind::found) {
         return !has_cycle(tangle_with(found.order), limits);
@@ -343,7 +363,12 @@ class IsolationChecker {
     const InferredOrder order =
         infer_causes(history_, max_bytes_, steps_, limits_of(level).has_sessions);
     if (order.kind == InferredOrder::Kind::too_much) return false;
-    break_by_pairs(level, with_assumed(order.pairs), "");
+    if (break_by_pairs(level, with_assumed(order.pairs), "")) return true;
+    // Two queries of a transaction read different versions of a key, and no order is known of them.
+    if (has_queries() && transaction_effects(history_, nullptr).is_contradictory) {
+      break_level(level);
+      answer_.without_order.push_back(level);
+    }
     return true;
   }
 

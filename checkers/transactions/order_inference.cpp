@@ -208,7 +208,8 @@ struct OuterRead {
   std::uint32_t key;
   std::uint32_t version;
   std::uint32_t writer;
-  std::uint32_t order;  // 0, 1, 2 ... in the transaction
+  std::uint32_t order;  // in the transaction; the same for all reads of one query
+  bool is_unmatched;
 };
 
 class ViewScan {
@@ -244,17 +245,19 @@ class ViewScan {
  private:
   void collect_reads(std::uint32_t transaction) {
     reads_.clear();
+    has_unmatched_ = false;
     std::uint32_t order = 0;
     for (const TransactionHistory::Access& access : history_.accesses_of(transaction)) {
-      ++order;
-      if (access.is_write || access.is_unmatched || access.version == TransactionHistory::none)
-        continue;
+      if (!access.continues_query) ++order;
+      if (access.is_write || access.version == TransactionHistory::none) continue;
+      has_unmatched_ = has_unmatched_ || access.is_unmatched;
       const bool is_initial = access.version == TransactionHistory::initial;
       const std::uint32_t writer =
           is_initial ? access.version : history_.versions[access.version].writer;
       const bool counts = is_initial || (writer < history_.size() &&
                                          history_.is_committed[writer] && writer != transaction);
-      if (counts) reads_.push_back({access.key, access.version, writer, order});
+      if (counts)
+        reads_.push_back({access.key, access.version, writer, order, access.is_unmatched});
     }
   }
 
@@ -271,10 +274,11 @@ class ViewScan {
     const auto writes = effects_.writes_of(seen.writer);
     // A transaction that reads two values of one key breaks read atomic anyhow.
     const bool wrote_no_other = find_write(writes, seen.key) != nullptr && writes.size() == 1;
-    if (wrote_no_other && !rule_.only_afterwards) return;
+    if (wrote_no_other && !rule_.only_afterwards && !has_unmatched_) return;
     for (const OuterRead& read : reads_) {
-      if (read.writer == seen.writer || (rule_.only_afterwards && read.order < seen.order))
-        continue;
+      // A row that a query missed before is a phantom, which the views allow.
+      const bool only_afterwards = rule_.only_afterwards || read.is_unmatched;
+      if (read.writer == seen.writer || (only_afterwards && read.order <= seen.order)) continue;
       const KeyVersion* write = find_write(writes, read.key);
       if (write == nullptr) continue;
       must_precede(write->version, read.version);
@@ -307,6 +311,7 @@ class ViewScan {
   std::vector<OuterRead> reads_;  // of the transaction that is looked at
   std::unordered_map<ProcessId, std::unordered_map<std::uint32_t, std::uint32_t>> written_by_;
   std::vector<VersionPair> pairs_;
+  bool has_unmatched_ = false;  // among `reads_`
   bool has_missed_first_ = false;
 };
 

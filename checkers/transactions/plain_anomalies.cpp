@@ -207,8 +207,7 @@ struct OutsideRead {
 };
 
 bool has_known_result(const TransactionHistory& history, const Access& access) {
-  return !access.is_write && access.version != none && !access.is_unmatched &&
-         history.has_order(access.key);
+  return !access.is_write && access.version != none && history.has_order(access.key);
 }
 
 std::vector<OutsideRead> outside_reads(const TransactionHistory& history,
@@ -229,7 +228,8 @@ std::vector<OutsideRead> outside_reads(const TransactionHistory& history,
 // How many versions the reads of one key show, in the order of the transaction.
 class KeyReads {
  public:
-  void add(std::uint32_t order, std::uint32_t shown) {
+  void add(std::uint32_t order, std::uint32_t shown, bool is_unmatched) {
+    if (!is_unmatched) fewest_of_items_ = std::min(fewest_of_items_, shown);
     orders_.push_back(order);
     fewest_.push_back(shown);
   }
@@ -245,8 +245,11 @@ class KeyReads {
     return next < static_cast<std::ptrdiff_t>(fewest_.size()) &&
            fewest_[static_cast<std::size_t>(next)] <= position;
   }
+  // Whether any read does not. A row that a query missed before is a phantom, and does not count.
+  bool misses(std::uint32_t position) const { return fewest_of_items_ <= position; }
 
  private:
+  std::uint32_t fewest_of_items_ = none;
   std::vector<std::uint32_t> orders_;
   std::vector<std::uint32_t> fewest_;
 };
@@ -259,6 +262,7 @@ class PairScan {
   void scan(std::uint32_t transaction) {
     std::unordered_set<std::uint32_t> keys;
     for (const OutsideRead& read : outside_reads(history_, transaction)) {
+      if (read.access.is_unmatched) continue;
       const bool is_first = keys.insert(read.access.key).second;
       if (is_first && read.is_updated) look_for_lost_update(transaction, read.access);
     }
@@ -273,11 +277,11 @@ class PairScan {
     seen_.clear();
     std::uint32_t order = 0;
     for (const Access& read : history_.accesses_of(transaction)) {
-      ++order;
+      if (!read.continues_query) ++order;
       if (!has_known_result(history_, read)) continue;
       // All that is known of a register's order is that the initial version comes first.
       const bool shows_all = !are_lists && read.version != before_first;
-      reads_of[read.key].add(order, shows_all ? none : read.length);
+      reads_of[read.key].add(order, shows_all ? none : read.length, read.is_unmatched);
       if (shows_all) see(transaction, read.version, order);
       for (const std::uint32_t element : history_.order_of(read.key).first(read.length)) {
         if (!history_.versions[element].is_ambiguous) see(transaction, element, order);
@@ -315,7 +319,7 @@ class PairScan {
       const bool is_unread = position == none;  // so every read misses it
       const std::uint32_t place = is_unread ? none - 1 : position;
       const bool is_later = reads->second.misses_after(when, place);
-      if (!is_later && !reads->second.misses_after(0, place)) continue;
+      if (!is_later && !reads->second.misses(place)) continue;
       findings_.add({is_later ? PlainAnomaly::vanished : PlainAnomaly::fractured_read, write.key,
                      write.version, transaction, writer});
     }
@@ -395,6 +399,8 @@ std::string_view to_string(PlainAnomaly anomaly) {
       return "internal";
     case PlainAnomaly::predicate_miss:
       return "predicate-read-miss";
+    case PlainAnomaly::predicate_mismatch:
+      return "predicate-mismatch";
     case PlainAnomaly::lost_update:
       return "lost-update";
     case PlainAnomaly::vanished:
@@ -413,12 +419,14 @@ IsolationLevel forbidden_from(PlainAnomaly anomaly) {
     case PlainAnomaly::cyclic_versions:
     case PlainAnomaly::duplicate_elements:
     case PlainAnomaly::torn_writes:
+    case PlainAnomaly::predicate_mismatch:
       return IsolationLevel::read_uncommitted;
     case PlainAnomaly::incompatible_order:
     case PlainAnomaly::aborted_read:
     case PlainAnomaly::intermediate_read:
     case PlainAnomaly::dirty_update:
     case PlainAnomaly::future_read:
+    case PlainAnomaly::predicate_miss:
       return IsolationLevel::read_committed;
     case PlainAnomaly::lost_update:
       return IsolationLevel::cursor_stability;
@@ -429,8 +437,6 @@ IsolationLevel forbidden_from(PlainAnomaly anomaly) {
       return IsolationLevel::read_atomic;
     case PlainAnomaly::forgotten_write:
       return IsolationLevel::strong_session_read_atomic;
-    case PlainAnomaly::predicate_miss:
-      return IsolationLevel::serializable;
   }
   return IsolationLevel::read_uncommitted;
 }
@@ -462,13 +468,20 @@ void find_in_assumptions(const TransactionHistory& history,
     const std::uint32_t writer = known.writer < history.size() ? known.writer : 0;
     findings.add({PlainAnomaly::cyclic_versions, known.key, version, writer});
   }
+  if (history.misses.empty()) return;
+  std::unordered_map<Value, std::uint32_t> keys;
+  for (std::uint32_t key = 0; key < history.keys.size(); ++key) {
+    keys.emplace(key_name(*history.keys[key].name), key);
+  }
   for (const TransactionHistory::Miss& miss : history.misses) {
-    const auto key = std::find_if(history.keys.begin(), history.keys.end(),
-                                  [&](const auto& one) { return key_name(*one.name) == miss.key; });
-    if (key == history.keys.end()) continue;
-    findings.add({PlainAnomaly::predicate_miss,
-                  static_cast<std::uint32_t>(key - history.keys.begin()), TransactionHistory::none,
-                  miss.transaction});
+    using MissKind = TransactionHistory::Miss::Kind;
+    const auto key = keys.find(miss.key);
+    if (key == keys.end()) continue;
+    const PlainAnomaly anomaly = miss.kind == MissKind::known_row ? PlainAnomaly::internal
+                                 : miss.kind == MissKind::mismatch
+                                     ? PlainAnomaly::predicate_mismatch
+                                     : PlainAnomaly::predicate_miss;
+    findings.add({anomaly, key->second, TransactionHistory::none, miss.transaction});
   }
 }
 

@@ -28,6 +28,7 @@ enum class PlainAnomaly : std::uint8_t {
   internal,            // a transaction does not see what it wrote, or reads a key in two ways
   forgotten_write,     // a client reads a key without what it had written to it before
   predicate_miss,      // a read by a predicate without a key all of whose versions match
+  predicate_mismatch,  // a read by a predicate with a row that does not match
 };
 
 std::string_view to_string(PlainAnomaly anomaly);
@@ -54,7 +55,7 @@ bool is_plainly_broken(const PlainFindings& findings, IsolationLevel level);
 
 // Those that single reads show. Cost: linear.
 void find_in_reads(const TransactionHistory& history, PlainFindings& findings);
-// Versions that contradict the assumptions (assumptions.hpp), and keys that a predicate missed.
+// Versions that contradict the assumptions (assumptions.hpp), and rows that a query got wrong.
 void find_in_assumptions(const TransactionHistory& history,
                          const std::vector<std::uint32_t>& contradictions, PlainFindings& findings);
 // Those between two transactions (plain_anomalies.cpp). All of them lie on cycles, so only

@@ -1,11 +1,15 @@
 #include "checkers/transactions/predicate_reads.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
 #include <string_view>
+#include <unordered_map>
+#include <unordered_set>
 #include <utility>
 
 #include "checkers/history/micro_operation.hpp"
@@ -30,40 +34,76 @@ std::optional<PredicateStep> predicate_step(const Value& text) {
   return std::nullopt;
 }
 
-// What a key holds when it has been deleted; no client can write it.
-const Value& deleted() {
-  static const Value value = Value::list({Value::list({"deleted"})});
-  return value;
-}
+// Finds the keys that match a predicate at some time. Keys have the numbers 0, 1, 2 ...
+class RowIndex {
+ public:
+  using Keys = std::vector<std::uint32_t>;
 
-bool matches(const Value& predicate, const Value& version) {
-  if (version.is_nil() || version == deleted()) return false;
-  if (!predicate.is_list() || predicate.as_list().size() < 2) return true;  // :true
-  const Value::List& parts = predicate.as_list();
-  if (parts.size() == 2) return parts[1] == version;
-  const bool can_divide = parts[1].is_integer() && parts[1].as_integer() > 0 &&
-                          parts[2].is_integer() && version.is_integer();
-  if (!can_divide) return false;
-  const std::int64_t rest = version.as_integer() % parts[1].as_integer();
-  return (rest < 0 ? rest + parts[1].as_integer() : rest) == parts[2].as_integer();
-}
+  // Requires that nothing has been looked up yet.
+  void add(const Value& key, const Value& row) {
+    const auto [known, is_new] = numbers_.try_emplace(key_name(key), names_.size());
+    const std::uint32_t number = known->second;
+    if (is_new) {
+      names_.push_back(known->first);
+      all_.push_back(number);
+    }
+    if (row == deleted_row()) {
+      deleted_.insert(known->first);
+    } else if (!row.is_nil()) {
+      rows_.emplace_back(number, row);
+    }
+  }
+
+  const Keys& keys_for(const RowPredicate& predicate) {
+    if (predicate.kind == RowPredicate::Kind::all) return all_;
+    const auto [index, is_new] = indexes_.try_emplace(predicate.modulus);
+    if (is_new) {
+      for (const auto& [key, row] : rows_) {
+        const bool is_whole = predicate.kind == RowPredicate::Kind::equal;
+        index->second[is_whole ? row : remainder_of(row, predicate.modulus)].push_back(key);
+      }
+      for (auto& [value, keys] : index->second) {
+        std::ranges::sort(keys);
+        keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
+      }
+    }
+    return index->second[predicate.operand];
+  }
+
+  const Value& name_of(std::uint32_t key) const { return names_[key]; }
+  std::size_t size() const { return names_.size(); }
+  bool is_ever_deleted(const Value& key) const { return deleted_.contains(key_name(key)); }
+
+ private:
+  std::unordered_map<Value, std::uint32_t> numbers_;
+  std::vector<Value> names_;
+  Keys all_;
+  std::unordered_set<Value> deleted_;
+  std::vector<std::pair<std::uint32_t, Value>> rows_;
+  std::map<std::int64_t, std::unordered_map<Value, Keys>> indexes_;  // by modulus; 0: by value
+};
+
+Value unmatched_step(const Value& key) { return Value::list({"unmatched", key, Value()}); }
 
 class PredicateReader {
  public:
-  explicit PredicateReader(std::span<const Operation> operations) {
+  PredicateReader(std::span<const Operation> operations, const Value& initial) {
     plain_.operations.assign(operations.begin(), operations.end());
+    if (initial.is_map()) {
+      for (const auto& [key, value] : initial.as_map()) index_.add(Value(key), value);
+    }
     for (const Operation& operation : operations) {
       if (operation.outcome == Outcome::fail) continue;
       if (sets_up_keys(operation)) {
-        for (const auto& [key, value] : operation.input.as_map()) {
-          std::vector<Value>& versions = versions_[key_name(Value(key))];
-          // It was there before all others, so that nobody saw the key without it.
-          std::erase(versions, Value());
-          versions.push_back(value);
-        }
+        for (const auto& [key, value] : operation.input.as_map()) index_.add(Value(key), value);
       } else if (const Value& request = request_of(operation); request.is_list()) {
-        for (const Value& step : request.as_list()) add_version(step);
+        for (const Value& step : request.as_list()) {
+          if (const Value* row = row_written_by(step)) index_.add(step.as_list()[1], *row);
+        }
       }
+    }
+    for (std::uint32_t key = 0; key < index_.size(); ++key) {
+      unmatched_steps_.push_back(unmatched_step(index_.name_of(key)));
     }
   }
 
@@ -80,20 +120,33 @@ class PredicateReader {
       const bool is_told = is_ok && operation.output.is_list() &&
                            operation.output.as_list().size() == request.as_list().size();
       if (is_ok && !is_told) continue;  // for others to complain of
-      Value::List steps;
-      std::set<Value> written;
+      Progress progress{i};
       for (std::size_t at = 0; at < request.as_list().size(); ++at) {
-        add_steps(i, request.as_list()[at], is_told ? &operation.output.as_list()[at] : nullptr,
-                  written, steps);
+        add_steps(request.as_list()[at], is_told ? &operation.output.as_list()[at] : nullptr,
+                  progress);
       }
       // Both halves say the same, reads filled in.
-      operation.input = Value(steps);
-      if (is_ok) operation.output = Value(std::move(steps));
+      operation.input = Value(std::move(progress.steps));
+      if (is_ok) operation.output = operation.input;
     }
     return std::move(plain_);
   }
 
  private:
+  using MissKind = TransactionHistory::Miss::Kind;
+
+  // A transaction, as far as it has been translated.
+  struct Progress {
+    std::uint32_t transaction;
+    Value::List steps = {};
+    std::map<Value, Value> written = {}, read = {};  // by key: the latest row
+
+    std::uint32_t size() const { return static_cast<std::uint32_t>(steps.size()); }
+  };
+
+  // Each takes about 100 bytes until the check ends.
+  static constexpr std::size_t max_absent_rows = 20'000'000;
+
   static Value writes_of(const Value& held) {
     Value::List steps;
     for (const auto& [key, value] : held.as_map()) {
@@ -102,82 +155,102 @@ class PredicateReader {
     return Value(std::move(steps));
   }
 
-  void add_version(const Value& step) {
-    const auto known = predicate_step(step);
+  // Nullptr if the step is not a write.
+  static const Value* row_written_by(const Value& step) {
+    if (const auto known = predicate_step(step)) {
+      if (known == PredicateStep::read) return nullptr;
+      return known == PredicateStep::deletion ? &deleted_row() : &step.as_list()[2];
+    }
     const auto access = access_text_from(step);
-    const bool writes =
-        known ? *known != PredicateStep::read : access && access->kind == AccessText::Kind::write;
-    if (!writes) return;
-    const Value& key = step.as_list()[1];
-    auto [versions, is_new] = versions_.try_emplace(key_name(key));
-    if (is_new) versions->second.emplace_back();  // before its first write
-    versions->second.push_back(known == PredicateStep::deletion ? deleted() : step.as_list()[2]);
+    return access && access->kind == AccessText::Kind::write ? access->value : nullptr;
   }
 
-  void add_steps(std::uint32_t transaction, const Value& asked, const Value* told,
-                 std::set<Value>& written, Value::List& steps) {
+  void add_steps(const Value& asked, const Value* told, Progress& progress) {
     const auto known = predicate_step(asked);
     if (known == PredicateStep::read) {
-      if (told != nullptr && told->is_list() && told->as_list().size() == 3) {
-        add_reads(transaction, told->as_list()[1], told->as_list()[2], written, steps);
-      }
+      if (told != nullptr) add_query(asked, *told, progress);
       return;
     }
-    const Value& key = asked.as_list().size() > 1 ? asked.as_list()[1] : asked;
-    if (known) {
-      written.insert(key_name(key));
-      const bool deletes = known == PredicateStep::deletion;
-      steps.push_back(Value::list({"w", key, deletes ? deleted() : asked.as_list()[2]}));
+    const Value& step = known || told == nullptr ? asked : *told;
+    if (const Value* row = row_written_by(step)) {
+      progress.written[key_name(step.as_list()[1])] = *row;
+      progress.steps.push_back(known ? Value::list({"w", step.as_list()[1], *row}) : step);
       return;
     }
-    const auto access = access_text_from(told == nullptr ? asked : *told);
-    if (access && access->kind == AccessText::Kind::write) written.insert(key_name(key));
-    const bool reads_nothing =
-        access && access->kind == AccessText::Kind::read && access->value->is_nil();
-    if (told != nullptr && reads_nothing) {
-      // Not there yet, or no more: where both may be, nobody knows which.
-      const auto seen = only_version(
-          key, [](const Value& version) { return version.is_nil() || version == deleted(); });
-      if (seen) steps.push_back(Value::list({"r", key, *seen}));
-      return;
-    }
-    steps.push_back(told == nullptr ? asked : *told);
-  }
-
-  void add_reads(std::uint32_t transaction, const Value& predicate, const Value& found,
-                 const std::set<Value>& written, Value::List& steps) {
-    std::set<Value> returned;
-    if (found.is_map()) {
-      for (const auto& [key, value] : found.as_map()) {
-        returned.insert(key_name(Value(key)));
-        steps.push_back(Value::list({"r", Value(key), value}));
-      }
-    }
-    for (const auto& [key, versions] : versions_) {
-      if (returned.contains(key) || written.contains(key)) continue;
-      const auto is_unmatched = [&](const Value& version) { return !matches(predicate, version); };
-      if (std::none_of(versions.begin(), versions.end(), is_unmatched)) {
-        plain_.misses.push_back({transaction, key});
-      } else if (const auto seen = only_version(key, is_unmatched)) {
-        steps.push_back(Value::list({"unmatched", key, *seen}));
-      }
+    const auto access = access_text_from(step);
+    if (told == nullptr || !access || access->kind != AccessText::Kind::read) {
+      progress.steps.push_back(step);
+    } else if (access->value->is_nil() && index_.is_ever_deleted(*access->key)) {
+      const std::uint32_t begin = progress.size();
+      add_absent(key_name(*access->key), unmatched_step(*access->key), {}, progress);
+      plain_.queries.push_back({progress.transaction, begin, progress.size(), {}, true});
+    } else {
+      progress.read[key_name(*access->key)] = *access->value;
+      progress.steps.push_back(step);
     }
   }
 
-  // The one version of the key that is such; nothing where there are none or several.
-  template <typename IsSuch>
-  std::optional<Value> only_version(const Value& key, const IsSuch& is_such) const {
-    const auto versions = versions_.find(key_name(key));
-    if (versions == versions_.end()) return Value();
-    const auto& all = versions->second;
-    const auto first = std::find_if(all.begin(), all.end(), is_such);
-    if (first == all.end()) return is_such(Value()) ? std::optional<Value>(Value()) : std::nullopt;
-    if (std::find_if(first + 1, all.end(), is_such) != all.end()) return std::nullopt;
-    return *first;
+  void add_query(const Value& asked, const Value& told, Progress& progress) {
+    const auto complain = [&](std::string words) {
+      plain_.complaints.push_back({progress.transaction, std::move(words)});
+    };
+    const std::optional<RowPredicate> predicate = row_predicate_from(asked.as_list()[1]);
+    if (!predicate) {
+      return complain(fmt::format("{} is not a known predicate; use :true, [:= v] or [:mod m r]",
+                                  shown_value(asked.as_list()[1])));
+    }
+    const bool is_answer =
+        predicate_step(told) == PredicateStep::read && told.as_list()[1] == asked.as_list()[1];
+    // Some JSON encoders write an empty map as an empty list.
+    if (!is_answer || (!told.as_list()[2].is_map() && told.as_list()[2] != Value::list({}))) {
+      return complain(fmt::format("{} was requested, but the response has {}, not a map of rows",
+                                  shown_value(asked), shown_value(told)));
+    }
+    const std::uint32_t begin = progress.size();
+    const std::unordered_set<Value> returned = add_rows(told.as_list()[2], *predicate, progress);
+    for (const std::uint32_t key : index_.keys_for(*predicate)) {
+      if (returned.contains(index_.name_of(key))) continue;
+      if (++absent_rows_ > max_absent_rows) {
+        complain("the queries up to it omit too many rows that match them at another time");
+        break;
+      }
+      add_absent(index_.name_of(key), unmatched_steps_[key], *predicate, progress);
+    }
+    plain_.queries.push_back({progress.transaction, begin, progress.size(), *predicate});
+  }
+
+  // Returns the names of their keys.
+  std::unordered_set<Value> add_rows(const Value& rows, const RowPredicate& predicate,
+                                     Progress& progress) {
+    std::unordered_set<Value> returned;
+    if (!rows.is_map()) return returned;
+    for (const auto& [key, row] : rows.as_map()) {
+      if (row.is_nil()) continue;  // the same as no row
+      const Value& name = *returned.insert(key_name(Value(key))).first;
+      progress.steps.push_back(Value::list({"r", name, row}));
+      progress.read[name] = row;
+      if (!predicate.matches(row)) {
+        plain_.misses.push_back({progress.transaction, name, MissKind::mismatch});
+      }
+    }
+    return returned;
+  }
+
+  void add_absent(const Value& key, const Value& step, const RowPredicate& predicate,
+                  Progress& progress) {
+    const auto own = progress.written.find(key), read = progress.read.find(key);
+    const bool is_own = own != progress.written.end();
+    if (is_own && !predicate.matches(own->second)) return;
+    if (is_own || (read != progress.read.end() && predicate.matches(read->second))) {
+      plain_.misses.push_back({progress.transaction, key, MissKind::known_row});
+    }
+    progress.steps.push_back(step);
   }
 
   PlainTransactions plain_;
-  std::map<Value, std::vector<Value>> versions_;  // of a key that somebody wrote; nil: before that
+  RowIndex index_;
+  std::vector<Value> unmatched_steps_;  // by key, shared by all queries
+  std::size_t absent_rows_ = 0;
 };
 
 bool is_transaction_text(const Value& value) {
@@ -195,8 +268,8 @@ bool sets_up_keys(const Operation& operation) {
   return operation.f == "init" && operation.input.is_map();
 }
 
-PlainTransactions without_predicates(std::span<const Operation> operations) {
-  return PredicateReader(operations).read();
+PlainTransactions without_predicates(std::span<const Operation> operations, const Value& initial) {
+  return PredicateReader(operations, initial).read();
 }
 
 bool begins_with(const Value& told, const Value& held) {

@@ -5,32 +5,45 @@
 #include <span>
 #include <vector>
 
+#include "checkers/transactions/predicate.hpp"
 #include "checkers/transactions/transaction_history.hpp"
 
 namespace faultrig {
 
-// Reads by a predicate as reads of single registers, as far as they tell which versions they saw.
+// Translates predicate reads into reads of single registers.
 //
-//   [:rp :true {:x 1}]         all keys that there are; [:= 5] those that hold 5, [:mod 3 2] those
-//                              whose value leaves 2 when it is divided by 3
+//   [:rp [:= 5] {:x 5}]        the rows that match a predicate (predicate.hpp)
 //   [:insert :x 1] [:delete :x]
 //   {:f :init, :value {:x 0}}  what keys hold before the other transactions
 //
-// Idea (Elle's closed predicates): what a read by a predicate returns it has seen. A key that it
-// does not return had a version that does not match; where there is only one such version, that is
-// the one it saw. So phantoms lie on cycles like everything else. Cost: every read by a predicate
-// looks at all keys.
+// Idea (Adya 1999; Elle's closed predicates): a query has read the rows that it returns. For every
+// other key it has read a version that does not match (absent_rows.hpp). So phantoms lie on cycles
+// like everything else. A key that never matches says nothing, and an index by value skips it.
+// Cost: for each query, linear in the keys that match it at some time.
 
 // Whether it is a step of a transaction that only this file knows.
 bool is_about_predicates(const Value& text);
 // {:f :init, :value {:x 0}}.
 bool sets_up_keys(const Operation& operation);
 
+// The steps of a plain transaction that stand for one query: a read of each row that it returned,
+// and an `unmatched` step for each row that it did not.
+struct PlainQuery {
+  std::uint32_t transaction;
+  std::uint32_t begin, end;
+  RowPredicate predicate;
+  bool is_by_key = false;  // a read of one key that found nothing, where a delete may be the cause
+};
+
 struct PlainTransactions {
   std::vector<Operation> operations;  // as many as there were
   std::vector<TransactionHistory::Miss> misses;
+  std::vector<PlainQuery> queries;
+  std::vector<TransactionHistory::Complaint> complaints;
 };
-PlainTransactions without_predicates(std::span<const Operation> operations);
+// `initial`: as for transaction_history().
+PlainTransactions without_predicates(std::span<const Operation> operations,
+                                     const Value& initial = {});
 
 // What keys hold before their first write.
 

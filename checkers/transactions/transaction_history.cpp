@@ -14,6 +14,7 @@
 
 #include "checkers/history/micro_operation.hpp"
 #include "checkers/history/operation.hpp"
+#include "checkers/transactions/absent_rows.hpp"
 #include "checkers/transactions/access_text.hpp"
 #include "checkers/transactions/large_pages.hpp"
 #include "checkers/transactions/predicate_reads.hpp"
@@ -344,10 +345,16 @@ class TransactionReader {
   }
 
   void add_access(std::uint32_t transaction, const AccessText& asked, const Value* told) {
-    if (asked.kind == AccessText::Kind::read || asked.kind == AccessText::Kind::unmatched) {
+    if (asked.kind == AccessText::Kind::unmatched) {
       if (told == nullptr) return;
-      add_read(transaction, key_number(*asked.key), *told);
-      result_.accesses.back().is_unmatched = asked.kind == AccessText::Kind::unmatched;
+      if (result_.kind == Kind::lists || plain_.data() == result_.operations.data()) {
+        return result_.complain(transaction, "predicate reads need a history of registers");
+      }
+      result_.accesses.push_back({key_number(*asked.key), none, 0, false, true});
+      return;
+    }
+    if (asked.kind == AccessText::Kind::read) {
+      if (told != nullptr) add_read(transaction, key_number(*asked.key), *told);
       return;
     }
     const bool appends = asked.kind == AccessText::Kind::append;
@@ -598,13 +605,21 @@ TransactionHistory transaction_history(std::span<const Operation> operations, co
   TransactionReader reader(operations, initial, starts_as_nil, has_real_time, is_excerpt);
   TransactionHistory as_it_is = reader.read(operations);
   if (!reader.has_met_predicates()) return as_it_is;
-  PlainTransactions plain = without_predicates(operations);
+  PlainTransactions plain = without_predicates(operations, initial);
   TransactionHistory history =
       TransactionReader(operations, initial, starts_as_nil, has_real_time, is_excerpt)
           .read(plain.operations);
   put_init_first(history);
   history.plain_operations = std::move(plain.operations);
-  if (!is_excerpt) history.misses = std::move(plain.misses);
+  history.misses = std::move(plain.misses);
+  for (auto& [transaction, words] : plain.complaints) {
+    history.complain(transaction, std::move(words));
+  }
+  if (history.kind == Kind::registers) {
+    resolve_absent_rows(history, plain.queries, starts_as_nil);
+  } else if (!plain.queries.empty()) {
+    history.complain(plain.queries[0].transaction, "predicate reads need a history of registers");
+  }
   return history;
 }
 

@@ -39,7 +39,8 @@ struct TransactionHistory {
     std::uint32_t version;
     std::uint32_t length;  // of a list that was read: how many versions it shows
     bool is_write;
-    bool is_unmatched = false;  // read as what a predicate did not match (predicate_reads.hpp)
+    bool is_unmatched = false;     // read as what a predicate did not match (predicate_reads.hpp)
+    bool continues_query = false;  // one query made this read and the one before, in no order
   };
   struct Version {
     const Value* value;  // in the history
@@ -97,10 +98,16 @@ struct TransactionHistory {
   const Value* start = nullptr;
   // What operations with predicates mean in reads and writes; empty where there are none.
   std::vector<Operation> plain_operations;
-  // A predicate matches all versions of a key that there were, and a read by it has none.
+  // A row that a query is wrong about, whichever version it read.
   struct Miss {
+    enum class Kind {
+      always_matches,  // the query omits it, although all of its versions match
+      known_row,       // the query omits it, although its transaction wrote or read a match
+      mismatch,        // the query returns it, although it does not match
+    };
     std::uint32_t transaction;
     Value key;
+    Kind kind = Kind::always_matches;
   };
   std::vector<Miss> misses;
   // A list that was read without what its key had been said to hold from the start.
@@ -109,11 +116,12 @@ struct TransactionHistory {
     std::uint32_t version;  // stands for the whole list
   };
   std::vector<ForeignList> foreign_lists;
-  // A read of a register whose value has several possible writers. Its version is `none`.
+  // A read of a register that may have seen one of several versions. Its version is `none`.
   struct OpenRead {
     std::uint32_t transaction;
     std::uint32_t access;
     std::uint32_t candidates;  // index into `equal_versions`
+    bool is_absence = false;   // it found no row (absent_rows.hpp); else its value is repeated
   };
   std::vector<OpenRead> open_reads;
   std::vector<std::vector<std::uint32_t>> equal_versions;  // each may include `initial`

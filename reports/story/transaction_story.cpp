@@ -12,6 +12,7 @@
 #include "checkers/history/shown_text.hpp"
 #include "checkers/transactions/isolation_checker.hpp"
 #include "checkers/transactions/isolation_evidence.hpp"
+#include "checkers/transactions/predicate.hpp"
 #include "reports/story/chapters.hpp"
 #include "reports/story/operation_text.hpp"
 #include "reports/words.hpp"
@@ -24,11 +25,12 @@ using CycleStep = NotIsolated::Step;
 using CycleReason = NotIsolated::Reason;
 
 // What people call those that have a name of their own beside the literature's.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 16> titles_without_cycle = {{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 18> titles_without_cycle = {{
     {"unwritten-read", "A read of a value that was never written"},
     {"cyclic-versions", "A cyclic version order"},
     {"duplicate-elements", "A duplicate element in a list"},
     {"no-order", "No order of the writes explains the reads"},
+    {"no-version", "No other version explains the missing rows"},
     {"torn-writes", "A transaction whose appends are missing or out of order"},
     {"incompatible-order", "Incompatible orders of one list"},
     {"G1a", "An aborted read"},
@@ -37,6 +39,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 16> titles_w
     {"future-read", "A transaction that read its own later write"},
     {"internal", "An internally inconsistent transaction"},
     {"predicate-read-miss", "A predicate read that missed a key"},
+    {"predicate-mismatch", "A predicate read that returned a row that does not match"},
     {"lost-update", "A lost update"},
     {"observed-transaction-vanishes", "A transaction seen and then missed"},
     {"fractured-read", "A fractured read"},
@@ -108,7 +111,9 @@ CycleName cycle_title(const IsolationAnomaly& anomaly) {
   return {"Write skew", "each transaction missed what another one wrote"};
 }
 
-std::string version_words(const Value& value) { return value_words(value); }
+std::string version_words(const Value& value) {
+  return value == deleted_row() ? "deletion" : value_words(value);
+}
 
 // How the order of two versions is known, where the two transactions do not show it.
 std::string witness_words(const CycleStep& step) {
@@ -256,6 +261,25 @@ std::vector<const Value::List*> lists_read(const Operation& operation, const Val
   return lists;
 }
 
+// A list with the earlier element and without the later one does not show that the later one was
+// ever appended. Empty if a read of the anomaly shows both.
+std::string missing_append_words(const IsolationAnomaly& anomaly, const CycleStep& step) {
+  std::string words;
+  for (std::size_t reader = 0; reader < anomaly.operations.size(); ++reader) {
+    for (const Value::List* list : lists_read(anomaly.operations[reader], step.key)) {
+      if (std::ranges::count(*list, step.later) > 0) return "";
+      const bool is_witness = step.shown_by.empty() || reader == step.shown_by.back();
+      if (!is_witness || std::ranges::count(*list, step.earlier) == 0) continue;
+      words = fmt::format(
+          "its {} is missing from key {}, which {} read as {}, so that append was lost or followed "
+          "{}'s {}",
+          version_words(step.later), value_words(step.key), transaction_name(reader),
+          version_words(Value(*list)), transaction_name(step.from), version_words(step.earlier));
+    }
+  }
+  return words;
+}
+
 }  // namespace
 
 std::vector<Sentence> why_wrong(const IsolationAnomaly& anomaly) {
@@ -290,6 +314,9 @@ std::string step_words(const IsolationAnomaly& anomaly, const CycleStep& step) {
   const std::string key = value_words(step.key);
   switch (step.reason) {
     case CycleReason::wrote_next:
+      if (std::string missing = missing_append_words(anomaly, step); !missing.empty()) {
+        return missing;
+      }
       return fmt::format("it wrote {} to key {} after {}'s {}{}", version_words(step.later), key,
                          from, version_words(step.earlier), witness_words(step));
     case CycleReason::read_it:
@@ -299,6 +326,10 @@ std::string step_words(const IsolationAnomaly& anomaly, const CycleStep& step) {
                  : fmt::format("it read key {} as {}, with {}'s {}", key, version_words(step.read),
                                from, version_words(step.earlier));
     case CycleReason::missed_it:
+      if (step.read == deleted_row()) {
+        return fmt::format("{} found key {} deleted, without {}'s {}{}", from, key, to,
+                           version_words(step.later), witness_words(step));
+      }
       return fmt::format("{} read key {} as {}, without {}'s {}{}", from, key,
                          version_words(step.read), to, version_words(step.later),
                          witness_words(step));
@@ -338,6 +369,13 @@ std::string anomaly_words(const IsolationAnomaly& anomaly) {
   if (name == "no-order") {
     return fmt::format(
         "The reads do not determine the order of all writes. Every order was tried, and none "
+        "satisfies {}.",
+        anomaly.forbidden);
+  }
+  if (name == "no-version") {
+    return fmt::format(
+        "A row can be missing because it was not yet inserted, had another value, or was deleted. "
+        "This explanation assumes the likeliest cause. The others were tried too, and none "
         "satisfies {}.",
         anomaly.forbidden);
   }
@@ -386,6 +424,10 @@ std::string anomaly_words(const IsolationAnomaly& anomaly) {
     return fmt::format(
         "{} ran a predicate read that matches every value of key {}, but did not see that key.",
         reader, key);
+  }
+  if (name == "predicate-mismatch") {
+    return fmt::format("{} ran a predicate read that returned key {}, whose value does not match.",
+                       reader, key);
   }
   if (name == "lost-update") {
     return fmt::format("{} and {} both read key {} at the same version, and both wrote to it.",
@@ -496,7 +538,7 @@ std::string seen_write_words(const NotIsolated::Anomaly& anomaly) {
 }
 
 std::string parting_words(const NotIsolated::Anomaly& anomaly) {
-  if (!anomaly.circle.empty()) return "";
+  if (!anomaly.circle.empty() || anomaly.operations.empty()) return "";
   const std::size_t second = anomaly.writer.value_or(anomaly.reader);
   for (const Value::List* one : lists_read(anomaly.operations[anomaly.reader], anomaly.key)) {
     for (const Value::List* other : lists_read(anomaly.operations[second], anomaly.key)) {

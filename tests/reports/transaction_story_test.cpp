@@ -46,5 +46,18 @@ TEST(TransactionStory, NamesTheWriteThatWasSeenBeforeAnotherWasMissed) {
   EXPECT_TEXT(anomaly_words(evidence.anomalies.front()));
 }
 
+TEST(TransactionStory, SaysThatAnAppendIsMissingIfNoReadShowsIt) {
+  const auto says_missing = [](const char* read) {
+    const NotIsolated evidence = isolation_violation(
+        IsolationLevel::read_committed, {"[:append 1 4]", "[:append 1 2] [:append 1 3]", read});
+    const NotIsolated::Anomaly& cycle = evidence.anomalies.at(0);
+    return std::ranges::any_of(cycle.circle, [&](const NotIsolated::Step& step) {
+      return step_words(cycle, step).find("3 is missing") != std::string::npos;
+    });
+  };
+  EXPECT_TRUE(says_missing("[:r 1 [2 4]]"));
+  EXPECT_FALSE(says_missing("[:r 1 [2 4 3]]"));
+}
+
 }  // namespace
 }  // namespace faultrig
