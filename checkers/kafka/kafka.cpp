@@ -9,6 +9,7 @@
 
 #include "checkers/history/micro_operation.hpp"
 #include "checkers/invariants/findings.hpp"
+#include "checkers/kafka/poll_cycles.hpp"
 
 namespace faultrig {
 namespace {
@@ -326,10 +327,12 @@ struct KafkaClient {
   struct Position {
     std::int64_t offset;
     const Operation* operation;
+    std::size_t poll = 0;  // its number among the client's polls
     bool may_go_back = false;
   };
 
   std::map<std::string, Position> produced, consumed;
+  std::size_t polls = 0;
   bool is_subscribed = false;
   const Operation* rewind = nullptr;      // its current assignment, if that began at offset 0
   const Operation* empty_poll = nullptr;  // its last poll, if that returned nothing
@@ -348,28 +351,33 @@ class KafkaConsumers {
       check_advances(key, partition);
       messages += partition.records.size();
     }
+    check_dependencies(history);
     if (messages == 0) findings_.leave_open("no message is known to have an offset");
-    // Any test ends with a few messages that nobody had time to poll.
-    if (unseen * 10 > messages) {
-      findings_.leave_open(
-          fmt::format("{} never polled, and may be lost",
-                      count_of(unseen, "committed message") + (unseen == 1 ? " was" : " were")));
+    // Maelstrom's final polls are not recorded, and they are the ones that see the last messages.
+    if (unseen > (has_unrecorded_polls_ ? messages / 10 : 0)) {
+      findings_.leave_open(fmt::format(
+          "{} never polled, and may be lost; one is {}",
+          count_of(unseen, "committed message") + (unseen == 1 ? " was" : " were"), first_unseen_));
     }
-    if (mixed_ > 0) {
-      findings_.leave_open(
-          fmt::format("dependency cycles were not checked, and {} both sends and polls",
-                      mixed_ == 1 ? "a transaction" : "more than one transaction"));
+    std::string procedure = "offset by offset";
+    if (unseen > 0) procedure += fmt::format(", {} never polled", count_of(unseen, "message"));
+    if (const std::size_t rebalances = count_rebalances(); rebalances > 0) {
+      procedure +=
+          fmt::format(", assuming {} within transactions", count_of(rebalances, "rebalance"));
     }
-    return std::move(findings_).verdict(
-        "kafka",
-        unseen == 0 ? "offset by offset"
-                    : fmt::format("offset by offset, {} never polled", count_of(unseen, "message")),
-        {{"messages", std::to_string(messages)}});
+    return std::move(findings_).verdict("kafka", std::move(procedure),
+                                        {{"messages", std::to_string(messages)}});
   }
 
  private:
+  // The offsets at which one poll of a subscriber ended and the next of its transaction began.
+  struct Jump {
+    std::string key;
+    std::int64_t from, to;
+  };
+
   void report(std::string_view property, const std::string& key, std::string text,
-              std::initializer_list<const Operation*> operations) {
+              const std::vector<const Operation*>& operations) {
     findings_.add(property, Value(key), [&] {
       Told told{std::move(text), {}};
       for (const Operation* operation : operations) {
@@ -457,17 +465,14 @@ class KafkaConsumers {
       return assign(operation, client);
     }
     if (!is_kafka_transaction(operation.input)) return refuse(operation);
-    bool sends = false, polls = false;
-    for (const Value& step : operation.input.as_list()) {
-      (is_kafka_step(step, "send") ? sends : polls) = true;
-    }
+    const bool polls = std::ranges::any_of(
+        operation.input.as_list(), [](const Value& step) { return is_kafka_step(step, "poll"); });
     if (operation.outcome == Outcome::info) add_indeterminate(operation, client);
     if (operation.outcome != Outcome::ok) {
       if (polls) lose_track(client);
       return;
     }
     if (!is_kafka_transaction(operation.output)) return refuse(operation);
-    mixed_ += sends && polls;
     add_committed(operation, nullptr);
     for (const Value& step : operation.output.as_list()) {
       if (is_kafka_step(step, "send")) {
@@ -475,6 +480,7 @@ class KafkaConsumers {
       } else if (step.as_list().size() == 2) {
         add_poll(operation, step.as_list()[1], client);
       } else {
+        has_unrecorded_polls_ = true;
         lose_track(client);  // Maelstrom does not record what its final polls return
       }
     }
@@ -554,6 +560,7 @@ class KafkaConsumers {
   void add_poll(const Operation& operation, const Value& result, KafkaClient& client) {
     if (!result.is_nil() && !result.is_map()) return refuse(operation);
     client.empty_poll = &operation;
+    ++client.polls;
     if (result.is_nil()) return;
     for (const auto& [key, pairs] : result.as_map()) {
       if (pairs.is_nil()) continue;
@@ -563,7 +570,7 @@ class KafkaConsumers {
         if (!offset) return refuse(operation);
         client.empty_poll = nullptr;
         partitions_[key].records.at(*offset).is_polled = true;
-        advance(key, {*offset, &operation}, client);
+        advance(key, {*offset, &operation, client.polls}, client);
       }
     }
   }
@@ -571,7 +578,12 @@ class KafkaConsumers {
   void advance(const std::string& key, const KafkaClient::Position& now, KafkaClient& client) {
     const auto [entry, is_first] = client.consumed.try_emplace(key, now);
     const KafkaClient::Position last = std::exchange(entry->second, now);
-    if (is_first || (client.is_subscribed && last.operation != now.operation)) return;
+    if (is_first) return;
+    // The group may rebalance during any poll, even between two of one transaction.
+    if (client.is_subscribed && last.poll != now.poll) {
+      if (last.operation == now.operation) jumps_.push_back({key, last.offset, now.offset});
+      return;
+    }
     if (now.offset > last.offset) {
       if (now.offset - 1 == last.offset) return;
       partitions_[key].advances.push_back({last.offset, now.offset, last.operation, now.operation});
@@ -595,6 +607,36 @@ class KafkaConsumers {
       report("unexpected", key,
              fmt::format("a poll returned message {}, {}", message.to_string(), problem),
              {poll, send});
+    }
+  }
+
+  // Offsets may have gaps, so a jump forward counts only if it passes over a message.
+  std::size_t count_rebalances() const {
+    return static_cast<std::size_t>(std::ranges::count_if(jumps_, [&](const Jump& jump) {
+      return jump.to <= jump.from ||
+             partitions_.at(jump.key).records.upper_bound(jump.from)->first < jump.to;
+    }));
+  }
+
+  void check_dependencies(const History& history) {
+    std::vector<PolledMessage> polled;
+    for (const Operation& poll : history.operations()) {
+      for_each_polled(poll.output, [&](const std::string& key, const Value& message) {
+        const Partition& partition = partitions_[key];
+        const auto sent = partition.sends.find(message);
+        if (sent == partition.sends.end() || partition.resent.contains(message)) return;
+        const Operation* send = sent->second;
+        // Both are reported by check_polled().
+        if (send->outcome == Outcome::fail || send->invoked_at > poll.completed_at) return;
+        if (send != &poll) return polled.push_back({send, &poll, &key, &message});
+        report("precommitted-read", key,
+               fmt::format("process {} polled its own message {} before its transaction committed",
+                           process_name(poll), message.to_string()),
+               {&poll});
+      });
+    }
+    if (const std::optional<PollCycle> cycle = find_poll_cycle(history, polled)) {
+      report("G1c", cycle->key, cycle->words, cycle->transactions);
     }
   }
 
@@ -654,6 +696,9 @@ class KafkaConsumers {
                {committed.send, committed.witness, scan->first, scan->second});
       } else {
         ++unseen;
+        if (first_unseen_.empty()) {
+          first_unseen_ = fmt::format("message {} of key {}", message.to_string(), key);
+        }
       }
     }
     return unseen;
@@ -678,7 +723,9 @@ class KafkaConsumers {
   std::map<std::string, Partition> partitions_;
   std::map<ProcessId, KafkaClient> clients_;
   std::set<std::pair<std::string, std::int64_t>> conflicts_;  // reported already
-  std::size_t mixed_ = 0;
+  std::vector<Jump> jumps_;
+  std::string first_unseen_;  // in words
+  bool has_unrecorded_polls_ = false;
 };
 
 }  // namespace

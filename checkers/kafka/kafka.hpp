@@ -41,13 +41,16 @@ std::unique_ptr<Checker> make_kafka_checker();
 //   skipped      a consumer passes over a message
 //   lost         no poll returns a committed message, though one returns a later message, or a
 //                consumer that started from the beginning finds the end of the log without it
+//   precommitted-read  a transaction polls a message that it sent itself
+//   G1c          transactions poll each other's messages (poll_cycles.hpp)
 //
 // A transaction has committed if it was acknowledged, or if its outcome is unknown and one of its
 // messages was polled. What an indeterminate transaction polled is never evidence of an anomaly.
 //
-// A consumer may go back after `assign`, and jump either way after `subscribe`. The verdict is
-// unknown if more than a tenth of the messages were simply never polled, or if a transaction both
-// sends and polls: dependency cycles are not checked. Source: jepsen.tests.kafka. Cost: O(n log n).
+// A consumer may go back after `assign`. After `subscribe` it may jump either way between any two
+// polls, since its group may rebalance. The verdict is unknown if a committed message was simply
+// never polled; if the results of some polls are not recorded, a tenth of the messages may be.
+// Source: jepsen.tests.kafka. Cost: O(n log n).
 
 // Whether some operation is a list of such sends and polls.
 bool has_kafka_transactions(const History& history);

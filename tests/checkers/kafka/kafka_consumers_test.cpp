@@ -73,6 +73,7 @@ TEST(KafkaConsumers, a_message_is_lost_only_if_a_consumer_went_past_it) {
   std::string longer;
   for (int offset = 0; offset < 10; ++offset) longer += sent(offset) + polled(2, {offset});
   EXPECT_EQ(kafka_outcome(longer + sent(10) + rewind + unrecorded), "valid");
+  EXPECT_EQ(kafka_outcome(longer + sent(10)), "unknown") << "nobody looked for the last one";
 }
 
 // Sends 10 to key 4 and 20 to key 5.
@@ -115,10 +116,60 @@ TEST(KafkaConsumers, an_indeterminate_transaction_may_have_consumed_what_it_poll
   EXPECT_EQ(kafka_outcome(log + polled(1, {0, 2})), "skipped");
 }
 
-TEST(KafkaConsumers, cycles_of_transactions_are_not_checked) {
+TEST(KafkaConsumers, a_subscriber_may_be_rebalanced_within_a_transaction) {
+  const std::string log = sent(0) + sent(1) + sent(2) + polled(9, {0, 1, 2});
+  const auto two_polls = [](const char* second) {
+    return kafka_call(1, "poll", "[[:poll] [:poll]]",
+                      fmt::format("[[:poll {{4 [[0 10]]}}] [:poll {{4 [{}]}}]]", second));
+  };
+  const std::string subscribed = log + assigned(1, "subscribe");
+  EXPECT_EQ(kafka_outcome(subscribed + two_polls("[0 10] [1 11]")), "valid");
+  EXPECT_EQ(kafka_outcome(subscribed + two_polls("[2 12]")), "valid");
+  EXPECT_EQ(kafka_outcome(subscribed + two_polls("[1 11] [0 10]")), "reordered");
+  EXPECT_EQ(kafka_outcome(log + assigned(1) + two_polls("[0 10] [1 11]")), "reordered");
+  EXPECT_EQ(kafka_outcome(log + assigned(1) + two_polls("[2 12]")), "skipped");
+}
+
+TEST(KafkaConsumers, a_transaction_may_poll_and_send_but_not_poll_its_own_message) {
+  const std::string forward =
+      kafka_call(1, "txn", "[[:poll] [:send 5 20]]", "[[:poll {4 [[0 10]]}] [:send 5 [0 20]]]");
+  const std::string last = kafka_call(2, "poll", "[[:poll]]", "[[:poll {5 [[0 20]]}]]");
+  EXPECT_EQ(kafka_outcome(sent(0) + forward + last), "valid");
   EXPECT_EQ(kafka_outcome(kafka_call(0, "txn", "[[:send 4 10] [:poll]]",
                                      "[[:send 4 [0 10]] [:poll {4 [[0 10]]}]]")),
-            "unknown");
+            "precommitted-read");
+}
+
+std::string kafka_event(int process, const char* type, const char* value) {
+  return fmt::format("{{:process {} :type :{} :f :txn :value [{}]}}\n", process, type, value);
+}
+
+TEST(KafkaConsumers, transactions_may_not_poll_each_other) {
+  const std::string begun = kafka_event(0, "invoke", "[:send 4 10] [:poll]") +
+                            kafka_event(1, "invoke", "[:send 5 20] [:poll]") +
+                            kafka_event(0, "ok", "[:send 4 [0 10]] [:poll {5 [[0 20]]}]");
+  const char* cyclic = "[:send 5 [0 20]] [:poll {4 [[0 10]]}]";
+  EXPECT_EQ(kafka_outcome(begun + kafka_event(1, "ok", cyclic)), "G1c");
+  EXPECT_EQ(kafka_outcome(begun + kafka_event(1, "info", cyclic) + polled(2, {0})), "valid");
+  EXPECT_EQ(
+      kafka_outcome(begun + kafka_event(1, "ok", "[:send 5 [0 20]] [:poll {}]") + polled(2, {0})),
+      "valid");
+}
+
+TEST(KafkaConsumers, a_cycle_may_need_real_time) {
+  // Process 1 polls message 10 only after process 2 has seen its message 20.
+  EXPECT_EQ(kafka_outcome(kafka_event(1, "invoke", "[:send 5 20] [:poll]") +
+                          kafka_call(2, "poll", "[[:poll]]", "[[:poll {5 [[0 20]]}]]") + sent(0) +
+                          kafka_event(1, "ok", "[:send 5 [0 20]] [:poll {4 [[0 10]]}]")),
+            "G1c");
+}
+
+TEST(KafkaConsumers, the_sends_of_transactions_may_interleave) {
+  EXPECT_EQ(kafka_outcome(kafka_event(0, "invoke", "[:send 4 10] [:send 4 12]") +
+                          kafka_event(1, "invoke", "[:send 4 11]") +
+                          kafka_event(0, "ok", "[:send 4 [0 10]] [:send 4 [2 12]]") +
+                          kafka_event(1, "ok", "[:send 4 [1 11]]") + polled(2, {0, 1, 2})),
+            "valid");
 }
 
 }  // namespace
