@@ -332,9 +332,18 @@ std::string isolation_note(const TargetManifest& manifest, const RunPlan& plan,
   if (level == std::end(levels)) return "";
   const bool holds_to_level =
       plan.workload == "append" || plan.workload == "txn" || plan.workload == "predicate";
-  if (!holds_to_level || !plan.promise.empty()) return level->allows;
-  return fmt::format("{}; --consistency {} checks only what that level guarantees", level->allows,
-                     level->promise);
+  if (!holds_to_level) return level->allows;
+  if (plan.promise == "none") return "";
+  // The anomaly is not known yet, so the note must be true of any that the check can find.
+  if (plan.promise == level->promise || plan.promise == "read-committed" ||
+      plan.promise == "read-uncommitted") {
+    return fmt::format("the clients ran at {}, which forbids every violation of {}", level->name,
+                       plan.promise);
+  }
+  return fmt::format(
+      "{0}, but it forbids every violation of {1} or a weaker model; --consistency {1} checks only "
+      "what that level guarantees",
+      level->allows, level->promise);
 }
 
 }  // namespace faultrig::live

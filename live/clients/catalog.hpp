@@ -37,8 +37,8 @@ ClientSetup read_clients(const TargetManifest& manifest, const RunPlan& plan,
 std::vector<std::string> operations_without_template(const TargetManifest& manifest,
                                                      const RunPlan& plan);
 
-// What the database allows at the isolation level that its clients ask for, in a sentence; empty
-// where nothing has to be known.
+// What the database allows and forbids at the isolation level that its clients ask for, in a
+// sentence; empty where nothing has to be known.
 std::string isolation_note(const TargetManifest& manifest, const RunPlan& plan,
                            const ClientRun& run);
 

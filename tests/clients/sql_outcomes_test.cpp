@@ -280,6 +280,28 @@ TEST_F(MysqlSessions, decide_what_is_said_of_repeatable_read) {
   EXPECT_TRUE(isolation_note({}, plan, *run_).ends_with("still allows write skew"));
 }
 
+TEST(IsolationNote, does_not_excuse_what_the_level_forbids) {
+  const auto note = [](const char* isolation, const char* checked) {
+    RunPlan plan;
+    plan.workload = "append";
+    plan.promise = checked;
+    plan.client_options.set("protocol", "postgres");
+    plan.client_options.set("isolation", isolation);
+    return isolation_note({}, plan, ClientRun());
+  };
+  const auto allows = [&](const char* isolation, const char* checked) {
+    return note(isolation, checked).find("allows") != std::string::npos;
+  };
+  EXPECT_FALSE(allows("read committed", "read-committed"));
+  EXPECT_FALSE(allows("repeatable read", "snapshot-isolation"));
+  EXPECT_FALSE(allows("repeatable read", "read-committed"));
+  EXPECT_TRUE(allows("read committed", "snapshot-isolation"));
+  EXPECT_TRUE(allows("repeatable read", "serializable"));
+  EXPECT_NE(note("repeatable read", "").find("forbids every violation of snapshot-isolation"),
+            std::string::npos);
+  EXPECT_EQ(note("repeatable read", "none"), "");
+}
+
 TEST(MysqlOutcomes, are_those_of_the_table) {
   std::vector<ToldError> errors = errors_in(mysql_outcomes());
   for (const char* open : {"1053", "1105", "1180", "1196", "1317", "1927", "3024", "08S01"}) {
