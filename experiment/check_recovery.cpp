@@ -259,10 +259,11 @@ std::optional<Verdict> check_recovery(const RunRecord& record,
     });
     const bool serves_updates = std::ranges::count(refused, Outcome::ok, &Operation::outcome) > 0;
     std::erase_if(refused, [&](const Operation& one) { return serves_updates && one.f != "read"; });
-    verdict.reasons.push_back(fmt::format(
-        "{} had served before the faults, like every node with clients, but served none of {} in the {}: {}",
-        node, counted(refused.size(), serves_updates ? "read" : "request"), waited,
-        fmt::join(frequent_errors(refused), "; ")));
+    verdict.reasons.push_back(
+        fmt::format("{} had served before the faults, like every node with clients, but served "
+                    "none of {} in the {}: {}",
+                    node, counted(refused.size(), serves_updates ? "read" : "request"), waited,
+                    fmt::join(frequent_errors(refused), "; ")));
   }
   for (const std::string& node : recovery.without_updates) {
     if (recovery.unserved_since || std::ranges::count(recovery.unresponsive, node) > 0 ||

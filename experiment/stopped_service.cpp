@@ -86,7 +86,8 @@ void doubt_lasting_errors(std::span<const Operation> operations, const RunRecord
       node.has_served = node.has_served || update.outcome == Outcome::ok;
     }
     if (update.invoke_time < *record.connected) continue;
-    if (!node.first_success && update.outcome == Outcome::ok) node.first_success = update.invoke_time;
+    if (!node.first_success && update.outcome == Outcome::ok)
+      node.first_success = update.invoke_time;
     if (!node.first_success) continue;
     ++node.updates;
     node.streak = is_error ? 0 : node.streak + 1;

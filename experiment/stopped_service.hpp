@@ -15,8 +15,8 @@ namespace faultrig {
 void doubt_stopped_updates(std::span<const Operation> operations, const RunRecord& record,
                            Verdict& verdict);
 
-// Adds a doubt if a node serves some updates after healing, but keeps returning server errors that it
-// did not return before the faults.
+// Adds a doubt if a node serves some updates after healing, but keeps returning server errors that
+// it did not return before the faults.
 void doubt_lasting_errors(std::span<const Operation> operations, const RunRecord& record,
                           Verdict& verdict);
 

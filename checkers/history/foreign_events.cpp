@@ -60,6 +60,10 @@ bool marks_final_operation(std::string_view field) {
   return field == "final?" || field == "final" || field == "seek-to-beginning?";
 }
 
+bool records_rebalance(std::string_view field, const Value& value) {
+  return field == "rebalance-log" && value.is_list() && !value.as_list().empty();
+}
+
 void ForeignEvents::refuse(std::int64_t line, std::string rule) const {
   throw HistoryError(source_, line, std::move(rule));
 }
@@ -131,6 +135,7 @@ void ForeignEvents::add_told(const ToldFields& told, std::int64_t line) {
       events_.back().is_final = *rest.value == Value(true);
       continue;
     }
+    if (records_rebalance(*rest.name, *rest.value)) events_.back().has_rebalance = true;
     leave(number, *rest.name, *rest.value, !rest.may_matter);
   }
 }
@@ -308,6 +313,16 @@ void ForeignEvents::settle_final_operations() {
   }
 }
 
+// An operation has no place for other fields, so its name tells the checker of Kafka.
+void ForeignEvents::name_rebalanced_operations() {
+  for (ForeignEvent& told : events_) {
+    const bool polls = told.event.f == "poll" || told.event.f == "txn";
+    if (!told.has_rebalance || !polls || told.partner < 0) continue;
+    told.event.f += "-with-rebalance";
+    events_[static_cast<std::size_t>(told.partner)].event.f = told.event.f;
+  }
+}
+
 // A register without versions would accept two updates that both succeed on one version.
 void ForeignEvents::skip_versions() {
   const bool is_register = std::ranges::any_of(events_, [](const ForeignEvent& told) {
@@ -349,6 +364,7 @@ History ForeignEvents::finish(Keyed keyed, bool mends) {
   open_.warn_of_differing(source_, warnings_);
   if (mends && !open_.empty()) skip_versions();
   settle_final_operations();
+  name_rebalanced_operations();
   HistoryBuilder builder(source_, origin_);
   builder.expect(events_.size() / 2);
   for (std::size_t i = 0; i < events_.size(); ++i) {

@@ -40,6 +40,7 @@ Time zero_of_clock(Time first);
 // The event that these fields describe, without its process, index and time.
 Event event_of(const ToldFields& told);
 bool marks_final_operation(std::string_view field);
+bool records_rebalance(std::string_view field, const Value& value);
 
 class ForeignEvents {
  public:
@@ -100,6 +101,7 @@ class ForeignEvents {
   void pair_events();
   void settle_keys(Keyed keyed);
   void settle_final_operations();
+  void name_rebalanced_operations();
   void skip_versions();
 
   std::string source_;

@@ -361,21 +361,11 @@ class KafkaConsumers {
     }
     std::string procedure = "offset by offset";
     if (unseen > 0) procedure += fmt::format(", {} never polled", count_of(unseen, "message"));
-    if (const std::size_t rebalances = count_rebalances(); rebalances > 0) {
-      procedure +=
-          fmt::format(", assuming {} within transactions", count_of(rebalances, "rebalance"));
-    }
     return std::move(findings_).verdict("kafka", std::move(procedure),
                                         {{"messages", std::to_string(messages)}});
   }
 
  private:
-  // The offsets at which one poll of a subscriber ended and the next of its transaction began.
-  struct Jump {
-    std::string key;
-    std::int64_t from, to;
-  };
-
   void report(std::string_view property, const std::string& key, std::string text,
               const std::vector<const Operation*>& operations) {
     findings_.add(property, Value(key), [&] {
@@ -579,11 +569,11 @@ class KafkaConsumers {
     const auto [entry, is_first] = client.consumed.try_emplace(key, now);
     const KafkaClient::Position last = std::exchange(entry->second, now);
     if (is_first) return;
-    // The group may rebalance during any poll, even between two of one transaction.
-    if (client.is_subscribed && last.poll != now.poll) {
-      if (last.operation == now.operation) jumps_.push_back({key, last.offset, now.offset});
-      return;
-    }
+    // A group may rebalance at any time, but a transaction records those that it has seen.
+    const bool may_have_rebalanced =
+        last.operation != now.operation ||
+        (last.poll != now.poll && now.operation->f.ends_with("-with-rebalance"));
+    if (client.is_subscribed && may_have_rebalanced) return;
     if (now.offset > last.offset) {
       if (now.offset - 1 == last.offset) return;
       partitions_[key].advances.push_back({last.offset, now.offset, last.operation, now.operation});
@@ -608,14 +598,6 @@ class KafkaConsumers {
              fmt::format("a poll returned message {}, {}", message.to_string(), problem),
              {poll, send});
     }
-  }
-
-  // Offsets may have gaps, so a jump forward counts only if it passes over a message.
-  std::size_t count_rebalances() const {
-    return static_cast<std::size_t>(std::ranges::count_if(jumps_, [&](const Jump& jump) {
-      return jump.to <= jump.from ||
-             partitions_.at(jump.key).records.upper_bound(jump.from)->first < jump.to;
-    }));
   }
 
   void check_dependencies(const History& history) {
@@ -723,8 +705,7 @@ class KafkaConsumers {
   std::map<std::string, Partition> partitions_;
   std::map<ProcessId, KafkaClient> clients_;
   std::set<std::pair<std::string, std::int64_t>> conflicts_;  // reported already
-  std::vector<Jump> jumps_;
-  std::string first_unseen_;  // in words
+  std::string first_unseen_;                                  // in words
   bool has_unrecorded_polls_ = false;
 };
 
@@ -734,7 +715,8 @@ std::unique_ptr<Checker> make_kafka_checker() { return std::make_unique<KafkaChe
 
 bool has_kafka_transactions(const History& history) {
   return std::ranges::any_of(history.operations(), [](const Operation& operation) {
-    const bool may_be = operation.f == "send" || operation.f == "poll" || operation.f == "txn";
+    const bool may_be = operation.f == "send" || operation.f == "poll" || operation.f == "txn" ||
+                        operation.f.ends_with("-with-rebalance");
     return may_be && !operation.key && is_kafka_transaction(operation.input);
   });
 }

@@ -47,10 +47,10 @@ std::unique_ptr<Checker> make_kafka_checker();
 // A transaction has committed if it was acknowledged, or if its outcome is unknown and one of its
 // messages was polled. What an indeterminate transaction polled is never evidence of an anomaly.
 //
-// A consumer may go back after `assign`. After `subscribe` it may jump either way between any two
-// polls, since its group may rebalance. The verdict is unknown if a committed message was simply
-// never polled; if the results of some polls are not recorded, a tenth of the messages may be.
-// Source: jepsen.tests.kafka. Cost: O(n log n).
+// A consumer may go back after `assign`. After `subscribe` it may jump either way between two
+// operations, and between two polls of one that records a rebalance. The verdict is unknown if a
+// committed message was simply never polled; if the results of some polls are not recorded, a tenth
+// of the messages may be. Source: jepsen.tests.kafka. Cost: O(n log n).
 
 // Whether some operation is a list of such sends and polls.
 bool has_kafka_transactions(const History& history);

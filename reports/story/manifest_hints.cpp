@@ -104,7 +104,8 @@ bool reads_show_no_write(std::span<const Operation> operations) {
   return reads >= min_reads;
 }
 
-// The nodes on which every update had an unknown outcome before the first fault, and many were sent.
+// The nodes on which every update had an unknown outcome before the first fault, and many were
+// sent.
 std::vector<std::string> nodes_that_only_fail(const Report& report) {
   const std::vector<FaultRecord>& faults = report.record->faults;
   std::map<std::string, int> failures;

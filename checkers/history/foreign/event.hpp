@@ -24,6 +24,7 @@ struct ForeignEvent {
   bool is_odd = false;          // info, since nobody knows the word for its outcome
   bool is_refused = false;      // a word says that nothing was done, and need not be sure of it
   bool is_final = false;        // `:final? true`, or `:seek-to-beginning? true` of a Kafka consumer
+  bool has_rebalance = false;   // a Kafka consumer's `:rebalance-log` is not empty
 };
 
 // What no client did: Jepsen's nemesis, and whoever else never invoked an operation.

@@ -68,7 +68,7 @@ class RegularHistory {
     for (const ToldFields::Rest& rest : told.rest) {
       if (marks_final_operation(*rest.name)) {
         is_final_ = *rest.value == Value(true);
-      } else if (rest.may_matter) {
+      } else if (rest.may_matter || records_rebalance(*rest.name, *rest.value)) {
         return false;
       } else {
         ignored_.add(events_, *rest.name, *rest.value, true);

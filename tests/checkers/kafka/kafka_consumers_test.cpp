@@ -118,13 +118,16 @@ TEST(KafkaConsumers, an_indeterminate_transaction_may_have_consumed_what_it_poll
 
 TEST(KafkaConsumers, a_subscriber_may_be_rebalanced_within_a_transaction) {
   const std::string log = sent(0) + sent(1) + sent(2) + polled(9, {0, 1, 2});
-  const auto two_polls = [](const char* second) {
+  const auto two_polls = [](const char* second, const char* more = ":rebalance-log [{:keys [4]}]") {
     return kafka_call(1, "poll", "[[:poll] [:poll]]",
-                      fmt::format("[[:poll {{4 [[0 10]]}}] [:poll {{4 [{}]}}]]", second));
+                      fmt::format("[[:poll {{4 [[0 10]]}}] [:poll {{4 [{}]}}]]", second), "ok",
+                      more);
   };
   const std::string subscribed = log + assigned(1, "subscribe");
   EXPECT_EQ(kafka_outcome(subscribed + two_polls("[0 10] [1 11]")), "valid");
   EXPECT_EQ(kafka_outcome(subscribed + two_polls("[2 12]")), "valid");
+  EXPECT_EQ(kafka_outcome(subscribed + two_polls("[2 12]", "")), "skipped");
+  EXPECT_EQ(kafka_outcome(subscribed + two_polls("[0 10]", ":rebalance-log []")), "reordered");
   EXPECT_EQ(kafka_outcome(subscribed + two_polls("[1 11] [0 10]")), "reordered");
   EXPECT_EQ(kafka_outcome(log + assigned(1) + two_polls("[0 10] [1 11]")), "reordered");
   EXPECT_EQ(kafka_outcome(log + assigned(1) + two_polls("[2 12]")), "skipped");
