@@ -1,7 +1,7 @@
 # One static library a layer; arrows go down only (tests/house/include_rules_test.cpp is the law).
 # Sources are globbed so that adding a file to a room needs no edit here.
 cmake_minimum_required(VERSION 3.25)
-project(faultrig VERSION 0.4.0 LANGUAGES CXX)
+project(faultrig VERSION 0.5.0 LANGUAGES CXX)
 
 option(FAULTRIG_BUILD_TESTS "Build the tests, if GoogleTest is installed" ON)
 option(FAULTRIG_BUILD_BENCHMARKS "Build the benchmarks, if the tests are built and Google Benchmark is installed" ON)

@@ -34,7 +34,7 @@ TEST_F(CommandLine, help_and_version_exit_0) {
   EXPECT_EQ(call({"run", "--help"}).exit_code, 0);
   const Result version = call({"--version"});
   EXPECT_EQ(version.exit_code, 0);
-  EXPECT_TRUE(says(version, "faultrig 0.4.0"));
+  EXPECT_TRUE(says(version, "faultrig 0.5.0"));
 }
 
 // Only a look at all orders of sixty appends tells that none explains the read.
