@@ -4,7 +4,8 @@
 //
 // The arguments are those of `go build`, with the package last. The node gets a runtime with a
 // virtual clock and a seeded scheduler (overlay.go). Go compiles its library for that once and
-// caches it. With -unchecked first, the program is not checked for sockets and files (check.go).
+// caches it. Loops that poll let time pass (loops.go). With -unchecked first, the program is not
+// checked for sockets and files (check.go).
 //
 // The exit code is 1 if the program does not compile, and 4 if it cannot be simulated.
 package main
@@ -69,15 +70,26 @@ func build(arguments []string) (exitCode int, _ error) {
 		os.Setenv("GOROOT", goroot)
 		os.Setenv("GOTOOLCHAIN", "local")
 	}
-	overlay, err := writeOverlay(goroot, minor, folder)
+	library, err := patchedLibrary(goroot, minor)
 	if err != nil {
 		return cannotSimulate, fmt.Errorf("the runtime of %s cannot be patched: %w", version, err)
 	}
-	flags := []string{"build", "-trimpath", "-buildvcs=false", "-ldflags=-w", "-tags=faketime", "-overlay=" + overlay}
-	compiler := exec.Command(goCommand, append(flags, arguments...)...)
-	compiler.Stdout, compiler.Stderr = os.Stdout, os.Stderr
-	if compiler.Run() != nil {
-		return doesNotCompile, nil
+	counted := withCountedLoops(programFiles(arguments[len(arguments)-1], moduleCache))
+	// After a failure the program is built as it was written, so that errors quote its own text.
+	for _, program := range []map[string]string{counted, nil} {
+		overlay, err := writeOverlay(folder, library, program)
+		if err != nil {
+			return cannotSimulate, err
+		}
+		flags := []string{"build", "-trimpath", "-buildvcs=false", "-ldflags=-w", "-tags=faketime", "-overlay=" + overlay}
+		output, err := exec.Command(goCommand, append(flags, arguments...)...).CombinedOutput()
+		if err == nil || len(program) == 0 {
+			os.Stderr.Write(output)
+			if err == nil {
+				return 0, nil
+			}
+			break
+		}
 	}
-	return 0, nil
+	return doesNotCompile, nil
 }

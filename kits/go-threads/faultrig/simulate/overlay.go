@@ -66,14 +66,13 @@ func patchesFor(minor int) []patch {
 	return append(patches, prepend("runtime/stubs.go", "fastrand64", "if true { return "+random+" }"))
 }
 
-// writeOverlay writes patched copies of a few files of the installed Go into the folder, and
-// returns the file for `go build -overlay`. The installation itself is not changed.
-func writeOverlay(goroot string, minor int, folder string) (string, error) {
+// patchedLibrary returns new texts for a few files of the installed Go, by their paths.
+func patchedLibrary(goroot string, minor int) (map[string]string, error) {
 	source := func(file string) string { return filepath.Join(goroot, "src", file) }
 	// The tag `faketime` would otherwise put a header before everything that is printed.
 	plainWrites, err := os.ReadFile(source("syscall/time_nofake.go"))
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	texts := map[string]string{
 		"runtime/time_fake.go": simulatedRuntime,
@@ -84,23 +83,35 @@ func writeOverlay(goroot string, minor int, folder string) (string, error) {
 		if !isRead {
 			original, err := os.ReadFile(source(change.file))
 			if err != nil {
-				return "", err
+				return nil, err
 			}
 			text = string(original)
 		}
 		pattern := regexp.MustCompile(change.pattern)
 		match := pattern.FindStringSubmatchIndex(text)
 		if match == nil {
-			return "", fmt.Errorf("%s has no match for %s", source(change.file), change.pattern)
+			return nil, fmt.Errorf("%s has no match for %s", source(change.file), change.pattern)
 		}
 		replacement := pattern.ExpandString(nil, change.replacement, text, match)
 		texts[change.file] = text[:match[0]] + string(replacement) + text[match[1]:]
 	}
-	copies := map[string]string{}
+	byPath := map[string]string{}
 	for file, text := range texts {
-		copies[source(file)] = filepath.Join(folder, strings.ReplaceAll(file, "/", "_"))
-		if err := os.WriteFile(copies[source(file)], []byte(text), 0o644); err != nil {
-			return "", err
+		byPath[source(file)] = text
+	}
+	return byPath, nil
+}
+
+// writeOverlay writes the texts into the folder, and returns the file for `go build -overlay`. The
+// files that they replace are not changed.
+func writeOverlay(folder string, replacements ...map[string]string) (string, error) {
+	copies := map[string]string{}
+	for _, texts := range replacements {
+		for file, text := range texts {
+			copies[file] = filepath.Join(folder, fmt.Sprintf("%d_%s", len(copies), filepath.Base(file)))
+			if err := os.WriteFile(copies[file], []byte(text), 0o644); err != nil {
+				return "", err
+			}
 		}
 	}
 	index, err := json.Marshal(map[string]any{"Replace": copies})
