@@ -69,14 +69,20 @@ std::string class_row(const Grade& grade, std::size_t number) {
   return text + "</tr>\n";
 }
 
-// Points that are missing since nobody has graded the items yet look like points that are lost.
+// With the commands that show why items are ungraded. One is enough if the work was not run at all.
 std::vector<std::string> notes_on(const Grade& grade) {
   std::vector<std::string> notes = for_staff_of(grade);
   const auto waiting = std::ranges::count(grade.items, ItemStanding::waiting, &ItemGrade::standing);
   if (waiting > 0) {
-    notes.insert(notes.begin(),
-                 fmt::format("incomplete: {} of {} items were not graded and count as 0 here",
-                             waiting, grade.items.size()));
+    notes.insert(notes.begin(), fmt::format("incomplete: {} of {} items were not graded", waiting,
+                                            grade.items.size()));
+  }
+  for (const ItemGrade& item : grade.items) {
+    if (item.is_graded() || item.repeat_with.empty()) continue;
+    notes.push_back(
+        fmt::format("{}: to see why it is ungraded, run `{}` in the submission's folder", item.id,
+                    item.repeat_with));
+    if (!grade.refusal.empty()) break;
   }
   return notes;
 }
@@ -89,9 +95,10 @@ std::string class_chapter(const Grade& grade, std::size_t number) {
     // What holds for all of them was said above.
     if (item.standing != ItemStanding::lost || !grade.refusal.empty()) continue;
     text += fmt::format(
-        "<details><summary><span class='bad'>{}: invalid, {} lost.</span> {}</summary><pre>{}"
+        "<details><summary><span class='bad'>{}: {}{} lost.</span> {}</summary><pre>{}"
         "</pre></details>\n",
-        escape_markup(item.title), counted(static_cast<std::uint64_t>(item.most), "point"),
+        escape_markup(item.title), item.decided ? "" : "invalid, ",
+        counted(static_cast<std::uint64_t>(item.most - item.points()), "point"),
         markup_with_code(capital(item.reason)), markup_with_code(explanation_of(item)));
   }
   const std::vector<std::string> notes = notes_on(grade);
@@ -160,8 +167,11 @@ std::string grades_csv(const std::vector<Grade>& grades) {
   }
   text += ",for_staff,not_judged\r\n";
   for (const Grade& grade : grades) {
-    text += fmt::format("{},{},{}", csv_field(grade.submission), grade.points(), grade.most());
-    for (const ItemGrade& item : grade.items) text += fmt::format(",{}", item.points());
+    const std::string total = grade.not_judged() == 0 ? std::to_string(grade.points()) : "";
+    text += fmt::format("{},{},{}", csv_field(grade.submission), total, grade.most());
+    for (const ItemGrade& item : grade.items) {
+      text += "," + (item.is_graded() ? std::to_string(item.points()) : "");
+    }
     text +=
         fmt::format(",{},{}\r\n", csv_field(fmt::format("{}", fmt::join(notes_on(grade), "; "))),
                     grade.not_judged());

@@ -9,7 +9,8 @@
 namespace faultrig {
 
 // A line a submission: name, points, then the points of every item. RFC 4180; a text that a
-// spreadsheet would take for a formula begins with an apostrophe.
+// spreadsheet would take for a formula begins with an apostrophe. An ungraded item is blank, and
+// then so is the total.
 std::string grades_csv(const std::vector<Grade>& grades);
 // Who shares a mistake: a line for each finding of an item, the most frequent first, with the
 // submissions that lost the item by it.

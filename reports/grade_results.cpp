@@ -37,17 +37,33 @@ std::string plain_text(const std::string& text) {
   return visible(shortened(text, max_output_size));
 }
 
+// A 0 would be taken for a grade.
+Value points_or_blank(const ItemGrade& item) {
+  return item.is_graded() ? Value(item.points()) : Value();
+}
+
+Value points_or_blank(const Grade& grade) {
+  return grade.not_judged() == 0 ? Value(grade.points()) : Value();
+}
+
+Value without_blanks(const Value& object) {
+  Value::Map fields = object.as_map();
+  std::erase_if(fields, [](const auto& field) { return field.second.is_nil(); });
+  return fields;
+}
+
 Value test_of(const ItemGrade& item, std::size_t number) {
   const bool is_earned = item.standing == ItemStanding::earned;
-  return Value::map({{"name", visible(item.title)},
-                     {"number", fmt::format("{}", number)},
-                     {"score", item.points()},
-                     {"max_score", item.most},
-                     {"status", is_earned ? "passed" : "failed"},
-                     {"output", plain_text(explanation_of(item))},
-                     {"output_format", "text"},
-                     {"tags", Value::list({Value(item.guarantee)})},
-                     {"visibility", item.visibility}});
+  const Value status = item.is_graded() ? Value(is_earned ? "passed" : "failed") : Value();
+  return without_blanks(Value::map({{"name", visible(item.title)},
+                                    {"number", fmt::format("{}", number)},
+                                    {"score", points_or_blank(item)},
+                                    {"max_score", item.is_graded() ? Value(item.most) : Value()},
+                                    {"status", status},
+                                    {"output", plain_text(explanation_of(item))},
+                                    {"output_format", "text"},
+                                    {"tags", Value::list({Value(item.guarantee)})},
+                                    {"visibility", item.visibility}}));
 }
 
 // Students read it at once, so it counts only the items that they may see by then.
@@ -76,7 +92,8 @@ static void list_fields(StoredFields& fields, ItemGrade& item) {
   fields("title", item.title);
   fields("guarantee", item.guarantee);
   fields("visibility", item.visibility);
-  fields.write_only("points", item.points());
+  fields.write_only("points", points_or_blank(item));
+  fields.unless_empty("decided", item.decided);
   fields("most", item.most);
   fields("reason", item.reason);
   fields("finding", item.finding);
@@ -97,7 +114,7 @@ static void list_fields(StoredFields& fields, Grade& grade) {
   fields("submission", grade.submission);
   fields("version", grade.version);
   fields("refusal", grade.refusal);
-  fields.write_only("points", grade.points());
+  fields.write_only("points", points_or_blank(grade));
   fields.write_only("most", grade.most());
   fields.write_only("not_judged", grade.not_judged());
   fields("complete", grade.is_complete);
@@ -132,7 +149,7 @@ int Grade::not_judged() const {
 
 std::string summary_of(const Grade& grade) {
   const auto lost = std::count_if(grade.items.begin(), grade.items.end(), [](const auto& item) {
-    return item.standing == ItemStanding::lost;
+    return item.standing == ItemStanding::lost && !item.decided;
   });
   std::string text = fmt::format("{} of {} points", grade.points(), grade.most());
   if (grade.not_judged() > 0) text += fmt::format(", {} not graded", grade.not_judged());
@@ -142,6 +159,12 @@ std::string summary_of(const Grade& grade) {
   if (lost > 0) {
     text += fmt::format(", {} invalid", counted(static_cast<std::uint64_t>(lost), "item"));
   }
+  const auto decided = std::ranges::count_if(
+      grade.items, [](const ItemGrade& item) { return item.decided.has_value(); });
+  if (decided > 0) {
+    text +=
+        fmt::format(", {} decided by staff", counted(static_cast<std::uint64_t>(decided), "item"));
+  }
   const std::size_t doubts = for_staff_of(grade).size();
   if (doubts > 0) text += fmt::format(", {} for staff", counted(doubts, "note"));
   return text;
@@ -149,6 +172,11 @@ std::string summary_of(const Grade& grade) {
 
 std::string explanation_of(const ItemGrade& item) {
   std::string text = capital(item.reason) + "\n";
+  if (!item.is_graded() && !item.story.empty()) text += "\n" + item.story;
+  if (!item.is_graded() && !item.repeat_with.empty()) {
+    text += fmt::format("\nTo see why, run the following in the solution's folder:\n  {}\n",
+                        item.repeat_with);
+  }
   if (item.standing != ItemStanding::lost) return text;
   if (!item.mistake.empty()) text += "\n" + item.mistake + "\n";
   if (!item.story.empty()) text += "\n" + item.story;
@@ -196,8 +224,8 @@ std::string gradescope_json(const Grade& grade) {
   Value::List tests;
   for (const ItemGrade& item : grade.items) tests.push_back(test_of(item, tests.size() + 1));
   const std::vector<std::string> notes = for_staff_of(grade);
-  return to_json(Value::map(
-             {{"score", grade.points()},
+  return to_json(without_blanks(Value::map(
+             {{"score", points_or_blank(grade)},
               {"execution_time", grade.seconds},
               {"output", plain_text(head_of_output(grade))},
               {"output_format", "text"},
@@ -209,7 +237,7 @@ std::string gradescope_json(const Grade& grade) {
                            {"lab", grade.lab},
                            {"complete", grade.is_complete},
                            {"for_staff", Value(Value::List(notes.begin(), notes.end()))}})},
-              {"tests", Value(std::move(tests))}})) +
+              {"tests", Value(std::move(tests))}}))) +
          "\n";
 }
 

@@ -33,15 +33,16 @@ struct ItemGrade {
   std::string finding;        // of a lost one, by name: "linearizable: stale read"
   std::string mistake;        // what usually makes it happen, in plain words; may be empty
   std::string story;          // what proves it
-  std::string repeat_with;    // the command that shows it at home
+  std::string repeat_with;    // the command that shows it at home, or why it is ungraded
   std::string hint;           // of the lab
   std::uint64_t asked = 0;    // seeds that should grade it
   std::uint64_t seeds = 0;    // graded
   std::uint64_t unknown = 0;  // of these, those that said neither yes nor no
   std::vector<std::string> for_staff;  // what a person should look at
   std::string basis;                   // of what the judgement is a function; may be empty
+  std::optional<int> decided;          // the points that the staff have given it
 
-  int points() const { return standing == ItemStanding::earned ? most : 0; }
+  int points() const { return decided.value_or(standing == ItemStanding::earned ? most : 0); }
   bool is_graded() const {
     return standing == ItemStanding::earned || standing == ItemStanding::lost;
   }
@@ -65,7 +66,7 @@ struct Grade {
 // "17 of 20 points, 1 item lost, 1 note for staff". What was not graded is said, since it has no
 // points: "12 of 20 points, 5 not judged". So are items that time left with some of their seeds.
 std::string summary_of(const Grade& grade);
-// The whole of a lost item: why, the story, the hint, the command.
+// The whole of a lost or ungraded item: why, the story, the hint, the command.
 std::string explanation_of(const ItemGrade& item);
 // All that staff should look at, a line each.
 std::vector<std::string> for_staff_of(const Grade& grade);
@@ -80,7 +81,8 @@ Grade read_grade_json(std::string_view text, const std::string& file);
 // hides the sum of all, so what only staff should read is in no test: it goes into `extra_data`,
 // and onto standard output, which Gradescope shows to staff.
 
-// At any time: items whose turn has not come have no points yet.
+// At any time. The format has no blank, so an ungraded item has no score, and then the whole has
+// none.
 std::string gradescope_json(const Grade& grade);
 
 }  // namespace faultrig

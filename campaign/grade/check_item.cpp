@@ -63,10 +63,33 @@ bool is_always_declined(const Answers& answers) {
   return answers.answered >= enough_declined && answers.done == 0;
 }
 
+void add_answers(const SeedLook& look, std::map<std::string, Answers>& totals) {
+  for (const auto& [kind, answers] : look.answers) {
+    totals[kind].asked += answers.asked;
+    totals[kind].answered += answers.answered;
+    totals[kind].done += answers.done;
+  }
+}
+
+bool reaches_percent(std::uint64_t part, std::uint64_t whole, int percent) {
+  return part * 100 >= whole * static_cast<std::uint64_t>(percent);
+}
+
+// Where a node was never ready, the story refers to its last output without having it.
+std::string last_output_of(const RunRecord& record, const std::string& story) {
+  std::string text;
+  if (record.last_lines) {
+    for (const std::string& line : record.last_lines->lines)
+      text += "  " + visible_line(line) + "\n";
+  }
+  return story.find(text) == story.npos ? "\nIts last output:\n" + text : "";
+}
+
 struct ScenarioRuns {
   std::uint64_t runs = 0;
   std::uint64_t conclusive = 0;
-  std::string unmet_wait;  // of the last run that had one
+  std::string unmet_wait;             // of the last run that had one
+  std::optional<std::uint64_t> seed;  // of that run, or else of the first one
 };
 
 class OneItem {
@@ -80,12 +103,19 @@ class OneItem {
       if (const std::string name = scenario_of(seed); !name.empty()) scenarios_[name];
     }
     run_seeds(seeds);
+    is_retrying_ = true;
     for (const auto& [name, scenario] : scenarios_) retry_scenario(name, scenario, seeds);
     if (is_waiting()) decide(seeds.size());
     return grade_;
   }
 
+  bool is_lost_by_totals() const { return is_lost_by_totals_ && grade_.finding != forks_endlessly; }
+
  private:
+  bool is_slow(std::uint64_t seed) const { return item_.slow_turns.contains(item_.turn(seed)); }
+  void repeat_with(std::uint64_t seed) {
+    grade_.repeat_with = fmt::format("--item {} --seed {}", item_.id, seed);
+  }
   bool is_waiting() const { return grade_.standing == ItemStanding::waiting; }
   bool is_open() const { return is_waiting() && !is_out_of_time_; }
 
@@ -125,6 +155,8 @@ class OneItem {
                       const std::vector<std::uint64_t>& used) {
     if (scenario.conclusive > 0) return;
     for (std::size_t variant = 0; variant < item_.variants; ++variant) {
+      const bool is_of_slow = variant + item_.slow_turns.size() >= item_.variants;
+      if (is_of_slow && scenario.conclusive > 0) return;
       std::vector<std::uint64_t> seeds(traits_.is_simulated ? runs_per_variant : 1);
       std::iota(seeds.begin(), seeds.end(), first_variant_seed + variant * seeds_per_variant);
       if (scenario_of(seeds.front()) == name) run_seeds(seeds);
@@ -167,6 +199,10 @@ class OneItem {
       if (trial.run.record.messages) look.messages = trial.run.record.messages->nodes;
     }
     look.logged = std::move(logged);
+    if (is_slow(seed) && item_.guarantee == Guarantee::recovers && !look.failure.empty() &&
+        !look.ends.any && trial.run.record.interrupted.empty()) {
+      unmet_wait = std::exchange(look.failure, "") + ", with more latency than the handout states";
+    }
     look.is_unknown = look.is_unknown || (look.failure.empty() && !unmet_wait.empty());
     look.unmet_wait = std::move(unmet_wait);
     return look;
@@ -177,34 +213,37 @@ class OneItem {
       grade_.standing = ItemStanding::unjudged;
       grade_.reason = not_judged;
       grade_.for_staff.push_back(look.ends.refusal);
+      repeat_with(look.seed);
       return;
     }
     if (!look.failure.empty()) return traits_.is_simulated ? confirm(look) : confirm_outside(look);
     if (!check_disk(look)) return;
     ++grade_.seeds;
     if (look.is_unknown) ++grade_.unknown;
+    if (look.is_unknown) first_unknown_ = first_unknown_.value_or(look.seed);
     note_scenario(look);
     if (look.is_unknown && !look.ends.first.empty()) {
       ++ended_;
       first_end_ = first_end_.value_or(look.seed);
     }
     if (grade_.seeds == 1 || look.untried_rule.empty()) untried_rule_ = look.untried_rule;
-    messages_ += look.messages;
-    for (const auto& [kind, answers] : look.answers) {
-      answers_[kind].asked += answers.asked;
-      answers_[kind].answered += answers.answered;
-      answers_[kind].done += answers.done;
-    }
-    first_seed_ = first_seed_.value_or(look.seed);
     for (const auto& [event, nodes] : look.logged)
       logged_[event].insert(nodes.begin(), nodes.end());
-    if (grade_.seeds == enough_to_log && !check_logs()) return;
+    if (!is_retrying_) add_answers(look, answers_of_given_seeds_);
+    if (is_slow(look.seed)) return;
+    ++counted_runs_;
+    messages_ += look.messages;
+    add_answers(look, answers_);
+    first_seed_ = first_seed_.value_or(look.seed);
+    // Variants may be the only runs that count, and the first ones need not suit the program.
+    if (is_retrying_ && !item_.slow_turns.empty()) return;
     const auto is_hopeless = [this](const auto& kind) {
-      const bool is_silent = grade_.seeds >= enough_silent_runs &&
+      const bool is_silent = counted_runs_ >= enough_silent_runs &&
                              kind.second.asked >= enough_requests && kind.second.answered == 0;
       return (item_.answered > 0 && is_silent) || is_always_declined(kind.second);
     };
-    if (std::any_of(answers_.begin(), answers_.end(), is_hopeless)) check_answers();
+    is_lost_by_totals_ = (counted_runs_ == enough_to_log && !check_logs()) ||
+                         (std::ranges::any_of(answers_, is_hopeless) && !check_answers());
   }
 
   void note_scenario(const SeedLook& look) {
@@ -215,6 +254,7 @@ class OneItem {
     const bool is_by_verdict = item_.guarantee != Guarantee::recovers;
     if (look.unmet_wait.empty() && !(look.is_unknown && is_by_verdict)) ++scenario.conclusive;
     if (!look.unmet_wait.empty()) scenario.unmet_wait = look.unmet_wait;
+    if (!look.unmet_wait.empty() || !scenario.seed) scenario.seed = look.seed;
   }
 
   // False if a scenario never occurred. What it tests was not seen to work, and not seen to fail.
@@ -231,6 +271,7 @@ class OneItem {
           "not graded, so it has no points yet: no run failed, but the scenario `{}` never "
           "occurred, and the course staff will decide",
           name);
+      if (scenario.seed) repeat_with(*scenario.seed);
     }
     return is_waiting();
   }
@@ -246,6 +287,7 @@ class OneItem {
           "not graded, so it has no points yet: a run needed too much CPU time, and the course "
           "staff will decide";
       grade_.for_staff.push_back(fmt::format("seed {}: {}", first.seed, again.record.interrupted));
+      repeat_with(first.seed);
     } else if (!second.failure.empty()) {
       lose_by(again, second);
     } else if (first.may_be_machine || ended_unseen(first) || second.may_be_machine ||
@@ -284,11 +326,26 @@ class OneItem {
     for (const std::string& late : late_messages(ready_.of(look.seed), failed)) {
       story += "\n" + wrapped(late, "");
     }
+    story += last_output_of(failed.record, story);
+    if (look.failure == node_ended && leave_for_module(look.seed, story)) return;
     if (is_about_processes(look.failure) && !look.ends.first.empty()) headline = look.ends.first;
     const bool wavers =
         look.failure == node_ended && look.ends.causes.contains(EndCause::differing_answers);
     lose(wavers ? not_repeatable : look.failure, headline, look.seed, std::move(story));
     add_kind_of_end(look.ends);
+  }
+
+  // False unless a node ended for lack of a module.
+  bool leave_for_module(std::uint64_t seed, const std::string& story) {
+    if (!lacks_module(story)) return false;
+    grade_.standing = ItemStanding::unjudged;
+    grade_.reason =
+        "not graded, so it has no points yet: the program needs a module that the grading host "
+        "does not have, and the course staff will decide";
+    grade_.story = story;
+    grade_.for_staff.push_back(fmt::format("seed {}: a module is missing", seed));
+    repeat_with(seed);
+    return true;
   }
 
   // The class report groups by finding.
@@ -305,7 +362,7 @@ class OneItem {
                                                                counted(grade_.seeds, "seed"));
     grade_.reason = fmt::format("seed {}{}: {}", seed, before, headline);
     grade_.story = std::move(story);
-    grade_.repeat_with = fmt::format("--item {} --seed {}", item_.id, seed);
+    repeat_with(seed);
     // The hint is about the guarantee, and leads astray who has another trouble.
     const bool is_about_life = (finding == too_few_answers || finding == declines_everything) &&
                                item_.guarantee != Guarantee::works;
@@ -324,7 +381,9 @@ class OneItem {
       return true;
     }
     std::string ignored;
-    lose(finding_with(ends, node_ended), "", *first_end_, story_of_failure(first, ignored));
+    std::string story = story_of_failure(first, ignored);
+    if (leave_for_module(*first_end_, story)) return false;
+    lose(finding_with(ends, node_ended), "", *first_end_, std::move(story));
     add_kind_of_end(ends);
     grade_.reason =
         fmt::format("in {} of {} a node exited unexpectedly, and the run was inconclusive; {}",
@@ -332,20 +391,30 @@ class OneItem {
     return false;
   }
 
+  // Runs that were added for a scenario never pull the share of the given seeds down.
+  bool reaches(const std::string& kind, std::uint64_t Answers::*part, int percent) const {
+    const auto given = answers_of_given_seeds_.find(kind);
+    const Answers& all = answers_.at(kind);
+    return reaches_percent(all.*part, all.asked, percent) ||
+           (given != answers_of_given_seeds_.end() &&
+            reaches_percent(given->second.*part, given->second.asked, percent));
+  }
+
   // False when the item was lost for it.
   bool check_answers() {
     for (const auto& [kind, answers] : answers_) {
-      const bool is_enough =
-          answers.answered * 100 >= answers.asked * static_cast<std::uint64_t>(item_.answered);
+      const bool is_enough = reaches(kind, &Answers::answered, item_.answered);
       const bool is_declined = is_always_declined(answers);
       if (!is_declined && (is_enough || answers.asked < enough_requests)) continue;
       const std::uint64_t seed = first_seed_.value_or(1);
       const JudgedRun first = run(seed);
       std::string ignored;
       const NodeEnds ends = look_at(first, item_).ends;
+      // "No anomalies found" would contradict the lost points.
+      const bool is_valid = first.judgement.validity == Validity::valid;
       lose(finding_with(ends, is_declined ? declines_everything : too_few_answers), "", seed,
-           story_of_failure(first, ignored));
-      const std::string seeds = counted(grade_.seeds, "seed");
+           is_valid ? "" : story_of_failure(first, ignored));
+      const std::string seeds = counted(counted_runs_, "seed");
       grade_.reason =
           is_declined
               ? fmt::format(
@@ -362,8 +431,9 @@ class OneItem {
   // A program that never logs a leader has shown no election, and where it is always the same node
   // nobody has taken over.
   bool check_logs() {
+    if (counted_runs_ == 0) return true;
     for (const auto& [event, nodes] : logged_) {
-      if (nodes.size() > 1 || (nodes.size() == 1 && grade_.seeds < enough_to_log)) continue;
+      if (nodes.size() > 1 || (nodes.size() == 1 && counted_runs_ < enough_to_log)) continue;
       const std::string seeds = counted(grade_.seeds, "seed");
       lose("events are missing", "", first_seed_.value_or(1), "");
       grade_.reason =
@@ -397,15 +467,14 @@ class OneItem {
 
   bool check_successes() {
     const auto few = std::ranges::find_if(answers_, [this](const auto& kind) {
-      const Answers& answers = kind.second;
-      return answers.asked >= enough_requests &&
-             answers.done * 100 < answers.asked * static_cast<std::uint64_t>(item_.succeeded);
+      return kind.second.asked >= enough_requests &&
+             !reaches(kind.first, &Answers::done, item_.succeeded);
     });
     if (few == answers_.end()) return true;
     lose("too few succeed", "", first_seed_.value_or(1), "");
     grade_.reason =
         fmt::format("{} of {} `{}` requests succeeded in {}; at least {} % must", few->second.done,
-                    few->second.asked, few->first, counted(grade_.seeds, "seed"), item_.succeeded);
+                    few->second.asked, few->first, counted(counted_runs_, "seed"), item_.succeeded);
     return false;
   }
 
@@ -433,6 +502,8 @@ class OneItem {
   void decide(std::size_t asked_for) {
     if (grade_.seeds > 0 && (!check_ends() || !check_answers() || !check_successes() ||
                              !check_logs() || !check_messages())) {
+      is_lost_by_totals_ = grade_.standing == ItemStanding::lost;
+      if (is_lost_by_totals_ && is_out_of_time_) leave_shortfall_open();
       return;
     }
     const bool has_all_scenarios = check_scenarios();
@@ -453,9 +524,21 @@ class OneItem {
     }
   }
 
+  // The seeds that were not run might have made up for it.
+  void leave_shortfall_open() {
+    if (grade_.finding == forks_endlessly) return;
+    is_lost_by_totals_ = false;
+    grade_.for_staff.push_back(grade_.reason);
+    grade_.finding.clear();
+    grade_.story.clear();
+    leave_open(0);
+  }
+
   void leave_open(std::uint64_t telling) {
     grade_.standing = ItemStanding::unjudged;
     grade_.reason = not_judged;
+    if (grade_.repeat_with.empty() && first_unknown_ && !is_out_of_time_)
+      repeat_with(*first_unknown_);
     if (is_out_of_time_) {
       grade_.for_staff.push_back(
           fmt::format("time ran out after {} of {} seeds", grade_.seeds, grade_.asked));
@@ -473,7 +556,9 @@ class OneItem {
   const ItemGrading& grading_;
   const BackendTraits traits_ = ready_.of(0).traits();
   ItemGrade grade_;
-  std::map<std::string, Answers> answers_;
+  std::uint64_t counted_runs_ = 0;          // without a failure, and with the handout's latency
+  std::map<std::string, Answers> answers_;  // in these
+  std::map<std::string, Answers> answers_of_given_seeds_;
   std::map<std::string, std::set<std::string>> logged_;  // by event: the nodes
   std::string untried_rule_;                             // empty: some run has tried all rules
   std::map<std::string, ScenarioRuns> scenarios_;        // by name
@@ -481,7 +566,10 @@ class OneItem {
   std::optional<std::uint64_t> first_seed_;  // that did not fail
   std::uint64_t ended_ = 0;                  // unknown since a node ended by itself
   std::optional<std::uint64_t> first_end_;   // the first seed of these
+  std::optional<std::uint64_t> first_unknown_;
   bool is_out_of_time_ = false;
+  bool is_retrying_ = false;  // the given seeds are done
+  bool is_lost_by_totals_ = false;
   std::string figures_;
 };
 
@@ -544,7 +632,12 @@ ItemGrade waiting_item(const LabItem& item) {
 
 ItemGrade check_item(const LabItem& item, const ReadyItem& ready,
                      const std::vector<std::uint64_t>& seeds, const ItemGrading& judging) {
-  return OneItem(item, ready, judging).judge(seeds);
+  OneItem given(item, ready, judging);
+  ItemGrade grade = given.judge(seeds);
+  if (!given.is_lost_by_totals() || seeds.size() >= judging.lab_seeds.size()) return grade;
+  ItemGrade with_all = OneItem(item, ready, judging).judge(judging.lab_seeds);
+  if (with_all.finding == grade.finding) return grade;
+  return with_all;
 }
 
 std::vector<std::string> late_messages(const MessageLog& log) {

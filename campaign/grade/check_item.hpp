@@ -7,6 +7,10 @@
 // the item must occur: one that has not gets its variants and more seeds, and then leaves the item
 // ungraded.
 //
+// A threshold on the totals of all runs costs points only with the lab's own seeds, so that fewer
+// seeds or less time never do. Runs that are slower than the handout states count only in the
+// program's favor, and for anomalies.
+//
 // Nobody is blamed for another way of a run that is no simulation. Where such runs do not repeat, a
 // failure counts when two of five more runs of its seed show it, too.
 //
@@ -42,6 +46,8 @@ struct ItemGrading {
   std::function<std::uint64_t()> messages;
   // The most that the files of a node took in them since this was asked last; may be empty.
   std::function<std::uint64_t()> disk_bytes;
+  // If these are more than the given seeds, they confirm a loss by a threshold; may be empty.
+  std::vector<std::uint64_t> lab_seeds;
 };
 
 // The runners of an item's plans with a program as their target. Seeds take them in turn.

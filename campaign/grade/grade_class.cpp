@@ -162,10 +162,20 @@ class ClassRun {
       give_up_rest(judged.grade, judged.is_late ? "the time limit was reached" : why,
                    judged.is_late ? late : GivenUp::worker_ended);
     }
+    add_commands(judged.grade);
     told_(ended.number, judged.grade);
     judged.group.reset();
     std::error_code ignored;
     fs::remove_all(scratch_.path() / std::to_string(ended.number), ignored);
+  }
+
+  // For the ungraded items that no single run explains.
+  void add_commands(Grade& grade) const {
+    for (ItemGrade& item : grade.items) {
+      if (item.is_graded() || !item.repeat_with.empty()) continue;
+      item.repeat_with = fmt::format("faultrig grade {} . --item {}{}", lab_.name, item.id,
+                                     lab_.is_live ? " --live" : "");
+    }
   }
 
   // A worker does not end by itself, so the work made it do so, if it happens again: by a flood of
@@ -240,10 +250,10 @@ constexpr Cause causes[] = {
      "Money appeared or disappeared: a transfer was applied only in part, or twice."},
     {"by itself: panic", "Your program panicked. The stack is below."},
     {"by itself: deadlock",
-     "Your program deadlocked. Look for a goroutine that holds a lock while it sends on a channel "
-     "or takes another lock."},
+     "Your program deadlocked. Look for a goroutine that holds a lock while it sends on a channel, "
+     "takes another lock or polls."},
     {"by itself: busy loop",
-     "A goroutine looped without blocking. Sleep, or wait on a channel or a condition variable."},
+     "A goroutine computed without blocking. Look for a recursion or a call that never ends."},
     {"by itself: out of memory", "Your program ran out of memory."},
     {node_ended, "Your program exited in the middle of a run, or never became ready."},
     {too_slow, "Your program was still computing or sleeping when its time ran out."},

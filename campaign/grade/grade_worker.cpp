@@ -182,13 +182,23 @@ class OneWork {
   std::string lost_before(const LabItem& item) const {
     int slow = 0;
     for (const ItemGrade& above : grade_.items) {
-      if (strings::is_among(above.id, item.needs) && above.standing == ItemStanding::lost) {
+      // One wrong case of the contract does not make the other items meaningless.
+      const bool is_unmet = above.standing == ItemStanding::lost &&
+                            !(is_mit_lab() && strings::contains(above.finding, "broken_contract"));
+      if (strings::is_among(above.id, item.needs) && is_unmet) {
         return fmt::format("it counts only if `{}` passes, which it did not", above.title);
       }
       if (above.finding == forks_endlessly) return forked_before;
       if (above.finding == too_slow) ++slow;
     }
     return slow < max_slow_items ? "" : too_slow_before;
+  }
+
+  std::vector<std::uint64_t> usable_seeds(const std::vector<std::uint64_t>& seeds) const {
+    if (!threaded_) return seeds;
+    Lab lab = lab_;
+    lab.seeds = seeds;
+    return seeds_for_threads(lab);
   }
 
   // False when the work is not run any more.
@@ -202,8 +212,9 @@ class OneWork {
     const std::string basis = grade.basis;
     try {
       const ReadyItem ready = threaded_ ? threaded_->ready(item) : ready_item(item, manifest);
-      grade = check_item(item, ready, threaded_ ? seeds_for_threads(lab_) : lab_.seeds,
-                         grading_of(items_left));
+      ItemGrading grading = grading_of(items_left);
+      grading.lab_seeds = usable_seeds(order_.lab_seeds);
+      grade = check_item(item, ready, usable_seeds(lab_.seeds), grading);
       grade.basis = basis;
       // There the kit logs the events, so advice on logging would mislead.
       if (is_mit_lab() && grade.finding == "events are missing") grade.hint = item.hint;
@@ -218,8 +229,16 @@ class OneWork {
       return false;
     } catch (const EnvironmentError& error) {
       const std::string refusal = refusal_of_machine(error.what());
-      if (!refusal.empty()) leave_to_staff(refusal);
-      if (refusal.empty()) refuse("Your program does not start: " + error.hint + "\n");
+      if (!refusal.empty()) {
+        leave_to_staff(refusal);
+      } else if (lacks_module(error.hint)) {
+        HandedIn in;
+        note_missing_module(error.hint, in);
+        grade_.refusal = in.refusal;
+        leave_to_staff(in.trouble);
+      } else {
+        refuse("Your program does not start: " + error.hint + "\n");
+      }
       return false;
     }
     add_lab(grade.repeat_with);

@@ -5,19 +5,22 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <string>
+#include <vector>
 
 #include "campaign/grade/lab.hpp"
 
 namespace faultrig {
 
 struct WorkerOrder {
-  std::string work;                  // what was handed in: a folder, or the one file
-  std::string file;                  // the grade.json that it keeps, in a folder of its own
-  std::chrono::milliseconds time{};  // until all items have been graded
-  bool counts_cpu_time = false;      // against `time`, in simulated runs (charged_time)
-  unsigned jobs = 1;                 // runs at a time
-  std::string control_group;         // the folder of that in which the work runs; may be empty
+  std::string work;                      // what was handed in: a folder, or the one file
+  std::string file;                      // the grade.json that it keeps, in a folder of its own
+  std::chrono::milliseconds time{};      // until all items have been graded
+  bool counts_cpu_time = false;          // against `time`, in simulated runs (charged_time)
+  unsigned jobs = 1;                     // runs at a time
+  std::string control_group;             // the folder of that in which the work runs; may be empty
+  std::vector<std::uint64_t> lab_seeds;  // those that --seeds has replaced; may be empty
 };
 
 // With this exit code ends a worker that ran out of memory, as a flood of messages makes it do. So

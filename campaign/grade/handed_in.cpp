@@ -425,6 +425,7 @@ Confinement limits_of_build(Confinement limits) {
 void note_build(const std::string& name, const ConfinedRun& tried, HandedIn& in) {
   in.trouble = refusal_of_machine(tried.output);
   if (!in.trouble.empty() || (tried.why_stopped.empty() && tried.exit_code == 0)) return;
+  if (lacks_module(tried.output)) return note_missing_module(tried.output, in);
   in.refusal = fmt::format("Your work does not build: `{}` {}.\n\n{}\n", name,
                            tried.why_stopped.empty()
                                ? fmt::format("ended with exit code {}", tried.exit_code)
@@ -532,6 +533,14 @@ void add_kit(const std::string& kit, const fs::path& work) {
 }
 
 }  // namespace
+
+void note_missing_module(const std::string& output, HandedIn& in) {
+  in.trouble = "the submission needs a module that this host does not have. " + output;
+  in.refusal = fmt::format(
+      "Your work was not graded, because it needs a module that the grading host does not have. "
+      "The course staff will decide.\n\n{}\n",
+      output);
+}
 
 // As much as all its programs may have one by one, and never less than a compiler needs.
 std::uint64_t memory_mb_for(const Lab& lab, unsigned at_once) {

@@ -25,6 +25,9 @@ struct HandedIn {
   bool has_threads = false;
 };
 
+// Leaves work to the staff whose `output` names a missing module (lacks_module).
+void note_missing_module(const std::string& output, HandedIn& in);
+
 // What is missing where no machine that repeats can start.
 inline constexpr const char* missing_machines = "--backend vm";
 

@@ -19,6 +19,7 @@
 #include "harness/plan/plan_fields.hpp"
 #include "harness/plan/plan_tables.hpp"
 #include "harness/plan/toml_reader.hpp"
+#include "harness/sim/settings.hpp"
 #include "harness/store.hpp"
 
 namespace faultrig {
@@ -236,6 +237,27 @@ std::string grading_inputs(const TomlTable& item, const TomlTable& root) {
   return text;
 }
 
+// A program may rely on the latency that its handout states, and get nowhere with a higher one.
+void add_variants_of_slow(std::vector<LabSchedule>& schedules, std::chrono::milliseconds stated,
+                          LabItem& item) {
+  item.graded_by += fmt::format("stated_latency_ms={}", stated.count());
+  const std::int64_t stated_us = std::chrono::microseconds(stated).count();
+  for (std::size_t turn = 0, count = schedules.size(); turn < count; ++turn) {
+    const sim::WorldOptions world = sim::read_world(schedules[turn].plan);
+    if (world.longest_latency.value_or(Duration{}) <= stated) continue;
+    item.slow_turns.insert(turn);
+    if (schedules[turn].name.empty())
+      schedules[turn].name = fmt::format("{} #{}", item.id, turn + 1);
+    LabSchedule variant = schedules[turn];
+    variant.is_variant = true;
+    Options& network = variant.plan.backend_options.at("sim");
+    network.set("latency_max_us", stated_us);
+    if (world.shortest_latency.value_or(Duration{}) > stated)
+      network.set("latency_min_us", stated_us);
+    schedules.push_back(std::move(variant));
+  }
+}
+
 LabItem read_item(const TomlTable& table, const TomlTable& root, const std::string& file,
                   bool is_of_tests) {
   const Key& own = is_of_tests ? declared::test_item() : declared::program_item();
@@ -265,7 +287,11 @@ LabItem read_item(const TomlTable& table, const TomlTable& root, const std::stri
   }
   item.graded_by = grading_inputs(table, root) + (item.crashes_fail ? "crashes_fail" : "");
   const std::string rules_of_all = root.table("check").options.text("rules", "");
-  for (LabSchedule& schedule : schedules_of_item(root, table, file)) {
+  std::vector<LabSchedule> schedules = schedules_of_item(root, table, file);
+  const std::chrono::milliseconds stated_latency(
+      plain_table(root, declared::lab(), "lab").integer("stated_latency_ms"));
+  if (stated_latency.count() > 0) add_variants_of_slow(schedules, stated_latency, item);
+  for (LabSchedule& schedule : schedules) {
     // Other items are lost by these already.
     if (item.guarantee == Guarantee::recovers && schedule.plan.rules == rules_of_all)
       schedule.plan.rules.clear();

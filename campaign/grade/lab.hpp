@@ -10,6 +10,7 @@
 #include <chrono>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -68,6 +69,9 @@ struct LabItem {
   std::vector<std::string> arguments;       // added to the command of every node
   bool crashes_fail = false;                // a node that ends by itself in any run loses the item
   std::vector<std::string> tells;           // what happens in each, for students; may be empty
+  // The turns whose latency is above the handout's. Each has a variant with the handout's latency,
+  // and these are the last variants.
+  std::set<std::size_t> slow_turns;
 
   std::size_t plan_count() const { return more_plans.size() + 1; }
   const RunPlan& plan_at(std::size_t turn) const { return turn == 0 ? plan : more_plans[turn - 1]; }

@@ -60,7 +60,10 @@ Key lab_head_table() {
        texts("requests",
              "The types of request that the starter code gets handlers for, such as `read`."),
        text("include", "", "A file in the lab's folder with more named schedules."),
-       boolean("crashes_fail", false, "Whether an item fails if a node exits in any run.")});
+       boolean("crashes_fail", false, "Whether an item fails if a node exits in any run."),
+       integer("stated_latency_ms", 0, 0, 60'000,
+               "The latency that the handout states. Slower schedules only look for anomalies; 0 "
+               "means that none is slower.")});
 }
 
 Key limits_table() {

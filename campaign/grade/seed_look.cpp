@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <initializer_list>
 #include <string_view>
 #include <vector>
 
@@ -158,6 +159,16 @@ NodeEnds ends_of_nodes(const RunRecord& record) {
                              ends.kind.empty() ? std::string_view(first) : last_words);
   }
   return ends;
+}
+
+// By the messages of Go, Python, Node.js and Ruby.
+bool lacks_module(const std::string& output) {
+  return std::ranges::any_of(
+      std::initializer_list<const char*>{
+          "no required module provides package", "cannot find module providing package",
+          "missing go.sum entry", "module lookup disabled", "go: downloading ",
+          "ModuleNotFoundError: ", "Error: Cannot find module ", "cannot load such file -- "},
+      [&](const char* message) { return output.find(message) != output.npos; });
 }
 
 std::string refusal_of_machine(const std::string& output) {

@@ -30,6 +30,10 @@ NodeEnds ends_of_nodes(const RunRecord& record);
 // it says nothing.
 std::string refusal_of_machine(const std::string& output);
 
+// Whether a build or a program failed for lack of a module. The student may well have had it, so
+// the staff decide.
+bool lacks_module(const std::string& output);
+
 // Failures that are none of the guarantee: a node ended without a fault, or took too long.
 inline constexpr const char* node_ended = "a node ended by itself";
 inline constexpr const char* too_slow = "too slow";

@@ -12,8 +12,10 @@
 #include <filesystem>
 #include <new>
 #include <set>
+#include <utility>
 
 #include "campaign/grade/check_item.hpp"
+#include "campaign/grade/decisions.hpp"
 #include "campaign/grade/handed_in.hpp"
 #include "campaign/grade/lab_files.hpp"
 #include "campaign/grade/students_tests.hpp"
@@ -27,7 +29,9 @@
 #include "experiment/targets.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/plan_fields.hpp"
+#include "harness/plan/toml_reader.hpp"
 #include "harness/store.hpp"
+#include "live/spawn/exit_deadline.hpp"
 #include "live/spawn/process_stat.hpp"
 #include "live/stepped/stepped_target.hpp"
 #include "reports/grade_class.hpp"
@@ -75,8 +79,10 @@ void write_class_reports(const GradeFlags& flags, const std::vector<Grade>& grad
 void print_items(const Grade& grade) {
   if (!grade.refusal.empty()) fmt::print("\n{}", visible(grade.refusal));
   for (const ItemGrade& item : grade.items) {
-    fmt::print("\n{:>3} of {:<3} {}\n", item.points(), item.most, visible(item.title));
-    const bool was_said = !grade.refusal.empty() && item.standing == ItemStanding::lost;
+    const std::string points = item.is_graded() ? std::to_string(item.points()) : "?";
+    fmt::print("\n{:>3} of {:<3} {}\n", points, item.most, visible(item.title));
+    const bool was_said =
+        !grade.refusal.empty() && item.standing == ItemStanding::lost && !item.decided;
     if (!was_said) fmt::print("{}", visible(explanation_of(item)));
   }
   for (const std::string& note : for_staff_of(grade))
@@ -99,6 +105,17 @@ ExitCode code_of_grades(const std::vector<Grade>& grades) {
   }
   return ExitCode::valid;
 }
+
+// An Interruption that ends the command within seconds, whatever the submission does.
+class InterruptionDeadline {
+ public:
+  Cancellation cancellation() const { return signals_.cancellation(); }
+
+ private:
+  Interruption signals_;
+  live::ExitDeadline deadline_{[this] { return cancellation().reason().why; },
+                               static_cast<int>(ExitCode::interrupted)};
+};
 
 ExitCode show_refusal(const std::string& refusal) {
   fmt::print("{}", visible(refusal));
@@ -126,13 +143,14 @@ ExitCode show_simulation(ReadySimulation simulation, const Lab& lab, const LabIt
   experiment.command = fmt::format("faultrig grade {} {} --item {}", shell_word(flags.lab),
                                    shell_word(flags.work[0]), flags.items[0]);
   const auto runner = make_simulation_runner(std::move(experiment), {.quiet = flags.quiet});
-  const Interruption interruption;
+  const InterruptionDeadline interruption;
   const RunRequest request{.seed = seed_of(*flags.seed), .is_stored = true};
   const Trial trial = runner->run(request, interruption.cancellation());
   if (trial.run.judgement.validity == Validity::invalid && !trial.was_cancelled) {
     explain_failure(*runner, trial, item, flags.quiet);
   }
-  return trial.result.exit_code;
+  return interruption.cancellation().is_requested() ? ExitCode::interrupted
+                                                    : trial.result.exit_code;
 }
 
 // Tests are shown on the system as it should be: there they must not fail.
@@ -159,7 +177,12 @@ ExitCode show_program(const Lab& lab, const LabItem& item, const ClassWork& work
   fs::remove_all(folder);
   make_results_folder(folder);
   const GroupFolder group = control_group_for(lab, flags.control_group, 1);
-  const HandedIn in = take_in(lab, work.work, folder, group ? group->string() : "");
+  HandedIn in;
+  {
+    const InterruptionDeadline interruption;
+    in = take_in(lab, work.work, folder, group ? group->string() : "");
+    if (interruption.cancellation().is_requested()) return ExitCode::interrupted;
+  }
   if (!in.trouble.empty()) throw EnvironmentError("cannot run", work.name, 0, in.trouble);
   if (!in.missing.empty()) throw EnvironmentError("cannot find", in.missing, 0, "install it");
   if (!in.refusal.empty()) return show_refusal(in.refusal);
@@ -217,14 +240,45 @@ class ClassProgress {
   std::chrono::nanoseconds began_ = machine_time();
 };
 
+// The file may also have decisions on submissions of earlier commands.
+std::vector<StaffDecision> find_decisions(const Lab& lab, const std::vector<ClassWork>& works,
+                                          const fs::path& results) {
+  const fs::path file = decisions_file(lab, results);
+  if (!fs::exists(file)) return {};
+  std::vector<StaffDecision> decisions = read_decisions(read_file(file), file.string(), lab);
+  for (const StaffDecision& decision : decisions) {
+    const bool is_known = std::ranges::count(works, decision.submission, &ClassWork::name) > 0 ||
+                          fs::exists(results / decision.submission / "grade.json");
+    if (is_known) continue;
+    fmt::print(stderr, "warning: {} names the submission `{}`, which has not been graded here\n",
+               file.string(), visible_line(decision.submission));
+  }
+  return decisions;
+}
+
+// With the first ungraded item as its example.
+void print_how_to_decide(const std::vector<Grade>& grades, const fs::path& file) {
+  for (const Grade& grade : grades) {
+    const auto item = std::ranges::find_if_not(grade.items, &ItemGrade::is_graded);
+    if (item == grade.items.end()) continue;
+    fmt::print(
+        "\nStaff can settle an ungraded item by adding this to {} and grading again:\n"
+        "  [[decision]]\n  submission = {}\n  item = \"{}\"\n  points = N  # 0 to {}\n",
+        file.string(), visible_line(toml_value(Value(grade.submission))), item->id, item->most);
+    return;
+  }
+}
+
 ClassGrades grade_and_report(const Lab& lab, const std::vector<ClassWork>& works,
                              const GradeFlags& flags) {
+  const std::vector<StaffDecision> decisions = find_decisions(lab, works, flags.results_folder);
   const Interruption signals;
   ClassOptions options = class_options(flags, lab, signals);
   options.earlier = [&flags](const std::string& name) { return grade_of_before(flags, name); };
   ClassProgress progress(works.size());
   std::set<std::size_t> begun;
-  return grade_class(lab, works, options, [&](std::size_t number, const Grade& grade) {
+  ClassGrades result = grade_class(lab, works, options, [&](std::size_t number, Grade grade) {
+    apply_decisions(decisions, grade);
     keep_grade(flags, grade);
     if (!grade.is_complete) {
       begun.insert(number);
@@ -234,6 +288,8 @@ ClassGrades grade_and_report(const Lab& lab, const std::vector<ClassWork>& works
     std::fflush(stdout);
     if (!flags.quiet) progress.note_end(begun.contains(number));
   });
+  for (Grade& grade : result.grades) apply_decisions(decisions, grade);
+  return result;
 }
 
 // The flags of `faultrig grade` and `faultrig lab`. No logic.
@@ -360,6 +416,9 @@ ExitCode grade_command(const GradeFlags& flags) {
   const ClassGrades result = grade_and_report(lab, works, flags);
   write_class_reports(flags, result.grades);
   if (!flags.quiet && result.grades.size() == 1) print_items(result.grades.front());
+  if (!flags.quiet && result.interrupted.empty()) {
+    print_how_to_decide(result.grades, decisions_file(lab, flags.results_folder));
+  }
   if (!flags.quiet) {
     fmt::print("\n{}\n", (fs::path(flags.results_folder) / "index.html").string());
   }
@@ -381,8 +440,11 @@ ExitCode grade_one(const GradeFlags& flags) {
   Lab lab = find_lab(flags.lab);
   lab.is_live = flags.live;
   derive_hidden_seeds(lab, flags.secret);
-  if (flags.seeds) lab.seeds = read_seed_range(*flags.seeds, "--seeds", max_lab_seeds).all();
   WorkerOrder order;
+  if (flags.seeds) {
+    order.lab_seeds =
+        std::exchange(lab.seeds, read_seed_range(*flags.seeds, "--seeds", max_lab_seeds).all());
+  }
   order.work = flags.work.front();
   order.file = flags.worker;
   order.time = flags.time ? parse_duration(*flags.time, "--time") : lab.time_limit;

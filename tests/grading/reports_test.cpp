@@ -44,7 +44,7 @@ TEST(Grades, come_back_from_their_file) {
 
 TEST(Grades, gradescope_gets_numbers_that_no_text_can_change) {
   const Value results = parse_json(gradescope_json(nasty_grade()));
-  EXPECT_EQ(results.integer_or("score", -1), 0);
+  EXPECT_EQ(results.find("score"), nullptr) << "it is withheld while an item is ungraded";
   const Value::List& tests = results.find("tests")->as_list();
   ASSERT_EQ(tests.size(), 3u);
   EXPECT_EQ(tests[0].integer_or("score", -1), 0);
@@ -53,8 +53,23 @@ TEST(Grades, gradescope_gets_numbers_that_no_text_can_change) {
   const std::string output = tests[0].string_or("output", "");
   EXPECT_NE(output.find("--item partition --seed 7"), std::string::npos) << output;
   EXPECT_EQ(output.find('\x1b'), std::string::npos);
-  EXPECT_EQ(tests[1].string_or("status", ""), "failed");
-  EXPECT_EQ(tests[2].integer_or("score", -1), 0);
+  for (const char* field : {"score", "max_score", "status"}) {
+    EXPECT_EQ(tests[1].find(field), nullptr) << field;
+    EXPECT_EQ(tests[2].find(field), nullptr) << field;
+  }
+  EXPECT_NE(tests[1].string_or("output", "").find("--seed 7"), std::string::npos);
+}
+
+TEST(Grades, have_a_total_only_when_every_item_is_graded) {
+  Grade grade = nasty_grade();
+  const Value stored = parse_json(grade_json(grade));
+  EXPECT_TRUE(stored.find("points")->is_nil());
+  EXPECT_EQ(stored.find("items")->as_list()[0].integer_or("points", -1), 0);
+  EXPECT_TRUE(stored.find("items")->as_list()[1].find("points")->is_nil());
+  grade.items.resize(1);
+  EXPECT_EQ(parse_json(grade_json(grade)).integer_or("points", -1), 0);
+  EXPECT_EQ(parse_json(gradescope_json(grade)).integer_or("score", -1), 0);
+  EXPECT_NE(grades_csv({grade}).find(",0,15,0,,0\r\n"), std::string::npos);
 }
 
 TEST(Grades, of_hidden_items_are_not_summed_up_for_students) {
@@ -74,7 +89,7 @@ TEST(Grades, of_a_class_are_text_in_every_form) {
   EXPECT_NE(html.find("&lt;script&gt;alert(2)"), std::string::npos);
   const std::string csv = grades_csv(grades);
   EXPECT_NE(csv.find("\"'=cmd(\"\"<script>"), std::string::npos) << csv;
-  EXPECT_NE(csv.find(",0,45,0,0,0,\"incomplete: 1 of 3 items"), std::string::npos) << csv;
+  EXPECT_NE(csv.find(",,45,0,,,\"incomplete: 1 of 3 items"), std::string::npos) << csv;
   EXPECT_NE(csv.find(",30\r\n"), std::string::npos) << csv;
   const std::string junit = grades_junit(grades);
   EXPECT_NE(junit.find("tests=\"3\" failures=\"1\" errors=\"0\" skipped=\"2\""), std::string::npos);

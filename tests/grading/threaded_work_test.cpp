@@ -86,6 +86,14 @@ TEST_F(GradedThreads, are_told_from_stepped_work_by_their_kit) {
       << result.output;
 }
 
+TEST_F(GradedThreads, show_their_last_output_and_leave_a_missing_module_to_the_staff) {
+  folder_.write("work/ids.py", "import not_on_this_host\n");
+  const Result result = grade({}, {"--live", "--seeds", "1..1"});
+  EXPECT_EQ(result.exit_code, 3) << result.output;
+  EXPECT_NE(result.output.find("No module named 'not_on_this_host'"), std::string::npos)
+      << result.output;
+}
+
 TEST_F(GradedThreads, keep_their_points_live_and_lose_them_by_what_repeats) {
   const Result right = grade({}, {"--live", "--seeds", "1..1"});
   EXPECT_NE(right.output.find("10 of 10 points"), std::string::npos) << right.output;
