@@ -103,6 +103,7 @@ TEST_F(MitLabs, grade_the_single_server_and_its_lock) {
   expect_lab_check("mit-kvsrv", "1..2",
                    {"right", "never-says-maybe", "takes-maybe-for-yes", "all-locks-have-one-id"});
   fs::copy(source_ / "labs/mit-kvsrv/solutions/of-2024/src/kvsrv", in_tree("kvsrv"));
+  expect_grade("mit-kvsrv", "works", {"25 of 25 points"});
   expect_grade("mit-kvsrv", "unreliable", {"35 of 35 points"});
   expect_grade("mit-kvsrv", "lock", {"0 of 20 points", "the lab of 2024 has no lock"});
   fs::remove_all(in_tree("kvsrv"));
@@ -140,6 +141,41 @@ TEST_F(MitLabs, let_a_clerk_retry_without_sleeping) {
   expect_grade("mit-kv", "works", {"20 of 20 points"});
 }
 
+TEST_F(MitLabs, let_time_pass_while_a_handler_polls) {
+  for (const char* loop : {"for atomic.LoadInt32(&isOver) == 0 {}",
+                           "again: if atomic.LoadInt32(&isOver) == 0 { goto again }"}) {
+    reset();
+    replace("replica/replica.go", "\"sync\"", R"("sync"; "sync/atomic")");
+    replace("replica/replica.go", "select {\n\t\tcase result",
+            "var isOver int32; go func() { select { case result");
+    replace("replica/replica.go", "time.Millisecond):\n\t\t}",
+            std::string("time.Millisecond): }; atomic.StoreInt32(&isOver, 1) }(); ") + loop);
+    expect_grade("mit-kv", "works", {"20 of 20 points"});
+  }
+}
+
+TEST_F(MitLabs, ask_for_no_progress_on_a_network_that_is_slower_than_the_courses) {
+  const std::string call = R"(if !rf.peers[peer].Call("Raft.RequestVote", &args, &reply))";
+  replace("raft/raft.go", call,
+          "sent := time.Now(); " + call + " || time.Since(sent) > 30*time.Millisecond");
+  expect_grade("mit-raft", "a-leaders", {"10 of 10 points"}, "1..3");
+  expect_grade("mit-raft", "c-votes", {"10 of 10 points"}, "1..2");
+}
+
+TEST_F(MitLabs, check_the_sequential_contracts) {
+  expect_lab_check("mit-kvsrv", "1..1", {"accepts-future-versions", "always-says-maybe"});
+  expect_lab_check("mit-raft", "1..1", {"start-returns-the-next-index"});
+  expect_lab_check("mit-kv", "1..1", {"ignores-an-empty-put"});
+  // The items that need `moves` are still graded.
+  replace("shardctrler/shardctrler.go", "len(op.Move) == 0", "true");
+  const auto result = end_to_end::faultrig({"grade", "mit-shardkv", "work", "--item", "moves",
+                                            "--item", "unreliable", "--seeds", "1..1"},
+                                           folder_.path());
+  for (const char* part : {"30 of 70 points, 1 item invalid", "after the Move of shard 0"}) {
+    EXPECT_NE(result.output.find(part), std::string::npos) << result.output;
+  }
+}
+
 TEST_F(MitLabs, grade_the_key_value_services) {
   expect_grade("mit-kv", "unreliable", {"20 of 20 points"});
   expect_grade("mit-shardkv", "moves", {"40 of 40 points"});
@@ -173,6 +209,7 @@ TEST_F(MitLabs, take_trees_of_2025_and_2026_and_check_what_the_clerk_promises) {
              "func NewServer(*tester.TesterClnt) bool {\n"
              "  return tester.UseRaftStateMachine && tester.MaxRaftState > Gid\n}\n");
   write_file(in_tree("kvraft1/test.go"), "package kvraft\nimport \"testing\"\nconst Gid = 0\n");
+  expect_grade("mit-kv", "works", {"20 of 20 points"});
   expect_grade("mit-kv", "unreliable", {"20 of 20 points"}, "1..2");
   replace("kvraft1/kvraft.go", "return \"ErrMaybe\"", "return \"ErrVersion\"");
   expect_grade("mit-kv", "unreliable", {"0 of 20 points, 1 item invalid", "INVALID"}, "1..8");
@@ -182,7 +219,7 @@ TEST_F(MitLabs, name_the_line_that_does_not_build) {
   replace("raft/raft.go", "go rf.tick()", "go rf.tock()");
   expect_grade("mit-raft", "a-elect", {"does not build", line_of("rf.tock")});
   replace("raft/raft.go", "\"sync\"", "\"example.com/logging\"");
-  expect_grade("mit-raft", "a-elect", {line_of("example.com"), "example.com/logging is missing"});
+  expect_ungraded(line_of("example.com") + ":2: the package example.com/logging is missing");
 }
 
 TEST_F(MitLabs, ignore_a_workspace) {
@@ -193,6 +230,8 @@ TEST_F(MitLabs, ignore_a_workspace) {
 TEST_F(MitLabs, do_not_grade_what_may_not_be_the_students_fault) {
   fs::create_directory(in_tree("labrpc"));
   write_file(in_tree("labrpc/labrpc.go"), "package labrpc\ntype Tracer struct{}\n");
+  fs::create_directory(in_tree("tester1"));
+  write_file(in_tree("tester1/srv.go"), "package tester\ntype Tracer struct{}\n");
   write_file(in_tree("raft/tracing.go"),
              "package raft\nimport \"6.5840/labrpc\"\nvar tracer labrpc.Tracer\n");
   expect_ungraded("raft/tracing.go uses Tracer from src/labrpc/labrpc.go");
@@ -212,7 +251,10 @@ TEST_F(MitLabs, name_a_field_that_the_interface_lacks) {
 TEST_F(MitLabs, name_the_line_at_which_a_node_fails) {
   const std::vector<std::pair<std::string, std::string>> failures = {
       {"rf.next[99]++", "unexpectedly: panic: runtime error: index out of range"},
-      {"for rf.isLeader {}", "looped without blocking"},
+      {"for rf.isLeader {}", "Your program deadlocked"},  // it polls while it holds the lock
+      {"var f func(int) int; f = func(n int) int { if n < 2 { return n }; return f(n-1) + f(n-2) "
+       "}; f(99)",
+       "computed without blocking"},
       {"make(chan int) <- 1", "Your program deadlocked"},
       {"rf.snapshot = make([]byte, 1<<33)", "ran out of memory"},
       {R"(if _, err := os.Create("raft.log"); err != nil { log.Fatal(err) })", "open raft.log"}};

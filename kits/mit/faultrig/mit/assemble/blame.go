@@ -11,7 +11,7 @@ import (
 var (
 	compileError = regexp.MustCompile(`(?m)^(\S+\.go):\d+(?::\d+)?: (.*)$`)
 	packageError = regexp.MustCompile(`import cycle not allowed|found packages \w+ `)
-	missingName  = regexp.MustCompile(`^undefined: (?:\w+\.)?(\w+)|` +
+	missingName  = regexp.MustCompile(`^undefined: (?:(\w+)\.)?(\w+)|` +
 		`\(type \*?(?:\S+\.)?(?:Persister|ClientEnd|Clnt) has no field or method (\w+)`)
 )
 
@@ -22,8 +22,13 @@ func whyNotGraded(output string, harness []string) string {
 	isStudentsFault, isInKit := packageError.MatchString(output), false
 	for _, found := range compileError.FindAllStringSubmatch(output, -1) {
 		if name := missingName.FindStringSubmatch(found[2]); name != nil {
-			if file := declared[name[1]+name[2]]; file != "" {
-				return found[1] + " uses " + name[1] + name[2] + " from " + file +
+			// Several of the course's packages may have the name, and the student may rename an import.
+			file := declared[name[1]+"."+name[2]]
+			if file == "" {
+				file = declared[name[2]+name[3]]
+			}
+			if file != "" {
+				return found[1] + " uses " + name[2] + name[3] + " from " + file +
 					". faultrig replaces that file of the course, and its version lacks this name."
 			}
 		}
@@ -42,7 +47,8 @@ func whyNotGraded(output string, harness []string) string {
 	return "The build failed, but the compiler found no error in the submission."
 }
 
-// declarations maps the top-level names and the methods of these files to their file.
+// declarations maps the top-level names and the methods of these files to their file. Each is there
+// with and without the name of its package.
 func declarations(files []string) map[string]string {
 	declared := map[string]string{}
 	for _, file := range files {
@@ -50,15 +56,16 @@ func declarations(files []string) map[string]string {
 		if err != nil {
 			continue // the build does not use it
 		}
+		add := func(name *ast.Ident) { declared[name.Name], declared[parsed.Name.Name+"."+name.Name] = file, file }
 		ast.Inspect(parsed, func(node ast.Node) bool {
 			switch node := node.(type) {
 			case *ast.FuncDecl:
-				declared[node.Name.Name] = file
+				add(node.Name)
 			case *ast.TypeSpec:
-				declared[node.Name.Name] = file
+				add(node.Name)
 			case *ast.ValueSpec:
 				for _, name := range node.Names {
-					declared[name.Name] = file
+					add(name)
 				}
 			default:
 				return true

@@ -150,7 +150,7 @@ func (a assembler) resolve(imported string, at token.Position) string {
 		return a.addPackage(folder)
 	}
 	if strings.Contains(first, ".") {
-		refuse("%s: the package %s is missing. The build has no network: hand in your own packages, and run "+
+		leaveUngraded("%s: the package %s is missing. The build has no network: hand in your own packages, and run "+
 			"`go mod vendor` for third-party ones.", at, imported)
 	}
 	return imported // of Go's library

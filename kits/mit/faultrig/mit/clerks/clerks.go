@@ -25,6 +25,7 @@ type Clerk interface {
 type Store interface {
 	Read(key string) (value string, failure faultrig.Body)
 	Write(key, value string, appends bool) (failure faultrig.Body)
+	checkContract()
 }
 
 // Retrying adapts a Clerk.
@@ -55,6 +56,9 @@ func Serve(makeStore func() Store) {
 				isStarted, labrpc.LastServed = true, time.Now()
 				fill(idle, makeStore)
 				close(isFilled)
+				if *host.ChecksContract && host.Me == 0 {
+					go makeStore().checkContract()
+				}
 			}
 			select {
 			case store := <-idle:
@@ -75,7 +79,7 @@ func Serve(makeStore func() Store) {
 
 // The course's tests run in one process, where a global counter gives clerks unique ids. To keep
 // such ids unique here, each life of each node discards the clerks whose ids belong to others. It
-// leaves one more id for ProbeShards.
+// leaves one more id, for the contract on the first node and for ProbeShards on the last.
 func fill(idle chan<- Store, makeStore func() Store) {
 	for i := 0; i < (host.Life*len(host.Node.IDs)+host.Me)*(clerksPerNode+1); i++ {
 		makeStore()

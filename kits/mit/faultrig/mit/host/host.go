@@ -20,6 +20,8 @@ var (
 	Me int
 	// Life counts this node's starts, from 0.
 	Life int
+	// IsSingleServer is set by BeginSingleServer.
+	IsSingleServer bool
 )
 
 // Begin must be called first. An RPC fails if its reply takes longer than the timeout.
@@ -140,7 +142,11 @@ func BeginService() (maxRaftState int) {
 }
 
 // BeginSingleServer is Begin for the lab without Raft, where a clerk has no other server to try.
-func BeginSingleServer() { Begin(100 * time.Millisecond) }
+func BeginSingleServer() {
+	flag.Parse()
+	IsSingleServer = true
+	Begin(100 * time.Millisecond)
+}
 
 // OwnFirst rotates a list of servers, since a clerk of the years up to 2024 may not rely on their order.
 func OwnFirst[T any](servers []T) []T {

@@ -83,6 +83,9 @@ func ClerkEnd(name string) *ClientEnd {
 	return end
 }
 
+// FailedCalls counts this node's calls that got no reply in time.
+var FailedCalls int
+
 // Call returns false if no reply arrives within the node's Patience.
 func (end *ClientEnd) Call(method string, args any, reply any) bool {
 	if end.node == "" {
@@ -100,6 +103,7 @@ func (end *ClientEnd) Call(method string, args any, reply any) bool {
 	}
 	var answer payload
 	if !faultrig.Start().Call(end.node, end.prefix+method, pack(method, args), &answer) {
+		FailedCalls++
 		return false
 	}
 	answer.unpack(method, reply)

@@ -66,11 +66,12 @@ type store struct {
 	started  chan struct{} // closed when `raft` is set
 	commands int
 	waiting  map[string]chan faultrig.Body // by command
+	indexes  map[string]int                // at which each command was applied; only for the contract
 }
 
 func newStore(snapshot []byte) *store {
 	s := &store{state: state{Registers: map[string]string{}}, started: make(chan struct{}),
-		waiting: map[string]chan faultrig.Body{}}
+		waiting: map[string]chan faultrig.Body{}, indexes: map[string]int{}}
 	if len(snapshot) > 0 && json.Unmarshal(snapshot, &s.state) != nil {
 		violation("bad_snapshot", "the persisted snapshot is not one that was passed to Snapshot")
 	}
@@ -98,11 +99,33 @@ func (s *store) serve(request faultrig.Body) faultrig.Body {
 	}
 	reply := make(chan faultrig.Body, 1)
 	s.waiting[command] = reply
-	if _, _, isLeader := s.raft.Start(command); !isLeader {
+	index, isLeader := s.start(command)
+	if !isLeader {
 		delete(s.waiting, command)
 		return nil
 	}
-	return <-reply
+	answer := <-reply
+	if applied := s.indexes[command]; *host.ChecksContract && applied != index {
+		host.BreakContract("Start returned index %d for a command that applyCh delivered at index %d", index, applied)
+	}
+	return answer
+}
+
+// start compares the results of Start with GetState, unless the state changes during the call.
+func (s *store) start(command string) (index int, isLeader bool) {
+	if !*host.ChecksContract {
+		index, _, isLeader = s.raft.Start(command)
+		return index, isLeader
+	}
+	termBefore, ledBefore := s.raft.GetState()
+	index, term, isLeader := s.raft.Start(command)
+	termAfter, ledAfter := s.raft.GetState()
+	isStable := termBefore == termAfter && ledBefore == ledAfter
+	// A leader may refuse a command, so only an accepted one is compared.
+	if isStable && isLeader && (!ledAfter || term != termAfter) {
+		host.BreakContract("Start returned term %d and true, while GetState returned term %d and %t", term, termAfter, ledAfter)
+	}
+	return index, isLeader
 }
 
 // apply accepts what the tests of any year accept: it skips entries and snapshots that it has already.
@@ -148,6 +171,9 @@ func (s *store) execute(command string) {
 	}
 	if waiter := s.waiting[command]; waiter != nil {
 		delete(s.waiting, command)
+		if *host.ChecksContract {
+			s.indexes[command] = s.Applied
+		}
 		waiter <- reply
 	}
 }

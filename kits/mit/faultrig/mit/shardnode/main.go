@@ -11,6 +11,7 @@ import (
 	"lab/shardkv"
 )
 
+// controllers returns the ends for a clerk. The servers' own queries are not delayed.
 func controllers() (ends []*labrpc.ClientEnd) {
 	for _, name := range host.Names(0, host.Replicas()) {
 		ends = append(ends, labrpc.ClerkEnd(name))
@@ -26,7 +27,7 @@ func main() {
 		host.ServeWithRaft(0, shardctrler.StartServer(host.Ends(0, host.Replicas()), host.Me, host.OpenPersister[raft.Persister](0)))
 		host.StartGroups(func(group int) {
 			host.ServeWithRaft(group, shardkv.StartServer(host.Ends(group, host.Replicas()), host.Me,
-				host.OpenPersister[raft.Persister](group), maxRaftState, group, controllers(), labrpc.EndByName))
+				host.OpenPersister[raft.Persister](group), maxRaftState, group, host.Ends(0, host.Replicas()), labrpc.EndByName))
 		})
 	}
 	clerks.Serve(func() clerks.Store {
@@ -38,7 +39,9 @@ func main() {
 
 func administer() {
 	clerk := shardctrler.MakeClerk(controllers())
+	contract := controllerContract{clerk: clerk, isChecked: *host.ChecksContract}
 	host.Reconfigure(func(change host.Change) {
+		defer contract.checkAfter(change)
 		if change.Joins {
 			clerk.Join(map[int][]string{change.Group: host.Names(change.Group, host.Replicas())})
 		} else {

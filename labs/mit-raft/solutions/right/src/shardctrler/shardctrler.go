@@ -1,5 +1,5 @@
-// Package shardctrler keeps the numbered configurations. It deals the shards out in turn, and so
-// moves more of them than necessary.
+// Package shardctrler keeps the numbered configurations. It balances the shards with as few moves
+// as possible.
 package shardctrler
 
 import (
@@ -24,6 +24,7 @@ type Op struct {
 	Num   int
 	Join  map[int][]string
 	Leave []int
+	Move  map[int]int // groups by shard
 }
 
 type history struct {
@@ -43,7 +44,7 @@ func (h *history) Apply(op Op) Config {
 }
 
 func successor(old Config, op Op) Config {
-	next := Config{Num: old.Num + 1, Groups: map[int][]string{}}
+	next := Config{Num: old.Num + 1, Shards: old.Shards, Groups: map[int][]string{}}
 	for _, groups := range []map[int][]string{old.Groups, op.Join} {
 		for group, servers := range groups {
 			next.Groups[group] = servers
@@ -52,15 +53,45 @@ func successor(old Config, op Op) Config {
 	for _, group := range op.Leave {
 		delete(next.Groups, group)
 	}
-	var groups []int
-	for group := range next.Groups {
-		groups = append(groups, group)
+	for shard, group := range op.Move {
+		next.Shards[shard] = group
 	}
-	sort.Ints(groups)
-	for shard := 0; shard < NShards && len(groups) > 0; shard++ {
-		next.Shards[shard] = groups[shard%len(groups)]
+	if len(op.Move) == 0 {
+		rebalance(&next)
 	}
 	return next
+}
+
+func rebalance(config *Config) {
+	counts := map[int]int{}
+	for _, group := range config.Shards {
+		counts[group]++
+	}
+	var groups []int
+	for group := range config.Groups {
+		groups = append(groups, group)
+	}
+	// The groups that have most keep the remainder.
+	sort.Ints(groups)
+	sort.SliceStable(groups, func(i, j int) bool { return counts[groups[i]] > counts[groups[j]] })
+	wanted := map[int]int{}
+	for i := 0; i < NShards && len(groups) > 0; i++ {
+		wanted[groups[i%len(groups)]]++
+	}
+	for shard, owner := range config.Shards {
+		if counts[owner] <= wanted[owner] {
+			continue
+		}
+		receiver := 0
+		for _, group := range groups {
+			if counts[group] < wanted[group] {
+				receiver = group
+			}
+		}
+		config.Shards[shard] = receiver
+		counts[owner]--
+		counts[receiver]++
+	}
 }
 
 type ShardCtrler struct {
@@ -96,3 +127,7 @@ func (ck *Clerk) execute(op Op) Config {
 func (ck *Clerk) Query(num int) Config         { return ck.execute(Op{Num: num}) }
 func (ck *Clerk) Join(groups map[int][]string) { ck.execute(Op{ID: rand.Int63() | 1, Join: groups}) }
 func (ck *Clerk) Leave(groups []int)           { ck.execute(Op{ID: rand.Int63() | 1, Leave: groups}) }
+
+func (ck *Clerk) Move(shard, group int) {
+	ck.execute(Op{ID: rand.Int63() | 1, Move: map[int]int{shard: group}})
+}
