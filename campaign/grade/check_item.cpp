@@ -36,6 +36,8 @@ constexpr const char* too_few_answers = "too few answers";
 constexpr const char* declines_everything = "declines everything";
 // In so many runs some node does what every run asks for, and not always the same one.
 constexpr std::uint64_t enough_to_log = 10;
+// If a node exits in each of so many runs, the other seeds need not be tried.
+constexpr std::uint64_t enough_ended_runs = 10;
 // Fewer seeds than one in so many are no judgement.
 constexpr std::uint64_t min_checked = 10;
 // For runs that do not repeat: so many more are made of a seed that failed, and so many must fail.
@@ -230,6 +232,10 @@ class OneItem {
     for (const auto& [event, nodes] : look.logged)
       logged_[event].insert(nodes.begin(), nodes.end());
     if (!is_retrying_) add_answers(look, answers_of_given_seeds_);
+    if (grade_.seeds == enough_ended_runs && ended_ == grade_.seeds && !check_ends()) {
+      is_lost_by_totals_ = grade_.standing == ItemStanding::lost;
+      return;
+    }
     if (is_slow(look.seed)) return;
     ++counted_runs_;
     messages_ += look.messages;

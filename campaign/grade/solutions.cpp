@@ -123,7 +123,7 @@ std::vector<std::string> faults_of_lab(const std::vector<LabSolution>& solutions
       const bool is_meant = strings::is_among(item.id, solution.loses);
       // Time ended: whoever asked for so many seeds says so.
       const bool is_tried_in_part = item.seeds > 0 && item.seeds < item.asked;
-      if (solution.loses.empty() && !item.is_graded() && is_tried_in_part) continue;
+      if (!item.is_graded() && is_tried_in_part) continue;
       // A mistake may keep another item's scenario from occurring.
       if (!solution.loses.empty() && !is_meant) continue;
       if (item.standing == ItemStanding::unjudged || item.standing == ItemStanding::waiting) {

@@ -22,7 +22,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::chrono::seconds time_to_get_ready{30};
-constexpr std::size_t lines_of_refusal = 3;
+constexpr std::size_t lines_of_refusal = 3, lines_of_output = 20;
 
 // The limit on the memory of a grader is not meant for the machines that it starts.
 class AllMemory {
@@ -59,6 +59,14 @@ void replay_traces(const Trial& trial) {
   }
 }
 
+// A stored record does not have them. As with the trace, only a regular file is read.
+void add_last_lines(const fs::path& folder, RunRecord& record) {
+  if (record.unready.empty()) return;
+  const std::string file = fmt::format("nodes/{}/log.txt", record.unready);
+  if (!fs::is_regular_file(fs::symlink_status(folder / file))) return;
+  record.last_lines = LastLines{record.unready, file, last_lines(folder / file, lines_of_output)};
+}
+
 // Makes each run of an item by a `faultrig run` of its own, one at a time. The folder of a run
 // lasts until the next one begins.
 class ThreadedRunner final : public Runner {
@@ -90,6 +98,7 @@ class ThreadedRunner final : public Runner {
       throw refused(record.environment_error + record.interrupted);
     }
     if (request.on_trace) replay_traces(trial);
+    add_last_lines(trial.folder, record);
     record.folder.clear();  // both are gone when anybody reads the story
     record.repeat_with.clear();
     trial.result = result_of(trial.run);

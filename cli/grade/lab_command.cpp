@@ -15,6 +15,7 @@
 #include "campaign/grade/lab_package.hpp"
 #include "campaign/grade/solutions.hpp"
 #include "campaign/seeds.hpp"
+#include "checkers/strings.hpp"
 #include "cli/grade/grade_command.hpp"
 #include "cli/grade/tools.hpp"
 #include "harness/errors.hpp"
@@ -102,14 +103,16 @@ class LabCheck {
 
   const std::vector<Grade>& grades() const { return grades_; }
 
-  // A line for every item of a right solution that was not tried with all seeds.
+  // A line for every item that was not tried with all seeds and needed them.
   std::vector<std::string> not_tried() const {
     std::vector<std::string> lines;
     if (lab_.tests) return lines;  // they need no more seeds once they have found their bug
     for (std::size_t i = 0; i < solutions_.size(); ++i) {
       for (const ItemGrade& item : grades_[i].items) {
-        if (!is_right(i) || item.standing == ItemStanding::lost || item.seeds >= item.asked)
-          continue;
+        const bool is_decided =
+            is_right(i) ? item.standing == ItemStanding::lost
+                        : item.is_graded() || !strings::is_among(item.id, solutions_[i].loses);
+        if (is_decided || item.seeds >= item.asked) continue;
         lines.push_back(fmt::format("item `{}` was checked with {} of {} seeds for `{}`: {}",
                                     item.id, item.seeds, item.asked, solutions_[i].name,
                                     fmt::join(item.for_staff, "; ")));
