@@ -190,8 +190,10 @@ TEST(Submission, that_crashes_in_every_run_is_not_called_safe) {
                changed_once(read_file(lab / "solutions/right/register.py"), "        learn(body[",
                             "        if body[\"tag\"][0] > 9:\n            body[\"oops\"]\n        "
                             "learn(body["));
-  const Result result = faultrig(
-      {"grade", "register", "work", "--item", "network", "--seeds", "1..3"}, folder.path());
+  // With --seeds, all of the lab's seeds would confirm the loss.
+  fs::create_directory(folder.path() / "lab");
+  folder.write("lab/lab.toml", changed_once(read_file(lab / "lab.toml"), "1..50", "1..3"));
+  const Result result = faultrig({"grade", "./lab", "work", "--item", "network"}, folder.path());
   EXPECT_EQ(result.exit_code, 0) << result.output;
   const fs::path file = folder.path() / "grades/work/grade.json";
   const ItemGrade item = read_grade_json(read_file(file), file.string()).items.at(0);
