@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "campaign/campaign.hpp"
-#include "campaign/search/variation.hpp"
+#include "campaign/variation.hpp"
 #include "harness/plan/options.hpp"
 
 namespace faultrig {

@@ -1,4 +1,4 @@
-#include "campaign/search/variation.hpp"
+#include "campaign/variation.hpp"
 
 #include <algorithm>
 #include <set>

@@ -1,4 +1,4 @@
-#include "campaign/search/search_findings.hpp"
+#include "campaign/search_findings.hpp"
 
 #include <fmt/format.h>
 
