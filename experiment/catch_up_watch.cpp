@@ -137,7 +137,7 @@ std::string CatchUpWatch::setup_doubt(const RunRecord& record) const {
   }
   if (std::string doubt = doubt_about_numbers(record); !doubt.empty()) return doubt;
   if (std::string doubt = doubt_about_other_lines(record); !doubt.empty()) return doubt;
-  if (do_followers_await_commit(record)) {
+  if (do_followers_await_commit()) {
     return "all followers stopped just behind the furthest node, so they may learn of a commit "
            "only "
            "with the next entry; if so, make [catch_up] read the last stored index";
@@ -158,15 +158,13 @@ std::string CatchUpWatch::setup_doubt(const RunRecord& record) const {
       listed(nodes));
 }
 
-// The last commit covers at most one entry of each client.
-bool CatchUpWatch::do_followers_await_commit(const RunRecord& record) const {
+bool CatchUpWatch::do_followers_await_commit() const {
   const std::vector<CatchUpRecord::Replica>& behind = record_->behind;
   if (!record_->furthest || behind.size() < 2 || behind.size() + 1 != replicas_.size())
     return false;
   const std::int64_t goal = record_->furthest->position.value_or(0);
   return std::ranges::all_of(behind, [&](const CatchUpRecord::Replica& replica) {
-    return replica.position > 0 && replica.position == behind.front().position &&
-           replica.position >= goal - record.plan.clients;
+    return replica.position > 0 && replica.position == goal - 1;
   });
 }
 

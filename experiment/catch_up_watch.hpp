@@ -30,7 +30,7 @@ class CatchUpWatch final : public RunObserver {
   std::string setup_doubt(const RunRecord& record) const;
   std::string doubt_about_numbers(const RunRecord& record) const;
   std::string doubt_about_other_lines(const RunRecord& record) const;
-  bool do_followers_await_commit(const RunRecord& record) const;
+  bool do_followers_await_commit() const;
   void take(const TraceEvent& event, Time now);
   bool has_caught_up(Cluster& cluster, Time now);
   bool may_have_restarted(const NodeName& node, Time since) const;
