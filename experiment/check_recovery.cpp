@@ -62,7 +62,8 @@ bool may_be_too_slow(std::span<const Operation> before, std::span<const Operatio
 }
 
 // A dequeue may block while the queue is empty, or say so with an error. Its failures then prove
-// nothing, unless an item must have been waiting or an earlier dequeue has reported an empty queue.
+// nothing, unless an item must have been waiting or dequeues usually report an empty queue. A few
+// may do so even if they block, when another client takes the item that woke them.
 bool may_await_items(std::span<const Operation> before, std::span<const Operation> unserved) {
   const auto may_mean_empty = [](const Operation& operation) {
     const std::string error = operation.error.value_or("");
@@ -75,14 +76,14 @@ bool may_await_items(std::span<const Operation> before, std::span<const Operatio
   for (const Operation& one : before) {
     if (one.f == "enqueue" && one.outcome == Outcome::ok) waiting.insert(one.input);
   }
-  std::size_t unknown_dequeues = 0;
+  std::size_t unknown_dequeues = 0, empty_dequeues = 0;
   for (const Operation& one : before) {
     if (one.f != "dequeue") continue;
-    if (one.outcome == Outcome::ok && one.output.is_nil()) return false;
+    if (one.outcome == Outcome::ok && one.output.is_nil()) ++empty_dequeues;
     if (one.outcome == Outcome::ok) waiting.erase(one.output);
     if (one.outcome == Outcome::info) ++unknown_dequeues;
   }
-  return waiting.size() <= unknown_dequeues;
+  return waiting.size() <= unknown_dequeues && empty_dequeues <= unknown_dequeues;
 }
 
 // Turns a violation into UNKNOWN, and adds why.

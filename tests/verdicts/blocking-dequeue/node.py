@@ -14,6 +14,9 @@ def route(_, path, item):
         return 200, True
     if sys.argv[1] == "jams" and len(taken) >= 10:
         threading.Event().wait()
+    if len(taken) == 1:  # as if another client had been quicker
+        taken.append(None)
+        return 200, None
     taken.append(item := items.get())
     return 200, item
 
