@@ -147,7 +147,7 @@ Completion BankCodec::reply(const Invocation& invocation, const Value& body) con
   if (invocation.f != "read") return {Outcome::ok, invocation.value, std::nullopt};
   const Value* balances = body.find("balances");
   if (balances == nullptr || !balances->is_map()) {
-    return wrong_shape("read_ok with a map of balances", body);
+    return wrong_read_value("a map of balances", "balances", body);
   }
   return {Outcome::ok, *balances, std::nullopt};
 }

@@ -86,7 +86,7 @@ Completion CounterCodec::reply(const Invocation& invocation, const Value& body) 
   if (invocation.f == "add") return {Outcome::ok, invocation.value, std::nullopt};
   const Value* value = body.find("value");
   if (value == nullptr || !value->is_integer()) {
-    return wrong_shape("read_ok with an integer value", body);
+    return wrong_read_value("an integer", "value", body);
   }
   return {Outcome::ok, *value, std::nullopt};
 }

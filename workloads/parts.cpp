@@ -96,6 +96,11 @@ Completion wrong_shape(std::string_view expected, const Value& body) {
       fmt::format("malformed reply: expected {}, got {}", expected, printable(body.to_string()))};
 }
 
+Completion wrong_read_value(std::string_view expected, std::string_view field, const Value& body) {
+  if (const Value* const value = body.find(field)) return wrong_shape(expected, *value);
+  return wrong_shape(fmt::format("read_ok with {} in `{}`", expected, field), body);
+}
+
 std::optional<Completion> completion_unless(std::string_view expected, const ClientCodec& codec,
                                             const Invocation& invocation, const Value& body) {
   const Value* const said = body.find("type");

@@ -54,6 +54,9 @@ std::vector<std::string> required_kinds(const WorkloadSettings& settings,
 
 // Unknown, with what was expected and what came.
 Completion wrong_shape(std::string_view expected, const Value& body);
+// The same for a `read_ok` whose field is missing or of another kind than `expected`. A field that
+// is there is quoted alone, since a built-in client may have made up the message around it.
+Completion wrong_read_value(std::string_view expected, std::string_view field, const Value& body);
 // For an error, or a reply of another type; nothing when the type is `expected`.
 std::optional<Completion> completion_unless(std::string_view expected, const ClientCodec& codec,
                                             const Invocation& invocation, const Value& body);

@@ -100,7 +100,7 @@ Completion SetCodec::reply(const Invocation& invocation, const Value& body) cons
   }
   const Value* elements = body.find(elements_field_);
   if (elements == nullptr || !elements->is_list()) {
-    return wrong_shape("read_ok with a list of " + elements_field_, body);
+    return wrong_read_value("a list", elements_field_, body);
   }
   if (known_ != nullptr) known_->know_all(*elements);
   return {Outcome::ok, *elements, std::nullopt};

@@ -14,6 +14,7 @@
 #include "live/clients/conversation.hpp"
 #include "live/clients/declined_requests.hpp"
 #include "live/clients/error_bodies.hpp"
+#include "live/clients/html_text.hpp"
 #include "live/clients/http_pages.hpp"
 #include "live/clients/http_template.hpp"
 #include "live/clients/node_lookup.hpp"
@@ -269,7 +270,9 @@ class HttpConversation final : public Conversation {
   }
 
   std::string shown_body(const std::string& body) const {
-    return printable(settings_.run->secrets.masked(body));
+    const std::string masked = settings_.run->secrets.masked(body);
+    const std::optional<std::string> page = text_of_html_page(masked);
+    return printable(page ? "[HTML] " + *page : masked);
   }
 
   // Why the conditional write is not sent. Every such error is definite.
