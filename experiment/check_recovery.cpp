@@ -103,10 +103,8 @@ void blame_setup(Verdict& verdict, const std::string& doubt) {
 
 // A system may forget its sessions when it restarts, and the clients do not log in again.
 bool has_lost_session(const Operation& operation) {
-  const std::string error = strings::lower_case(operation.error.value_or(""));
-  return http_status_in(error) / 100 == 4 &&
-         strings::contains_any(
-             error, {"session", "csrf", "token", "cookie", "logged in", "log in", "login"});
+  const std::string error = operation.error.value_or("");
+  return http_status_in(error) / 100 == 4 && mentions_login(error);
 }
 
 bool is_throttled(const Operation& operation) {

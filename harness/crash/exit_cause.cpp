@@ -149,13 +149,16 @@ bool is_underlying_cause(const CrashReport& earlier, const CrashReport& later) {
   return later.first_seen <= earlier.last_seen + consequence_window;
 }
 
+bool names_connection_error(std::string_view text) {
+  return contains_any(text, {"onnect", "ECONN", "imeout", "imed out", "TIMEDOUT", "navailable"});
+}
+
 // What keeps a correct service from starting although its dependencies are healthy, such as a lock
 // or a connection that its previous process still holds.
 bool is_waiting_error(const CrashReport& report) {
   const auto names_one = [](std::string_view text) {
-    return contains_any(
-        text, {"onnect", "ECONN", " lock", "Lock", "LOCK", "lease", "Lease", "imeout", "imed out",
-               "TIMEDOUT", "in use", "already", "navailable"});
+    return names_connection_error(text) ||
+           contains_any(text, {" lock", "Lock", "LOCK", "lease", "Lease", "in use", "already"});
   };
   return names_one(report.message) || names_one(report.root_cause) ||
          is_failed_fetch(report.message);
@@ -163,8 +166,8 @@ bool is_waiting_error(const CrashReport& report) {
 
 bool is_lost_connection(const CrashReport& report) {
   const auto names_one = [](std::string_view text) {
-    return contains_any(text, {"onnect", "ECONN", "imeout", "imed out", "TIMEDOUT", "navailable",
-                               "socket hang up", "unexpected EOF", "gone away"});
+    return names_connection_error(text) ||
+           contains_any(text, {"socket hang up", "unexpected EOF", "gone away"});
   };
   return names_one(report.message) || names_one(report.root_cause) || is_network_error(report) ||
          is_failed_fetch(report.message);

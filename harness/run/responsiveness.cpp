@@ -11,11 +11,9 @@ namespace {
 // Such an error is about the client, its rate or its request, and shows that the node is working.
 bool is_about_client(std::string_view error) {
   const int status = http_status_in(error);
-  const bool is_shut_out =
-      (status == 403 || status == 423) &&
-      !strings::contains_any(strings::lower_case(std::string(error)),
-                             {"session", "csrf", "token", "cookie", "log in", "login", "logged in",
-                              "auth", "credential", "limit", "quota"});
+  const bool is_shut_out = (status == 403 || status == 423) && !mentions_login(error) &&
+                           !strings::contains_any(strings::lower_case(std::string(error)),
+                                                  {"auth", "credential", "limit", "quota"});
   return status / 100 == 3 || (status / 100 == 4 && !is_shut_out) || is_unreadable_response(error);
 }
 

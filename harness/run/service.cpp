@@ -177,6 +177,12 @@ bool says_unavailable(std::string_view error) {
               "TRYAGAIN", "read-only", "the database system", "too many c", "Too many c"});
 }
 
+bool mentions_login(std::string_view error) {
+  return strings::contains_any(
+      strings::lower_case(std::string(error)),
+      {"session", "csrf", "token", "cookie", "logged in", "log in", "login"});
+}
+
 bool is_unreadable_response(std::string_view error) {
   return (error.starts_with("malformed") && error_word(error) != "malformed-request") ||
          strings::contains_any(

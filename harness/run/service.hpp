@@ -93,6 +93,8 @@ std::optional<TransportFailure> transport_failure_of(std::string_view error);
 bool is_refusal(std::string_view error);
 // Whether the error is one with which Redis and SQL servers refuse a request whatever it asks for.
 bool says_unavailable(std::string_view error);
+// Whether the error's text speaks of a session, a token or a login.
+bool mentions_login(std::string_view error);
 // Whether a response came, but was not what the client expects.
 bool is_unreadable_response(std::string_view error);
 // Without the code `crash` before an HTTP status, where it only means that the outcome is unknown.
