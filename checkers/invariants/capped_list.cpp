@@ -129,9 +129,10 @@ std::string why_list_seems_capped(const History& history, const Operation& last_
   if (shape != ListShape::sliding && !has_stopped_at_page_size) return "";
   return fmt::format(
       "the last read lacks {}, but no read returned more than {}, so the list seems to have "
-      "pages; make `client.read` return the whole list, or set `workload.whole_reads = true` if it "
-      "does",
-      count_of(missing.size(), "acknowledged request"), count_of(length, "element"));
+      "pages{}; make `client.read` return the whole list, or set `workload.whole_reads = true` if "
+      "it does",
+      count_of(missing.size(), "acknowledged request"), count_of(length, "element"),
+      has_stopped_at_page_size ? ", unless the work stopped there" : "");
 }
 
 std::unique_ptr<Checker> allowing_for_pages(std::unique_ptr<Checker> set_checker) {
