@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <set>
 #include <string>
@@ -24,12 +25,76 @@ bool is_declined_as_done(const Operation& add) {
                                         "running", "outstanding", " fail", "lock", "retry"});
 }
 
-// Nil if the text has none.
-Value first_number_in(std::string_view text) {
+// The first run of digits in a row, whatever its sign or the text around it; nil if it has none.
+Value first_number_in(const Value& row) {
   constexpr const char* digits = "0123456789";
+  const std::string printed = row.is_string() ? std::string(row.as_string()) : row.to_string();
+  std::string_view text = printed;
   text.remove_prefix(std::min(text.find_first_of(digits), text.size()));
   const auto number = whole<std::int64_t>(text.substr(0, text.find_first_not_of(digits)));
   return number ? Value(*number) : Value();
+}
+
+using AddsByElement = std::map<Value, std::vector<const Operation*>>;
+
+// The rows of `read` that no client sent, less those that `first_read` had already.
+std::multiset<Value> new_foreign_rows_in(const Operation& read, const Operation& first_read,
+                                         const AddsByElement& attempts) {
+  std::multiset<Value> rows;
+  for (const Value& row : read.output.as_list()) {
+    if (!attempts.contains(row)) rows.insert(row);
+  }
+  for (const Value& old : first_read.output.as_list()) {
+    if (const auto row = rows.find(old); row != rows.end()) rows.erase(row);
+  }
+  return rows;
+}
+
+// Rows such as null or a hash name no request. They may still come from repeated requests if no
+// read has more of them than there had been repeats. Applications have rows of their own too, so
+// there must be one for at least every other accepted repeat, unless all are null.
+bool rows_follow_repeats(const std::vector<const Operation*>& reads, const AddsByElement& attempts,
+                         const std::multiset<Value>& last_rows) {
+  constexpr std::size_t min_rows = 10;
+  std::vector<std::int64_t> repeats;  // when each was invoked
+  std::size_t accepted = 0;
+  for (const auto& [element, adds] : attempts) {
+    for (const Operation* repeat : std::span(adds).subspan(1)) {
+      repeats.push_back(repeat->invoked_at);
+      accepted += repeat->outcome == Outcome::ok ? 1 : 0;
+    }
+  }
+  const bool are_null = last_rows.count(Value()) == last_rows.size();
+  if (!are_null && last_rows.size() < std::max(min_rows, accepted / 2)) return false;
+  std::ranges::sort(repeats);
+  return std::ranges::all_of(reads, [&](const Operation* read) {
+    return std::ssize(new_foreign_rows_in(*read, *reads.front(), attempts)) <=
+           std::ranges::lower_bound(repeats, read->completed_at) - repeats.begin();
+  });
+}
+
+void doubt_foreign_rows(const std::vector<const Operation*>& reads, const AddsByElement& attempts,
+                        Verdict& verdict) {
+  const std::multiset<Value> rows = new_foreign_rows_in(*reads.back(), *reads.front(), attempts);
+  const auto is_of_repeated_request = [&](const Value& row) {
+    const auto adds = attempts.find(first_number_in(row));
+    return adds != attempts.end() && adds->second.size() > 1;
+  };
+  if (rows.empty()) return;
+  std::vector<Value> renamed;  // a plain number would have been read as a request
+  std::ranges::copy_if(rows, std::back_inserter(renamed), [](const Value& row) {
+    return row.is_string() || (row.is_integer() && row.as_integer() < 0);
+  });
+  const bool name_repeats =
+      !renamed.empty() && std::ranges::all_of(renamed, is_of_repeated_request);
+  const Value& example = name_repeats ? renamed.front() : *rows.begin();
+  if (!name_repeats && !rows_follow_repeats(reads, attempts, rows)) return;
+  add_doubt(verdict, {UnknownCause::undecided, possible_anomaly},
+            fmt::format("new rows such as {} appeared only {}, so they may be duplicates; have "
+                        "`client.read` return each element as it was sent, and no other rows",
+                        printable(example.is_nil() ? "null" : example.to_string()),
+                        name_repeats ? "for requests that were repeated"
+                                     : "as often as requests were repeated"));
 }
 
 }  // namespace
@@ -37,20 +102,19 @@ Value first_number_in(std::string_view text) {
 void doubt_unclear_effects(std::span<const Operation> operations, const RunRecord& record,
                            Verdict& verdict) {
   if (record.simulation || record.plan.workload != "exactly_once") return;
-  std::map<Value, std::vector<const Operation*>> attempts;
-  const Operation *first_read = nullptr, *last_read = nullptr;
+  AddsByElement attempts;
+  std::vector<const Operation*> reads;
   for (const Operation& operation : operations) {
     if (operation.f == "add") attempts[operation.input].push_back(&operation);
-    if (operation.f != "read" || !operation.output.is_list()) continue;
-    if (first_read == nullptr) first_read = &operation;
-    last_read = &operation;
+    if (operation.f == "read" && operation.output.is_list()) reads.push_back(&operation);
   }
-  if (last_read == nullptr || !record.recovered || !record.interrupted.empty()) return;
-  std::set<Value> rows(last_read->output.as_list().begin(), last_read->output.as_list().end());
+  if (reads.empty() || !record.recovered || !record.interrupted.empty()) return;
+  const Operation& last_read = *reads.back();
+  const std::set<Value> rows(last_read.output.as_list().begin(), last_read.output.as_list().end());
   for (const auto& [element, adds] : attempts) {
     const Operation& last = *adds.back();
     if (adds.size() == 1 || rows.contains(element) || !is_declined_as_done(last) ||
-        last.invoke_time + std::chrono::seconds(2) > last_read->invoke_time) {
+        last.invoke_time + std::chrono::seconds(2) > last_read.invoke_time) {
       continue;
     }
     return add_doubt(verdict, {UnknownCause::undecided, possible_anomaly},
@@ -59,18 +123,7 @@ void doubt_unclear_effects(std::span<const Operation> operations, const RunRecor
                                  "`client.done`",
                                  element.to_string(), printable(last.error.value_or(""))));
   }
-  for (const Value& old : first_read->output.as_list()) rows.erase(old);
-  std::erase_if(rows, [](const Value& row) { return !row.is_string(); });
-  const auto is_of_repeated_request = [&](const Value& row) {
-    const auto adds = attempts.find(first_number_in(row.as_string()));
-    return adds != attempts.end() && adds->second.size() > 1;
-  };
-  if (rows.empty() || !std::ranges::all_of(rows, is_of_repeated_request)) return;
-  add_doubt(
-      verdict, {UnknownCause::undecided, possible_anomaly},
-      fmt::format("new rows such as {} appeared only for requests that were repeated, so they "
-                  "may be duplicates; have `client.read` return each element as it was sent",
-                  printable(rows.begin()->to_string())));
+  doubt_foreign_rows(reads, attempts, verdict);
 }
 
 }  // namespace faultrig
