@@ -219,6 +219,19 @@ void warn_of_kinds_that_never_hit(RunRecord& record) {
   }
 }
 
+// The repeated drain of a queue gives up long after the last item, unless it reaches its own limit.
+bool was_still_draining(const RunRecord& record, std::span<const Operation> operations) {
+  if (record.plan.workload != "queue" || !record.main_ended || operations.empty()) return false;
+  const Duration within =
+      record.plan.workload_options.milliseconds("within_ms", {}, {}, std::chrono::hours(24));
+  const Time end = operations.back().invoke_time;
+  return end > *record.main_ended + 2 * within &&
+         std::ranges::any_of(operations, [&](const Operation& one) {
+           return one.f == "dequeue" && one.outcome == Outcome::ok && !one.output.is_nil() &&
+                  one.invoke_time > end - within / 2;
+         });
+}
+
 }  // namespace
 
 JudgedRun judge_run(RunRecord record, History history, const Workload& workload) {
@@ -227,7 +240,7 @@ JudgedRun judge_run(RunRecord record, History history, const Workload& workload)
       review_leader_faults(run.record, run.history.operations(), *workload.codec);
   run.judgement = judge(run.history, workload.checkers, budget_of(run.record.plan), &run.record);
   run.service = check_evidence(run.history, *workload.codec, run.record, run.judgement);
-  doubt_losses_before_final_reads(run.record, run.judgement);
+  doubt_losses_before_final_reads(run.record, run.history, run.judgement);
   note_declined_final_reads(run);
   doubt_fickle_nodes(run.record, run.judgement);
   doubt_misread_redirects(run.record, run.judgement);
@@ -242,8 +255,10 @@ JudgedRun judge_run(RunRecord record, History history, const Workload& workload)
   return run;
 }
 
-void doubt_losses_before_final_reads(const RunRecord& record, Judgement& judgement) {
-  if (record.interrupted.empty() && record.environment_error.empty()) return;
+void doubt_losses_before_final_reads(const RunRecord& record, const History& history,
+                                     Judgement& judgement) {
+  const bool was_cut_short = !record.interrupted.empty() || !record.environment_error.empty();
+  if (!was_cut_short && !was_still_draining(record, history.operations())) return;
   const auto may_be_late = [](const BrokenProperties::Finding& finding) {
     return (finding.property == "lost" || finding.property == "vanished") &&
            std::ranges::none_of(finding.operations, is_final_read);
@@ -258,8 +273,11 @@ void doubt_losses_before_final_reads(const RunRecord& record, Judgement& judgeme
         std::ranges::all_of(broken->findings, may_be_late)) {
       verdict.validity = Validity::unknown;
       verdict.reasons = {
-          "the run ended before its final reads, so the elements that its last reads lack may only "
-          "be late"};
+          was_cut_short
+              ? "the run ended before its final reads, so the elements that its last reads "
+                "lack may only be late"
+              : "items were still arriving when the final dequeues ended, so the missing "
+                "ones may only be late; lower --rate, or raise `workload.within_ms`"};
       verdict.why = {UnknownCause::cut_short};
       verdict.evidence = {};
     }

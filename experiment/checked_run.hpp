@@ -34,8 +34,9 @@ JudgedRun judge_run(RunRecord record, History history, const Workload& workload)
 
 // The checker of sets takes the last reads of a history for final ones. If the run was cut short
 // before those, an element that they lack may only be late, which makes that verdict unknown. The
-// same holds for a queue whose drain waits for late elements.
-void doubt_losses_before_final_reads(const RunRecord& record, Judgement& judgement);
+// same holds for a queue whose drain waits for late elements, also if they were still arriving.
+void doubt_losses_before_final_reads(const RunRecord& record, const History& history,
+                                     Judgement& judgement);
 
 // No anomaly of this run stands, and `why` is the cause: its verdict is unknown.
 void doubt_anomalies(const std::string& why, Judgement& judgement,

@@ -203,7 +203,7 @@ Judgement judge_stored(const RunRecord& record, const History& history,
                        const CheckBudget& budget) {
   if (ScriptedJudge* const scripted = scripted_judge_of(checkers)) scripted->learn(record);
   Judgement judgement = judge(history, checkers, budget, nullptr);
-  doubt_losses_before_final_reads(record, judgement);
+  doubt_losses_before_final_reads(record, history, judgement);
   add_stored_verdicts(record.folder, judgement.verdicts);
   judgement.validity = Validity::valid;
   for (const Verdict& verdict : judgement.verdicts) {

@@ -71,18 +71,22 @@ class RepeatedDrain final : public Generator {
         within_(within),
         backlog_(std::move(backlog)),
         round_(final_operations(drain_)) {
-    drain_.quiet = between_drains;
+    drain_.quiet = {};
   }
 
   Offer offer(const GeneratorContext& context) override {
     if (!began_) began_ = last_arrival_ = context.now;
+    if (context.now < next_round_) return Pending{next_round_};
     Offer offer = round_.offer(context);
     const bool is_awaited =
         backlog_->missing.size() > backlog_->unknown_dequeues &&
         context.now < std::min(last_arrival_ + within_, *began_ + max_waits * within_);
     if (!std::holds_alternative<Exhausted>(offer) || !is_awaited) return offer;
+    // A round's own quiet time starts again with each offer, so it could not outlast the short
+    // extensions of the phase's time limit.
     round_ = final_operations(drain_);
-    return round_.offer(context);
+    next_round_ = context.now + between_drains;
+    return Pending{next_round_};
   }
   void take() override { round_.take(); }
   void update(const GeneratorContext& context, const GeneratorEvent& happened) override {
@@ -100,7 +104,7 @@ class RepeatedDrain final : public Generator {
   std::shared_ptr<const Backlog> backlog_;
   GeneratorPtr round_;
   std::optional<Time> began_;
-  Time last_arrival_{};
+  Time last_arrival_{}, next_round_{};
 };
 
 }  // namespace

@@ -237,8 +237,7 @@ void decide_on_transfers(const TargetManifest& manifest, RunPlan& plan) {
 // An application may apply an update in the background. The wait ends once none is missing.
 void allow_for_background_work(const TargetManifest& manifest, RunPlan& plan) {
   Options& options = plan.workload_options;
-  const bool is_stated =
-      options.has("within_ms") || options.has("quiet_ms") || plan.is_given(&RunPlan::settle);
+  const bool is_stated = options.has("within_ms") || options.has("quiet_ms");
   const bool is_queue =
       plan.workload == "queue" && plan.promise.empty() && plan.workload_script.empty();
   const bool may_lag = is_queue || plan.workload == "set" || plan.workload == "counter" ||
@@ -253,7 +252,14 @@ void allow_for_background_work(const TargetManifest& manifest, RunPlan& plan) {
                               plan.workload_script.empty() && manifest.convergence.unit.empty() &&
                               manifest.convergence.fixed.count() == 0;
   if (!is_application(manifest) && !is_web_service) return;
-  options.set("within_ms", max_redelivery_time / std::chrono::milliseconds(1));
+  // A --settle below its default shortens the wait, and no other does. The final reads of the other
+  // workloads wait until nothing has changed for 10 s anyway.
+  constexpr Duration usual_wait = std::chrono::seconds(10), max_wait = std::chrono::minutes(10);
+  const bool is_shortened = plan.is_given(&RunPlan::settle) && plan.settle < RunPlan().settle;
+  if (is_shortened && !is_queue && plan.settle <= usual_wait) return;
+  const Duration within =
+      is_shortened ? plan.settle : std::clamp<Duration>(plan.settle, max_redelivery_time, max_wait);
+  options.set("within_ms", within / std::chrono::milliseconds(1));
 }
 
 // Whether the request or its headers have the placeholder. True if there is no such request.

@@ -1,4 +1,4 @@
-"""A queue whose elements appear after 3 s. It starts with an old one, and may drop some."""
+"""A queue whose elements appear after 3 s or later. It starts with an old one, and may drop some."""
 import sys
 import threading
 import time
@@ -6,6 +6,10 @@ import time
 from json_http import serve
 
 mode, lock, queue, requests = sys.argv[1], threading.Lock(), [(0.0, 900)], []
+
+
+def delay():
+    return {"late": 6, "trickles": 0.8 * requests.count("/push")}.get(mode, 3)
 
 
 def route(_, path, body):
@@ -18,7 +22,7 @@ def route(_, path, body):
         if path == "/pop":
             return 200, queue.pop(0)[1] if queue and queue[0][0] < time.monotonic() else None
         if mode != "drops" or body not in (5, 6):
-            queue.append((time.monotonic() + 3, body))
+            queue.append((time.monotonic() + delay(), body))
         return 200, None
 
 

@@ -1,0 +1,1 @@
+../delayed-queue/node.py
