@@ -289,7 +289,7 @@ RunRecord conduct(const RunPlan& asked, const TargetManifest& manifest, const Sc
   catch_up.note_in(record);
   if (record.catch_up) record.catch_up->missed_lines = logs.has_fallen_behind();
   if (setup && context.folder != nullptr && traits_of(plan.backend).runs_in_namespaces) {
-    note_misplaced_data(*context.folder, record);
+    note_misplaced_data(*context.folder, manifest, record);
   }
   if (shared_data) shared_data->note_in(record);
   record.target_summary = manifest.summary;

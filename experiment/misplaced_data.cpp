@@ -4,7 +4,9 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 #include <string>
+#include <vector>
 
 #include "checkers/built_in_checks.hpp"
 #include "checkers/history/shown_text.hpp"
@@ -19,9 +21,9 @@ namespace fs = std::filesystem;
 
 // A store's own log may also end in .log, so only the usual names of a server's output count.
 bool may_hold_data(const fs::path& name) {
-  constexpr std::string_view other_kinds[] = {".pid", ".lock", ".conf", ".cfg",
-                                              ".cnf", ".ini",  ".toml", ".properties",
-                                              ".pem", ".crt",  ".out",  ".err"};
+  constexpr std::string_view other_kinds[] = {".pid", ".lock", ".conf",       ".cfg", ".cnf",
+                                              ".ini", ".toml", ".properties", ".pem", ".crt",
+                                              ".out", ".err",  ".hcl"};
   constexpr std::string_view settings[] = {"pid", "config", "settings"};
   const std::string stem = name.stem(), extension = name.extension();
   if (strings::is_among(extension, other_kinds) || strings::is_among(stem, settings)) return false;
@@ -30,11 +32,48 @@ bool may_hold_data(const fs::path& name) {
              stem, {"server", "error", "access", "stdout", "output", "stderr", "debug", "console"});
 }
 
-bool has_data(const fs::path& folder) {
+// Whether the text is the pattern with something in place of each {placeholder}.
+bool fills_in(std::string_view text, std::string_view pattern) {
+  std::vector<std::string> literals(1);
+  for (std::size_t at = 0; at < pattern.size(); ++at) {
+    const bool is_escaped = pattern.substr(at, 2) == "{{" || pattern.substr(at, 2) == "}}";
+    if (is_escaped || pattern[at] != '{') {
+      literals.back() += pattern[is_escaped ? at++ : at];
+    } else {
+      at = std::min(pattern.find('}', at), pattern.size());
+      literals.emplace_back();
+    }
+  }
+  if (literals.size() == 1) return text == literals.front();
+  if (!text.starts_with(literals.front()) || !text.ends_with(literals.back())) return false;
+  return std::ranges::all_of(literals, [&](const std::string& literal) {
+    const std::size_t at = text.find(literal);
+    if (at != text.npos) text.remove_prefix(at + literal.size());
+    return at != std::string_view::npos;
+  });
+}
+
+// Whether it is one of the manifest's `files`, and the system has not changed it.
+bool is_from_manifest(const fs::path& path, const TargetManifest& manifest) {
+  constexpr std::uintmax_t max_size = 1 << 20;
+  const auto is_source = [&](const NodeFile& file) {
+    std::error_code error;
+    return fills_in(path.filename().string(), fs::path(file.path).filename().string()) &&
+           fs::file_size(path, error) <= max_size && std::ifstream(path).is_open() &&
+           fills_in(read_file(path), file.text);
+  };
+  return std::ranges::any_of(manifest.files, is_source) ||
+         std::ranges::any_of(manifest.services, [&](const Service& service) {
+           return std::ranges::any_of(service.node.files, is_source);
+         });
+}
+
+bool has_data(const fs::path& folder, const TargetManifest& manifest) {
   std::error_code error;
   for (fs::recursive_directory_iterator entry(folder, error); !error && entry != end(entry);
        entry.increment(error)) {
-    if (entry->is_regular_file(error) && may_hold_data(entry->path().filename())) {
+    if (entry->is_regular_file(error) && may_hold_data(entry->path().filename()) &&
+        !is_from_manifest(entry->path(), manifest)) {
       return true;
     }
   }
@@ -49,12 +88,13 @@ bool had_fault(const RunRecord& record, const char* family, std::size_t min_node
 
 }  // namespace
 
-void note_misplaced_data(const RunFolder& folder, RunRecord& record) {
+void note_misplaced_data(const RunFolder& folder, const TargetManifest& manifest,
+                         RunRecord& record) {
   const auto path_of = [&](const NodeRecord& node, const char* name) {
     return folder.path() / "nodes" / node.name / name;
   };
   if (!record.main_ended || std::ranges::any_of(record.nodes, [&](const NodeRecord& node) {
-        return has_data(path_of(node, "data"));
+        return has_data(path_of(node, "data"), manifest);
       })) {
     return;
   }

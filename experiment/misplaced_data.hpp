@@ -4,13 +4,15 @@
 #pragma once
 
 #include "experiment/judge.hpp"
+#include "harness/plan/manifest.hpp"
 #include "harness/run/run_record.hpp"
 #include "harness/store.hpp"
 
 namespace faultrig {
 
 // After the nodes have stopped. Requires that their data folders are in the run folder.
-void note_misplaced_data(const RunFolder& folder, RunRecord& record);
+void note_misplaced_data(const RunFolder& folder, const TargetManifest& manifest,
+                         RunRecord& record);
 
 void doubt_run_with_misplaced_data(const RunRecord& record, Judgement& judgement);
 

@@ -5,6 +5,11 @@ expect_exit 2 faultrig run --plan plan.toml --set target.mode=tmp
 expect_output 'seems to keep its data in /tmp/store/log'
 expect_exit 2 faultrig run --plan plan.toml --set target.mode=shm
 expect_output 'seems to keep its data in /dev/shm/store/log'
+# A file that the manifest writes is not the system's data.
+sed 's|^node.port.*|&\nnode.files = [{ path = "{data}/{node}.json", text = "{{ {port} }}" }]|' target.toml >files.toml
+sed s/target.toml/files.toml/ plan.toml >files-plan.toml
+expect_exit 2 faultrig run --plan files-plan.toml --set target.mode=tmp
+expect_output 'seems to keep its data in /tmp/store/log'
 expect_exit 0 faultrig run --plan plan.toml --set target.mode=var
 [ -w /dev/fuse ] || exit 77
 sed -i s/kill-one/power-one/ plan.toml
