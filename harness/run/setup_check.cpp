@@ -56,8 +56,8 @@ FailureKind kind_of_failure(const Event& event) {
   const bool needs_no_key = event.f == "read" || event.f == "write" || event.f == "add" ||
                             event.f == "enqueue" || event.f == "generate";
   // One 404 may be right for these, but a path that is right also gives something else.
-  const bool may_lack_path =
-      status == 404 && (event.f == "dequeue" || event.f == "delete" || event.f == "release");
+  const bool may_lack_path = status == 404 && (event.f == "dequeue" || event.f == "delete" ||
+                                               event.f == "release" || event.f == "transfer");
   if (has_error_code(error, {precondition_failed, txn_conflict, key_already_exists}) ||
       (has_error_code(error, {key_does_not_exist}) && !needs_no_key && !may_lack_path)) {
     return FailureKind::declined;

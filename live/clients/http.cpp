@@ -10,6 +10,7 @@
 #include "checkers/history/json.hpp"
 #include "checkers/history/quoted_integer.hpp"
 #include "checkers/strings.hpp"
+#include "live/clients/bank_rows.hpp"
 #include "live/clients/client_settings.hpp"
 #include "live/clients/conversation.hpp"
 #include "live/clients/declined_requests.hpp"
@@ -79,30 +80,6 @@ bool is_self_delimiting(const std::string& text) {
   } catch (const JsonError&) {
     return false;
   }
-}
-
-// A query without ORDER BY returns the rows of a bank in any order. `path` has led to the balances.
-Value sorted_by_account(const Value& balances, const Value& body, const std::string& path) {
-  if (!balances.is_list() || !strings::contains(path, "*.")) return balances;
-  const std::string rows = path.substr(0, path.rfind('.') + 1);
-  for (const char* name :
-       {"account", "account_id", "accountId", "number", "id", "ID", "Id", "_id"}) {
-    const Value accounts = pick(body, rows + name).value_or(Value());
-    if (!accounts.is_list() || accounts.as_list().size() != balances.as_list().size()) continue;
-    std::map<std::int64_t, Value> by_account;
-    for (std::size_t row = 0; row < accounts.as_list().size(); ++row) {
-      const Value account = unquoted_integer(accounts.as_list()[row]);
-      if (account.is_integer()) by_account.emplace(account.as_integer(), balances.as_list()[row]);
-    }
-    const bool are_accounts = !by_account.empty() &&
-                              by_account.size() == accounts.as_list().size() &&
-                              by_account.rbegin()->first <= std::ssize(by_account);
-    if (!are_accounts) continue;
-    Value::List sorted;
-    for (const auto& [account, balance] : by_account) sorted.push_back(balance);
-    return {std::move(sorted)};
-  }
-  return balances;
 }
 
 class HttpConversation final : public Conversation {

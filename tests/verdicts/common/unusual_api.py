@@ -59,7 +59,12 @@ def transfer(source, destination, amount):
 
 def act(method, action, numbers):
     if action == "bank":
-        accounts = [{"id": account, "balance": money} for account, money in balances.items()]
+        label, form = ("iban", "ACC-{:03}".format) if "ibans" in modes else ("id", int)
+        label = "userId" if "users" in modes else label
+        accounts = [{"rank": rank, label: form(account), "balance": money}
+                    for rank, (account, money) in enumerate(balances.items())]
+        if numbers and "no-accounts" in modes:
+            return 404, {"error": "no such account"}
         return transfer(*numbers) if numbers else (200, accounts)
     if action == "likes":
         likes.extend([1 if "ignores-amount" in modes else number for number in numbers])

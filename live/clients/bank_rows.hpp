@@ -1,0 +1,15 @@
+// Puts the rows of a bank in the order of their accounts. A query without ORDER BY, or an API that
+// lists the richest first, returns them in an order that changes.
+#pragma once
+
+#include <string>
+
+#include "checkers/history/value.hpp"
+
+namespace faultrig::live {
+
+// `path`, such as "*.balance", has led from `body` to `balances`. They stay as they are unless
+// another field of the rows numbers the accounts, as `id` or "ACC-3" does.
+Value sorted_by_account(const Value& balances, const Value& body, const std::string& path);
+
+}  // namespace faultrig::live

@@ -1,0 +1,12 @@
+# shellcheck shell=bash
+# Rows that change their order are sorted by the field that numbers the accounts, and not by a rank.
+require python3
+run() {
+  expect_exit "$1" faultrig run ./target.toml --faults none --duration 1s --rate 100 --seed 1 -w bank \
+    --set "target.mode=$2" --set 'client.read=GET /bank' --set 'client.answer=*.balance' --set workload.within_ms=500
+}
+run 0 ibans
+run 0 users
+run 1 ibans,loses
+run 3 no-accounts
+expect_output 'the .transfer. request .* never worked.*status 404'
