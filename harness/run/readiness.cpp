@@ -121,7 +121,10 @@ void refuse_ended_nodes(Cluster& cluster, const RunFolder* folder) {
              cluster.status(node).cause);
     }
     const char* const advice =
-        why == "exit 0" ? "if the program daemonizes, configure it to stay in the foreground" : "";
+        why == "exit 0"
+            ? "if its log shows no error, the program may have daemonized; configure it "
+              "to stay in the foreground"
+            : "";
     refuse(node, fmt::format("node {} exited unexpectedly ({})", node, why), {advice}, folder,
            cluster.status(node).cause);
   }

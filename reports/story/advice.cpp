@@ -183,8 +183,8 @@ std::string pitfall_in_run(const std::string& pitfall, const RunRecord& record, 
     });
   };
   if (pitfall == twice_words && record.plan.workload == "queue" && (had("kill") || had("power"))) {
-    return "A restart brings back elements whose removal was not stored yet. A client or a node "
-           "that resends an enqueue has the same effect.";
+    return "A restart brings back elements whose removal was not stored yet. A resent enqueue "
+           "has the same effect, and so has a lease that the dequeue does not acknowledge.";
   }
   if (record.nodes.size() == 1 && pitfall == pitfall_of(Shape::held_by_two)) {
     if (had("power")) return "A power failure loses locks that were granted before an fsync.";
