@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <span>
 #include <utility>
 #include <vector>
@@ -118,6 +119,7 @@ class CoreShrinker {
       : model_(model),
         intervals_(intervals),
         limits_(std::move(limits)),
+        register_(as_register(model, intervals)),
         sightings_(sightings_of(model, intervals)),
         graph_(sightings_, model.initial()) {}
 
@@ -190,7 +192,7 @@ class CoreShrinker {
         if (std::ranges::any_of(dropped, [&](auto number) { return may_go(number); })) {
           rest = without(numbers, dropped);
         }
-        if (rest.size() < numbers.size() && !rest.empty() && fails(rest)) {
+        if (rest.size() < numbers.size() && !rest.empty() && fails_if_new(rest)) {
           numbers = std::move(rest);
         } else {
           at += length;
@@ -215,6 +217,7 @@ class CoreShrinker {
       drop_elements(dropped, kept);
     }
     std::vector<std::uint32_t> rest;
+    rest.reserve(numbers.size());
     for (std::uint32_t number : numbers) {
       if (kept[number]) rest.push_back(number);
     }
@@ -249,12 +252,40 @@ class CoreShrinker {
     return is_over;
   }
 
+  // Different chunks often leave the same part, and each pass repeats parts of the one before.
+  bool fails_if_new(const std::vector<std::uint32_t>& numbers) {
+    constexpr std::size_t longest_remembered = 256;
+    if (numbers.size() > longest_remembered) return fails(numbers);
+    if (passed_.contains(numbers)) return false;
+    if (!fails(numbers)) {
+      passed_.insert(numbers);
+      return false;
+    }
+    passed_.clear();  // all further parts are smaller than most of these
+    return true;
+  }
+
+  template <typename Item>
+  static std::vector<Item> selected(std::span<const Item> all,
+                                    std::span<const std::uint32_t> numbers) {
+    std::vector<Item> part;
+    part.reserve(numbers.size());
+    for (const std::uint32_t number : numbers) part.push_back(all[number]);
+    return part;
+  }
+
+  Decision decide_part(std::span<const std::uint32_t> numbers, const SearchLimits& limits) {
+    if (register_) {
+      auto decision = decide_register(selected<RegisterOperation>(*register_, numbers),
+                                      model_.initial(), limits, Wanted::verdict);
+      if (decision) return *std::move(decision);
+    }
+    return decide(model_, selected(intervals_, numbers), limits);
+  }
+
   bool fails(std::span<const std::uint32_t> numbers) {
     if (is_over()) return false;
-    std::vector<Interval> part;
-    part.reserve(numbers.size());
-    for (std::uint32_t number : numbers) part.push_back(intervals_[number]);
-    const Decision decision = decide(model_, part, limits_.after(steps_, most_));
+    const Decision decision = decide_part(numbers, limits_.after(steps_, most_));
     const SearchResult& result = decision.result;
     steps_ += decision.cost();
     if (!is_decision(result.end)) is_minimal_ = false;
@@ -267,12 +298,15 @@ class CoreShrinker {
   AnyModel& model_;
   std::span<const Interval> intervals_;
   SearchLimits limits_;
+  std::optional<std::vector<RegisterOperation>>
+      register_;  // the intervals, if they are a register's
   std::vector<Sighting> sightings_;
   ObservationGraph graph_;
   static constexpr std::uint64_t min_steps = 20'000;
 
   std::vector<std::uint32_t> obvious_;
-  std::uint64_t most_ = ~std::uint64_t{0};  // steps for one try
+  std::set<std::vector<std::uint32_t>> passed_;  // parts in which no contradiction was found
+  std::uint64_t most_ = ~std::uint64_t{0};       // steps for one try
   std::uint64_t steps_ = 0;
   bool is_minimal_ = true;
 };

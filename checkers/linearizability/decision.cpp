@@ -14,6 +14,7 @@
 #include "checkers/linearizability/object_parts.hpp"
 #include "checkers/linearizability/queue_by_dequeues.hpp"
 #include "checkers/linearizability/register/growing_values.hpp"
+#include "checkers/linearizability/register/missed_mutation.hpp"
 #include "checkers/linearizability/register/register_search.hpp"
 #include "checkers/linearizability/register/zones.hpp"
 #include "checkers/linearizability/search.hpp"
@@ -241,6 +242,19 @@ class GrowingRegister {
   bool can_grow_ = true;
 };
 
+std::optional<Decision> stale_read_of_growing_register(const AnyModel& model,
+                                                       std::span<const Interval> intervals) {
+  if (!GrowingRegister(model, intervals).is_one()) return std::nullopt;
+  auto missed = find_missed_mutation(model, intervals);
+  if (!missed) return std::nullopt;
+  SearchResult result;
+  result.end = SearchEnd::impossible;
+  result.steps = intervals.size();
+  result.stuck_at = intervals[missed->read].completed_at;
+  return Decision{std::move(result), "a read that misses a completed change",
+                  std::move(missed->contradiction)};
+}
+
 }  // namespace
 
 std::optional<Named> decide_fast(const AnyModel& model, std::span<const Interval> intervals) {
@@ -280,10 +294,25 @@ std::optional<Decision> search_growing_register(const AnyModel& model,
 std::optional<Decision> decide_growing_register(AnyModel& model,
                                                 std::span<const Interval> intervals,
                                                 const SearchLimits& limits) {
-  constexpr std::uint64_t steps_an_operation = 100;
   if (!GrowingRegister(model, intervals).is_one()) return std::nullopt;
-  SearchResult first =
-      Search(model, intervals, limits.after(0, steps_an_operation * intervals.size())).run();
+  // Either search is often done at once where the other is lost, so both get a short turn first.
+  // With unknown outcomes that does not pay, because they make the frontier wide.
+  const std::uint64_t long_turn = 100 * intervals.size();
+  const bool are_certain = std::ranges::all_of(intervals, &Interval::is_certain);
+  const std::uint64_t short_turn = are_certain ? 1000 + 10 * intervals.size() : long_turn;
+  Search general(model, intervals, limits.after(0, std::min(short_turn, long_turn)));
+  SearchResult first = general.run();
+  std::uint64_t frontier_steps = 0;
+  if (first.end == SearchEnd::steps_spent && short_turn < long_turn) {
+    const SearchLimits turn = limits.after(first.steps, 2 * short_turn);
+    if (auto decision = search_growing_register(model, intervals, turn)) {
+      decision->result.steps += first.steps;
+      return decision;
+    }
+    frontier_steps = turn.steps;
+    first = general.go_on(limits.after(frontier_steps, long_turn));
+  }
+  first.steps += frontier_steps;
   if (is_decision(first.end)) {
     return Decision{std::move(first), std::string(Decision::general_search), {}};
   }
@@ -344,8 +373,11 @@ std::optional<Decision> decide_register(std::span<const RegisterOperation> opera
 
 Decision decide(AnyModel& model, std::span<const Interval> intervals, const SearchLimits& limits) {
   if (const auto operations = as_register(model, intervals)) {
-    if (auto decision = decide_register(*operations, model.initial(), limits)) return *decision;
+    if (auto decision = decide_register(*operations, model.initial(), limits)) {
+      return *std::move(decision);
+    }
   }
+  if (auto stale = stale_read_of_growing_register(model, intervals)) return *std::move(stale);
   if (auto growing = decide_growing_register(model, intervals, limits.after(limits.steps / 2))) {
     return *growing;
   }

@@ -3,7 +3,8 @@
 //
 // - zones (register/zones.hpp): a register whose written values are distinct. O(n log n).
 // - frontier search (register/register_search.hpp): any register.
-// - the same over the values that matter: a register that is appended to.
+// - a read that misses a completed change (register/missed_mutation.hpp), and else the frontier
+//   search over the values that matter: a register that is appended to.
 // - a fast path of the model (decision.cpp): collections of distinct elements.
 // - the parts of an object, each alone (object_parts.hpp): sets, banks, several registers.
 // - few of the values (decision.cpp): queues and stacks that are wrong.
@@ -67,7 +68,7 @@ std::optional<Decision> search_growing_register(const AnyModel& model,
                                                 std::span<const Interval> intervals,
                                                 const SearchLimits& limits);
 
-// After a short general search, which leads through most histories that have an order.
+// In turns with a short general search, which leads through most histories that have an order.
 std::optional<Decision> decide_growing_register(AnyModel& model,
                                                 std::span<const Interval> intervals,
                                                 const SearchLimits& limits);

@@ -188,13 +188,19 @@ void ObservationGraph::drop(std::span<const std::uint32_t> dropped, std::vector<
       for (std::uint32_t author : needed_by(i)) dependents_[author].push_back(i);
     }
   }
-  std::vector<std::uint32_t> pending(dropped.begin(), dropped.end());
+  std::vector<std::uint32_t> pending;
+  const auto leave_out = [&](std::span<const std::uint32_t> numbers) {
+    for (const std::uint32_t number : numbers) {
+      if (!kept[number]) continue;
+      kept[number] = false;
+      if (!dependents_[number].empty()) pending.push_back(number);
+    }
+  };
+  leave_out(dropped);
   while (!pending.empty()) {
     const std::uint32_t number = pending.back();
     pending.pop_back();
-    if (!kept[number]) continue;
-    kept[number] = false;
-    pending.insert(pending.end(), dependents_[number].begin(), dependents_[number].end());
+    leave_out(dependents_[number]);
   }
 }
 

@@ -27,7 +27,8 @@
 // mutations in flight be used any number of times: dying out proves that no order exists, since
 // every true order is a relaxed one; reaching the end proves nothing.
 //
-// Cost: exponential in the number of operations in flight, at worst.
+// Cost: exponential in the number of operations in flight, at worst. The functions that every event
+// passes are flattened, because g++ otherwise leaves even their smallest helpers as calls.
 #pragma once
 
 #include <algorithm>
@@ -179,7 +180,8 @@ class Frontier {
 };
 
 template <std::size_t Words>
-std::uint32_t Frontier<Words>::invoke(std::uint32_t number, const RegisterOperation& operation) {
+[[gnu::flatten, gnu::noinline]] std::uint32_t Frontier<Words>::invoke(
+    std::uint32_t number, const RegisterOperation& operation) {
   now_ = operation.invoked_at;
   steps_ += current_.size();
   if (!operation.is_certain()) {
@@ -220,7 +222,7 @@ void Frontier<Words>::note_starving(const RegisterOperation& maker) {
 }
 
 template <std::size_t Words>
-bool Frontier<Words>::complete(std::uint32_t slot) {
+[[gnu::flatten, gnu::noinline]] bool Frontier<Words>::complete(std::uint32_t slot) {
   const RegisterOperation operation = in_flight_.operation(slot);
   now_ = operation.completed_at;
   steps_ += current_.size();
@@ -266,7 +268,7 @@ bool Frontier<Words>::can_be_seen(const Place& from, ModelState value) const {
 
 // Something in flight may be appended, and somebody sees what that leads to, or anything else.
 template <std::size_t Words>
-bool Frontier<Words>::can_grow(const Place& from, ModelState value) const {
+[[gnu::noinline]] bool Frontier<Words>::can_grow(const Place& from, ModelState value) const {
   if (value == RegisterOperation::lost) return false;
   if (foresight_->has_mismatches) return true;
   const auto leads_on = [&](std::uint32_t suffix) {
@@ -304,7 +306,7 @@ void Frontier<Words>::reach(Goal goal, std::uint32_t slot) {
   goal_ = goal;
   goal_slot_ = slot;
   visited_.clear();
-  const std::vector<Place> starts = fidelity_ == Fidelity::beam ? worklist_ : std::vector<Place>{};
+  const std::size_t starts = worklist_.size();  // an expansion only appends to them
   may_use_unknown_ = fidelity_ != Fidelity::beam;
   extend_worklist();
   if (may_use_unknown_ || !in_flight_.has_unknown() || goal == Goal::is_placed) return;
@@ -312,12 +314,12 @@ void Frontier<Words>::reach(Goal goal, std::uint32_t slot) {
   if (next_.size() > 0 || is_spent_) return;
   may_use_unknown_ = true;
   visited_.clear();
-  worklist_ = starts;
+  worklist_.resize(starts);
   extend_worklist();
 }
 
 template <std::size_t Words>
-void Frontier<Words>::extend_worklist() {
+[[gnu::flatten, gnu::noinline]] void Frontier<Words>::extend_worklist() {
   for (std::size_t i = 0; i < worklist_.size() && !is_spent_; ++i) {
     const Place from = worklist_[i];  // the worklist grows
     place_writes(from);
@@ -328,13 +330,13 @@ void Frontier<Words>::extend_worklist() {
 }
 
 template <std::size_t Words>
-bool Frontier<Words>::arrive(Place place) {
+[[gnu::flatten, gnu::noinline]] bool Frontier<Words>::arrive(Place place) {
   place.usable.remove(goal_slot_);
   return !is_dead(place) && next_.insert(place);
 }
 
 template <std::size_t Words>
-bool Frontier<Words>::can_come_to(const Place& place, ModelState state) const {
+[[gnu::noinline]] bool Frontier<Words>::can_come_to(const Place& place, ModelState state) const {
   if (place.usable.meets(in_flight_.makers_of(state))) return true;
   const auto is_left = [&](std::uint32_t group) {
     return uses_.count(place.uses, group) < in_flight_.group(group).numbers.size();
@@ -368,7 +370,7 @@ bool Frontier<Words>::is_dead(const Place& place) const {
 
 // The most promising: those that need little and can do much.
 template <std::size_t Words>
-void Frontier<Words>::cut_to_beam() {
+[[gnu::noinline]] void Frontier<Words>::cut_to_beam() {
   was_cut_ = true;
   const auto promise = [&](const Place& place) {
     return place.usable.size() - place.needed.size() - static_cast<int>(uses_.total(place.uses));
@@ -389,7 +391,7 @@ std::uint32_t Frontier<Words>::best_trail() const {
 // How the frontier search places the next mutation.
 
 template <std::size_t Words>
-void Frontier<Words>::note_next_looks() {
+[[gnu::noinline]] void Frontier<Words>::note_next_looks() {
   next_looks_.clear();
   const GrowingValues& growing = *foresight_->growing;
   (in_flight_.looks() | in_flight_.cas()).for_each([&](std::uint32_t slot) {
@@ -443,7 +445,7 @@ void Frontier<Words>::place_cas(const Place& from) {
 }
 
 template <std::size_t Words>
-void Frontier<Words>::place_appends(const Place& from) {
+[[gnu::noinline]] void Frontier<Words>::place_appends(const Place& from) {
   Slots left = from.usable & in_flight_.appends();
   while (!left.is_empty()) {
     const std::uint32_t slot = in_flight_.first_to_complete(left);
@@ -476,7 +478,9 @@ void Frontier<Words>::place_one_of(const Place& from, const Slots& equal) {
 }
 
 template <std::size_t Words>
-void Frontier<Words>::place_certain(const Place& from, std::uint32_t slot, bool is_seen) {
+[[gnu::flatten, gnu::noinline]] void Frontier<Words>::place_certain(const Place& from,
+                                                                    std::uint32_t slot,
+                                                                    bool is_seen) {
   const RegisterOperation& operation = in_flight_.operation(slot);
   Place place = from;
   place.state = state_after(from.state, operation.kind, operation.desired);
@@ -493,22 +497,25 @@ void Frontier<Words>::place_certain(const Place& from, std::uint32_t slot, bool 
 }
 
 template <std::size_t Words>
-void Frontier<Words>::place_unknown(const Place& from, std::uint32_t group, bool is_seen) {
+[[gnu::flatten, gnu::noinline]] void Frontier<Words>::place_unknown(const Place& from,
+                                                                    std::uint32_t group,
+                                                                    bool is_seen) {
   const auto& unknown = in_flight_.group(group);
   const std::uint32_t used = uses_.count(from.uses, group);
   if (!may_use_unknown_ || used >= unknown.numbers.size()) return;
   Place place = from;
   place.state = state_after(from.state, unknown.kind, unknown.desired);
-  if (fidelity_ != Fidelity::relaxed) place.uses = uses_.after_use_of(group, from.uses);
   settle(place, unknown.kind == RegisterOperation::Kind::write);
   const bool reaches = goal_ == Goal::has_a_place && !place.needed.has(goal_slot_);
   if (!reaches && !is_seen) return;
+  if (fidelity_ != Fidelity::relaxed) place.uses = uses_.after_use_of(group, from.uses);
   offer(from, place, unknown.numbers[used], reaches, is_seen);
 }
 
 template <std::size_t Words>
-void Frontier<Words>::offer(const Place& from, Place place, std::uint32_t number, bool reaches,
-                            bool is_seen) {
+[[gnu::flatten, gnu::noinline]] void Frontier<Words>::offer(const Place& from, Place place,
+                                                            std::uint32_t number, bool reaches,
+                                                            bool is_seen) {
   ++steps_;
   if (!reaches && !is_seen) return;
   place.trail = trail_.size();

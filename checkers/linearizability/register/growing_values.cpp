@@ -58,7 +58,7 @@ std::uint32_t GrowingValues::suffix_of(const Value& appended) {
 }
 
 // Narrows the texts that begin with the state to those that go on with `more`.
-ModelState GrowingValues::longer(ModelState state, std::string_view more) {
+[[gnu::noinline]] ModelState GrowingValues::longer(ModelState state, std::string_view more) {
   const Beginning& now = states_[state];
   const auto rest = [&](const std::string& text) {
     return std::string_view(text).substr(now.length, more.size());

@@ -31,14 +31,19 @@ class InFlight {
   };
 
   InFlight() {
-    for (std::uint32_t slot = Slots::capacity; slot > 0; --slot) free_.push_back(slot - 1);
-    operations_.resize(Slots::capacity);
-    numbers_.resize(Slots::capacity);
+    free_.reserve(Slots::capacity);
+    operations_.reserve(Slots::capacity);
+    numbers_.reserve(Slots::capacity);
   }
 
-  bool has_room() const { return !free_.empty(); }
+  bool has_room() const { return !free_.empty() || operations_.size() < Slots::capacity; }
   // A certain operation gets a slot; requires has_room().
   std::uint32_t add(std::uint32_t number, const RegisterOperation& operation) {
+    if (free_.empty()) {
+      free_.push_back(static_cast<std::uint32_t>(operations_.size()));
+      operations_.emplace_back();
+      numbers_.emplace_back();
+    }
     const std::uint32_t slot = free_.back();
     free_.pop_back();
     operations_[slot] = operation;
@@ -54,7 +59,7 @@ class InFlight {
     free_.push_back(slot);
   }
   // An unknown mutation joins its group.
-  void add_unknown(std::uint32_t number, const RegisterOperation& operation) {
+  [[gnu::noinline]] void add_unknown(std::uint32_t number, const RegisterOperation& operation) {
     const bool is_cas = operation.is_cas();
     const std::tuple key{operation.kind, is_cas ? operation.expected : 0, operation.desired};
     const auto [at, is_new] =
@@ -150,7 +155,10 @@ class InFlight {
 
   bool knows(ModelState state) const { return state < states_.size(); }
   void states_for(ModelState state) {
-    if (!knows(state)) states_.resize(std::max<std::size_t>(state + 1, states_.size() * 2));
+    if (!knows(state)) add_states(state);
+  }
+  [[gnu::noinline]] void add_states(ModelState state) {
+    states_.resize(std::max<std::size_t>({state + 1, states_.size() * 2, 8}));
   }
   template <typename Change>
   void change(std::uint32_t slot, Change apply) {
@@ -183,7 +191,7 @@ class InFlight {
     if (change < 0 && count == 0) std::erase(written_values_, value);
   }
 
-  std::vector<std::uint32_t> free_;
+  std::vector<std::uint32_t> free_;            // slots that were used before
   std::vector<RegisterOperation> operations_;  // by slot
   std::vector<std::uint32_t> numbers_;
   std::vector<OfState> states_;

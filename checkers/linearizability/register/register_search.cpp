@@ -42,7 +42,8 @@ struct Script {
   Wanted wanted = Wanted::order;
 };
 
-std::vector<Script::Event> events_of(std::span<const RegisterOperation> operations) {
+[[gnu::flatten]] std::vector<Script::Event> events_of(
+    std::span<const RegisterOperation> operations) {
   const std::vector<bool> matters = which_matter(operations);
   std::vector<Script::Event> events;
   events.reserve(2 * operations.size());

@@ -2,7 +2,7 @@
 
 namespace faultrig {
 
-std::uint32_t UnknownUses::after_use_of(std::uint32_t group, std::uint32_t uses) {
+[[gnu::noinline]] std::uint32_t UnknownUses::after_use_of(std::uint32_t group, std::uint32_t uses) {
   if (const auto known = successors_[uses].find(group); known != successors_[uses].end()) {
     return known->second;
   }

@@ -4,7 +4,8 @@
 
 namespace faultrig {
 
-std::vector<bool> which_matter(std::span<const RegisterOperation> operations) {
+[[gnu::flatten, gnu::noinline]] std::vector<bool> which_matter(
+    std::span<const RegisterOperation> operations) {
   ModelState states = 0;
   bool any_value_matters = false;
   for (const RegisterOperation& operation : operations) {

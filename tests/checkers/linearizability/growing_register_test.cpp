@@ -9,6 +9,7 @@
 
 #include "checkers/linearizability/decision.hpp"
 #include "checkers/linearizability/model_behind.hpp"
+#include "checkers/linearizability/register/missed_mutation.hpp"
 #include "checkers/linearizability/search.hpp"
 #include "checkers/linearizability/verify_order.hpp"
 #include "checkers/models/kv_map.hpp"
@@ -151,6 +152,39 @@ TEST(GrowingRegister, agrees_with_the_general_search) {
   EXPECT_LT(untold, judged / 1000);
   EXPECT_GT(refuted, 1'000U);
   EXPECT_LT(refuted, judged / 2);
+}
+
+TEST(GrowingRegister, a_missed_mutation_is_a_contradiction_that_needs_its_read) {
+  std::size_t found = 0, refuted = 0;
+  for (std::uint64_t seed = 0; seed < 20'000; ++seed) {
+    const std::vector<Operation> operations = GrowingHistory(seed).make();
+    std::vector<const Operation*> pointers;
+    for (const Operation& operation : operations) pointers.push_back(&operation);
+    ModelBehind<KvMapModel> model{Value()};
+    const std::vector<Interval> intervals = intervals_of(model, pointers);
+    const auto has_order = [&](const std::vector<Interval>& some) {
+      return Search(model, some, growing_limits).run().end == SearchEnd::linearizable;
+    };
+    const bool is_valid = has_order(intervals);
+    refuted += is_valid ? 0 : 1;
+    const auto missed = find_missed_mutation(model, intervals);
+    if (!missed) continue;
+    ++found;
+    ASSERT_FALSE(is_valid) << "seed " << seed;
+    std::vector<Interval> part, its_mutations, all_mutations;
+    for (const std::uint32_t number : missed->contradiction) {
+      part.push_back(intervals[number]);
+      if (number != missed->read) its_mutations.push_back(intervals[number]);
+    }
+    ASSERT_FALSE(has_order(part)) << "seed " << seed;
+    // Leaving out later mutations must not make a contradiction that the history does not have.
+    for (const Interval& interval : intervals) {
+      if (!model.is_pure(interval.command)) all_mutations.push_back(interval);
+    }
+    ASSERT_TRUE(has_order(its_mutations) || !has_order(all_mutations)) << "seed " << seed;
+  }
+  EXPECT_GT(found, refuted / 2);
+  EXPECT_GT(found, 500U);
 }
 
 }  // namespace
