@@ -1,5 +1,6 @@
 #include "harness/node/hashing.hpp"
 
+#include <array>
 #include <bit>
 #include <cmath>
 
@@ -25,6 +26,15 @@ std::uint64_t read_four(const char* at) {
   return byte(0) | byte(1) | byte(2) | byte(3);
 }
 
+constexpr std::uint64_t start_for(std::size_t size) { return combine(0x51ed270b7a1b3c5dULL, size); }
+
+// Most texts are names of fields, which are short.
+constexpr auto short_starts = [] {
+  std::array<std::uint64_t, 16> starts{};
+  for (std::size_t size = 0; size < starts.size(); ++size) starts[size] = start_for(size);
+  return starts;
+}();
+
 // Equal numbers need not be equal bits: the zeros, and what is not a number.
 std::uint64_t bits_of(double number) {
   if (std::isnan(number)) return 1;
@@ -32,7 +42,7 @@ std::uint64_t bits_of(double number) {
 }
 
 // 2.0 equals 2, and 1e20 equals 100000000000000000000.
-std::uint64_t hash_of_real(const Value& value) {
+[[gnu::noinline]] std::uint64_t hash_of_real(const Value& value) {
   if (value.is_integer()) return stable_hash(Value(value.as_integer()));
   const auto kind = static_cast<std::uint64_t>(Value::Kind::real);
   const ExactNumber* exact = value.as_exact();
@@ -46,23 +56,26 @@ std::uint64_t hash_of_real(const Value& value) {
 
 }  // namespace
 
-std::uint64_t stable_hash(std::string_view text) {
-  std::uint64_t hash = combine(0x51ed270b7a1b3c5dULL, text.size());
+[[gnu::flatten, gnu::noinline]] std::uint64_t stable_hash(std::string_view text) {
+  std::uint64_t hash =
+      text.size() < short_starts.size() ? short_starts[text.size()] : start_for(text.size());
   while (text.size() >= 8) {
     hash = combine(hash, read_eight(text.data()));
     text.remove_prefix(8);
   }
   if (text.empty()) return hash;
-  std::uint64_t rest = 0;
-  if (text.size() >= 4) {
-    rest = read_four(text.data());
-    text.remove_prefix(4);
+  // The remaining bytes as a number, the first one highest. The parts that are read may overlap.
+  const std::size_t size = text.size();
+  if (size >= 4) {
+    return combine(hash, read_four(text.data()) << (8 * (size - 4)) | read_four(&text[size - 4]));
   }
-  for (const char c : text) rest = (rest << 8) | static_cast<unsigned char>(c);
-  return combine(hash, rest);
+  const auto byte = [&](std::size_t place) {
+    return std::uint64_t{static_cast<unsigned char>(text[place])} << (8 * (size - 1 - place));
+  };
+  return combine(hash, byte(0) | byte(size / 2) | byte(size - 1));
 }
 
-std::uint64_t stable_hash(const Value& value) {
+[[gnu::flatten, gnu::noinline]] std::uint64_t stable_hash(const Value& value) {
   const auto kind = static_cast<std::uint64_t>(value.kind());
   switch (value.kind()) {
     case Value::Kind::nil:

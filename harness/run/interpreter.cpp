@@ -112,7 +112,7 @@ void Interpreter::rest_if_refused(Worker& worker, const Completion& completion, 
   last_rest_ = std::max(last_rest_, worker.rests_until);
 }
 
-Command Interpreter::start(OfferedOperation&& offered, Time now) {
+[[gnu::flatten, gnu::noinline]] Command Interpreter::start(OfferedOperation&& offered, Time now) {
   Worker& slot = worker(offered.worker);
   if (slot.in_flight) {
     throw std::logic_error(
@@ -135,8 +135,9 @@ Command Interpreter::start(OfferedOperation&& offered, Time now) {
   return command;
 }
 
-void Interpreter::complete(WorkerId id, const Completion& completion, Time now,
-                           const std::string& leader) {
+[[gnu::flatten, gnu::noinline]] void Interpreter::complete(WorkerId id,
+                                                           const Completion& completion, Time now,
+                                                           const std::string& leader) {
   Worker& slot = worker(id);
   if (!slot.in_flight) {
     throw std::logic_error(
@@ -276,7 +277,7 @@ Interpreter::Worker& Interpreter::worker(WorkerId id) {
   return workers_[static_cast<std::size_t>(id)];
 }
 
-const GeneratorContext& Interpreter::context(Time now) {
+[[gnu::flatten, gnu::noinline]] const GeneratorContext& Interpreter::context(Time now) {
   situation_.now = now;
   if (knows_free_) return situation_;
   free_.clear();
@@ -302,8 +303,10 @@ void Interpreter::note_free(WorkerId id, bool is_free) {
   situation_.free = Workers::view_of(free_);
 }
 
-void Interpreter::publish(Invocation invocation, EventType type, const Value& value,
-                          const std::optional<std::string>& error, Time now) {
+[[gnu::flatten, gnu::noinline]] void Interpreter::publish(Invocation invocation, EventType type,
+                                                          const Value& value,
+                                                          const std::optional<std::string>& error,
+                                                          Time now) {
   is_kept_ = false;  // the generator may change its mind
   last_time_ = std::max(last_time_, now);
   const bool is_client = invocation.worker != nemesis_worker;

@@ -42,7 +42,7 @@ void RunWatch::begin_phase(RunPhase phase, Time ends) {
   show_progress(nullptr);
 }
 
-void RunWatch::note(const EnvironmentError& error) {
+[[gnu::noinline]] void RunWatch::note(const EnvironmentError& error) {
   if (record_.environment_error.empty()) {
     record_.environment_error = error.what();
     const auto* unready = dynamic_cast<const UnreadyTarget*>(&error);
@@ -59,7 +59,7 @@ void RunWatch::note(const EnvironmentError& error) {
   }
 }
 
-std::string RunWatch::look(const HistoryRecorder* history) {
+[[gnu::flatten, gnu::noinline]] std::string RunWatch::look(const HistoryRecorder* history) {
   const Time now = parts_.driver.now();
   const Duration gap = now - std::exchange(last_look_, now);
   if (gap > min_stall && !parts_.is_simulated) stalled_ += gap;
@@ -78,10 +78,10 @@ std::string RunWatch::look(const HistoryRecorder* history) {
   if (history != nullptr && history->failure()) note(*history->failure());
   if (stopped_.empty() && callbacks_.should_stop) {
     const Stop stop = callbacks_.should_stop();
-    record_.interrupted = stopped_ = stop.why;
+    if (!stop.empty()) record_.interrupted = stopped_ = stop.why;
     record_.stopped_by = stop.cause;
   }
-  return stopped_;
+  return stopped_.empty() ? std::string() : stopped_;
 }
 
 bool RunWatch::slow_down() {
@@ -91,8 +91,9 @@ bool RunWatch::slow_down() {
   return true;
 }
 
-std::string RunWatch::look_for_enough(const HistoryRecorder* history) {
-  const std::string stop = look(history);
+[[gnu::flatten, gnu::noinline]] std::string RunWatch::look_for_enough(
+    const HistoryRecorder* history) {
+  std::string stop = look(history);
   if (!stop.empty() || !callbacks_.has_seen_enough) return stop;
   record_.saw_enough = callbacks_.has_seen_enough();
   return record_.saw_enough;
@@ -116,13 +117,13 @@ void RunWatch::look_at_trace() {
   }
 }
 
-void RunWatch::poll_trace() {
+[[gnu::noinline]] void RunWatch::poll_trace() {
   for (const TraceEvent& event : parts_.cluster.new_trace()) {
     if (parts_.on_trace) parts_.on_trace(event);
   }
 }
 
-void RunWatch::poll_deaths() {
+[[gnu::noinline]] void RunWatch::poll_deaths() {
   for (NodeRecord& node : record_.nodes) {
     const NodeStatus status = parts_.cluster.status(node.name);
     const NodeState before = std::exchange(last_state_[node.name], status.state);
@@ -136,7 +137,7 @@ void RunWatch::poll_deaths() {
   if (parts_.supervisor != nullptr) parts_.supervisor->poll();
 }
 
-void RunWatch::poll_clocks() {
+[[gnu::noinline]] void RunWatch::poll_clocks() {
   const std::vector<FaultRecord>& records = parts_.injector.records();
   for (; seen_records_ < records.size(); ++seen_records_) {
     if (strikes_clocks(records[seen_records_])) of_clocks_.push_back(seen_records_);
@@ -170,7 +171,7 @@ bool RunWatch::is_held_down(const NodeName& node) const {
   });
 }
 
-void RunWatch::show_progress(const HistoryRecorder* history) {
+[[gnu::noinline]] void RunWatch::show_progress(const HistoryRecorder* history) {
   if (!callbacks_.progress) return;
   if (history != nullptr) {
     ok_ = history->ok();

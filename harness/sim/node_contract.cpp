@@ -29,7 +29,7 @@ bool NodeContract::is_usual(const Effect& effect) {
   return trace == nullptr || (!trace->event.empty() && trace->fields.is_map());
 }
 
-std::string NodeContract::breach(const SendEffect& send) const {
+[[gnu::noinline]] std::string NodeContract::breach(const SendEffect& send) const {
   if (send.message.src != self_) {
     return fmt::format("it sends in the name of `{}`", send.message.src);
   }
@@ -40,7 +40,7 @@ std::string NodeContract::breach(const SendEffect& send) const {
   return {};
 }
 
-std::string NodeContract::breach(const DiskWrite& write) const {
+[[gnu::noinline]] std::string NodeContract::breach(const DiskWrite& write) const {
   if (!is_file_name(write.file)) {
     return fmt::format("it writes to a file named `{}`", write.file);
   }

@@ -63,7 +63,7 @@ void Simulation::note_sent(Packet& packet) {
       messages_->sent({from, packet.message.dest, now_, std::nullopt, false, packet.message});
 }
 
-void Simulation::note_lost(const Packet& packet) {
+[[gnu::noinline]] void Simulation::note_lost(const Packet& packet) {
   if (messages_ != nullptr) messages_->lost(packet.seen);
 }
 
@@ -79,7 +79,7 @@ PacketSlot Simulation::new_packet(PacketKind kind, std::size_t from, std::size_t
   return slot;
 }
 
-void Simulation::send(PacketSlot slot) {
+[[gnu::noinline]] void Simulation::send(PacketSlot slot) {
   note_sent(packets_[slot]);
   transmit(slot);
 }
@@ -93,7 +93,7 @@ void Simulation::transmit_native(std::size_t from, std::size_t to,
   queue_.add(now_, Happening::packet, 0, 0, slot);
 }
 
-void Simulation::transmit(PacketSlot slot) {
+[[gnu::flatten, gnu::noinline]] void Simulation::transmit(PacketSlot slot) {
   const Network::Transit transit =
       network_.send(packets_[slot].from, packets_[slot].to, slot, now_);
   if (transit.jammed) return;
@@ -195,7 +195,8 @@ void Simulation::at_node(PacketSlot slot) {
 
 // --- clients ---
 
-void Simulation::request(WorkerId worker, const std::string& name, std::size_t node, Value body) {
+[[gnu::flatten, gnu::noinline]] void Simulation::request(WorkerId worker, const std::string& name,
+                                                         std::size_t node, Value body) {
   Client& client = clients_.at(static_cast<std::size_t>(worker));
   if (client.in_flight) throw std::logic_error("a simulated client has a request in flight");
   if (client.node != node) client.is_connected = false;
@@ -215,7 +216,7 @@ void Simulation::request(WorkerId worker, const std::string& name, std::size_t n
   send(connect);
 }
 
-void Simulation::send_request(Client& client, WorkerId worker) {
+[[gnu::flatten, gnu::noinline]] void Simulation::send_request(Client& client, WorkerId worker) {
   client.sent = true;
   ++message_counts_.clients;
   if (observer_ != nullptr && !is_administrator(worker)) observer_->on_request(client.message);
@@ -238,7 +239,8 @@ void Simulation::send_to_peer(std::size_t node, PeerSendEffect& send) {
   transmit_native(node, peer, std::move(send.body));
 }
 
-void Simulation::send_from_node(std::size_t node, Message& message) {
+[[gnu::flatten, gnu::noinline]] void Simulation::send_from_node(std::size_t node,
+                                                                Message& message) {
   const std::optional<std::size_t> peer = node_named(message.dest);
   const bool is_native = message.native != nullptr && message.body.is_nil();
   if (peer && is_native && messages_ == nullptr && message.dest == names_[*peer]) {
@@ -276,7 +278,7 @@ void Simulation::send_from_node(std::size_t node, Message& message) {
   send(slot);
 }
 
-void Simulation::at_service(PacketSlot slot) {
+[[gnu::noinline]] void Simulation::at_service(PacketSlot slot) {
   const PacketHead packet = packets_[slot];
   const Message asked = std::move(packets_[slot].message);
   free_slots_.push_back(slot);
@@ -286,7 +288,7 @@ void Simulation::at_service(PacketSlot slot) {
   send(answer);
 }
 
-void Simulation::at_client(const PacketHead& packet, Value body) {
+[[gnu::flatten, gnu::noinline]] void Simulation::at_client(const PacketHead& packet, Value body) {
   Client& client = clients_[static_cast<std::size_t>(packet.worker)];
   if (client.node != packet.from) return;
   const bool concerns_request = client.in_flight && client.request == packet.request;
@@ -364,7 +366,8 @@ std::optional<ClientResult> Simulation::take_administrators_result(std::size_t a
   return result;
 }
 
-void Simulation::fail(WorkerId worker, TransportFailure failure, const char* detail) {
+[[gnu::noinline]] void Simulation::fail(WorkerId worker, TransportFailure failure,
+                                        const char* detail) {
   Client& client = clients_[static_cast<std::size_t>(worker)];
   if (!client.in_flight) return;
   client.is_connected = false;

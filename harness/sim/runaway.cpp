@@ -54,7 +54,7 @@ std::string Runaway::words(Time now) const {
 
 // Ends a simulation that would never end by itself.
 
-bool Simulation::gets_on(const Scheduled& next) {
+[[gnu::noinline]] bool Simulation::gets_on(const Scheduled& next) {
   if (!runaway_.is_noting()) {
     if (runaway_.gets_on(events_, now_)) return true;
     note_packets();

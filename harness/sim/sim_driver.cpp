@@ -60,8 +60,10 @@ std::string SimDriver::drive(Interpreter& interpreter, const ClientCodec& codec,
   }
 }
 
-void SimDriver::start(InvokeCommand&& command, Interpreter& interpreter, const ClientCodec& codec,
-                      FaultInjector& injector) {
+[[gnu::flatten, gnu::noinline]] void SimDriver::start(InvokeCommand&& command,
+                                                      Interpreter& interpreter,
+                                                      const ClientCodec& codec,
+                                                      FaultInjector& injector) {
   if (command.invocation.worker == nemesis_worker) {
     interpreter.complete(nemesis_worker, injector.apply(command.invocation, now()), now());
     return;
@@ -70,11 +72,14 @@ void SimDriver::start(InvokeCommand&& command, Interpreter& interpreter, const C
   if (worker >= asked_.size()) asked_.resize(worker + 1);
   if (command.fresh_client) simulation_.disconnect(command.invocation.worker);
   const Invocation& invocation = asked_[worker].emplace(std::move(command.invocation));
-  simulation_.request(invocation.worker, "c" + std::to_string(invocation.process),
-                      simulation_.node_named(invocation.node).value(), codec.request(invocation));
+  std::string client(1, 'c');
+  client += std::to_string(invocation.process);
+  simulation_.request(invocation.worker, client, simulation_.node_named(invocation.node).value(),
+                      codec.request(invocation));
 }
 
-void SimDriver::complete(Interpreter& interpreter, const ClientCodec& codec) {
+[[gnu::flatten, gnu::noinline]] void SimDriver::complete(Interpreter& interpreter,
+                                                         const ClientCodec& codec) {
   for (const ClientResult& result : simulation_.take_results()) {
     auto& asked = asked_[static_cast<std::size_t>(result.worker)];
     const Invocation invocation = std::move(*asked);

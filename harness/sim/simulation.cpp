@@ -1,3 +1,5 @@
+// At -O2, g++ leaves even the small helpers of this folder as calls. So the functions that every
+// event passes are flattened, here and in packets.cpp, and `noinline` marks where that ends.
 #include "harness/sim/simulation.hpp"
 
 #include <fmt/format.h>
@@ -16,7 +18,7 @@ NodeTime epoch_of(Random random) {
   return random.between(NodeTime(std::chrono::minutes(1)), NodeTime(std::chrono::hours(100)));
 }
 
-std::uint64_t digest_of(const Input& input) {
+[[gnu::noinline]] std::uint64_t digest_of(const Input& input) {
   TraceDigest digest;
   digest.fold(static_cast<std::uint64_t>(input.index()));
   if (const auto* received = std::get_if<MessageReceived>(&input)) digest.fold(received->message);
@@ -28,7 +30,8 @@ std::uint64_t digest_of(const Input& input) {
   return digest.value();
 }
 
-std::uint64_t digest_of(const Effects& effects, const std::vector<NodeName>& nodes) {
+[[gnu::noinline]] std::uint64_t digest_of(const Effects& effects,
+                                          const std::vector<NodeName>& nodes) {
   TraceDigest digest;
   for (const Effect& effect : effects.all()) digest.fold(effect, nodes);
   return digest.value();
@@ -75,7 +78,7 @@ Simulation::Simulation(const SimulatedTarget& target, SimulationSettings setting
   }
 }
 
-void Simulation::advance(Time limit) {
+[[gnu::noinline]] void Simulation::advance(Time limit) {
   if (given_up_.empty()) {
     try {
       carry_on(limit);
@@ -86,7 +89,7 @@ void Simulation::advance(Time limit) {
   if (results_.empty()) now_ = std::max(now_, limit);
 }
 
-void Simulation::carry_on(Time limit) {
+[[gnu::flatten, gnu::noinline]] void Simulation::carry_on(Time limit) {
   for (const Scheduled* next = queue_.soonest(); next != nullptr && next->at <= limit;
        next = queue_.soonest()) {
     if (next->at > now_ && !results_.empty()) return;
@@ -99,7 +102,7 @@ void Simulation::carry_on(Time limit) {
   }
 }
 
-void Simulation::take_branches() {
+[[gnu::noinline]] void Simulation::take_branches() {
   const std::vector<Branch>& branches = settings_.branches;
   for (; branches_taken_ < branches.size() && branches[branches_taken_].at <= now_;
        ++branches_taken_) {
@@ -195,7 +198,8 @@ PowerLoss Simulation::power_off(std::size_t node) {
   return loss;
 }
 
-void Simulation::die(std::size_t node, std::string how, EndCause cause, std::string output) {
+[[gnu::noinline]] void Simulation::die(std::size_t node, std::string how, EndCause cause,
+                                       std::string output) {
   tell_clients_closed(node);
   end_process(node);
   machines_[node].disk.crash(now_);
@@ -284,7 +288,7 @@ void Simulation::on_timer(const Scheduled& event) {
 
 // --- steps ---
 
-void Simulation::step(std::size_t node, const Input& input) {
+[[gnu::flatten, gnu::noinline]] void Simulation::step(std::size_t node, const Input& input) {
   Machine& machine = machines_[node];
   if (machine.node == nullptr || !given_up_.empty()) return;
   ++steps_;
@@ -352,7 +356,9 @@ void Simulation::perform(std::size_t node, Effect& effect) {
 }
 
 // As targets/host/trace_file writes them; the numbers only where somebody looks at all lines.
-void Simulation::keep_trace(Machine& machine, const std::string& event, const Value& fields) {
+[[gnu::flatten, gnu::noinline]] void Simulation::keep_trace(Machine& machine,
+                                                            const std::string& event,
+                                                            const Value& fields) {
   if (messages_ != nullptr) messages_->mark({now_, machine.name, event, fields});
   if (settings_.keeps_all_trace) {
     Value::Map line = fields.as_map();
@@ -362,6 +368,7 @@ void Simulation::keep_trace(Machine& machine, const std::string& event, const Va
     line.emplace_back("event", event);
     trace_.push_back({machine.name, event, Value(std::move(line)), now_});
   } else if (keeps_trace(event)) {
+    if (trace_.empty()) trace_.reserve(16);  // it is taken away every few milliseconds
     trace_.push_back({machine.name, event, fields, now_});
   }
 }
@@ -382,7 +389,7 @@ void Simulation::at_rest() {
   note_violations(0);
 }
 
-void Simulation::breach(std::size_t node, const std::string& what) {
+[[gnu::noinline]] void Simulation::breach(std::size_t node, const std::string& what) {
   const Violation violation{"node-contract",
                             fmt::format("{} at step {}: {}", names_[node], steps_, what)};
   violations_.push_back({violation, now_, names_[node], steps_});

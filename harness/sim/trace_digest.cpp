@@ -20,7 +20,7 @@ constexpr std::uint64_t index_of = index_in<Kind>(static_cast<const Effect*>(nul
 
 }  // namespace
 
-void TraceDigest::fold(const Value& value) {
+[[gnu::flatten, gnu::noinline]] void TraceDigest::fold(const Value& value) {
   fold(static_cast<std::uint64_t>(value.kind()));
   switch (value.kind()) {
     case Value::Kind::nil:

@@ -25,9 +25,10 @@ std::optional<ReadSubject> subject_of(const Value& read) {
 }
 
 Value with_subject(const Value& body, ReadSubject keyless) {
+  if (keyless == ReadSubject::key) return body;
   const Value* type = body.find("type");
-  if (keyless == ReadSubject::key || type == nullptr || !says(*type, "read") ||
-      body.find("key") != nullptr || body.find("of") != nullptr) {
+  if (type == nullptr || !says(*type, "read") || body.find("key") != nullptr ||
+      body.find("of") != nullptr) {
     return body;
   }
   Value::Map fields = body.as_map();

@@ -23,7 +23,7 @@ std::int64_t unfolded(std::uint64_t number) {
 
 }  // namespace
 
-void append_number(std::string& out, std::uint64_t number) {
+[[gnu::flatten]] void append_number(std::string& out, std::uint64_t number) {
   while (number >= 0x80) {
     out += static_cast<char>((number & 0x7f) | 0x80);
     number >>= 7;
@@ -31,12 +31,12 @@ void append_number(std::string& out, std::uint64_t number) {
   out += static_cast<char>(number);
 }
 
-void append_text(std::string& out, std::string_view text) {
+[[gnu::flatten]] void append_text(std::string& out, std::string_view text) {
   append_number(out, text.size());
   out += text;
 }
 
-void append_value(std::string& out, const Value& value) {
+[[gnu::flatten, gnu::noinline]] void append_value(std::string& out, const Value& value) {
   switch (value.kind()) {
     case Value::Kind::nil:
       append_tag(out, Tag::nil);

@@ -6,6 +6,7 @@
 // twice, so whoever refuses it cannot speak for the other copy: a write is then indefinite as well.
 #include <fmt/format.h>
 
+#include "targets/raft_kv/body_field.hpp"
 #include "targets/raft_kv/raft_node.hpp"
 
 namespace faultrig::raft_kv {
@@ -28,7 +29,7 @@ Value answer_body(const Value& msg_id, Value reply) {
 }  // namespace
 
 void RaftNode::on_client_request(const Message& message) {
-  if (message.body.find("in_reply_to") != nullptr) return;
+  if (body_field(message.body, "in_reply_to") != nullptr) return;
   Value request = with_subject(message.body, config_.keyless_reads);
   if (const Problem problem = problem_of(request); !problem.text.empty()) {
     return effects_->send(error_reply(message, problem.code, problem.text));
@@ -36,7 +37,7 @@ void RaftNode::on_client_request(const Message& message) {
   serve({message.src, std::move(request)});
 }
 
-void RaftNode::serve(Request request) {
+[[gnu::flatten, gnu::noinline]] void RaftNode::serve(Request request) {
   if (role_ == Role::leader) {
     if (is_read(request.body)) return request_read(std::move(request));
     propose(std::move(request));
@@ -47,13 +48,13 @@ void RaftNode::serve(Request request) {
   } else {
     // An entry whose answer was lost stays until the leader changes; the oldest make room.
     if (handed_.size() >= most_handed) handed_.erase(handed_.begin());
-    HandedOn handed{request.client, *request.body.find("msg_id"), is_read(request.body)};
+    HandedOn handed{request.client, *body_field(request.body, "msg_id"), is_read(request.body)};
     handed_.emplace_hint(handed_.end(), ++next_forward_id_, std::move(handed));
     send(leader_, shared(Forward{next_forward_id_, request.client, request.body}));
   }
 }
 
-void RaftNode::propose(Request request) {
+[[gnu::noinline]] void RaftNode::propose(Request request) {
   const Value operation = operation_of(request.body);
   const std::int64_t id = request.body.integer_or("msg_id", 0);
   auto command = std::make_shared<const LogCommand>(Command{request.client, id, operation});
@@ -78,7 +79,7 @@ void RaftNode::handle(NodeNumber from, const Forward& message) {
   serve({message.client, message.request, from, message.id});
 }
 
-void RaftNode::handle(NodeNumber, const ForwardReply& message) {
+[[gnu::flatten, gnu::noinline]] void RaftNode::handle(NodeNumber, const ForwardReply& message) {
   const auto at = handed_.find(message.id);
   if (at == handed_.end()) return;  // given up, or answered by the first of two copies
   effects_->send({name(), at->second.client, message.reply});
@@ -95,8 +96,8 @@ void RaftNode::give_up_forwarded() {
   }
 }
 
-void RaftNode::answer(const Request& request, Value reply) {
-  Value body = answer_body(*request.body.find("msg_id"), std::move(reply));
+[[gnu::flatten, gnu::noinline]] void RaftNode::answer(const Request& request, Value reply) {
+  Value body = answer_body(*body_field(request.body, "msg_id"), std::move(reply));
   if (request.follower == no_node) {
     effects_->send({name(), request.client, std::move(body)});
   } else {
@@ -105,7 +106,7 @@ void RaftNode::answer(const Request& request, Value reply) {
 }
 
 // Refuses a request that no log here has taken.
-void RaftNode::refuse(const Request& request, const std::string& why) {
+[[gnu::noinline]] void RaftNode::refuse(const Request& request, const std::string& why) {
   const bool is_certain = request.follower == no_node || is_read(request.body);
   const ErrorCode code = is_certain ? ErrorCode::temporarily_unavailable : ErrorCode::timeout;
   answer(request, error_body(code, why));
@@ -113,7 +114,9 @@ void RaftNode::refuse(const Request& request, const std::string& why) {
 
 // Waiters stay when leadership is lost: the successor may commit the very entry, and then the
 // answer is certain after all. They are told by term that it is theirs and not one in its place.
-void RaftNode::answer_applied(Index index, Term term, const Value& reply) {
+[[gnu::flatten, gnu::noinline]] void RaftNode::answer_applied(Index index, Term term,
+                                                              const Value& reply) {
+  if (waiters_.empty()) return;
   const auto [first, last] = waiters_.equal_range(index);
   for (auto at = first; at != last; ++at) {
     const bool is_own = at->second.term == term || bugs_.has(Bug::raft_respond_by_index_only);

@@ -3,7 +3,7 @@
 
 namespace faultrig::raft_kv {
 
-void RaftNode::reset_election_timer() {
+[[gnu::flatten]] void RaftNode::reset_election_timer() {
   effects_->set_timer(election_timer, random_.between(milliseconds(config_.election_min_ms),
                                                       milliseconds(config_.election_max_ms)));
 }

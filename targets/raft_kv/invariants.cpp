@@ -1,5 +1,7 @@
 #include "targets/raft_kv/invariants.hpp"
 
+#include <algorithm>
+
 namespace faultrig::raft_kv {
 
 Invariants::Invariants(const RaftConfig& config)
@@ -7,12 +9,14 @@ Invariants::Invariants(const RaftConfig& config)
   states_.push_back({machine_.data_digest(), machine_.sessions().digest()});
 }
 
-void Invariants::after_step(std::size_t stepped, std::span<const Node* const> nodes) {
-  seen_.resize(nodes.size());
-  nodes_.resize(nodes.size());
-  for (std::size_t i = 0; i < nodes.size(); ++i) {
-    nodes_[i] = static_cast<const RaftNode*>(nodes[i]);
+[[gnu::flatten, gnu::noinline]] void Invariants::after_step(std::size_t stepped,
+                                                            std::span<const Node* const> nodes) {
+  if (nodes_.size() != nodes.size()) {
+    seen_.resize(nodes.size());
+    nodes_.resize(nodes.size());
   }
+  std::ranges::transform(nodes, nodes_.begin(),
+                         [](const Node* node) { return static_cast<const RaftNode*>(node); });
   stepped_ = stepped;
   committed_something_ = false;
   if (nodes_[stepped] == nullptr) return;
@@ -27,7 +31,7 @@ void Invariants::after_step(std::size_t stepped, std::span<const Node* const> no
   seen.durable = node.durable_index();
 }
 
-void Invariants::look(const Step& step) {
+[[gnu::noinline]] void Invariants::look(const Step& step) {
   const RaftNode& node = step.node;
   Seen& seen = step.before;
   if (step.is_start && node.has_joined()) forget(step.place);

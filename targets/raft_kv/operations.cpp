@@ -10,6 +10,7 @@
 #include "checkers/history/short_text.hpp"
 #include "targets/kit/read_subject.hpp"
 #include "targets/kit/value_bytes.hpp"
+#include "targets/raft_kv/body_field.hpp"
 
 namespace faultrig::raft_kv {
 namespace {
@@ -43,34 +44,36 @@ bool is_access(const Value& access) {
 
 }  // namespace
 
-const std::string& type_of(const Value& body) {
+[[gnu::flatten, gnu::noinline]] const std::string& type_of(const Value& body) {
+  const Value* type = body_field(body, "type");
+  if (type != nullptr && type->is_string()) return type->as_string();
   static const std::string none;
-  const Value* type = body.find("type");
-  return type != nullptr && type->is_string() ? type->as_string() : none;
+  return none;
 }
 
 // The words by how often they are asked for.
-std::optional<OperationKind> kind_of(const Value& operation) {
+[[gnu::flatten, gnu::noinline]] std::optional<OperationKind> kind_of(const Value& operation) {
   using Kind = OperationKind;
   const std::string& type = type_of(operation);
   const auto is = [&](std::string_view word) { return is_same_text(type, word); };
-  const auto has = [&](auto... fields) { return (operation.find(fields) && ...); };
+  const auto has = [&](const auto&... fields) { return (body_field(operation, fields) && ...); };
   if (is("write") && has("key", "value")) return Kind::write;
   if (is("cas") && has("key", "from", "to")) return Kind::cas;
   if (is("read")) {
+    if (has("key")) return Kind::read;
     const std::optional<ReadSubject> subject = subject_of(operation);
-    if (subject == ReadSubject::key) return Kind::read;
     if (subject == ReadSubject::set) return Kind::read_set;
     if (subject == ReadSubject::counter) return Kind::read_counter;
   }
   if (is("add") && has("element")) return Kind::add_element;
-  if (is("add") && has("delta") && operation.find("delta")->is_integer()) {
+  if (is("add") && has("delta") && body_field(operation, "delta")->is_integer()) {
     return Kind::add_delta;
   }
-  if (is("enqueue") && has("value") && !operation.find("value")->is_nil()) return Kind::enqueue;
+  if (is("enqueue") && has("value") && !body_field(operation, "value")->is_nil())
+    return Kind::enqueue;
   if (is("dequeue")) return Kind::dequeue;
-  if (is("txn") && has("txn") && operation.find("txn")->is_list() &&
-      std::ranges::all_of(operation.find("txn")->as_list(), is_access)) {
+  if (is("txn") && has("txn") && body_field(operation, "txn")->is_list() &&
+      std::ranges::all_of(body_field(operation, "txn")->as_list(), is_access)) {
     return Kind::transaction;
   }
   if (is("generate")) return Kind::generate;
@@ -78,7 +81,7 @@ std::optional<OperationKind> kind_of(const Value& operation) {
 }
 
 Problem problem_of(const Value& request) {
-  const Value* msg_id = request.find("msg_id");
+  const Value* msg_id = body_field(request, "msg_id");
   const bool has_id = msg_id != nullptr && msg_id->is_integer();
   if (has_id && kind_of(request) && !is_deeper_than(request, deepest_operation)) return {};
   const std::string_view type = type_of(request);
@@ -99,21 +102,24 @@ Problem problem_of(const Value& request) {
   return {ErrorCode::malformed_request, std::move(text)};
 }
 
-Value operation_of(const Value& body) {
+[[gnu::flatten, gnu::noinline]] Value operation_of(const Value& body) {
   Value::Map fields;
   fields.reserve(body.as_map().size());
   for (const auto& field : body.as_map()) {
-    if (field.first != "msg_id" && field.first != "in_reply_to") fields.push_back(field);
+    if (!is_same_text(field.first, "msg_id") && !is_same_text(field.first, "in_reply_to")) {
+      fields.push_back(field);
+    }
   }
   return Value(std::move(fields));
 }
 
 bool is_write_access(const Value& access) { return access.as_list()[0].as_string() != "r"; }
 
-bool is_read(const Value& operation) {
+[[gnu::flatten, gnu::noinline]] bool is_read(const Value& operation) {
   const std::string& type = type_of(operation);
   return is_same_text(type, "read") ||
-         (type == "txn" && std::ranges::none_of(operation.find("txn")->as_list(), is_write_access));
+         (is_same_text(type, "txn") &&
+          std::ranges::none_of(body_field(operation, "txn")->as_list(), is_write_access));
 }
 
 }  // namespace faultrig::raft_kv

@@ -26,7 +26,7 @@ void RaftNode::persist_state() {
   state_write_ = write(DiskWrite::Kind::append, std::move(bytes), 0, hard_);
 }
 
-void RaftNode::write_entries() {
+[[gnu::flatten, gnu::noinline]] void RaftNode::write_entries() {
   if (written_ >= log_.last_index()) return;
   if (role_ == Role::leader && entries_in_flight_ > done_write_) return;
   effects_->trace_numbers("raft.append", {{"entry_term", log_.last_term()},
@@ -60,7 +60,8 @@ void RaftNode::forget_durability_from(Index first) {
 
 // Every promise includes the term, so it waits for that as well: a node that forgot a term could
 // help an older leader afterwards.
-void RaftNode::send_when_durable(NodeNumber dest, SharedPeerBody body, Index match) {
+[[gnu::flatten]] void RaftNode::send_when_durable(NodeNumber dest, SharedPeerBody body,
+                                                  Index match) {
   if (done_write_ >= state_write_ && durable_ >= match) return send(dest, std::move(body));
   held_.push_back({dest, std::move(body), state_write_, match});
 }

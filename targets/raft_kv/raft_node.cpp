@@ -30,7 +30,7 @@ void RaftNode::step(const Clocks& clocks, const Input& input, Effects& effects) 
   // once.
   while (bugs_.has(Bug::raft_no_fsync) && done_write_ + 1 < next_write_)
     on_persisted(next_write_ - 1);
-  trace_changed_state();
+  if (config_.trace_state != 0) trace_changed_state();
   effects_ = nullptr;
 }
 
@@ -98,7 +98,7 @@ void RaftNode::on_message(const MessageReceived& received) {
                               ? received.from
                               : std::ranges::find(nodes_, message.src) - nodes_.begin();
   if (from == std::ssize(nodes_) || from == self_) {
-    const std::string& type = type_of(message.body);
+    const std::string_view type = type_of(message.body);
     const bool joins = type == "add_member";
     if (joins || type == "remove_member") return on_member_request(message, joins);
     return on_client_request(message);

@@ -19,7 +19,7 @@
 
 namespace faultrig::raft_kv {
 
-void RaftNode::request_read(Request request) {
+[[gnu::noinline]] void RaftNode::request_read(Request request) {
   const bool asks_nobody = bugs_.has(Bug::raft_stale_read_from_old_leader) || holds_lease();
   if (asks_nobody && has_committed_in_own_term()) {
     return answer(request, machine_.read(request.body));

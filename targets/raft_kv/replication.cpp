@@ -50,7 +50,8 @@ void RaftNode::replicate_to(Peer& peer) {
 }
 
 // Followers that keep up all need the same append.
-const SharedPeerBody& RaftNode::append_body(Index prev, bool with_entries) {
+[[gnu::flatten, gnu::noinline]] const SharedPeerBody& RaftNode::append_body(Index prev,
+                                                                            bool with_entries) {
   const std::tuple wanted(log_.version(), hard_.term, prev, commit_, round_, with_entries);
   if (last_append_body_ != nullptr && last_append_ == wanted) return last_append_body_;
   std::vector<Entry> entries;
@@ -64,7 +65,7 @@ const SharedPeerBody& RaftNode::append_body(Index prev, bool with_entries) {
   return last_append_body_;
 }
 
-void RaftNode::send_empty_appends() {
+[[gnu::flatten, gnu::noinline]] void RaftNode::send_empty_appends() {
   for (const Peer& peer : peers_) {
     if (!peer.is_member) continue;
     send(peer.place, append_body(std::max(peer.next - 1, log_.base_index()), false));
@@ -190,7 +191,7 @@ void RaftNode::commit_to(Index index) {
   take_snapshot_if_due(applied_before);
 }
 
-void RaftNode::apply_committed() {
+[[gnu::flatten, gnu::noinline]] void RaftNode::apply_committed() {
   const Index through = bugs_.has(Bug::raft_apply_before_commit) ? log_.last_index() : commit_;
   while (applied_ < through) {
     const Entry& entry = log_.at(++applied_);

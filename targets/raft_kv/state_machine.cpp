@@ -4,14 +4,16 @@
 
 #include <limits>
 
+#include "targets/raft_kv/body_field.hpp"
+
 namespace faultrig::raft_kv {
 namespace {
 
 // Bodies of replies, without `in_reply_to`.
-Value missing_key(const Value& key) {
+[[gnu::noinline]] Value missing_key(const Value& key) {
   return error_body(ErrorCode::key_does_not_exist, "no key " + key.to_string());
 }
-Value value_body(const char* type, Value value) {
+[[gnu::flatten, gnu::noinline]] Value value_body(const char* type, Value value) {
   Value::Map body;
   body.reserve(3);  // with its `in_reply_to`
   body.emplace_back("type", type);
@@ -39,16 +41,16 @@ T part_of(const Value& snapshot, const char* name, bool& is_good) {
 
 }  // namespace
 
-Value StateMachine::apply(const LogCommand& command) {
+[[gnu::flatten, gnu::noinline]] Value StateMachine::apply(const LogCommand& command) {
   if (!command.change) return Value();
   const auto& [client, id, operation] = *command.command;
   return sessions_.reply_once(client, id, command.fingerprint, [&] { return execute(command); });
 }
 
-Value StateMachine::execute(const LogCommand& command) {
+[[gnu::flatten, gnu::noinline]] Value StateMachine::execute(const LogCommand& command) {
   static const Value write_ok = Value::lasting({{"type", "write_ok"}});  // most replies
   const Value& operation = command.command->operation;
-  const auto given = [&](const char* name) -> auto& { return *operation.find(name); };
+  const auto given = [&](std::string_view name) -> auto& { return *body_field(operation, name); };
   switch (*command.change) {
     case OperationKind::write:
       registers_.put(given("key"), given("value"), command.register_digest);
@@ -77,11 +79,12 @@ Value StateMachine::execute(const LogCommand& command) {
 Value StateMachine::read(const Value& operation) const {
   const std::optional<OperationKind> kind = kind_of(operation);
   if (kind == OperationKind::read) {
-    const Value& key = *operation.find("key");
+    const Value& key = *body_field(operation, "key");
     const Value* value = registers_.find(key);
     return value == nullptr ? missing_key(key) : value_body("read_ok", *value);
   }
-  if (kind == OperationKind::transaction) return transact(*operation.find("txn"), [](auto&) {});
+  if (kind == OperationKind::transaction)
+    return transact(*body_field(operation, "txn"), [](auto&) {});
   if (kind == OperationKind::read_set) return value_body("read_ok", set_.keys());
   if (kind == OperationKind::read_counter) return value_body("read_ok", counter_);
   return Value();
@@ -89,24 +92,24 @@ Value StateMachine::read(const Value& operation) const {
 
 Value StateMachine::compare_and_set(const LogCommand& command) {
   const Value& operation = command.command->operation;
-  const Value& key = *operation.find("key");
-  const Value& from = *operation.find("from");
+  const Value& key = *body_field(operation, "key");
+  const Value& from = *body_field(operation, "from");
   const Value* held = registers_.find(key);
   if (held == nullptr) {
-    const Value* create = operation.find("create_if_not_exists");
+    const Value* create = body_field(operation, "create_if_not_exists");
     if (create == nullptr || *create != Value(true)) return missing_key(key);
   } else if (*held != from) {
     return error_body(
         ErrorCode::precondition_failed,
         fmt::format("expected {}, but it is {}", from.to_string(), held->to_string()));
   }
-  registers_.put(key, *operation.find("to"), command.register_digest);
+  registers_.put(key, *body_field(operation, "to"), command.register_digest);
   static const Value cas_ok = Value::lasting({{"type", "cas_ok"}});
   return cas_ok;
 }
 
 template <typename Write>
-Value StateMachine::transact(const Value& accesses, Write write) const {
+[[gnu::noinline]] Value StateMachine::transact(const Value& accesses, Write write) const {
   Value::List results;
   for (const Value& access : accesses.as_list()) {
     if (is_write_access(access)) {
@@ -122,7 +125,7 @@ Value StateMachine::transact(const Value& accesses, Write write) const {
 }
 
 // To append to a missing key makes a list, and any other value counts as the first element of one.
-void StateMachine::write_access(const Value::List& access) {
+[[gnu::noinline]] void StateMachine::write_access(const Value::List& access) {
   const Value& key = access[1];
   if (access[0].as_string() != "append") return registers_.put(key, access[2]);
   const Value* held = registers_.find(key);
@@ -132,7 +135,7 @@ void StateMachine::write_access(const Value::List& access) {
   registers_.put(key, Value(std::move(list)));
 }
 
-Value StateMachine::add_to_counter(std::int64_t delta) {
+[[gnu::noinline]] Value StateMachine::add_to_counter(std::int64_t delta) {
   std::int64_t sum = 0;
   if (__builtin_add_overflow(counter_, delta, &sum)) {
     return error_body(ErrorCode::precondition_failed,
@@ -142,7 +145,7 @@ Value StateMachine::add_to_counter(std::int64_t delta) {
   return Value::map({{"type", "add_ok"}});
 }
 
-std::uint64_t StateMachine::data_digest() const {
+[[gnu::flatten, gnu::noinline]] std::uint64_t StateMachine::data_digest() const {
   return field_digest(
       std::tuple(registers_.digest(), set_.digest(), queue_.digest(), queue_end_, counter_, ids_));
 }

@@ -10,9 +10,8 @@ void RaftNode::trace_state(const char* event, Value::Map fields) {
   if (config_.trace_state != 0) effects_->trace(event, std::move(fields));
 }
 
-// To be called at the end of each step.
+// To be called at the end of each step, if the state is traced.
 void RaftNode::trace_changed_state() {
-  if (config_.trace_state == 0) return;
   if (std::exchange(traced_.applied, applied_) != applied_) {
     const std::string state =
         fmt::format("{:x}/{:x}", machine_.data_digest(), machine_.sessions().digest());

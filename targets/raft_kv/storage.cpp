@@ -87,7 +87,8 @@ void append_snapshot(std::string& out, const Snapshot& snapshot) {
   });
 }
 
-void append_entry(std::string& out, Index index, const Entry& entry) {
+[[gnu::flatten, gnu::noinline]] void append_entry(std::string& out, Index index,
+                                                  const Entry& entry) {
   append_record(out, [&] {
     append_head(out, Kind::entry, {index, entry.term});
     out += entry.command->bytes;

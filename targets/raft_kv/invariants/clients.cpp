@@ -7,6 +7,7 @@
 // so they have no place here. Cost: O(log n) a request or reply, and the changes of what was read
 // since it was asked; linear in the elements for a read of the set.
 #include "checkers/history/short_text.hpp"
+#include "targets/raft_kv/body_field.hpp"
 #include "targets/raft_kv/invariants.hpp"
 
 namespace faultrig::raft_kv {
@@ -15,21 +16,27 @@ namespace {
 std::uint64_t request_key(std::string_view client, std::int64_t id) {
   return combine(stable_hash(client), static_cast<std::uint64_t>(id));
 }
-std::int64_t id_in(const Message& reply) { return reply.body.integer_or("in_reply_to", -1); }
+std::int64_t id_in(const Message& reply) {
+  const Value* id = body_field(reply.body, "in_reply_to");
+  return id != nullptr && id->is_integer() ? id->as_integer() : -1;
+}
 
 // Contents are nil for a missing key, an empty set and the sum 0; of a set it is the digest.
 Value unless_zero(const Value& number) { return number == Value(0) ? Value() : number; }
 
 // What the reply says of a place, which is the `number`th of those that the operation reads.
 // Nothing when it does not answer the read.
-std::optional<Value> answer_in(const Value& reply, ReadSubject subject, std::size_t number) {
+[[gnu::flatten, gnu::noinline]] std::optional<Value> answer_in(const Value& reply,
+                                                               ReadSubject subject,
+                                                               std::size_t number) {
   const std::string& type = type_of(reply);
-  const Value* accesses = reply.find("txn");  // of one that only reads, so all of them are places
-  if (is_same_text(type, "txn_ok") && accesses != nullptr && number < accesses->as_list().size()) {
+  // A transaction that only reads, so all of its accesses are places.
+  const Value* accesses = is_same_text(type, "txn_ok") ? body_field(reply, "txn") : nullptr;
+  if (accesses != nullptr && number < accesses->as_list().size()) {
     return accesses->as_list()[number].as_list()[2];
   }
   if (is_same_text(type, "error") && reply.integer_or("code", -1) == 20) return Value();
-  const Value* value = reply.find("value");
+  const Value* value = body_field(reply, "value");
   if (!is_same_text(type, "read_ok") || value == nullptr) return std::nullopt;
   if (subject == ReadSubject::key) return *value;
   if (subject == ReadSubject::counter) return unless_zero(*value);
@@ -53,7 +60,7 @@ template <typename Visit>
 void Invariants::for_each_place(OperationKind kind, const Value& operation, bool reads,
                                 Visit visit) {
   if (kind == OperationKind::transaction) {
-    for (const Value& access : operation.find("txn")->as_list()) {
+    for (const Value& access : body_field(operation, "txn")->as_list()) {
       if (is_write_access(access) != reads) visit(Place(ReadSubject::key, access.as_list()[1]));
     }
     return;
@@ -61,7 +68,7 @@ void Invariants::for_each_place(OperationKind kind, const Value& operation, bool
   if (reads_only(kind) != reads) return;
   using enum OperationKind;
   if (kind == read || kind == write || kind == cas) {
-    visit(Place(ReadSubject::key, *operation.find("key")));
+    visit(Place(ReadSubject::key, *body_field(operation, "key")));
   } else if (kind == read_set || kind == add_element) {
     visit(Place(ReadSubject::set, Value()));
   } else if (kind == read_counter || kind == add_delta) {
@@ -82,7 +89,8 @@ const std::vector<Invariants::Change>& Invariants::changes_of(const Place& place
   return known == changes_.end() ? none : known->second;
 }
 
-void Invariants::learn_change(Index index, const LogCommand& command) {
+[[gnu::flatten, gnu::noinline]] void Invariants::learn_change(Index index,
+                                                              const LogCommand& command) {
   if (!command.command) return;
   committed_requests_.insert(request_key(command.command->client, command.command->id));
   if (!command.change) return;
@@ -94,7 +102,7 @@ void Invariants::learn_change(Index index, const LogCommand& command) {
   });
 }
 
-void Invariants::on_request(const Message& request) {
+[[gnu::flatten, gnu::noinline]] void Invariants::on_request(const Message& request) {
   Value operation = with_subject(request.body, keyless_reads_);
   const std::optional<OperationKind> kind = kind_of(operation);
   if (!kind) return;
