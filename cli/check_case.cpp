@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
+#include <functional>
 #include <memory>
 #include <new>
 #include <stdexcept>
@@ -29,6 +30,7 @@
 #include "checkers/transactions/transaction_history.hpp"
 #include "cli/check_limit.hpp"
 #include "cli/commands.hpp"
+#include "cli/compact_case.hpp"
 #include "cli/foreign_faults.hpp"
 #include "cli/stored_rules.hpp"
 #include "experiment/judge.hpp"
@@ -164,37 +166,89 @@ std::string all_of_standard_input() {
       is_said ? "--check-limit allows; try a higher limit" : "this host has available"));
 }
 
-std::vector<AnyHistory> read_all(const std::string& source, const CheckFlags& flags, Keyed keyed) {
-  const std::size_t said = memory_in_check_limit(flags.limit);
+// Calls `read` within the time and memory of --check-limit, and passes it the memory in bytes.
+void read_within_limits(const CheckFlags& flags, const std::function<void(std::size_t)>& read) {
   const std::size_t bytes = memory_for_reading(flags.limit);
+  const CheckClock clock(flags.limit);
+  const ReadingTime time(clock.token());
+  try {
+    const MemoryLimit limit(bytes);
+    return read(bytes);
+  } catch (const std::bad_alloc&) {
+    // Said below, where the memory is free again.
+  }
+  refuse_size(bytes, memory_in_check_limit(flags.limit) > 0);
+}
+
+ReadOptions read_options(const CheckFlags& flags, Keyed keyed, std::size_t bytes) {
   const bool needs_single_keys =
       asks_about_order(flags) ||
       (!flags.checker.empty() && make_invariant_checker(flags.checker)->name() != etcd_checker);
   ReadOptions options{known_format(flags.format), keyed, flags.model, bytes, needs_single_keys};
   options.needs_real_time =
       flags.ladder || !flags.checker.empty() || !promise_implies("sequential", flags.consistency);
-  const CheckClock clock(flags.limit);
-  const ReadingTime time(clock.token());
-  try {
-    const MemoryLimit limit(bytes);
-    if (source == standard_input) {
-      return read_any_histories(all_of_standard_input(), source, options);
+  return options;
+}
+
+struct FileHistories {
+  std::vector<AnyHistory> histories;
+  std::unique_ptr<CompactHistory> compact;  // if it is set, the only history is a sample of it
+};
+
+FileHistories read_regular_file(const std::string& source, const CheckFlags& flags,
+                                ReadOptions options, bool may_stay_compact) {
+  if (auto compact = read_compact_file(source, flags.threads, options)) {
+    std::optional<History> sample;
+    if (may_stay_compact) sample = representative_sample(*compact);
+    if (sample || !compact->may_have_other_keys) {
+      FileHistories read;
+      read.histories.push_back(compact->file);
+      read.histories[0].history = sample ? std::move(*sample) : expanded_history(*compact);
+      if (sample) read.compact = std::move(compact);
+      return read;
     }
-    if (fs::is_regular_file(source) && fs::file_size(source) > bytes) refuse_size(bytes, said > 0);
-    return read_any_histories(read_file(source), source, options);
-  } catch (const std::bad_alloc&) {
-    // Said below, where the memory is free again.
+    options.tries_fast_path = false;
   }
-  refuse_size(bytes, said > 0);
+  if (fs::file_size(source) > options.most_bytes) {
+    refuse_size(options.most_bytes, memory_in_check_limit(flags.limit) > 0);
+  }
+  return {read_any_histories(read_file(source), source, options), nullptr};
+}
+
+FileHistories read_all(const std::string& source, const CheckFlags& flags, Keyed keyed,
+                       bool may_stay_compact) {
+  FileHistories read;
+  read_within_limits(flags, [&](std::size_t bytes) {
+    const ReadOptions options = read_options(flags, keyed, bytes);
+    if (source == standard_input) {
+      read.histories = read_any_histories(all_of_standard_input(), source, options);
+    } else if (fs::is_regular_file(source)) {
+      read = read_regular_file(source, flags, options, may_stay_compact);
+    } else {
+      read.histories = read_any_histories(read_file(source), source, options);
+    }
+  });
+  return read;
+}
+
+// Whether the flags ask for nothing that needs all operations of a valid history.
+bool allows_compact_check(const CheckFlags& flags) {
+  return !flags.html && !flags.ladder && flags.order_file.empty() && flags.checker.empty() &&
+         flags.rules.empty() &&
+         (flags.model.empty() || known_model(flags.model) == "register" ||
+          known_model(flags.model) == "cas-register");
 }
 
 // For whoever puts histories together, and has no use for several.
-AnyHistory read_one(const std::string& source, const CheckFlags& flags, Keyed keyed) {
-  std::vector<AnyHistory> histories = read_all(source, flags, keyed);
+AnyHistory only_history(std::vector<AnyHistory> histories, const std::string& source) {
   if (histories.size() == 1) return std::move(histories.front());
   throw HistoryError(source, 1,
                      fmt::format("this file contains {} histories, but only one is allowed here",
                                  histories.size()));
+}
+
+AnyHistory read_one(const std::string& source, const CheckFlags& flags, Keyed keyed) {
+  return only_history(read_all(source, flags, keyed, false).histories, source);
 }
 
 // The file, or else its gzipped copy; empty if there is neither.
@@ -459,9 +513,12 @@ std::optional<LongCase> judge_long_case(const std::string& name, const CheckFlag
   std::error_code none;
   if (asks_more || name == "-" || !std::filesystem::is_regular_file(name, none))
     return std::nullopt;
+  constexpr std::size_t short_file = std::size_t{1} << 20, long_file = std::size_t{256} << 20;
+  const std::uintmax_t size = std::filesystem::file_size(name, none);
+  // Asking the kernel for the free memory takes as long as reading a short file.
+  if (size < short_file && memory_in_check_limit(flags.limit) == 0) return std::nullopt;
   const std::size_t bytes = memory_for_reading(flags.limit);
-  constexpr std::size_t long_file = std::size_t{256} << 20;
-  if (std::filesystem::file_size(name, none) < std::min(long_file, bytes / 4)) return std::nullopt;
+  if (size < std::min(long_file, bytes / 4)) return std::nullopt;
   const CheckClock clock(flags.limit);
   const ReadingTime time(clock.token());
   try {
@@ -557,8 +614,11 @@ CheckCase load_folder(const fs::path& source, const CheckFlags& flags) {
           "the folder must contain history.jsonl, history.edn, history.txt or jepsen.log");
     }
   }
+  FileHistories read = read_all(file.string(), flags, keyed_from(flags.keyed),
+                                allows_compact_check(flags) && !is_run_folder(source));
   CheckCase loaded =
-      case_of(file.string(), read_one(file.string(), flags, keyed_from(flags.keyed)), flags);
+      case_of(file.string(), only_history(std::move(read.histories), file.string()), flags);
+  loaded.compact = std::move(read.compact);
   if (!is_run_folder(source)) return for_model(std::move(loaded));
   loaded.record = record_of_run(source);
   if (!flags.rules.empty()) {
@@ -583,14 +643,31 @@ std::vector<CheckCase> load_cases(const std::string& name, const CheckFlags& fla
     cases.push_back(load_folder(source, flags));
     return cases;
   }
-  for (AnyHistory& read : read_all(source, flags, keyed_from(flags.keyed))) {
+  FileHistories all = read_all(source, flags, keyed_from(flags.keyed), allows_compact_check(flags));
+  for (AnyHistory& read : all.histories) {
     if (read.checker == etcd_checker && read.format != HistoryFormat::drawing) {
       doubt_partial_report(read.history);
     }
     std::string name_of_part = read.part.empty() ? source : source + " (" + read.part + ")";
     cases.push_back(for_model(case_of(std::move(name_of_part), std::move(read), flags)));
   }
+  if (all.compact != nullptr) cases.front().compact = std::move(all.compact);
   return cases;
+}
+
+void expand_case(CheckCase& loaded, const CheckFlags& flags) {
+  std::unique_ptr<CompactHistory> compact = std::move(loaded.compact);
+  read_within_limits(flags, [&](std::size_t bytes) {
+    if (!compact->may_have_other_keys) {
+      loaded.read.history = expanded_history(*compact);
+      return;
+    }
+    compact.reset();
+    ReadOptions options = read_options(flags, keyed_from(flags.keyed), bytes);
+    options.tries_fast_path = false;
+    loaded.read.history =
+        read_any_history(read_file(loaded.source), loaded.source, options).history;
+  });
 }
 
 CheckCase load_log_case(const CheckFlags& flags) {

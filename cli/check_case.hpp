@@ -11,6 +11,7 @@
 
 #include "checkers/checker.hpp"
 #include "checkers/history/any_history.hpp"
+#include "checkers/history/compact/compact_history.hpp"
 #include "checkers/invariants/catalog.hpp"
 #include "checkers/promises.hpp"
 #include "checkers/transactions/assumptions.hpp"
@@ -25,6 +26,8 @@ inline constexpr const char* standard_input = "standard input";  // what `-` is 
 struct CheckCase {
   std::string source;
   AnyHistory read;
+  // The history of a large file (compact_case.hpp). While it is set, `read` has only a sample.
+  std::unique_ptr<CompactHistory> compact;
   std::chrono::nanoseconds reading_took{};  // of what --check-limit grants
   std::string model;
   bool is_model_found = false;  // by the operations: nobody named it, and it is not the usual one
@@ -60,6 +63,8 @@ void refuse_check_flags(const CheckFlags& flags);
 // their model; a flag goes before. Throws HistoryError, HistoryTooLarge, std::bad_alloc beyond what
 // --check-limit allows, UsageError, EnvironmentError.
 std::vector<CheckCase> load_cases(const std::string& name, const CheckFlags& flags);
+// Replaces the compact history of a case, and its sample, by all operations. Throws the same.
+void expand_case(CheckCase& loaded, const CheckFlags& flags);
 // The logs of nodes, checked against --rules.
 CheckCase load_log_case(const CheckFlags& flags);
 // All files as one history.

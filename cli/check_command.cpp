@@ -29,6 +29,7 @@
 #include "cli/check_case.hpp"
 #include "cli/check_limit.hpp"
 #include "cli/commands.hpp"
+#include "cli/compact_case.hpp"
 #include "cli/newer_run.hpp"
 #include "experiment/judge.hpp"
 #include "experiment/run_folder.hpp"
@@ -226,6 +227,26 @@ Judgement judge_case(const CheckCase& loaded, const CheckFlags& flags, const Che
   return judgement;
 }
 
+// The sample of a compact history has passed the activity check, so there is only one verdict.
+Judgement judge_any_case(CheckCase& loaded, const CheckFlags& flags, const CheckBudget& budget) {
+  if (loaded.compact == nullptr) return judge_case(loaded, flags, budget);
+  const auto begin = std::chrono::steady_clock::now();
+  std::optional<Verdict> verdict =
+      judge_compact_case(loaded, flags, budget, [&] { expand_case(loaded, flags); });
+  if (!verdict) {
+    loaded.reading_took += std::chrono::steady_clock::now() - begin;
+    return judge_case(loaded, flags, budget);
+  }
+  Judgement judgement;
+  judgement.validity = verdict->validity;
+  judgement.verdicts.push_back(std::move(*verdict));
+  ask_other_readings(loaded, flags, budget, judgement);
+  // A report that is not valid describes the operations.
+  if (judgement.validity != Validity::valid && loaded.compact != nullptr)
+    expand_case(loaded, flags);
+  return judgement;
+}
+
 // As it is typed in a shell.
 std::string initial_flag(const Value& value) {
   if (value.is_integer()) return "--initial " + value.to_string();
@@ -303,7 +324,7 @@ ExitCode check_one(CheckCase& loaded, const CheckFlags& flags, CheckProgress& pr
   Judgement judgement;
   std::string note;
   const auto work = [&] {
-    judgement = judge_case(loaded, flags, budget);
+    judgement = judge_any_case(loaded, flags, budget);
     note = try_initial_values(loaded, flags, budget, judgement);
   };
   const std::string late =
@@ -323,8 +344,9 @@ ExitCode check_one(CheckCase& loaded, const CheckFlags& flags, CheckProgress& pr
     loaded.read.warnings.push_back(note);
   }
   const ExitCode code = exit_code_of(judgement.validity);
-  const std::string operations =
-      loaded.of_logs ? "" : counted(loaded.read.history.operations().size(), "operation") + ", ";
+  const std::size_t count = loaded.compact != nullptr ? loaded.compact->operations.size()
+                                                      : loaded.read.history.operations().size();
+  const std::string operations = loaded.of_logs ? "" : counted(count, "operation") + ", ";
   fmt::print("{}: {} ({}{})\n", visible_line(loaded.source), to_string(judgement.validity),
              operations, judgement.verdicts.front().procedure);
   if (flags.ladder && loaded.isolation) {

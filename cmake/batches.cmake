@@ -9,6 +9,7 @@ set(own_batches
     campaign/suite
     checkers/causal
     checkers/history
+    checkers/history/compact
     checkers/invariants
     checkers/linearizability
     checkers/linearizability/fast

@@ -5,6 +5,7 @@
 #include <array>
 #include <utility>
 
+#include "checkers/history/compact/compact_reader.hpp"
 #include "checkers/history/imports/format_readers.hpp"
 #include "checkers/history/imports/jepsen_log.hpp"
 #include "checkers/history/pasted/cleanup.hpp"
@@ -101,6 +102,21 @@ std::vector<AnyHistory> histories_around_gaps(std::string_view text, const std::
   }
 }
 
+// The repairs for pasted text run only if the fast path does not take the text as it is.
+std::vector<AnyHistory> plain_or_repaired(std::string_view text, const std::string& source,
+                                          ReadOptions options) {
+  const auto format = compact_format_of(text.substr(0, bytes_for_format), options);
+  if (format && std::exchange(options.tries_fast_path, false)) {
+    if (auto plain = read_by_fast_path(text, *format, source, options.keyed)) {
+      std::vector<AnyHistory> histories;
+      histories.push_back(std::move(*plain));
+      return histories;
+    }
+  }
+  const std::optional<std::string> log = plain_jepsen_log(text, source);
+  return histories_around_gaps(log ? *log : text, source, options);
+}
+
 }  // namespace
 
 std::optional<HistoryFormat> history_format_from(std::string_view word) {
@@ -123,8 +139,7 @@ std::vector<AnyHistory> read_any_histories(std::string_view content, const std::
   std::string storage;
   const std::string_view text =
       decoded_text(content, storage, source, options.most_bytes, warnings);
-  const std::optional<std::string> log = plain_jepsen_log(text, source);
-  std::vector<AnyHistory> histories = histories_around_gaps(log ? *log : text, source, options);
+  std::vector<AnyHistory> histories = plain_or_repaired(text, source, options);
   std::vector<std::string>& first = histories.front().warnings;
   first.insert(first.begin(), warnings.begin(), warnings.end());
   return histories;

@@ -61,8 +61,7 @@ struct ReadOptions {
   std::size_t most_bytes = std::numeric_limits<std::size_t>::max();  // of the text
   // Reads etcd's requests as gets, puts and deletes of single keys. Naming a model implies it.
   bool splits_etcd_requests = false;
-  bool tries_fast_path =
-      true;  // checkers/history/imports/regular_events.hpp; false only to compare the two readers
+  bool tries_fast_path = true;  // checkers/history/compact/compact_reader.hpp
   // False if the check uses only the order within each process. Completions alone then suffice.
   bool needs_real_time = true;
 };

@@ -24,8 +24,11 @@ ReadingTime::ReadingTime(std::stop_token token) { granted() = {std::move(token)}
 ReadingTime::~ReadingTime() { granted() = {}; }
 
 void ReadingTime::ask() {
-  Granted& here = granted();
-  if (++here.calls % calls_between_looks != 0 || !here.token.stop_requested()) return;
+  if (++granted().calls % calls_between_looks == 0) ask_now();
+}
+
+void ReadingTime::ask_now() {
+  if (!granted().token.stop_requested()) return;
   throw ReadingTooLong("reading the history exceeded --check-limit; try a larger limit");
 }
 

@@ -21,6 +21,8 @@ class ReadingTime {
 
   // Throws ReadingTooLong. Cheap: it looks at one call in some thousands.
   static void ask();
+  // The same, but it always looks.
+  static void ask_now();
 };
 
 }  // namespace faultrig

@@ -4,14 +4,13 @@
 
 #include <algorithm>
 #include <functional>
-#include <numeric>
 #include <optional>
 #include <utility>
 
+#include "checkers/linearizability/key_rounds.hpp"
 #include "checkers/linearizability/object_judge.hpp"
 #include "checkers/linearizability/subhistory.hpp"
 #include "checkers/models/catalog.hpp"
-#include "checkers/parallel.hpp"
 
 namespace faultrig {
 namespace {
@@ -21,10 +20,6 @@ namespace {
 constexpr std::uint64_t shrinking_steps = 20'000'000;
 // Granted even when the budget is spent: a verdict without a core helps nobody.
 constexpr std::uint64_t least_shrinking_steps = 20'000;
-// Steps a key gets in the first round, and how much more in each that follows. A round begins anew,
-// so all that came before costs little in comparison.
-constexpr std::uint64_t first_share = 20'000;
-constexpr std::uint64_t more_each_round = 8;
 
 class LinearizabilityChecker final : public Checker {
  public:
@@ -37,8 +32,6 @@ class LinearizabilityChecker final : public Checker {
   Verdict check(const History& history, const CheckBudget& budget) const override;
 
  private:
-  void judge_all(const std::vector<Subhistory>& subhistories, const CheckBudget& budget,
-                 std::vector<ObjectResult>& results) const;
   void accuse(const std::vector<Subhistory>& subhistories, const std::vector<ObjectResult>& results,
               std::vector<std::size_t> failed, const CheckBudget& budget, Verdict& verdict) const;
 
@@ -51,16 +44,6 @@ class LinearizabilityChecker final : public Checker {
   std::unique_ptr<ObjectJudge> judge_;
   LinearizabilityOptions options_;
 };
-
-std::uint64_t steps_of(const std::vector<ObjectResult>& results) {
-  std::uint64_t total = 0;
-  for (const ObjectResult& result : results) total += result.steps;
-  return total;
-}
-
-bool is_contradiction(const ObjectResult& result) {
-  return result.is_decided && result.mismatch.empty() && result.search.end == SearchEnd::impossible;
-}
 
 // How many operations that surely happened were under way at once, at most.
 std::size_t most_at_once(const Subhistory& subhistory) {
@@ -127,45 +110,6 @@ void add_statistics(const History& history, const std::vector<ObjectResult>& res
                         {"bytes for the largest key", std::to_string(bytes)}};
 }
 
-// What each of the pending keys may spend: with one left, there is nobody to wait for.
-SearchLimits share_of(const CheckBudget& budget, std::uint64_t spent, std::size_t pending,
-                      std::uint64_t rounded_share, const std::stop_token& stop) {
-  const std::uint64_t all = (budget.steps - std::min(budget.steps, spent)) / pending;
-  const std::size_t at_a_time = std::clamp<std::size_t>(budget.threads, 1, pending);
-  const bool is_last = pending == 1 || rounded_share > all / 4;
-  return {is_last ? all : rounded_share, budget.bytes / at_a_time, stop};
-}
-
-void LinearizabilityChecker::judge_all(const std::vector<Subhistory>& subhistories,
-                                       const CheckBudget& budget,
-                                       std::vector<ObjectResult>& results) const {
-  std::vector<std::size_t> pending(subhistories.size());
-  std::iota(pending.begin(), pending.end(), std::size_t{0});
-  std::optional<SearchLimits> last;
-  for (std::uint64_t share = first_share; !pending.empty(); share *= more_each_round) {
-    const SearchLimits limits =
-        share_of(budget, steps_of(results), pending.size(), share, options_.stop);
-    // More of what it did not lack helps no key.
-    std::erase_if(pending, [&](std::size_t i) {
-      if (!last) return false;
-      const bool lacked_memory = results[i].search.end == SearchEnd::memory_spent;
-      return lacked_memory ? limits.bytes <= last->bytes : limits.steps <= last->steps;
-    });
-    last = limits;
-    parallel_for(pending.size(), budget.threads, [&](std::size_t i) {
-      ObjectResult& result = results[pending[i]];
-      if (options_.stop.stop_requested()) {
-        result.search.end = SearchEnd::stopped;
-      } else {
-        judge_->judge(subhistories[pending[i]], limits, result);
-      }
-    });
-    std::erase_if(pending, [&](std::size_t i) { return results[i].is_decided; });
-    const bool is_refuted = std::any_of(results.begin(), results.end(), is_contradiction);
-    if (is_refuted || options_.stop.stop_requested()) return;
-  }
-}
-
 // Somebody who asked the check to stop gets the little that is always granted.
 SearchLimits shrinking_limits(const CheckBudget& budget, const std::vector<ObjectResult>& results,
                               const std::stop_token& stop) {
@@ -222,7 +166,9 @@ void LinearizabilityChecker::show_order(const std::vector<Subhistory>& subhistor
 Verdict LinearizabilityChecker::check(const History& history, const CheckBudget& budget) const {
   const std::vector<Subhistory> subhistories = subhistories_by_key(history.operations());
   std::vector<ObjectResult> results(subhistories.size());
-  judge_all(subhistories, budget, results);
+  judge_in_rounds(results, budget, options_.stop, [&](std::size_t key, const SearchLimits& limits) {
+    judge_->judge(subhistories[key], limits, results[key]);
+  });
 
   Verdict verdict;
   verdict.checker = name();

@@ -5,6 +5,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "checkers/history/compact/large_pages.hpp"
 #include "checkers/transactions/transaction_effects.hpp"
 
 namespace faultrig {
@@ -38,7 +39,7 @@ class GraphBuilder {
         orders_(history, options.ranks),
         has_all_missed_(options.has_all_missed),
         nodes_(history.size()) {
-    edges_.reserve(history.accesses.size() * 2 + std::size_t{history.size()} * 3);
+    reserve_large(edges_, history.accesses.size() * 2 + std::size_t{history.size()} * 3);
     add_chains();
     if (has_all_missed_) add_relays_of_chains();
     add_reads();
@@ -129,6 +130,7 @@ class GraphBuilder {
       const auto accesses = history_.accesses_of(i);
       for (std::size_t at = accesses.size(); at-- > 0;) {
         const TransactionHistory::Access& access = accesses[at];
+        history_.prefetch_after(access);
         if (access.is_write) {
           written[access.key] = i;
         } else {

@@ -1,15 +1,17 @@
 #include "checkers/transactions/first_sight.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
+#include <cstring>
 #include <memory>
 #include <span>
 #include <unordered_map>
 #include <utility>
 #include <vector>
 
+#include "checkers/history/compact/large_pages.hpp"
 #include "checkers/transactions/dependency_graph.hpp"
-#include "checkers/transactions/large_pages.hpp"
 #include "checkers/transactions/order_inference.hpp"
 #include "checkers/transactions/plain_anomalies.hpp"
 #include "checkers/transactions/serial_schedule.hpp"
@@ -60,6 +62,8 @@ class CausalScan {
   bool holds() {
     later_begin_.assign(history_.size() + 1, 0);
     collect_writes();
+    writer_of_.reserve(history_.versions.size());
+    for (const auto& version : history_.versions) writer_of_.push_back(version.writer);
     seen_ = std::make_unique_for_overwrite<std::uint32_t[]>(history_.size() * sessions_);
     prefer_large_pages(seen_.get(), bytes());
     reserve_large(found_, 2 * effects_.reads.size());
@@ -77,6 +81,7 @@ class CausalScan {
   struct Writes {
     std::uint32_t session;
     std::uint32_t begin, end;  // in `writers_`
+    std::uint32_t first_place, last_place;
   };
   struct Missed {
     std::uint32_t earlier, later;
@@ -94,7 +99,7 @@ class CausalScan {
     return 1 + effects_.reads_of(one).size() + later_begin_[one + 1] - later_begin_[one];
   }
   std::uint32_t writer_of(std::uint32_t version) const {
-    return version < history_.versions.size() ? history_.versions[version].writer : none;
+    return version < writer_of_.size() ? writer_of_[version] : none;
   }
 
   // Each transaction after its causes; false when they go round, or `visit` says so.
@@ -153,7 +158,8 @@ class CausalScan {
       for (std::uint32_t i = begin[key]; i < begin[key + 1]; ++i) {
         const std::uint32_t session = session_of_[writers_[i].transaction];
         const bool is_first = i == begin[key] || writes_.back().session != session;
-        if (is_first) writes_.push_back({session, i, i});
+        if (is_first) writes_.push_back({session, i, i, writers_[i].place, 0});
+        writes_.back().last_place = writers_[i].place;
         ++writes_.back().end;
       }
     }
@@ -162,7 +168,39 @@ class CausalScan {
 
   std::uint32_t* seen_by(std::uint32_t one) const { return seen_.get() + one * sessions_; }
 
+  // It works in blocks, for which the compiler uses vector instructions.
+  void learn(std::uint32_t* seen, const std::uint32_t* known) const {
+    constexpr std::size_t block = 4;
+    const std::size_t sessions = sessions_;
+    std::size_t at = 0;
+    for (; at + block <= sessions; at += block) {
+      std::array<std::uint32_t, block> most{};
+      for (std::size_t i = 0; i < block; ++i) most[i] = std::max(seen[at + i], known[at + i]);
+      std::memcpy(seen + at, most.data(), sizeof most);
+    }
+    for (; at < sessions; ++at) seen[at] = std::max(seen[at], known[at]);
+  }
+
+  // Starts to fetch what `look_at` needs for a read, which lies all over the memory.
+  [[gnu::always_inline]] void prefetch_for(const KeyVersion& read) const {
+    const std::uint32_t first = writes_begin_[read.key], end = writes_begin_[read.key + 1];
+    if (first < end) {
+      prefetch(&writes_[first], (end - first) * sizeof(Writes));
+      prefetch(&writers_[writes_[first].begin], (end - first) * sizeof(Writer));
+    }
+    const std::uint32_t by = writer_of(read.version);
+    if (by != none) prefetch(seen_by(by), sessions_ * sizeof(std::uint32_t));
+  }
+
+  [[gnu::always_inline]] static void prefetch(const void* first, std::size_t bytes) {
+    constexpr std::size_t line = 64, max_bytes = 16 * line;
+    for (std::size_t at = 0; at < bytes && at < max_bytes; at += line) {
+      __builtin_prefetch(static_cast<const char*>(first) + at);
+    }
+  }
+
   bool look_at(std::uint32_t one) {
+    for (const KeyVersion& read : effects_.reads_of(one)) prefetch_for(read);
     std::uint32_t* const seen = seen_by(one);
     if (before_[one] != none) {
       std::copy_n(seen_by(before_[one]), sessions_, seen);
@@ -173,8 +211,7 @@ class CausalScan {
       const std::uint32_t by = writer_of(read.version);
       // A transaction that was seen already brought along all that it had seen.
       if (by == none || seen[session_of_[by]] >= place_[by]) continue;
-      const std::uint32_t* const known = seen_by(by);
-      for (std::size_t i = 0; i < sessions_; ++i) seen[i] = std::max(seen[i], known[i]);
+      learn(seen, seen_by(by));
     }
     for (const KeyVersion& read : effects_.reads_of(one)) {
       if (!compare(read, seen)) return false;
@@ -188,12 +225,16 @@ class CausalScan {
     const std::uint32_t writer = writer_of(read.version);
     const std::uint32_t* const known = writer == none ? nullptr : seen_by(writer);
     for (std::uint32_t i = writes_begin_[read.key]; i < writes_begin_[read.key + 1]; ++i) {
-      const auto& [session, begin, end] = writes_[i];
+      const auto& [session, begin, end, first_place, last_place] = writes_[i];
       const std::uint32_t from = known == nullptr ? 0 : known[session];
-      if (seen[session] <= from) continue;
-      const auto after = std::upper_bound(
-          writers_.begin() + begin, writers_.begin() + end, seen[session],
-          [](std::uint32_t place, const Writer& other) { return place < other.place; });
+      // Only a write after `from` that was seen counts. One test is easier to predict than three.
+      if (std::max(from + 1, first_place) > std::min(seen[session], last_place)) continue;
+      const auto after =
+          seen[session] >= last_place
+              ? writers_.begin() + end
+              : std::upper_bound(
+                    writers_.begin() + begin, writers_.begin() + end, seen[session],
+                    [](std::uint32_t place, const Writer& other) { return place < other.place; });
       if (after == writers_.begin() + begin || (after - 1)->place <= from) continue;
       if (writer == none) return false;
       found_.push_back({(after - 1)->transaction, writer});
@@ -214,8 +255,9 @@ class CausalScan {
   const TransactionEffects& effects_;
   std::size_t sessions_ = 0;
   std::vector<std::uint32_t> session_of_;
-  std::vector<std::uint32_t> place_;   // of a transaction in its session, from 1
-  std::vector<std::uint32_t> before_;  // the one before it there
+  std::vector<std::uint32_t> place_;      // of a transaction in its session, from 1
+  std::vector<std::uint32_t> before_;     // the one before it there
+  std::vector<std::uint32_t> writer_of_;  // each version's; a copy that fits into the cache
   std::vector<Writer> writers_;
   std::vector<Writes> writes_;
   std::vector<std::uint32_t> writes_begin_;  // of a key

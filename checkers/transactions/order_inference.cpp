@@ -1,6 +1,7 @@
 #include "checkers/transactions/order_inference.hpp"
 
 #include <algorithm>
+#include <numeric>
 #include <unordered_map>
 #include <utility>
 
@@ -215,8 +216,13 @@ struct OuterRead {
 class ViewScan {
  public:
   ViewScan(const TransactionHistory& history, const ViewRule& rule)
-      : history_(history), rule_(rule), effects_(transaction_effects(history, nullptr)) {
+      : history_(history),
+        rule_(rule),
+        effects_(transaction_effects(history, nullptr)),
+        written_keys_(history.size()),
+        own_writes_(rule.has_sessions ? history.keys.size() : 0) {
     for (std::uint32_t i = 0; i < history.size(); ++i) {
+      for (const KeyVersion& write : effects_.writes_of(i)) written_keys_[i] |= bit_of(write.key);
       const auto begin = effects_.writes.begin() + effects_.writes_begin[i];
       const auto end = effects_.writes.begin() + effects_.writes_begin[i + 1];
       std::sort(begin, end, [](const KeyVersion& a, const KeyVersion& b) { return a.key < b.key; });
@@ -224,7 +230,7 @@ class ViewScan {
   }
 
   std::optional<std::vector<VersionPair>> scan() {
-    for (std::uint32_t i = 0; i < history_.size(); ++i) {
+    for (const std::uint32_t i : in_order_of_sessions()) {
       if (!history_.is_committed[i]) continue;
       collect_reads(i);
       if (rule_.has_sessions) look_at_session(i);
@@ -243,11 +249,30 @@ class ViewScan {
   }
 
  private:
-  void collect_reads(std::uint32_t transaction) {
+  struct OwnWrite {
+    ProcessId process = 0;
+    std::uint32_t version = TransactionHistory::none;
+  };
+
+  static std::uint64_t bit_of(std::uint32_t key) { return std::uint64_t{1} << (key % 64); }
+
+  // One session after the other, if the rule is about sessions.
+  std::vector<std::uint32_t> in_order_of_sessions() const {
+    std::vector<std::uint32_t> order(history_.size());
+    std::iota(order.begin(), order.end(), 0U);
+    const auto process_of = [&](std::uint32_t i) { return history_.lives[i].process; };
+    if (rule_.has_sessions && !std::ranges::is_sorted(order, {}, process_of)) {
+      std::ranges::stable_sort(order, {}, process_of);
+    }
+    return order;
+  }
+
+  [[gnu::flatten]] void collect_reads(std::uint32_t transaction) {
     reads_.clear();
     has_unmatched_ = false;
     std::uint32_t order = 0;
     for (const TransactionHistory::Access& access : history_.accesses_of(transaction)) {
+      history_.prefetch_after(access);
       if (!access.continues_query) ++order;
       if (access.is_write || access.version == TransactionHistory::none) continue;
       has_unmatched_ = has_unmatched_ || access.is_unmatched;
@@ -271,6 +296,11 @@ class ViewScan {
   // `seen`: the first read that shows its writer.
   void look_at(const OuterRead& seen) {
     if (seen.writer == TransactionHistory::initial) return;
+    std::uint64_t other_keys = 0;
+    for (const OuterRead& read : reads_) {
+      other_keys |= read.writer == seen.writer ? 0 : bit_of(read.key);
+    }
+    if ((written_keys_[seen.writer] & other_keys) == 0) return;
     const auto writes = effects_.writes_of(seen.writer);
     // A transaction that reads two values of one key breaks read atomic anyhow.
     const bool wrote_no_other = find_write(writes, seen.key) != nullptr && writes.size() == 1;
@@ -287,13 +317,15 @@ class ViewScan {
 
   // The client's last earlier write to each key is enough: its order counts anyhow.
   void look_at_session(std::uint32_t transaction) {
-    auto& written = written_by_[history_.lives[transaction].process];
+    const ProcessId process = history_.lives[transaction].process;
     for (const OuterRead& read : reads_) {
-      const auto own = written.find(read.key);
-      if (own != written.end()) must_precede(own->second, read.version);
+      const OwnWrite& own = own_writes_[read.key];
+      if (own.process == process && own.version != TransactionHistory::none) {
+        must_precede(own.version, read.version);
+      }
     }
     for (const KeyVersion& write : effects_.writes_of(transaction)) {
-      written[write.key] = write.version;
+      own_writes_[write.key] = {process, write.version};
     }
   }
 
@@ -308,8 +340,9 @@ class ViewScan {
   const TransactionHistory& history_;
   const ViewRule rule_;
   TransactionEffects effects_;
-  std::vector<OuterRead> reads_;  // of the transaction that is looked at
-  std::unordered_map<ProcessId, std::unordered_map<std::uint32_t, std::uint32_t>> written_by_;
+  std::vector<OuterRead> reads_;             // of the transaction that is looked at
+  std::vector<std::uint64_t> written_keys_;  // for each transaction, a bit for each key it wrote
+  std::vector<OwnWrite> own_writes_;         // for each key, the last write that was looked at
   std::vector<VersionPair> pairs_;
   bool has_unmatched_ = false;  // among `reads_`
   bool has_missed_first_ = false;

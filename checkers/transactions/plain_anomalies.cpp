@@ -20,8 +20,8 @@ bool is_unwritten(const TransactionHistory& history, const Version& version) {
 }
 
 bool is_aborted(const TransactionHistory& history, const Version& version) {
-  return version.writer < history.size() && history.has_failed(version.writer) &&
-         !version.is_ambiguous;
+  return version.writer < history.size() && !history.is_committed[version.writer] &&
+         history.has_failed(version.writer) && !version.is_ambiguous;
 }
 
 // The first element of each list that should not be there.
@@ -83,6 +83,7 @@ class ReadScan {
 
   void scan(std::uint32_t transaction) {
     for (const Access& access : history_.accesses_of(transaction)) {
+      history_.prefetch_after(access);
       if (access.is_write) {
         if (own_of_[access.key] == transaction) compare_own(transaction, access);
         if (aborted_of_[access.key] == transaction) {
@@ -485,7 +486,7 @@ void find_in_assumptions(const TransactionHistory& history,
   }
 }
 
-void find_in_reads(const TransactionHistory& history, PlainFindings& findings) {
+[[gnu::flatten]] void find_in_reads(const TransactionHistory& history, PlainFindings& findings) {
   ReadScan(history, findings);
 }
 

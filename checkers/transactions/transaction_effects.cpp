@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "checkers/transactions/large_pages.hpp"
+#include "checkers/history/compact/large_pages.hpp"
 
 namespace faultrig {
 namespace {

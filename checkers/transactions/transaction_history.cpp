@@ -12,11 +12,11 @@
 #include <unordered_set>
 #include <utility>
 
+#include "checkers/history/compact/large_pages.hpp"
 #include "checkers/history/micro_operation.hpp"
 #include "checkers/history/operation.hpp"
 #include "checkers/transactions/absent_rows.hpp"
 #include "checkers/transactions/access_text.hpp"
-#include "checkers/transactions/large_pages.hpp"
 #include "checkers/transactions/predicate_reads.hpp"
 #include "checkers/transactions/version_table.hpp"
 
@@ -96,10 +96,6 @@ void split_repeated_values(TransactionHistory& history, std::span<const std::uin
 //
 // A cycle among them is a cycle of the whole history. But a value that none of them wrote is no
 // anomaly, since its writer may not be shown: such a read leaves the verdict unknown.
-
-// Whether the file numbers its events, and far more precede the first than its clients and a
-// nemesis can explain.
-bool begins_in_the_middle(std::span<const Operation> operations);
 
 // Turns every read of a value without a writer into a complaint. Cost: linear.
 void excuse_missing_writers(TransactionHistory& history);
@@ -209,7 +205,7 @@ class TransactionReader {
     make_room();
     add_initial();
     const ValuesAhead ahead(plain);
-    for (std::uint32_t i = 0; i < result_.size(); ++i) {
+    for (std::uint32_t i = 0; i < plain.size(); ++i) {
       ahead.come_to(i);
       const Operation& operation = result_.operations[i];
       result_.lives.push_back({operation.process, operation.invoked_at,
@@ -224,7 +220,7 @@ class TransactionReader {
     settle_reads();
     split_repeated_values(result_, seen_, starts_as_nil_);
     if (is_excerpt_) excuse_missing_writers(result_);
-    settle_commits();
+    settle_commits(result_, seen_);
     result_.has_other_operations = has_met_others_ && has_others_between(plain);
     return std::move(result_);
   }
@@ -497,32 +493,6 @@ class TransactionReader {
     }
   }
 
-  void settle_commits() {
-    result_.is_committed.resize(result_.size());
-    for (std::uint32_t i = 0; i < result_.size(); ++i) {
-      result_.is_committed[i] = result_.lives[i].outcome == Outcome::ok;
-    }
-    const auto see = [&](std::uint32_t version) {
-      const std::uint32_t writer = result_.versions[version].writer;
-      if (writer < result_.size() && !result_.has_failed(writer))
-        result_.is_committed[writer] = true;
-    };
-    for (const std::uint32_t version : result_.order) see(version);
-    for (const std::uint32_t version : seen_) see(version);
-    for (const Access& access : result_.accesses) {
-      if (!access.is_write && access.version < TransactionHistory::initial) see(access.version);
-    }
-    std::vector<std::uint32_t> last(result_.keys.size(), none);  // transaction that was told so
-    for (std::uint32_t i = 0; i < result_.size(); ++i) {
-      for (std::size_t at = result_.accesses_begin[i + 1]; at-- > result_.accesses_begin[i];) {
-        const Access& access = result_.accesses[at];
-        if (!access.is_write || std::exchange(last[access.key], i) == i) continue;
-        if (result_.versions[access.version].writer == i)
-          result_.versions[access.version].is_last = true;
-      }
-    }
-  }
-
   static inline const Value no_value{};
 
   const Value& initial_;
@@ -543,6 +513,36 @@ class TransactionReader {
 };
 
 }  // namespace
+
+void settle_commits(TransactionHistory& history, std::span<const std::uint32_t> also_read) {
+  history.is_committed.resize(history.size());
+  bool has_unknown_outcomes = false;
+  for (std::uint32_t i = 0; i < history.size(); ++i) {
+    history.is_committed[i] = history.lives[i].outcome == Outcome::ok;
+    has_unknown_outcomes = has_unknown_outcomes || history.lives[i].outcome == Outcome::info;
+  }
+  const auto see = [&](std::uint32_t version) {
+    const std::uint32_t writer = history.versions[version].writer;
+    if (writer < history.size() && !history.has_failed(writer)) history.is_committed[writer] = true;
+  };
+  if (has_unknown_outcomes) {
+    for (const std::uint32_t version : history.order) see(version);
+    for (const std::uint32_t version : also_read) see(version);
+    for (const Access& access : history.accesses) {
+      if (!access.is_write && access.version < TransactionHistory::initial) see(access.version);
+    }
+  }
+  std::vector<std::uint32_t> last(history.keys.size(), none);  // transaction that was told so
+  for (std::uint32_t i = 0; i < history.size(); ++i) {
+    for (std::size_t at = history.accesses_begin[i + 1]; at-- > history.accesses_begin[i];) {
+      const Access& access = history.accesses[at];
+      history.prefetch_after(access);
+      if (!access.is_write || std::exchange(last[access.key], i) == i) continue;
+      if (history.versions[access.version].writer == i)
+        history.versions[access.version].is_last = true;
+    }
+  }
+}
 
 void split_repeated_values(TransactionHistory& history, std::span<const std::uint32_t> also_read,
                            bool starts_as_nil) {

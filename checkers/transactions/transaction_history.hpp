@@ -76,8 +76,10 @@ struct TransactionHistory {
   };
 
   Kind kind = Kind::lists;
-  bool has_real_time = true;                  // false: only the order of each process is known
-  std::span<const Operation> operations;      // of the history; not owned
+  bool has_real_time = true;  // false: only the order of each process is known
+  // Those of the history, not owned. If it was built from a compact history, they are absent until
+  // an anomaly has to be explained.
+  std::span<const Operation> operations;
   std::vector<Life> lives;                    // of the operations
   std::vector<std::uint32_t> accesses_begin;  // of a transaction; one more than there are
   std::vector<Access> accesses;               // in the order of the transaction
@@ -129,13 +131,22 @@ struct TransactionHistory {
   // Adds a complaint, or counts it if there are enough.
   void complain(std::uint32_t transaction, std::string words);
 
-  std::uint32_t size() const { return static_cast<std::uint32_t>(operations.size()); }
+  std::uint32_t size() const { return static_cast<std::uint32_t>(lives.size()); }
   std::span<const Access> accesses_of(std::uint32_t transaction) const {
     return {accesses.data() + accesses_begin[transaction],
             accesses_begin[transaction + 1] - accesses_begin[transaction]};
   }
   std::span<const std::uint32_t> order_of(std::uint32_t key) const {
     return {order.data() + keys[key].order_begin, keys[key].order_end - keys[key].order_begin};
+  }
+  // For loops over the accesses, whose versions lie all over the memory: starts to fetch the
+  // version of an access that comes a little later. g++ drops a call that only prefetches, unless
+  // it is inlined.
+  [[gnu::always_inline]] void prefetch_after(const Access& access) const {
+    constexpr std::size_t ahead = 24;
+    const auto later = static_cast<std::size_t>(&access - accesses.data()) + ahead;
+    if (later >= accesses.size() || accesses[later].version >= initial) return;
+    __builtin_prefetch(&versions[accesses[later].version].writer);
   }
   bool has_order(std::uint32_t key) const { return keys[key].other_reader == none; }
   bool has_failed(std::uint32_t transaction) const {
@@ -158,6 +169,14 @@ TransactionHistory::Kind kind_of(std::span<const Operation> operations);
 // Whether there are operations of other names beside them, such as `trim`. A transaction that was
 // asked for nonsense is none of these.
 bool has_others_between(std::span<const Operation> operations);
+
+// Whether the file numbers its events, and far more precede the first than its clients and a
+// nemesis can explain.
+bool begins_in_the_middle(std::span<const Operation> operations);
+
+// Sets `is_committed`, and `is_last` of each version. `also_read`: the elements of lists that fit
+// no order.
+void settle_commits(TransactionHistory& history, std::span<const std::uint32_t> also_read);
 
 // The operations must outlive the result, and so must `initial`: nil, or a map of what keys held
 // before the first transaction. Throws std::invalid_argument for another one. Without

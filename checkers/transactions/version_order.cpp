@@ -79,6 +79,7 @@ std::uint32_t VersionOrders::place_of(const TransactionHistory::Access& read) co
   if (history_.kind == TransactionHistory::Kind::lists) {
     return shown_[history_.keys[read.key].order_begin + read.key + read.length];
   }
+  if (chain_.empty()) return TransactionHistory::none;  // which saves a look at distant memory
   const std::uint32_t position = position_[read.version];
   return position == TransactionHistory::none ? position : position + 1;
 }

@@ -4,8 +4,8 @@
 #include <bit>
 #include <utility>
 
+#include "checkers/history/compact/large_pages.hpp"
 #include "checkers/transactions/access_text.hpp"
-#include "checkers/transactions/large_pages.hpp"
 
 namespace faultrig {
 

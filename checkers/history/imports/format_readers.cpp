@@ -8,10 +8,10 @@
 #include <utility>
 
 #include "checkers/history/any_history.hpp"
+#include "checkers/history/compact/compact_reader.hpp"
 #include "checkers/history/edn.hpp"
 #include "checkers/history/imports/jepsen_log.hpp"
 #include "checkers/history/imports/lincheck_table.hpp"
-#include "checkers/history/imports/regular_events.hpp"
 #include "checkers/history/imports/session_histories.hpp"
 #include "checkers/history/jsonl.hpp"
 #include "checkers/history/log_readers.hpp"
@@ -28,12 +28,22 @@ void append_warnings(const std::vector<std::string>& warnings, AnyHistory& resul
   result.warnings.insert(result.warnings.end(), warnings.begin(), warnings.end());
 }
 
+// For text that was repaired or cut out of other text; read_any_histories tries all other text.
+bool take_fast_path(HistoryFormat format, std::string_view text, const ReadOptions& options,
+                    const std::string& source, AnyHistory& result) {
+  if (!options.tries_fast_path) return false;
+  std::optional<AnyHistory> read = read_by_fast_path(text, format, source, options.keyed);
+  if (!read) return false;
+  result.history = std::move(read->history);
+  result.nemesis = std::move(read->nemesis);
+  result.final_reads = std::move(read->final_reads);
+  append_warnings(read->warnings, result);
+  return true;
+}
+
 void read_edn(std::string_view text, const ReadOptions& options, const std::string& source,
               AnyHistory& result) {
-  if (options.tries_fast_path &&
-      read_regular_events(text, EventSyntax::edn, source, options.keyed, result)) {
-    return;
-  }
+  if (take_fast_path(HistoryFormat::edn, text, options, source, result)) return;
   MapEvents maps(source, record_options(options));
   EdnReader reader(text);
   try {
@@ -58,10 +68,7 @@ void read_edn(std::string_view text, const ReadOptions& options, const std::stri
 
 void read_json(std::string_view text, const ReadOptions& options, const std::string& source,
                AnyHistory& result) {
-  if (options.tries_fast_path &&
-      read_regular_events(text, EventSyntax::json, source, options.keyed, result)) {
-    return;
-  }
+  if (take_fast_path(HistoryFormat::json, text, options, source, result)) return;
   MapEvents maps(source, record_options(options));
   std::int64_t line = 1;
   if (add_json_maps(text, source, maps, line)) {

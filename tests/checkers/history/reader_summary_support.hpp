@@ -4,11 +4,12 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <optional>
 #include <string>
 #include <string_view>
 
-#include "checkers/history/imports/format_readers.hpp"
-#include "checkers/history/imports/regular_events.hpp"
+#include "checkers/history/compact/compact_reader.hpp"
+#include "checkers/parallel.hpp"
 
 namespace faultrig {
 
@@ -17,6 +18,7 @@ inline std::string reader_summary(const AnyHistory& read) {
       "warnings {} model {} checker {} options {} final reads {} doubts {} readings {} {}\n",
       read.warnings, read.model, read.checker, read.options.size(), read.final_reads,
       read.skipped.doubts(false), read.history.other_readings().size(), read.time_goes_back);
+  text += fmt::format("real time {}\n", read.has_real_time);
   for (const NemesisEvent& event : read.nemesis) {
     text += fmt::format("{} {} {} at {} line {}\n", event.process, event.f, event.value.to_string(),
                         event.time.count(), event.line);
@@ -36,18 +38,36 @@ inline std::string reader_summary(const AnyHistory& read) {
   return text;
 }
 
-inline std::string general_reader_summary(std::string_view text, EventSyntax syntax, Keyed keyed) {
-  ReadOptions options;
-  options.keyed = keyed;
+// With all repairs for pasted text. It is the message if the text is refused.
+inline std::string general_reader_summary(std::string_view text, HistoryFormat format,
+                                          Keyed keyed) {
+  ReadOptions options{format, keyed};
   options.tries_fast_path = false;
-  AnyHistory read;
   try {
-    read_as(syntax == EventSyntax::edn ? HistoryFormat::edn : HistoryFormat::json, text, "history",
-            options, read);
+    return reader_summary(read_any_history(text, "history", options));
   } catch (const HistoryError& error) {
     return error.what();
   }
-  return reader_summary(read);
+}
+
+// Returns nothing if the fast path leaves the text to the general reader.
+inline std::optional<std::string> compact_reader_summary(std::string_view text,
+                                                         HistoryFormat format, Keyed keyed,
+                                                         std::size_t piece_bytes,
+                                                         unsigned threads = 1) {
+  if (!compact_format_of(text.substr(0, bytes_for_format), {format, keyed})) return std::nullopt;
+  TextSource source = source_of_text(text);
+  source.piece_bytes = piece_bytes;
+  if (threads > 1) {
+    source.in_parallel = [threads](std::size_t count,
+                                   const std::function<void(std::size_t)>& task) {
+      parallel_for(count, threads, task);
+    };
+  }
+  std::optional<CompactHistory> compact = read_compact(source, format, "history", keyed);
+  if (!compact || compact->may_have_other_keys) return std::nullopt;
+  compact->file.history = expanded_history(*compact);
+  return reader_summary(compact->file);
 }
 
 }  // namespace faultrig

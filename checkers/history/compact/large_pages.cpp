@@ -1,4 +1,4 @@
-#include "checkers/transactions/large_pages.hpp"
+#include "checkers/history/compact/large_pages.hpp"
 
 #include <sys/mman.h>
 

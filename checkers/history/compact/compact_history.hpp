@@ -1,0 +1,96 @@
+// A history as flat arrays of integers: 72 bytes for an operation and 12 for a step of a
+// transaction, however long the list is that the step read.
+//
+// The checkers of registers and transactions work on it directly. All other code needs a History,
+// which expanded_history builds.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <limits>
+#include <memory>
+#include <span>
+#include <vector>
+
+#include "checkers/history/any_history.hpp"
+#include "checkers/history/compact/compact_values.hpp"
+
+namespace faultrig {
+
+// See Operation. What is absent is nil.
+struct CompactOperation {
+  static constexpr std::uint32_t no_event = std::numeric_limits<std::uint32_t>::max();
+
+  ValueCell process, f, key, input;
+  ValueCell output;  // of an unknown outcome too, if its completion differs from its invocation
+  ValueCell node, error;
+  Outcome outcome = Outcome::info;
+  std::uint32_t invoked_at = 0;
+  std::uint32_t ended_at = no_event;  // the index of the completion, even if that is an info
+  Time invoke_time{}, complete_time{};
+  std::int64_t invoked_in_file = 0, completed_in_file = 0;
+
+  std::int64_t completed_at() const {
+    return outcome == Outcome::info ? Operation::never : std::int64_t{ended_at};
+  }
+};
+
+// One of [r key value], [w key value] and [append key value], with a scalar key.
+struct CompactStep {
+  enum class Kind : std::uint8_t { read, read_list, write, append };
+
+  ValueCell key;
+  // A scalar. For `read_list` it is the index in `shared_lists` of a list that starts with the
+  // `length` elements that were read.
+  ValueCell value;
+  std::uint32_t length : 29;
+  Kind kind : 2;
+  bool is_last : 1;  // of its transaction
+
+  CompactStep(Kind its_kind, ValueCell its_key, ValueCell its_value)
+      : key(its_key), value(its_value), length(0), kind(its_kind), is_last(false) {}
+
+  bool is_read() const { return kind == Kind::read || kind == Kind::read_list; }
+  ValueCell word() const {
+    return is_read() ? cells::r : kind == Kind::write ? cells::w : cells::append;
+  }
+};
+
+struct CompactHistory {
+  CompactValues values;
+  std::vector<CompactOperation> operations;  // in order of invocation
+  std::vector<CompactStep> steps;
+  std::vector<std::vector<ValueCell>>
+      shared_lists;  // of scalars; one for each key that holds a list
+  std::uint32_t events = 0;
+  std::shared_ptr<Origin> origin = std::make_shared<Origin>();
+  AnyHistory file;  // what else the reader found; its history is empty
+
+  // Two reads of a key returned lists of which neither is a prefix of the other.
+  bool has_diverging_lists = false;
+  // A skipped field may name the object. That can only excuse an anomaly, so a valid verdict
+  // stands, but any other verdict needs the general reader.
+  bool may_have_other_keys = false;
+
+  // Requires a cell that has steps.
+  std::span<const CompactStep> steps_of(ValueCell transaction) const {
+    const CompactStep* const first = steps.data() + transaction.place();
+    const CompactStep* last = first;
+    while (!last->is_last) ++last;
+    return {first, last + 1};
+  }
+  // Requires a step of the kind `read_list`.
+  std::span<const ValueCell> list_of(const CompactStep& step) const {
+    return std::span(shared_lists[static_cast<std::size_t>(step.value.integer())])
+        .first(step.length);
+  }
+  Value value_of(ValueCell cell) const;
+};
+
+// All operations. Throws ReadingTooLong.
+History expanded_history(const CompactHistory& history);
+
+// The first `count` operations, and the first one of each later combination of f and outcome.
+History sample_of(const CompactHistory& history, std::size_t count);
+
+}  // namespace faultrig

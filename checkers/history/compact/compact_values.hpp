@@ -1,0 +1,158 @@
+// Values as 32-bit cells, for histories that are too large for a tree of Value for each event.
+//
+// A cell is a small integer, the number of a constant, or the place of a list of cells in one
+// array. Scalars are interned, so two scalars of one table are equal exactly if their cells are.
+// Everything else, such as a map or a real number, is kept as a Value and is not interned.
+#pragma once
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <vector>
+
+#include "checkers/history/value.hpp"
+
+namespace faultrig {
+
+class ValueCell {
+ public:
+  // The last two refer to the steps of a transaction (compact_history.hpp). A request is a
+  // transaction whose reads are nil.
+  enum class Tag : std::uint8_t { constant = 0, list = 2, request = 4, transaction = 6 };
+  static constexpr std::size_t max_place = (std::size_t{1} << 29) - 1;
+
+  constexpr ValueCell() = default;  // nil
+  constexpr ValueCell(Tag tag, std::size_t place)
+      : bits_(static_cast<std::uint32_t>(place << 3) | static_cast<std::uint32_t>(tag)) {}
+  static constexpr bool fits(std::int64_t number) {
+    return number >= -(1 << 30) && number < (1 << 30);
+  }
+  // Requires a number that fits.
+  static constexpr ValueCell of_integer(std::int64_t number) {
+    ValueCell cell;
+    cell.bits_ = static_cast<std::uint32_t>(number) << 1 | 1;
+    return cell;
+  }
+
+  bool is_nil() const { return bits_ == 0; }
+  bool is_small_integer() const { return (bits_ & 1) != 0; }
+  bool is(Tag tag) const { return (bits_ & 7) == static_cast<std::uint32_t>(tag); }
+  bool is_list() const { return is(Tag::list); }
+  bool has_steps() const { return (bits_ & 5) == 4; }
+  std::int32_t integer() const { return static_cast<std::int32_t>(bits_) >> 1; }
+  std::uint32_t place() const { return bits_ >> 3; }
+  std::uint32_t bits() const { return bits_; }
+
+  friend bool operator==(ValueCell, ValueCell) = default;
+
+ private:
+  std::uint32_t bits_ = 0;
+};
+
+// The constants that every table starts with.
+namespace cells {
+inline constexpr ValueCell no{ValueCell::Tag::constant, 1}, yes{ValueCell::Tag::constant, 2};
+inline constexpr ValueCell r{ValueCell::Tag::constant, 3}, w{ValueCell::Tag::constant, 4};
+inline constexpr ValueCell append{ValueCell::Tag::constant, 5}, read{ValueCell::Tag::constant, 6};
+inline constexpr ValueCell write{ValueCell::Tag::constant, 7}, cas{ValueCell::Tag::constant, 8};
+inline constexpr ValueCell txn{ValueCell::Tag::constant, 9};
+inline constexpr std::size_t predefined = 10;
+}  // namespace cells
+
+// The members that add something throw std::length_error if the table is full.
+class CompactValues {
+ public:
+  CompactValues();
+
+  ValueCell add_integer(std::int64_t number) {
+    return ValueCell::fits(number) ? ValueCell::of_integer(number) : add_large_integer(number);
+  }
+  ValueCell add_text(std::string_view text, bool is_keyword = false);
+  // The items must not lie in this table.
+  [[gnu::always_inline]] ValueCell add_list(std::span<const ValueCell> items) {
+    const std::size_t place = list_cells_;
+    if (place + items.size() >= lists_.size()) make_room(items.size() + 1);
+    list_cells_ = place + items.size() + 1;
+    ValueCell* const head = lists_.data() + place;
+    *head = ValueCell::of_integer(std::ssize(items));
+    if (items.size() > 3) {
+      std::ranges::copy(items, head + 1);
+    } else {
+      for (std::size_t i = 0; i < 3; ++i) {
+        if (i < items.size()) head[i + 1] = items[i];
+      }
+    }
+    return {ValueCell::Tag::list, place};
+  }
+  ValueCell add(const Value& value);
+
+  // The items are valid until the next list is added.
+  std::span<const ValueCell> items(ValueCell list) const {
+    const ValueCell* const head = lists_.data() + list.place();
+    return {head + 1, static_cast<std::size_t>(head->integer())};
+  }
+  std::span<const Value> constants() const { return constants_; }
+  // Whether it is nil, a boolean, an integer, a keyword, or a text that no keyword equals.
+  bool is_scalar(ValueCell cell) const {
+    return cell.is_small_integer() ||
+           (cell.is(ValueCell::Tag::constant) && is_scalar_[cell.place()]);
+  }
+  // Requires a cell without steps.
+  Value value_of(ValueCell cell) const {
+    return cell.is_small_integer() ? Value(cell.integer())
+           : cell.is_list()        ? list_value(items(cell))
+                                   : constants_[cell.place()];
+  }
+  Value list_value(std::span<const ValueCell> items) const;
+
+  std::size_t list_cells() const { return list_cells_; }
+  void reserve_list_cells(std::size_t count);
+  // Empties the table, but keeps the memory of its lists.
+  void clear();
+
+ private:
+  // A text of at most seven bytes, with its length and kind, as one number.
+  struct RecentText {
+    std::uint64_t packed = 0;
+    ValueCell cell;
+  };
+
+  void make_room(std::size_t count);
+  ValueCell add_constant(Value value, bool is_scalar);
+  ValueCell add_large_integer(std::int64_t number);
+  ValueCell look_up_text(std::string_view text, bool is_keyword);
+
+  std::vector<ValueCell> lists_;  // for each list its length, and then its items
+  std::size_t list_cells_ = 0;    // how many of them are in use
+  std::vector<Value> constants_;
+  std::vector<bool> is_scalar_;  // for each constant
+  std::unordered_map<std::string, ValueCell> texts_, keywords_;
+  std::unordered_map<std::int64_t, ValueCell> large_integers_;
+  std::array<RecentText, 64> recent_texts_;
+};
+
+// Numbers cells from 0 in the order of their first appearance.
+class CellNumbers {
+ public:
+  std::uint32_t number_of(ValueCell cell) {
+    std::uint32_t& entry = cell.bits() < dense_.size() ? dense_[cell.bits()] : find(cell);
+    if (entry == 0) entry = ++count_;
+    return entry - 1;
+  }
+  std::uint32_t size() const { return count_; }
+
+ private:
+  std::uint32_t& find(ValueCell cell);
+
+  // Both hold one more than the number, or 0 for a new cell.
+  std::vector<std::uint32_t> dense_;
+  std::unordered_map<std::uint32_t, std::uint32_t> sparse_;
+  std::uint32_t count_ = 0;
+};
+
+}  // namespace faultrig

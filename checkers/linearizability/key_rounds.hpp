@@ -1,0 +1,28 @@
+// Shares a budget among independent keys, and checks them in parallel.
+//
+// Each round gives every undecided key more steps than the one before, and the rounds end when a
+// key is refuted. Keys that run at the same time share the memory. One that lacks memory is checked
+// again alone, so the results do not depend on the number of threads.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <span>
+#include <stop_token>
+
+#include "checkers/budget.hpp"
+#include "checkers/linearizability/object_judge.hpp"
+
+namespace faultrig {
+
+// Updates the result of a key, and adds to its steps.
+using JudgeKey = std::function<void(std::size_t key, const SearchLimits& limits)>;
+
+void judge_in_rounds(std::span<ObjectResult> results, const CheckBudget& budget,
+                     const std::stop_token& stop, const JudgeKey& judge);
+
+std::uint64_t steps_of(std::span<const ObjectResult> results);
+bool is_contradiction(const ObjectResult& result);
+
+}  // namespace faultrig
