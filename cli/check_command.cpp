@@ -362,7 +362,7 @@ ExitCode check_one(CheckCase& loaded, const CheckFlags& flags, CheckProgress& pr
                 static_cast<int>(code),
                 loaded.source};
   report.notes = loaded.read.warnings;
-  progress.suites.push_back(junit_suite(report));
+  progress.suites.push_back(flags.junit ? junit_suite(report) : "");  // it explains the verdict
   if (!flags.quiet && judgement.validity != Validity::valid) {
     fmt::print("{}", story(report));
     const bool judges_a_model =

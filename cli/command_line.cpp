@@ -158,7 +158,7 @@ void add_check(CLI::App& app, Selected& selected) {
       "Write the linearization of a valid history as JSON lines");
   add(check, "--check-limit", flags.limit, "LIMIT",
       "Time and memory limit for checking, such as 60s,4GiB; beyond it the verdict is unknown");
-  add(check, "--threads", flags.threads, "N", "Keys to check in parallel", "2")
+  add(check, "--threads", flags.threads, "N", "Threads for reading and for checking keys", "2")
       ->check(CLI::Range(1, 256));
   add(check, "--junit", flags.junit, "FILE",
       "Write a JUnit report with one test suite per history");
