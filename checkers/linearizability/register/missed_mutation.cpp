@@ -60,12 +60,12 @@ class MutationTimes {
 
   // Whether the write out of which `seen` grew may be this mutation, or may follow it.
   bool may_be_overwritten(const Interval& mutation, const Interval& read, const Value& seen) const {
-    constexpr std::size_t most_writes = 256;  // one unknown write keeps all later ones in question
+    constexpr std::size_t max_writes = 256;  // one unknown write keeps all later ones in question
     const auto late = std::ranges::upper_bound(writes_, read.completed_at, {}, &Entry::at);
     const auto begun = static_cast<std::size_t>(late - writes_.begin());
-    for (std::size_t i = begun; i-- > 0 && last_end_[i] >= mutation.invoked_at;) {
-      if (begun - i > most_writes) return true;
-      const Interval& write = *writes_[i].interval;
+    for (std::size_t end = begun; end > 0 && last_end_[end - 1] >= mutation.invoked_at; --end) {
+      if (begun - end >= max_writes) return true;
+      const Interval& write = *writes_[end - 1].interval;
       if (write.completed_at < mutation.invoked_at) continue;
       if (can_grow_into(model_.value_of(*model_.written(write.command)), seen)) return true;
     }

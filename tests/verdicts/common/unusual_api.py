@@ -37,7 +37,8 @@ def add(element):
     if is_repeated and "slugs" in modes:
         rows.append(f"order-{element}-{next(ids)}")
     elif is_repeated and {"nulls", "negates", "hashes"} & set(modes):
-        rows.append(None if "nulls" in modes else -element if "negates" in modes else "x" * (next(ids) % 50 + 1))
+        digest = "x" * (next(ids) % 50 + 1)
+        rows.append(None if "nulls" in modes else -element if "negates" in modes else digest)
     elif is_repeated:
         return 409, {"error": "already processed"}
     elif "claims-early" in modes and element == 10:
@@ -114,7 +115,8 @@ def route(method, path):
         if "audits" in modes and count % 5 == 0:
             rows.append(None)
         if "pages" in modes and method != "GET":
-            return 404, b"<!DOCTYPE html><style>%s</style><title>No\n such</title><p>route</p>" % (b"p {} " * 100)
+            head = b"<!DOCTYPE html><style>" + b"p {} " * 100 + b"</style>"
+            return 404, head + b"<title>No\n such</title><p>route</p>"
         if "throttles" in modes and count > 40:
             return 429, {"detail": "slow down"}
         is_hit = count > 20 and count % 7 == 0

@@ -1,4 +1,4 @@
-"""A queue whose elements appear after 3 s or later. It starts with an old one, and may drop some."""
+"""A queue that delays elements by 3 s or more. It starts with an old one, and may drop some."""
 import sys
 import threading
 import time
