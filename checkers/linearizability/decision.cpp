@@ -242,12 +242,19 @@ class GrowingRegister {
   bool can_grow_ = true;
 };
 
-std::optional<Decision> stale_read_of_growing_register(const AnyModel& model,
-                                                       std::span<const Interval> intervals) {
+std::optional<Decision> stale_read_of_growing_register(AnyModel& model,
+                                                       std::span<const Interval> intervals,
+                                                       const SearchLimits& limits) {
   if (!GrowingRegister(model, intervals).is_one()) return std::nullopt;
   auto missed = find_missed_mutation(model, intervals);
   if (!missed) return std::nullopt;
-  SearchResult result;
+  // A violation at the very start, as from a wrong initial value, explains the later ones.
+  constexpr std::uint64_t steps_for_start = 200;
+  SearchResult result = Search(model, intervals, limits.after(0, steps_for_start)).run();
+  if (result.end == SearchEnd::impossible) {
+    return Decision{std::move(result), std::string(Decision::general_search), {}};
+  }
+  result = {};
   result.end = SearchEnd::impossible;
   result.steps = intervals.size();
   result.stuck_at = intervals[missed->read].completed_at;
@@ -377,7 +384,8 @@ Decision decide(AnyModel& model, std::span<const Interval> intervals, const Sear
       return *std::move(decision);
     }
   }
-  if (auto stale = stale_read_of_growing_register(model, intervals)) return *std::move(stale);
+  if (auto stale = stale_read_of_growing_register(model, intervals, limits))
+    return *std::move(stale);
   if (auto growing = decide_growing_register(model, intervals, limits.after(limits.steps / 2))) {
     return *growing;
   }
