@@ -1,5 +1,6 @@
 #include "checkers/history/compact/compact_reader.hpp"
 
+#include <algorithm>
 #include <stdexcept>
 #include <utility>
 
@@ -34,6 +35,10 @@ std::optional<CompactHistory> read_compact(const TextSource& source, HistoryForm
       history = read_plume_lines(source);
     } else if (format == HistoryFormat::etcd_log) {
       history = read_regular_events(source, EventSyntax::log, name, Keyed::no);
+      const auto reads_a_key = [](const CompactOperation& operation) {
+        return operation.f == cells::read && !operation.input.is_nil();
+      };
+      if (history && std::ranges::any_of(history->operations, reads_a_key)) return std::nullopt;
       if (history) history->file.model = "cas-register";
     } else {
       const bool is_edn = format == HistoryFormat::edn;

@@ -41,6 +41,16 @@ bool take_fast_path(HistoryFormat format, std::string_view text, const ReadOptio
   return true;
 }
 
+// The 2014 logs of etcd have one register. Later logs in that layout read `[key nil]`.
+bool reads_by_key(std::string_view log) {
+  constexpr std::string_view invoke = ":invoke";
+  for (std::size_t at = log.find(invoke); at != log.npos; at = log.find(invoke, at + 1)) {
+    std::string_view rest = log.substr(at + invoke.size());
+    if (take_word(rest) == ":read" && take_word(rest).starts_with('[')) return true;
+  }
+  return false;
+}
+
 void read_edn(std::string_view text, const ReadOptions& options, const std::string& source,
               AnyHistory& result) {
   if (take_fast_path(HistoryFormat::edn, text, options, source, result)) return;
@@ -269,6 +279,9 @@ void read_as(HistoryFormat format, std::string_view text, const std::string& sou
     case HistoryFormat::jepsen_log:
       return take_log(read_jepsen_log(text, source, options.keyed), result);
     case HistoryFormat::etcd_log:
+      if (!options.format && reads_by_key(text)) {
+        return take_log(read_jepsen_log(text, source, options.keyed), result);
+      }
       return take_log(read_etcd_log(text, source), result);
     case HistoryFormat::limo:
       return take_log(read_limo_log(text, source, options.model), result);
