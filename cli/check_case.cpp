@@ -657,17 +657,21 @@ std::vector<CheckCase> load_cases(const std::string& name, const CheckFlags& fla
 
 void expand_case(CheckCase& loaded, const CheckFlags& flags) {
   std::unique_ptr<CompactHistory> compact = std::move(loaded.compact);
+  AnyHistory read = compact->file;
   read_within_limits(flags, [&](std::size_t bytes) {
     if (!compact->may_have_other_keys) {
-      loaded.read.history = expanded_history(*compact);
+      read.history = expanded_history(*compact);
       return;
     }
     compact.reset();
     ReadOptions options = read_options(flags, keyed_from(flags.keyed), bytes);
     options.tries_fast_path = false;
-    loaded.read.history =
-        read_any_history(read_file(loaded.source), loaded.source, options).history;
+    read.history = read_any_history(read_file(loaded.source), loaded.source, options).history;
   });
+  // Nothing that was derived from the sample may stay, such as the keys that --initial applies to.
+  CheckCase whole = for_model(case_of(loaded.source, std::move(read), flags));
+  whole.reading_took = loaded.reading_took;
+  loaded = std::move(whole);
 }
 
 CheckCase load_log_case(const CheckFlags& flags) {

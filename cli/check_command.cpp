@@ -271,6 +271,10 @@ std::string try_initial_values(CheckCase& loaded, const CheckFlags& flags,
     loaded.initial = model == "multi-register" ? initial_by_key(operations, value) : value;
     Judgement other = judge_case(loaded, flags, budget);
     const Validity then = other.verdicts.front().validity;
+    if (loaded.isolation && !loaded.assumptions.has_initial_state && then == Validity::valid) {
+      judgement = std::move(other);
+      return fmt::format("checked with {}, which any-start allows", initial_flag(value));
+    }
     const bool is_likely = is_zero_value(value) && loaded.read.format != HistoryFormat::jsonl;
     if (is_likely && then == Validity::invalid) {
       judgement = std::move(other);
@@ -331,8 +335,9 @@ ExitCode check_one(CheckCase& loaded, const CheckFlags& flags, CheckProgress& pr
       "the check timed out; raise --check-limit, or record a history with fewer clients per key, "
       "unique values, or responses that reveal the order";
   if (!loaded.run_folder.empty()) {
-    work();  // as when the run ended, by steps
-  } else if (!ends_in_time(loaded.source, loaded.reading_took, late, flags, progress, work)) {
+    work();                                           // as when the run ended, by steps
+  } else if (const std::string name = loaded.source;  // the work may replace the case
+             !ends_in_time(name, loaded.reading_took, late, flags, progress, work)) {
     return progress.code;
   }
   if (!progress.refuted.empty() && judgement.validity == Validity::unknown) {

@@ -32,3 +32,18 @@ expect_exit 1 faultrig check stale.edn
 # The read may show the write whose outcome is unknown.
 sed -e '6s/.*/{:type :info, :process 0, :f :write, :value "b"}/' -e '$s/"a", :rev 1/"b", :rev 2/' stale.edn >unknown.edn
 expect_exit 2 faultrig check unknown.edn
+
+# A log in the layout of 2014 may have keys.
+printf 'INFO  jepsen.util - 0\t%s\t%s\t%s\n' :invoke :write '[0 1]' :ok :write '[0 1]' :invoke :write '[1 2]' \
+  :ok :write '[1 2]' :invoke :read '[0 nil]' :ok :read '[0 1]' >keyed.log
+expect_exit 0 faultrig check keyed.log
+sed -i '$s/0 1/0 2/' keyed.log
+expect_exit 1 faultrig check keyed.log
+
+# With any-start, each key may have an initial value of its own.
+printf '{:type %s, :f :txn, :process 0, :value [%s]}\n' :invoke '[:r 1 nil] [:w 1 100]' :ok '[:r 1 5] [:w 1 100]' \
+  :invoke '[:r 1 nil] [:r 2 nil]' :ok '[:r 1 100] [:r 2 6]' >started.edn
+expect_exit 1 faultrig check started.edn
+expect_exit 0 faultrig check started.edn --assume any-start
+sed -i '$s/1 100/1 5/' started.edn
+expect_exit 1 faultrig check started.edn --assume any-start

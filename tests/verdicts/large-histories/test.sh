@@ -20,3 +20,13 @@ for workload in register append; do
   check_all_ways 1 "${flags[@]}"
   expect_output 3999
 done
+# --initial also applies to a key that first appears at the end.
+read_new_key() {
+  python3 generate.py append correct | sed 's/\(:r [0-9]* \)\[/\1[0 /' >history.edn
+  echo "{:type :invoke, :f :txn, :process 1, :value [[:r 9999 nil]]}" >>history.edn
+  echo "{:type :ok, :f :txn, :process 1, :value [[:r 9999 $1]]}" >>history.edn
+}
+read_new_key '[0]'
+check_all_ways 0 --initial '[0]'
+read_new_key '[]'
+check_all_ways 1 --initial '[0]'
