@@ -4,7 +4,7 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
+#include <stdexcept>
 #include <string>
 #include <vector>
 
@@ -57,10 +57,12 @@ bool fills_in(std::string_view text, std::string_view pattern) {
 bool is_from_manifest(const fs::path& path, const TargetManifest& manifest) {
   constexpr std::uintmax_t max_size = 1 << 20;
   const auto is_source = [&](const NodeFile& file) {
-    std::error_code error;
-    return fills_in(path.filename().string(), fs::path(file.path).filename().string()) &&
-           fs::file_size(path, error) <= max_size && std::ifstream(path).is_open() &&
-           fills_in(read_file(path), file.text);
+    if (!fills_in(path.filename().string(), fs::path(file.path).filename().string())) return false;
+    try {
+      return fs::file_size(path) <= max_size && fills_in(read_file(path), file.text);
+    } catch (const std::runtime_error&) {
+      return false;  // a file that cannot be read may be data
+    }
   };
   return std::ranges::any_of(manifest.files, is_source) ||
          std::ranges::any_of(manifest.services, [&](const Service& service) {
