@@ -157,7 +157,8 @@ class JepsenEventScanner {
 
   const char* plain_event(const char* at, ScannedEvent& event) {
     if (is_edn && *at == '#') at = plain_tokens::literal(at, "#jepsen.history.Op");
-    if (at == nullptr || *at++ != '{') return nullptr;
+    if (at == nullptr || *at != '{') return nullptr;
+    ++at;
     item_count_ = 0;
     skipped_values_.clear();
     unsigned seen = 0;
@@ -493,7 +494,9 @@ class JepsenEventScanner {
     while (true) {
       at = plain_tokens::end_of_class(at + 1, plain_tokens::in_quotes);
       if (*at == '"') return at + 1;
-      if (*at++ != '\\' || (*at != '"' && *at != '\\' && *at != 'n' && *at != 't')) return nullptr;
+      if (*at != '\\') return nullptr;
+      ++at;
+      if (*at != '"' && *at != '\\' && *at != 'n' && *at != 't') return nullptr;
     }
   }
 

@@ -60,7 +60,8 @@ class PlumeHistory final : public PieceReader {
       const char* at = is_empty ? start : scan_plume_line(start, line);
       if (at == nullptr) break;
       if (at[0] == '\r' && at[1] == '\n') ++at;
-      if (at != end && *at++ != '\n') break;
+      if (at != end && *at != '\n') break;
+      if (at != end) ++at;
       if (!is_empty) lines.push_back(line);
       ++line_ends;
       start = at;
