@@ -126,16 +126,26 @@ void LinearizabilityChecker::accuse(const std::vector<Subhistory>& subhistories,
   std::stable_sort(failed.begin(), failed.end(), [&](std::size_t a, std::size_t b) {
     return results[a].search.stuck_at < results[b].search.stuck_at;
   });
-  const std::size_t first = failed.front();
-  NotLinearizable evidence = judge_->explain(subhistories[first], results[first],
-                                             shrinking_limits(budget, results, options_.stop));
+  std::size_t first = failed.front();
+  const SearchLimits limits = shrinking_limits(budget, results, options_.stop);
+  NotLinearizable evidence = judge_->explain(subhistories[first], results[first], limits);
+  // If its counterexample is too long to read, one of the next keys may have a short one.
+  constexpr std::size_t readable_operations = 20, keys_to_try = 4;
+  for (std::size_t i = 1; i < std::min(failed.size(), keys_to_try); ++i) {
+    if (evidence.core.size() <= readable_operations) break;
+    NotLinearizable other = judge_->explain(subhistories[failed[i]], results[failed[i]],
+                                            limits.after(0, least_shrinking_steps));
+    if (other.core.size() > readable_operations) continue;
+    first = failed[i];
+    evidence = std::move(other);
+  }
   std::vector<std::string> reasons = {fmt::format(
       "{} is not linearizable: no order of its {} operations explains what the clients saw; {} "
       "enough to show it",
       name_of(subhistories[first]), evidence.operations,
       evidence.core.size() == 1 ? "1 of them is"
                                 : fmt::format("{} of them are", evidence.core.size()))};
-  failed.erase(failed.begin());
+  std::erase(failed, first);
   if (!failed.empty()) {
     reasons.push_back(names_of(subhistories, failed) + " not linearizable either");
   }

@@ -47,3 +47,14 @@ expect_exit 1 faultrig check started.edn
 expect_exit 0 faultrig check started.edn --assume any-start
 sed -i '$s/1 100/1 5/' started.edn
 expect_exit 1 faultrig check started.edn --assume any-start
+
+# Of two keys that are not linearizable, the one with a short counterexample is shown.
+call() { printf '{:type %s, :f :%s, :process 0, :key "%s", :value %s}\n' :invoke "$1" "$2" "$3" :ok "$1" "$2" "$4"; }
+{
+  for number in {1..30}; do call append long "\"$number,\"" "\"$number,\""; done
+  call get long nil "\"$(printf '%s,' {1..29})\""
+  call put short '"a"' '"a"'
+  call get short nil '""'
+} >two_keys.edn
+expect_exit 1 faultrig check two_keys.edn --model kv-map --initial '""'
+expect_output 'A stale read: key "short"'
