@@ -225,7 +225,11 @@ bool was_still_draining(const RunRecord& record, std::span<const Operation> oper
   const Duration within =
       record.plan.workload_options.milliseconds("within_ms", {}, {}, std::chrono::hours(24));
   const Time end = operations.back().invoke_time;
-  return end > *record.main_ended + 2 * within &&
+  const auto first = std::ranges::find_if(
+      operations, [&](const Operation& one) { return one.invoke_time > *record.main_ended; });
+  // A single round ends with an empty queue, soon after its last item.
+  constexpr Duration several_rounds = std::chrono::seconds(3);
+  return first != operations.end() && end > first->invoke_time + std::max(within, several_rounds) &&
          std::ranges::any_of(operations, [&](const Operation& one) {
            return one.f == "dequeue" && one.outcome == Outcome::ok && !one.output.is_nil() &&
                   one.invoke_time > end - within / 2;
