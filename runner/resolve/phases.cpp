@@ -254,9 +254,9 @@ void allow_for_background_work(const TargetManifest& manifest, RunPlan& plan) {
   if (!is_application(manifest) && !is_web_service) return;
   // A --settle below its default shortens the wait, and no other does. The final reads of the other
   // workloads wait until nothing has changed for 10 s anyway.
-  constexpr Duration usual_wait = std::chrono::seconds(10), max_wait = std::chrono::minutes(10);
+  constexpr Duration default_wait = std::chrono::seconds(10), max_wait = std::chrono::minutes(10);
   const bool is_shortened = plan.is_given(&RunPlan::settle) && plan.settle < RunPlan().settle;
-  if (is_shortened && !is_queue && plan.settle <= usual_wait) return;
+  if (is_shortened && !is_queue && plan.settle <= default_wait) return;
   const Duration within =
       is_shortened ? plan.settle : std::clamp<Duration>(plan.settle, max_redelivery_time, max_wait);
   options.set("within_ms", within / std::chrono::milliseconds(1));
