@@ -42,6 +42,26 @@ void drop_implied_violation(const RunRecord& record, std::vector<Verdict>& verdi
   });
 }
 
+// Showing that a broken bank's transfers have no order can take minutes, and adds little if its
+// traces or its total have already made the run invalid.
+CheckBudget budget_for_linearizability(const History& history,
+                                       std::span<const std::unique_ptr<Checker>> checkers,
+                                       CheckBudget budget, const RunRecord* record) {
+  constexpr std::uint64_t max_steps_once_invalid = 2'000'000;
+  if (record == nullptr || record->simulation || record->plan.workload != "bank" ||
+      record->plan.expected_checker == "linearizable") {
+    return budget;
+  }
+  const auto finds_wrong_total = [&](const auto& checker) {
+    return checker->name() == "bank" &&
+           guarded_check(*checker, history, budget).validity == Validity::invalid;
+  };
+  if (!record->broken_invariants.empty() || std::ranges::any_of(checkers, finds_wrong_total)) {
+    budget.steps = std::min(budget.steps, max_steps_once_invalid);
+  }
+  return budget;
+}
+
 }  // namespace
 
 Judgement judge(const History& history, std::span<const std::unique_ptr<Checker>> checkers,
@@ -50,7 +70,10 @@ Judgement judge(const History& history, std::span<const std::unique_ptr<Checker>
   ScriptedJudge* const scripted = scripted_judge_of(checkers);
   if (scripted != nullptr && record != nullptr) scripted->learn(*record);
   for (const auto& checker : checkers) {
-    judgement.verdicts.push_back(guarded_check(*checker, history, budget));
+    const CheckBudget own = checker->name() == "linearizable"
+                                ? budget_for_linearizability(history, checkers, budget, record)
+                                : budget;
+    judgement.verdicts.push_back(guarded_check(*checker, history, own));
   }
   if (scripted != nullptr && !scripted->limits().empty()) {
     judgement.verdicts.push_back(judge_limits(scripted->figures(), scripted->limits(), true));
