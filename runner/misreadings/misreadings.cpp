@@ -42,7 +42,7 @@ void doubt_misread_responses(JudgedRun& run, const Transcript& transcript, const
         explain_by_ignored_filter, explain_by_ignored_field, explain_by_batches,
         explain_by_time_window, explain_by_unordered_rows, explain_by_refusals,
         explain_by_error_codes, explain_by_current_state, explain_by_fallback_page,
-        explain_by_missing_owner, explain_by_swapped_accounts}) {
+        explain_by_missing_owner, explain_by_swapped_accounts, explain_by_row_order}) {
     const std::string explanation = explain(invalid);
     if (explanation.empty()) continue;
     return doubt_anomalies(explanation, run.judgement, UnknownCause::undecided);

@@ -79,4 +79,7 @@ std::string explain_by_unordered_rows(const InvalidRun& run);
 std::string explain_by_missing_owner(const InvalidRun& run);
 std::string explain_by_swapped_accounts(const InvalidRun& run);
 
+// row_order.cpp: the rows of a bank were taken for the wrong accounts.
+std::string explain_by_row_order(const InvalidRun& run);
+
 }  // namespace faultrig

@@ -8,5 +8,10 @@ run() {
 run 0 ibans
 run 0 users
 run 1 ibans,loses
+for mode in richest-first branches; do
+  run 2 $mode
+  expect_output 'right balances, but not in the order of their accounts'
+done
+run 1 richest-first,loses
 run 3 no-accounts
 expect_output 'the .transfer. request .* never worked.*status 404'

@@ -64,6 +64,10 @@ def act(method, action, numbers):
         label = "userId" if "users" in modes else label
         accounts = [{"rank": rank, label: form(account), "balance": money}
                     for rank, (account, money) in enumerate(balances.items())]
+        if "richest-first" in modes:
+            accounts = [{"balance": money} for money in sorted(balances.values(), reverse=True)]
+        if "branches" in modes:
+            accounts = [{"branchId": n * 3 % 8, "balance": balances[n]} for n in range(8)]
         if numbers and "no-accounts" in modes:
             return 404, {"error": "no such account"}
         return transfer(*numbers) if numbers else (200, accounts)
