@@ -1,9 +1,9 @@
-// A bank: transfer {from, to, amount}; read -> {account: balance}, of all accounts at once, or a
-// list of the balances of accounts 0, 1, 2 and so on. A transfer that was reported as done is taken
-// as done, whatever the balance: whether accounts may be overdrawn is the bank's own rule.
+// The model of a bank: transfer {from, to, amount}; read -> {account: balance} for all accounts, or
+// a list of the balances of accounts 0, 1, 2 and so on. An acknowledged transfer always applies,
+// whatever the balance, since it is up to the bank whether accounts may be overdrawn.
 //
-// Where the initial balances are not given (nil), the first read in an order tells them: until then
-// a state is what was moved.
+// If the initial balances are not given (nil), the first read in a linearization determines them.
+// Until then, the state holds the net amount transferred to each account.
 #pragma once
 
 #include <map>
@@ -21,29 +21,30 @@ class BankModel : public AccumulatingModel {
   enum class Kind : std::uint8_t { transfer, read, unknown_read };
   struct Command {
     Kind kind;
-    std::uint32_t what;  // a number of transfers_; of a read the state it saw
+    std::uint32_t what;  // transfer: an index into transfers_; read: the state it saw
     friend bool operator==(const Command&, const Command&) = default;
   };
 
-  // nil, or a map of balances (integers) by account.
+  // `initial` is nil, or a map from account to integer balance.
   explicit BankModel(const Value& initial);
   Command compile(const Operation& operation);
   ModelState initial() const { return initial_; }
   std::optional<ModelState> step(ModelState state, const Command& command);
-  // A read may tell the initial balances, and then it changes what is known.
+  // A read that may determine the initial balances changes the state, so it is not pure.
   bool is_pure(const Command& command) const {
     return command.kind == Kind::unknown_read || (command.kind == Kind::read && !starts_unknown_);
   }
   std::string refusal(ModelState state, const Command& command) const;
   std::string describe(ModelState state) const;
-  // One part for each account; none where the initial balances are not given.
+  // Returns one part for each account, or none if the initial balances are not given.
   ObjectParts parts() const;
   void add_accesses(const Command& command, std::vector<PartAccess>& accesses) const;
   std::size_t bytes() const { return bytes_ + transfers_.size() * 80; }
 
  private:
-  // Whether the balances are known (else: what was moved), then those of all accounts by number.
-  // Zeros at the end are left out: a store may or may not list an account with nothing on it.
+  // The first item says whether the balances are known. The rest are the balances, or else the net
+  // transfers, by account number. Trailing zeros are dropped, since a store may omit empty
+  // accounts.
   using State = std::vector<std::int64_t>;
   struct Hash {
     std::size_t operator()(const State& state) const;
@@ -64,7 +65,7 @@ class BankModel : public AccumulatingModel {
   std::vector<const State*> states_;  // keys of numbers_, whose addresses are stable
   std::size_t bytes_ = 0;
   std::vector<Transfer> transfers_;
-  std::map<Transfer, std::uint32_t> known_;  // to their numbers
+  std::map<Transfer, std::uint32_t> known_;  // each transfer's index in transfers_
   ModelState initial_;
   bool starts_unknown_;
 };

@@ -19,14 +19,14 @@ struct ModelDescription {
 
 const std::vector<ModelDescription>& model_catalog();
 
-// Models that have all of these operations, in the order of the catalogue.
+// Returns the names of the models that support all of these operations, in catalog order.
 std::vector<std::string> models_with(const std::set<std::string>& operations);
 
-// Whether the name is that of a file with a model in it: my_model.lua.
+// Returns whether the name refers to a model in a script, such as my_model.lua.
 inline bool is_script_name(std::string_view name) { return has_file_ending(name, ".lua"); }
 
-// The catalogue's spelling of a name (cas_register -> cas-register).
-// Throws std::invalid_argument naming the known ones.
+// Returns the catalog's spelling of a name or alias (cas_register -> cas-register). Throws
+// std::invalid_argument, with a list of the known models, if there is no such model.
 std::string canonical_model_name(std::string_view name);
 
 }  // namespace faultrig

@@ -10,16 +10,15 @@
 
 namespace faultrig {
 
-// What queues and stacks share: values go in, come out once, and an empty one says so. They differ
-// only in which value comes out.
+// The base of queues and stacks, which differ only in which value a removal returns. Each inserted
+// value can be removed once.
 //
-// An output of nil is "was empty". A removal whose outcome is unknown took whatever was its turn,
-// or found nothing, or never happened.
+// An output of nil means that the collection was empty. A removal with an unknown outcome took the
+// next value, found nothing, or never happened.
 //
-// Leaving out all that is about one element keeps a history linearizable: take its linearization
-// and leave the element out; what comes out before or after it, and when it is empty, stays right.
-// (An unknown removal that took the element then never happened.)
-
+// Dropping all operations on one element keeps a history linearizable: without the element, every
+// other result in the linearization, including "empty", is still right. (An unknown removal that
+// took the element then never happened.)
 class CollectionModel : public AccumulatingModel {
  public:
   enum class Kind : std::uint8_t { insert, remove, remove_whatever, saw_empty };
@@ -28,7 +27,7 @@ class CollectionModel : public AccumulatingModel {
     std::uint32_t value;
     friend bool operator==(const Command&, const Command&) = default;
   };
-  // How this collection calls its operations.
+  // The names of the model, its operations and its object.
   struct Words {
     std::string_view model;   // "fifo-queue"
     std::string_view insert;  // "enqueue"
@@ -42,15 +41,15 @@ class CollectionModel : public AccumulatingModel {
   std::optional<std::uint32_t> element(const Command& command) const;
   std::string refusal(ModelState state, const Command& command) const;
   std::string describe(ModelState state) const;
-  // Numbers of the values that a state holds.
+  // Returns the interned numbers of the values in a state.
   const SequenceTable::Sequence& content(ModelState state) const { return states_.content(state); }
   std::size_t bytes() const { return values_.bytes() + states_.bytes(); }
 
  protected:
-  // `initial`: nil for empty, or a list of values, the first in first.
+  // `initial` is nil for an empty collection, or a list of values in order of insertion.
   CollectionModel(Words words, const Value& initial, bool is_sorted);
 
-  SequenceTable states_;  // of numbers of values
+  SequenceTable states_;  // sequences of numbers from values_
 
  private:
   Words words_;
@@ -58,9 +57,7 @@ class CollectionModel : public AccumulatingModel {
   ModelState initial_;
 };
 
-// A queue: what went in first comes out first. enqueue v; dequeue -> v, or nil when it was empty.
-// Implemented in fifo_queue.cpp.
-
+// A FIFO queue: enqueue v; dequeue -> v, or nil if it was empty. Implemented in fifo_queue.cpp.
 class FifoQueueModel : public CollectionModel {
  public:
   explicit FifoQueueModel(const Value& initial)
@@ -70,10 +67,8 @@ class FifoQueueModel : public CollectionModel {
 
 static_assert(Model<FifoQueueModel>);
 
-// A stack: what went in last comes out first. push v; pop -> v, or nil when it was empty. The last
-// value of a state is the top.
+// A stack: push v; pop -> v, or nil if it was empty. The last value of a state is the top.
 // Implemented in stack.cpp.
-
 class StackModel : public CollectionModel {
  public:
   explicit StackModel(const Value& initial)
@@ -83,17 +78,15 @@ class StackModel : public CollectionModel {
 
 static_assert(Model<StackModel>);
 
-// A queue that keeps no order (a bag): enqueue v; dequeue -> any value it holds, or nil when it was
-// empty. A state is the sorted content.
+// A queue without an order (a bag): enqueue v; dequeue -> any value it holds, or nil if it was
+// empty. A state is the sorted content. Implemented in unordered_queue.cpp.
 //
-// A dequeue with unknown outcome takes the first value in that order, which is as good as taking
-// any: all it can be good for is to let somebody find the queue empty, and then everything in it
-// must go. (Take an order in which unknown dequeues took other values, and move each of them to
-// right before the next time that somebody finds the queue empty, or leave it out if nobody does:
-// what it took stays a little longer, which hinders no dequeue of another value; and there all that
-// is left is exactly what they took.)
-// Implemented in unordered_queue.cpp.
-
+// A dequeue with an unknown outcome takes the first value in that order. This is as good as taking
+// any, since its only use is to let a later dequeue find the queue empty, and then every value must
+// go. (Take a linearization in which unknown dequeues took other values. Move each to just before
+// the next dequeue that finds the queue empty, or drop it if there is none. Its value stays longer,
+// which hinders no dequeue of another value, and at that point the queue holds exactly the values
+// that they took.)
 class UnorderedQueueModel : public CollectionModel {
  public:
   explicit UnorderedQueueModel(const Value& initial)

@@ -15,11 +15,11 @@ class CounterModel : public AccumulatingModel {
  public:
   struct Command {
     bool is_read;
-    std::int64_t amount;  // added; of a read what it saw
+    std::int64_t amount;  // the amount added, or the value read
     friend bool operator==(const Command&, const Command&) = default;
   };
 
-  // nil is 0.
+  // An `initial` of nil means 0.
   explicit CounterModel(const Value& initial);
   Command compile(const Operation& operation);
   ModelState initial() const { return initial_; }
@@ -28,7 +28,7 @@ class CounterModel : public AccumulatingModel {
   std::string refusal(ModelState state, const Command& command) const;
   std::string describe(ModelState state) const;
   std::int64_t part_in(ModelState state, std::uint32_t) const { return counts_[state]; }
-  // One part for the sum.
+  // Returns a single part, the sum.
   ObjectParts parts() const;
   void add_accesses(const Command& command, std::vector<PartAccess>& accesses) const;
   std::size_t bytes() const { return counts_.size() * 64; }

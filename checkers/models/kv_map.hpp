@@ -1,6 +1,6 @@
 // A key-value map, checked one key at a time (linearizability is local: Herlihy and Wing 1990,
-// theorem 1): get, put, append (text is joined, a list grows by one), cas ([from, to]), delete;
-// read and write are other words for get and put. An absent key is nil.
+// theorem 1): get, put, append (to a string or a list), cas ([from, to]) and delete. Read and write
+// are aliases of get and put. An absent key is nil.
 #pragma once
 
 #include <optional>
@@ -32,9 +32,9 @@ class KvMapModel {
   bool remembers_only_last_write() const { return !appends_; }
   std::optional<ModelState> observed(const Command& command) const;
   std::optional<ModelState> written(const Command& command) const;
-  // The one state in which a mismatch is impossible.
+  // For a cas that reported a mismatch, returns the one state in which it is impossible.
   std::optional<ModelState> excluded(const Command& command) const;
-  // What is joined to the value, by its number.
+  // For an append, returns the interned number of the suffix.
   std::optional<ModelState> appended(const Command& command) const {
     return command.kind == Kind::append ? std::optional(command.desired) : std::nullopt;
   }

@@ -1,7 +1,7 @@
 // A list that only grows: append v; read -> the whole list.
 //
-// A read shows all that was appended before it, so nothing but reads can be left out of a
-// contradiction.
+// A read shows everything that was appended before it, so only reads can be dropped from a
+// counterexample.
 #pragma once
 
 #include <optional>
@@ -21,7 +21,7 @@ class ListModel : public AccumulatingModel {
     friend bool operator==(const Command&, const Command&) = default;
   };
 
-  // nil for empty, or a list.
+  // `initial` is a list, or nil for an empty one.
   explicit ListModel(const Value& initial);
   Command compile(const Operation& operation);
   ModelState initial() const { return initial_; }
@@ -30,7 +30,7 @@ class ListModel : public AccumulatingModel {
   std::optional<ModelState> observed(const Command& command) const;
   std::string refusal(ModelState state, const Command& command) const;
   std::string describe(ModelState state) const;
-  // Numbers of the values that a state holds.
+  // Returns the interned numbers of the values in a state.
   const SequenceTable::Sequence& content(ModelState state) const { return states_.content(state); }
   std::size_t bytes() const { return values_.bytes() + states_.bytes(); }
 

@@ -1,4 +1,5 @@
-// The models of locks and semaphores.
+// The models of locks and semaphores. Each is implemented in the .cpp file named after it, and the
+// functions that they share are in lock_call.cpp.
 #pragma once
 
 #include <cstdint>
@@ -15,28 +16,22 @@
 
 namespace faultrig {
 
-// What the models of locks and semaphores share: how their operations are called, and calls that
-// may say no.
-//
-// acquire, lock, try_acquire, tryLock ...: an answer of `false` says that the caller did not get
-// it. That claims nothing of the lock, like a failure: who tries may be told no because it is held,
-// or because somebody else tries, or because it took too long.
-// Implemented in lock_call.cpp.
-
+// What an operation on a lock or semaphore did. A call that returned `false` is `refused`. Like a
+// failure, that says nothing about the lock: it may have been held or contended, or the call may
+// have timed out.
 enum class LockCall : std::uint8_t { acquire, release, refused };
 
-// Throws ModelMismatch for what is neither an acquire nor a release.
+// Classifies an operation named acquire, lock, try_acquire, tryLock, release or unlock. Throws
+// ModelMismatch for any other.
 LockCall lock_call_of(const Operation& operation, std::string_view model);
-// The same, but any other operation counts as refused, since it says nothing about the lock.
+// Like `lock_call_of`, but any other operation counts as refused: it says nothing about the lock.
 LockCall lock_call_or_refused(const Operation& operation);
 
-// Whose call it is: the input where there is one, else the process.
+// Returns on whose behalf the call was made: its input, or its process if the input is nil.
 Value lock_owner_of(const Operation& operation);
 
-// A lock that does not care whose it is: acquire needs it free, release needs it held. An acquire
-// with unknown outcome may have taken it; one that was told no did not.
-// Implemented in mutex.cpp.
-
+// A lock without an owner: acquire needs it free, and release needs it held. An acquire with an
+// unknown outcome may have taken it, and a refused one did not.
 class MutexModel : public AccumulatingModel {
  public:
   struct Command {
@@ -44,7 +39,7 @@ class MutexModel : public AccumulatingModel {
     friend bool operator==(const Command&, const Command&) = default;
   };
 
-  // nil or false for free, true for held.
+  // `initial` is nil or false for a free lock, and true for a held one.
   explicit MutexModel(const Value& initial);
   Command compile(const Operation& operation);
   ModelState initial() const { return initial_; }
@@ -60,10 +55,8 @@ class MutexModel : public AccumulatingModel {
 
 static_assert(Model<MutexModel>);
 
-// A lock that its owner may take again, and frees with as many releases: acquire, release. The
-// owner is the input where there is one, else the process. A refused call did nothing.
-// Implemented in reentrant_lock.cpp.
-
+// A lock that its owner (see `lock_owner_of`) may acquire again, and must release as many times. A
+// refused call has no effect.
 class ReentrantLockModel : public AccumulatingModel {
  public:
   struct Command {
@@ -84,20 +77,18 @@ class ReentrantLockModel : public AccumulatingModel {
 
  private:
   ValueTable owners_;
-  SequenceTable states_;  // empty, or the owner and how often
+  SequenceTable states_;  // empty if free, or else the owner and the hold count
   ModelState initial_;
 };
 
 static_assert(Model<ReentrantLockModel>);
 
-// A lock that gives a fence token with each acquire, larger than all before, so that what it guards
-// can refuse a holder that was thought dead: acquire -> token (nil: no claim), release. The owner
-// is the input where there is one, else the process; only the owner can release.
+// A lock that returns a larger fencing token with each acquire, so that the guarded resource can
+// reject a holder that was presumed dead: acquire -> token (nil is not checked); release. Only the
+// owner (see `lock_owner_of`) can release it.
 //
-// An acquire with unknown outcome may have been given a token: at least the next integer, which is
-// what constrains the others least. A refused call did nothing.
-// Implemented in fenced_lock.cpp.
-
+// An acquire with an unknown outcome may have received a token. The model assumes the next integer,
+// which constrains the other operations least. A refused call has no effect.
 class FencedLockModel : public AccumulatingModel {
  public:
   enum class Kind : std::uint8_t {
@@ -130,9 +121,9 @@ class FencedLockModel : public AccumulatingModel {
  private:
   static constexpr std::int64_t nobody = -1;
   struct State {
-    std::int64_t owner;  // a number of owners_, or nobody
+    std::int64_t owner;  // a number from owners_, or `nobody`
     std::int64_t last_token;
-    std::int64_t last_owner = nobody;  // only of a free lock that is idempotent
+    std::int64_t last_owner = nobody;  // set only while an idempotent lock is free
     friend auto operator<=>(const State&, const State&) = default;
   };
   ModelState number_of(const State& state);
@@ -144,9 +135,9 @@ class FencedLockModel : public AccumulatingModel {
 
 static_assert(Model<FencedLockModel>);
 
-// The same, but a release by a client that does not hold the lock succeeds and changes nothing. The
-// holder may acquire it again and keep its token. So may the last holder, since a reentrant lock
-// takes as many releases as acquires.
+// A fenced lock on which a release by a client that does not hold it succeeds and changes nothing.
+// The holder may acquire it again and keep its token. So may the last holder, since a reentrant
+// lock takes as many releases as acquires.
 class IdempotentFencedLockModel : public FencedLockModel {
  public:
   explicit IdempotentFencedLockModel(const Value& initial) : FencedLockModel(initial) {
@@ -156,11 +147,8 @@ class IdempotentFencedLockModel : public FencedLockModel {
 
 static_assert(Model<IdempotentFencedLockModel>);
 
-// A semaphore: acquire n takes n permits, release n gives them back (nil is 1). There are never
-// more free permits than at the start: a release of what nobody holds is refused. A refused call
-// took none.
-// Implemented in semaphore.cpp.
-
+// A semaphore: acquire n takes n permits, and release n returns them (nil means 1). A release that
+// would leave more free permits than at the start is illegal. A refused call has no effect.
 class SemaphoreModel : public AccumulatingModel {
  public:
   struct Command {
@@ -169,7 +157,7 @@ class SemaphoreModel : public AccumulatingModel {
     friend bool operator==(const Command&, const Command&) = default;
   };
 
-  // The number of permits, at most 1,000,000; nil is 1.
+  // `initial` is the number of permits, at most 1,000,000; nil means 1.
   explicit SemaphoreModel(const Value& initial);
   Command compile(const Operation& operation);
   ModelState initial() const { return permits_; }

@@ -31,34 +31,34 @@ template <typename T>
 concept Model = requires(T model, const T& constant, ModelState state,
                          const typename T::Command& command, const Operation& operation) {
   { command == command } -> std::convertible_to<bool>;
-  // Throws ModelMismatch. Only the input counts if the outcome is unknown.
+  // Translates an operation, using only its input if the outcome is unknown. Throws ModelMismatch.
   { model.compile(operation) } -> std::same_as<typename T::Command>;
   { constant.initial() } -> std::same_as<ModelState>;
-  // The state afterwards; nothing when the operation cannot happen in this state.
+  // Returns the next state, or nullopt if the command is illegal in this state.
   { model.step(state, command) } -> std::same_as<std::optional<ModelState>>;
-  // Never changes the state, wherever it is possible.
+  // Returns whether the command never changes the state.
   { constant.is_pure(command) } -> std::same_as<bool>;
-  // Possible in every state, and the state afterwards is the same whatever it was.
+  // Returns whether it is a blind write: legal in every state, and always with the same result.
   { constant.is_blind(command) } -> std::same_as<bool>;
-  // The state is always what the last effective mutation wrote, or the initial one; false where
-  // mutations accumulate.
+  // Returns whether the state is always the last value written, or the initial one. This is false
+  // if mutations accumulate.
   { constant.remembers_only_last_write() } -> std::same_as<bool>;
-  // The one state in which the command is possible; nothing when there are several.
+  // Returns the only state in which the command is legal, or nullopt if there are several.
   { constant.observed(command) } -> std::same_as<std::optional<ModelState>>;
-  // The state a mutation leaves behind, where it is always the same; nothing otherwise.
+  // Returns the state after a mutation if that is always the same, and nullopt otherwise.
   { constant.written(command) } -> std::same_as<std::optional<ModelState>>;
-  // The element of a collection that the command is about: leaving out all that is about one
-  // element (and any command that is pure) never makes a linearizable history unlinearizable.
-  // Nothing where that does not hold, or not for this command. Asked when all commands are
-  // compiled.
+  // Returns the element of a collection that the command concerns. Dropping all commands on one
+  // element, and any pure commands, must keep a linearizable history linearizable. Returns nullopt
+  // if that does not hold for this model or command. Called only after all commands are compiled.
   { constant.element(command) } -> std::same_as<std::optional<std::uint32_t>>;
-  // Why `step` refuses, in words.
+  // Returns a message that explains why `step` rejects the command in this state.
   { constant.refusal(state, command) } -> std::same_as<std::string>;
   { constant.describe(state) } -> std::same_as<std::string>;
   { constant.bytes() } -> std::same_as<std::size_t>;
 };
 
-// What holds of a model whose mutations accumulate, unless it says otherwise.
+// A base class with the defaults for a model whose mutations build on the previous state, such as a
+// counter or a queue.
 struct AccumulatingModel {
   template <typename Command>
   bool is_blind(const Command&) const {
@@ -79,61 +79,62 @@ struct AccumulatingModel {
   }
 };
 
-// Values to dense numbers and back.
+// Interns values: maps them to the numbers 0, 1, 2 ... and back.
 class ValueTable {
  public:
+  // Returns the value's number, and assigns the next one if the value is new.
   ModelState number_of(const Value& value);
   bool holds(const Value& value) const;
   const Value& value_of(ModelState state) const { return values_[state]; }
   std::size_t size() const { return values_.size(); }
-  // Estimate of the memory held.
+  // Returns an estimate of the memory in use.
   std::size_t bytes() const { return bytes_; }
 
  private:
+  // A slot of the hash table.
   struct Place {
     std::uint32_t hash = 0;
-    ModelState number = 0;  // and 1; 0 is free
+    ModelState number = 0;  // the value's number plus 1; 0 marks a free slot
   };
-  // Where the value is, or where it would go.
+  // Returns the slot that holds the value, or the free slot where it belongs.
   std::size_t place_of(const Value& value, std::uint32_t hash) const;
   void grow();
 
-  std::vector<Place> places_;  // a power of two of them, at most two thirds taken
+  std::vector<Place> places_;  // the size is a power of two; at most two thirds are in use
   std::vector<Value> values_;
   std::size_t bytes_ = 0;
 };
 
-// The model has no such operation: names it, the event, and what the model has.
+// Throws ModelMismatch for an unsupported operation. `has` lists the supported ones.
 [[noreturn]] void refuse_operation(const Operation& operation, std::string_view model,
                                    std::string_view has);
-// The operation is known, but not with this argument or result.
+// Throws ModelMismatch for an invalid argument or result. `takes` says what was expected.
 [[noreturn]] void refuse_value(const Operation& operation, std::string_view takes,
                                const Value& value);
 
-// "a set", "an unordered-queue".
+// Prefixes the indefinite article: "a set", "an unordered-queue".
 std::string with_article(std::string_view name);
 
-// `nil`, or JSON text.
+// Formats a value for a message, as JSON or as `nil`.
 std::string words_for(const Value& value);
 
-// What an operation does to one part of its object: an element of a set, an account of a bank, a
-// register of several.
+// What an operation does to one part of its object, such as an element of a set, an account of a
+// bank, or one of several registers.
 //
-// No operation mixes parts: what it finds and leaves in one depends on that one alone. So an order
-// of the whole, with all else left out, is an order of the part, and a part that has none convicts
-// the whole (checkers/linearizability/object_parts.hpp).
-
+// Parts are independent: what an operation reads and writes in one part depends only on that part.
+// So a linearization of the object is also one of each part, and if a part is not linearizable,
+// neither is the object (checkers/linearizability/object_parts.hpp).
 struct PartAccess {
   std::uint32_t part = 0;
-  std::optional<std::int64_t> seen = {};     // what was there before
-  std::optional<std::int64_t> written = {};  // what is there afterwards
-  std::int64_t added = 0;                    // where nothing is written
+  std::optional<std::int64_t> seen = {};     // the value that it read, if any
+  std::optional<std::int64_t> written = {};  // the value that it wrote, if any
+  std::int64_t added = 0;                    // the amount that it added, if `written` is empty
 };
 
-// What the parts of an object hold at first, by number; none where it has no parts.
+// The initial value of each part of an object. It is empty if the object cannot be split.
 struct ObjectParts {
   std::vector<std::int64_t> initial = {};
-  bool are_sums = false;  // added to, never written
+  bool are_sums = false;  // whether the parts are only added to, and never overwritten
 };
 
 }  // namespace faultrig

@@ -3,10 +3,9 @@
 // linearizable here is strictly serializable); a read sees the writes before it in its transaction.
 // Whatever the operation is called, the list makes it a transaction; some tools give no name.
 //
-// An answer that does not fit its request (micro_operation.hpp) is the client's fault, or the
-// system's: the writes that were asked for are taken as done, since they were acknowledged, and
-// what the answer says was read counts for nothing. So it accuses nobody by itself, but complaint()
-// tells of it.
+// A response that does not match its request (micro_operation.hpp) is a bug in the client or in the
+// system. The requested writes count as done, since they were acknowledged, and the reads are
+// ignored. Such a response is not a violation by itself, but `complaint()` reports it.
 #pragma once
 
 #include <cstddef>
@@ -27,7 +26,7 @@ class MultiRegisterModel : public AccumulatingModel {
     friend bool operator==(const Command&, const Command&) = default;
   };
 
-  // nil, or a map of values by key. What is not there is nil.
+  // `initial` is nil, or a map from key to value. Missing keys hold nil.
   explicit MultiRegisterModel(const Value& initial);
   Command compile(const Operation& operation);
   ModelState initial() const { return initial_; }
@@ -35,9 +34,10 @@ class MultiRegisterModel : public AccumulatingModel {
   bool is_pure(const Command& command) const { return !transactions_[command.transaction].writes; }
   std::string refusal(ModelState state, const Command& command) const;
   std::string describe(ModelState state) const;
-  // About answers that fit no request, when all operations are compiled; empty when there is none.
+  // Returns a message about the responses that do not match their requests, or an empty string if
+  // all match. Call it after compiling all operations.
   std::string complaint() const;
-  // One part for each register.
+  // Returns one part for each register.
   ObjectParts parts() const;
   void add_accesses(const Command& command, std::vector<PartAccess>& accesses) const;
   std::int64_t part_in(ModelState state, std::uint32_t part) const {
@@ -60,10 +60,10 @@ class MultiRegisterModel : public AccumulatingModel {
   bool is_answered(const Operation& operation, const Value& request);
   std::uint32_t value_in(const SequenceTable::Sequence& registers, std::uint32_t key) const;
 
-  ValueTable values_;     // of keys and of values; nil is number 0
+  ValueTable values_;     // interns both keys and values; nil is number 0
   SequenceTable states_;  // key, value, key, value ... in order of key, nil left out
   std::vector<Transaction> transactions_;
-  std::map<std::vector<Access>, std::uint32_t> known_;  // to their transaction's number
+  std::map<std::vector<Access>, std::uint32_t> known_;  // indices into transactions_
   std::string first_complaint_;
   std::size_t complaints_ = 0;
   ModelState initial_;

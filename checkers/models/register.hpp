@@ -1,10 +1,9 @@
 // One register: read, write, and for cas-register compare-and-set (input [from, to]).
 //
-// An ok cas found `from` and left `to`; or, when its output is `false`, it looked and found
-// something else (a store that says so makes a statement that can be wrong). A failed operation
-// claims nothing (it is not even checked), so a cas that failed for want of a match and one that
-// was refused look alike. A read of nil reads the initial value: "never written" is how stores say
-// it.
+// An ok cas found `from` and wrote `to`. If its output is `false`, it found another value instead,
+// and that claim is checked too. Failed operations are not checked, so a cas that failed because of
+// a mismatch is treated like one that was rejected. A read of nil counts as a read of the initial
+// value, since that is how stores report a key that was never written.
 #pragma once
 
 #include <optional>
@@ -43,7 +42,7 @@ class CasRegisterModel {
   bool remembers_only_last_write() const { return true; }
   std::optional<ModelState> observed(const Command& command) const;
   std::optional<ModelState> written(const Command& command) const;
-  // The one state in which a mismatch is impossible.
+  // For a cas that reported a mismatch, returns the one state in which it is impossible.
   std::optional<ModelState> excluded(const Command& command) const;
   std::optional<std::uint32_t> element(const Command&) const { return std::nullopt; }
   std::string refusal(ModelState state, const Command& command) const;
@@ -58,7 +57,7 @@ class CasRegisterModel {
   ModelState initial_;
 };
 
-// The same without cas, so that a cas in such a history is noticed.
+// A register with only read and write. A cas in its history causes a ModelMismatch.
 class RegisterModel : public CasRegisterModel {
  public:
   using CasRegisterModel::CasRegisterModel;

@@ -1,7 +1,7 @@
-// States that are sequences of numbers (a queue's content, a sorted set), interned: equal content
-// is an equal number, so that a search recognises where it has been. What follows from a step is
-// remembered, so that a step taken again is a look-up. Cost: the length of the content for a new
-// state, and as much memory.
+// Interns states that are sequences of numbers, such as a queue's content or a sorted set. Equal
+// sequences get the same number, so that a search recognizes states that it has visited.
+// Transitions are cached, so repeating one is a lookup. Cost: a new state takes time and memory
+// linear in its length.
 #pragma once
 
 #include <cstddef>
@@ -21,13 +21,15 @@ class SequenceTable {
   ModelState number_of(Sequence content);
   const Sequence& content(ModelState state) const { return *contents_[state]; }
 
+  // Returns the state with `item` appended.
   ModelState with_back(ModelState state, std::uint32_t item);
-  // Keeps it sorted; a set does not add what it holds.
+  // Returns the state with `item` inserted in sorted order, even if it is already present.
   ModelState with_sorted(ModelState state, std::uint32_t item);
   ModelState without_front(ModelState state);
   ModelState without_back(ModelState state);
-  // Requires that it is sorted and holds the item; takes out one.
+  // Returns the state with one copy of `item` removed. The state must be sorted and contain it.
   ModelState without(ModelState state, std::uint32_t item);
+  // Returns whether the state, which must be sorted, contains `item`.
   bool holds_sorted(ModelState state, std::uint32_t item) const;
 
   std::size_t bytes() const { return bytes_; }

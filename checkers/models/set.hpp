@@ -1,7 +1,7 @@
 // A set: add v; remove v; contains v -> boolean; read -> all that it holds, as a list in any order.
 //
-// Elements do not touch each other, except in a read of everything: where nothing was read whole,
-// all that is about one element can be left out.
+// Elements are independent, except in a read of the whole set. In a history without such reads, all
+// operations on one element can be dropped together.
 #pragma once
 
 #include <optional>
@@ -18,11 +18,11 @@ class SetModel : public AccumulatingModel {
   enum class Kind : std::uint8_t { add, remove, contains, lacks, read };
   struct Command {
     Kind kind;
-    std::uint32_t argument;  // the value; of a read the state it saw
+    std::uint32_t argument;  // the element, or for a read the state it saw
     friend bool operator==(const Command&, const Command&) = default;
   };
 
-  // nil for empty, or a list.
+  // `initial` is a list, or nil for an empty set.
   explicit SetModel(const Value& initial);
   Command compile(const Operation& operation);
   ModelState initial() const { return initial_; }
@@ -34,13 +34,13 @@ class SetModel : public AccumulatingModel {
   std::optional<std::uint32_t> element(const Command& command) const;
   std::string refusal(ModelState state, const Command& command) const;
   std::string describe(ModelState state) const;
-  // One part for each value: whether it is there.
+  // Returns one part for each value, which is 1 while the set contains the value and 0 otherwise.
   ObjectParts parts() const;
   void add_accesses(const Command& command, std::vector<PartAccess>& accesses) const;
   std::int64_t part_in(ModelState state, std::uint32_t part) const {
     return states_.holds_sorted(state, part) ? 1 : 0;
   }
-  // Numbers of the values that a state holds.
+  // Returns the interned numbers of the values in a state.
   const SequenceTable::Sequence& content(ModelState state) const { return states_.content(state); }
   std::size_t bytes() const { return values_.bytes() + states_.bytes(); }
 

@@ -1,4 +1,5 @@
-// Every model has one row here: its type, which checkers are made of, and the words for people.
+// The table of built-in models. A row has the model's type, from which checkers are instantiated,
+// and the names and summary that users see.
 #pragma once
 
 #include <string_view>
@@ -21,8 +22,8 @@ template <typename Model>
 struct ModelRow {
   std::string_view name;
   std::string_view summary;
-  std::string_view operations;        // with blanks between them
-  std::string_view other_names = {};  // what others call it; the same
+  std::string_view operations;        // separated by spaces
+  std::string_view other_names = {};  // aliases, separated by spaces
 };
 
 inline constexpr std::tuple model_rows{

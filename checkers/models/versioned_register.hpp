@@ -24,9 +24,9 @@ class VersionedRegisterModel : public AccumulatingModel {
  public:
   // What an operation requires of the state, and what it writes.
   struct Access {
-    std::optional<std::int64_t> version;      // before it
+    std::optional<std::int64_t> version;      // the version that it must find, if any
     std::optional<std::int64_t> not_version;  // the one version at which it cannot happen
-    std::optional<ModelState> value;          // before it
+    std::optional<ModelState> value;          // the value that it must find, if any
     std::optional<ModelState> written;
     friend auto operator<=>(const Access&, const Access&) = default;
   };
@@ -45,6 +45,7 @@ class VersionedRegisterModel : public AccumulatingModel {
   std::size_t bytes() const { return values_.bytes() + (states_.size() + accesses_.size()) * 128; }
 
   const Access& access_of(const Command& command) const { return accesses_[command.access]; }
+  // Returns the value behind an interned number in an Access.
   const Value& value_named(ModelState value) const { return values_.value_of(value); }
 
  private:
@@ -63,7 +64,7 @@ class VersionedRegisterModel : public AccumulatingModel {
 
 static_assert(Model<VersionedRegisterModel>);
 
-// Whether the history has the shape of Jepsen's etcd test: each invocation is [nil, value].
+// Returns whether the history looks like Jepsen's etcd test: each invocation is [nil, value].
 bool has_version_pairs(const History& history);
 
 }  // namespace faultrig

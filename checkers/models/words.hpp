@@ -1,11 +1,11 @@
-// Which model a history is about, by the words and values of its operations; and those words as the
-// model has them.
+// Infers a history's model from the names and values of its operations, and translates those names
+// into the model's own.
 //
 //   SET and GET                       put and get of a kv-map
 //   offer and poll                    enqueue and dequeue
 //   writes of 1 and 2, reads of [1 2] rows: a set to which each write adds
 //
-// A word that the model has stays as it is. Cost: linear.
+// A name that the model already supports is kept. Cost: linear.
 #pragma once
 
 #include <string>
@@ -16,26 +16,27 @@
 
 namespace faultrig {
 
-// The models that have all operations of the history and can read their values. Registers go before
-// maps of them, and words of a model before those that may also mean it. One: it is surely meant.
+// Returns the models that support all of the history's operations and values. It prefers a register
+// to a map, and exact operation names to synonyms. A single result is unambiguous.
 std::vector<std::string> models_for(const History& history);
 
-// Whether reads return lists of what single writes wrote.
+// Returns whether reads return lists of values that were written one by one, like rows of a table.
 bool has_rows(const History& history);
 
-// The history in the words of the model; as it is where the model has no words for all of them.
+// Renames the operations to the model's names. Changes nothing if any of them has no equivalent.
 History in_words_of(std::string_view model, History history);
 
-// The same for a checker of single properties (checkers/invariants/catalog.hpp), word by word. What
-// may change the object in a word that the checker does not know leaves every verdict open.
+// Renames each operation that has an equivalent in an invariant checker
+// (checkers/invariants/catalog.hpp). If an unsupported operation may have changed the object, marks
+// the history so that any verdict becomes unknown.
 History in_words_of_checker(std::string_view checker, History history);
 
-// Whether the operation returned something about the object that this checker does not look at.
-// Requires the checker's words.
+// Returns whether the operation returned something about the object that this checker ignores. The
+// history must have passed through `in_words_of_checker`.
 bool is_ignored_by_checker(std::string_view checker, const Operation& operation);
 
-// Where nobody chose `model`, and it does not have the operations of the history: which flag would
-// judge them. Empty where it has them, or no other has.
+// Returns a hint about which flag to use when the default `model` does not support the history's
+// operations. It is empty if the model supports them, or if no other model does.
 std::string advice_on_model(const History& history, std::string_view model);
 
 }  // namespace faultrig
