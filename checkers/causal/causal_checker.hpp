@@ -1,11 +1,12 @@
-// Checks a history of reads and writes of keys against the promises about causality, each decided
-// by itself, with the operations that break it (see causal_level.hpp for the promises).
+// Checks a history of reads and writes against the causal consistency models of causal_level.hpp.
+// Each model is decided separately, and a violation comes with the operations that prove it.
 //
-// Written values must be distinct per key; a history with a value written twice is unknown, with
-// the two writes named. Words: read (get) and write (put). See causal_history.hpp for what unknown
-// and failed operations count for. Cost: O(n) for the session guarantees and read atomicity as a
-// rule, O(k * n) for k sessions otherwise. The steps of the budget are counted a sixteenth each,
-// since a step here is one comparison.
+// The operations are read (or get) and write (or put). Written values must be distinct for each
+// key; otherwise the verdict is unknown and names the two writes. See causal_history.hpp for how
+// unknown and failed operations are treated.
+//
+// Cost: usually O(n) for the session guarantees and read atomicity, and O(k * n) for k sessions
+// otherwise. A step here is one comparison, so sixteen of them count as one step of the budget.
 #pragma once
 
 #include <memory>
@@ -17,23 +18,24 @@
 
 namespace faultrig {
 
-// Valid means that the promise holds. The statistics tell of the promises it contains and of the
-// session guarantees, one line each; the reasons name those it contains that are broken too, the
-// weakest first, and the evidence is the shortest among them.
+// Returns a checker for the level `promise`. Its statistics have a line for each implied level and
+// each session guarantee. Its reasons also name the implied levels that are violated, the weakest
+// first, and its evidence is the shortest among those violations.
 std::unique_ptr<Checker> make_causal_checker(CausalLevel promise = CausalLevel::causal,
                                              Value initial = {});
 
-// The same about this level alone: not a word about others.
+// Returns a checker that checks and reports only this level, not the levels that it implies.
 std::unique_ptr<Checker> make_single_level_checker(CausalLevel level, Value initial = {});
 
+// The verdict for one causal level.
 struct CausalRung {
   CausalLevel level;
   Verdict verdict;
 };
-// Every level, each with evidence of its own, the strongest first; what they share is done once.
+// Checks every level, the strongest first. Each gets its own evidence; shared work is done once.
 std::vector<CausalRung> climb_causal_ladder(const History& history, const Value& initial,
                                             const CheckBudget& budget);
-// The same for these levels only, in their order.
+// Checks only the given levels, and returns their verdicts in the same order.
 std::vector<CausalRung> judge_causal_levels(const History& history, const Value& initial,
                                             const CheckBudget& budget,
                                             std::span<const CausalLevel> levels);

@@ -1,15 +1,15 @@
-// A history of reads and writes as integer arrays: sessions, who read from whom, and which session
-// wrote which key. Everything that checks causality works on these and on nothing else.
+// A history of reads and writes as integer arrays: the sessions, the reads-from relation, and which
+// session wrote which key. The causal checks work only on these arrays.
 //
-// Operations get numbers session by session, so a session is a range of numbers and the past of an
-// operation is one bound a session. A process is a session. What is left out: failed operations,
-// unknown reads, and unknown writes that nobody read (they need not have happened). An unknown
-// write that somebody read happened, and it is the last of its session.
+// Each process is a session. Operations are numbered session by session, so a session is a range of
+// numbers, and the past of an operation is one bound for each session. Failed operations, unknown
+// reads, and unknown writes that were never read (they need not have happened) are left out. An
+// unknown write that was read did happen, and is the last operation of its session.
 //
-// Written values must be distinct per key ("differentiated" in Bouajjani, Enea, Guerraoui, Hamza,
-// POPL 2017), or nobody could tell which write a read returned; otherwise the history is refused.
-// Nothing but the arrays knows that an operation is a single read or write: transactions would be
-// numbers with several keys and sources each. Cost: O(n) hashing.
+// Written values must be distinct for each key ("differentiated" in Bouajjani, Enea, Guerraoui,
+// Hamza, POPL 2017), so that each read identifies its write. Other histories are rejected. Only the
+// arrays assume that an operation is a single read or write: a transaction would be a number with
+// several keys and sources. Cost: O(n) hashing.
 #pragma once
 
 #include <algorithm>
@@ -27,30 +27,30 @@
 
 namespace faultrig {
 
-// A read of a value that no write left there.
+// A read of a value that was never written (a thin-air read), or only by a failed write.
 struct BaselessRead {
-  std::uint32_t read;                            // its number
-  std::optional<std::size_t> failed_write = {};  // who tried to write it: index in the history
+  std::uint32_t read;                            // the read's operation number
+  std::optional<std::size_t> failed_write = {};  // the failed write's index in the history, if any
 };
 
 struct CausalHistory {
   static constexpr std::uint32_t none = std::numeric_limits<std::uint32_t>::max();
-  static constexpr std::uint32_t initial = none - 1;  // read from before the first write
+  static constexpr std::uint32_t initial = none - 1;  // the source of a read of the initial value
 
-  std::span<const Operation> operations;     // of the history; not owned
-  std::vector<std::uint32_t> position;       // of an operation in `operations`
-  std::vector<std::uint32_t> session_begin;  // one more than there are sessions
-  std::vector<std::uint32_t> session_of;     // of an operation
-  std::vector<std::uint32_t> key_of;         // of an operation
+  std::span<const Operation> operations;     // the original history; not owned
+  std::vector<std::uint32_t> position;       // each operation's index in `operations`
+  std::vector<std::uint32_t> session_begin;  // each session's first operation, then size()
+  std::vector<std::uint32_t> session_of;     // by operation number
+  std::vector<std::uint32_t> key_of;         // by operation number
   // The source of each read: the write it returned, `initial`, or none for a baseless read. A write
   // is its own source.
   std::vector<std::uint32_t> source_of;
-  // A slot is a pair of key and session that wrote it; the slots of a key are neighbours, in order
-  // of session.
-  std::vector<std::uint32_t> slot_of;      // of a write; none of a read
-  std::vector<std::uint32_t> slots_begin;  // of a key; one more than there are keys
+  // A slot is a pair of a key and a session that wrote it. The slots of one key are adjacent, in
+  // order of session.
+  std::vector<std::uint32_t> slot_of;      // each write's slot; `none` for a read
+  std::vector<std::uint32_t> slots_begin;  // each key's first slot, then slots()
   std::vector<std::uint32_t> session_of_slot;
-  std::vector<std::uint32_t> writes_begin;  // of a slot, in `writes`; one more than slots
+  std::vector<std::uint32_t> writes_begin;  // each slot's start in `writes`, then the end
   std::vector<std::uint32_t> writes;        // ascending within a slot
   std::vector<BaselessRead> baseless;       // in order of invocation
   std::string refusal;                      // why it cannot be checked; empty when it can
@@ -59,7 +59,7 @@ struct CausalHistory {
   std::uint32_t sessions() const { return static_cast<std::uint32_t>(session_begin.size()) - 1; }
   std::uint32_t slots() const { return static_cast<std::uint32_t>(session_of_slot.size()); }
   bool is_write(std::uint32_t number) const { return source_of[number] == number; }
-  // Whether it is a read of the initial value or of a write.
+  // Returns whether this is a read with a known source: a write or the initial value.
   bool is_judged_read(std::uint32_t number) const {
     return source_of[number] != number && source_of[number] != none;
   }
@@ -71,17 +71,13 @@ namespace causal_numbers {
 inline constexpr std::uint32_t none = CausalHistory::none;
 }
 
-// The history must outlive the result. `initial` and nil both stand for "nothing was written yet".
+// Converts a history, which must outlive the result. Reads of `initial` and of nil both mean that
+// nothing was written yet.
 CausalHistory causal_history(const History& history, const Value& initial);
 
-// Small numbers for keys and processes, and who wrote which value of a key. Tables that are only
-// looked up, never walked through, so that no verdict depends on the order of a hash.
-//
-// Most keys, processes and values are small integers, for which this costs a table or a probe; all
-// others are numbered first.
-// Implemented in written_values.cpp.
-
-// Numbers things in order of appearance.
+// Numbers keys or processes 0, 1, 2 ... in order of first appearance. Most are small integers,
+// which cost one array lookup. The hash table for the others is never iterated, so no verdict
+// depends on its order.
 template <typename Thing>
 class SmallNumbers {
  public:
@@ -118,6 +114,8 @@ class SmallNumbers {
   std::uint32_t count_ = 0;
 };
 
+// A hash table from a key and a value to the operation that wrote it. It is never iterated. Integer
+// values cost one probe, and others are interned first. Implemented in written_values.cpp.
 class WrittenValues {
  public:
   static constexpr std::uint32_t none = std::numeric_limits<std::uint32_t>::max();
@@ -125,12 +123,14 @@ class WrittenValues {
   void reserve(std::size_t writes) {
     if (writes * 2 > entries_.size()) rehash(writes * 2);
   }
-  // Returns who wrote the value of this key before (and keeps that one), none for nobody.
+  // Records the writer and returns `none`. If this value was already written to this key, keeps the
+  // earlier writer and returns it.
   std::uint32_t add(std::uint32_t key, const Value& value, std::uint32_t writer);
+  // Returns the operation that wrote this value to this key, or `none`.
   std::uint32_t find(std::uint32_t key, const Value& value) const;
 
  private:
-  // An integer is its own code. Other values have a number as code, and another mark.
+  // An integer is its own `code`. Any other value has its number from `others_`.
   struct Entry {
     std::int64_t code = 0;
     std::uint32_t key = 0;

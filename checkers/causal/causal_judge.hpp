@@ -1,4 +1,5 @@
-// Decides each level when asked, and keeps what levels share: the causal order, the conflict order.
+// Decides the causal levels of one history, and turns the proof of a violation into evidence and
+// text (the latter in causal_evidence.cpp).
 #pragma once
 
 #include <array>
@@ -18,31 +19,34 @@
 
 namespace faultrig {
 
+// Checks each level on demand, and caches what the levels share: the causal and conflict orders.
 class CausalJudge {
  public:
   struct Answer {
-    const CausalProof* proof = nullptr;  // that the level is broken
-    bool is_complete = true;             // false: nothing was found before the budget ended
-    bool lacks_memory = false;
-    std::uint64_t breaches = 0;  // reads that break a session guarantee
-    std::string_view procedure;
+    const CausalProof* proof = nullptr;  // the violation; null if none was found
+    bool is_complete = true;             // false if the budget ran out before a decision
+    bool lacks_memory = false;           // whether the vector clocks exceeded the memory limit
+    std::uint64_t breaches = 0;          // the number of reads that violate a session guarantee
+    std::string_view procedure;          // a description of the algorithm
   };
 
   // The history must outlive the checker.
   CausalJudge(const CausalHistory& history, const CausalLimits& limits);
 
-  // Each level once costs something, again nothing. A refused history has the empty answer.
+  // Checks one level and caches the result. If the history has a `refusal`, the answer is
+  // incomplete and has no proof.
   Answer judge(CausalLevel level);
   std::uint64_t steps() const { return steps_; }
 
  private:
-  // What was found of one level.
+  // The cached result for one level.
   struct Result {
     CausalProof proof;
     bool is_complete = true;
     bool lacks_memory = false;
     std::uint64_t breaches = 0;
   };
+  // Returns the remaining budget.
   CausalLimits left() const {
     return {limits_.steps - std::min(limits_.steps, steps_), limits_.bytes};
   }
@@ -66,16 +70,14 @@ class CausalJudge {
   std::optional<ConflictOrder> conflicts_;
 };
 
-// From numbers to operations: the typed evidence of a proof, and its one sentence.
-// Implemented in causal_evidence.cpp.
-
+// Converts a proof, which refers to operations by number, into evidence that contains them.
 NotCausal evidence_of(const CausalHistory& history, const CausalProof& proof, CausalLevel promise,
                       const Value& initial);
 
-// "causal consistency is broken (WriteCORead)".
+// Returns the opening of a reason, which names the violated level and the pattern (WriteCORead).
 std::string broken_words(CausalLevel promise, std::string_view pattern);
 
-// "causal consistency is broken (WriteCORead): `read -> 1` of process 3 (event 17) ...".
+// Returns the verdict's reason: `broken_words`, followed by the operations that show the violation.
 std::string sentence_of(const NotCausal& evidence, CausalLevel promise);
 
 }  // namespace faultrig

@@ -1,15 +1,15 @@
-// The promises about causality, weaker ones first, and which of them contains which.
+// The causal consistency models and session guarantees, and the implications among them.
 //
 //   causal memory       => causal, PRAM          causal => read your writes, monotonic writes,
 //   causal convergence  => causal, read atomic,            writes follow reads
 //                          monotonic reads       read atomic => read your writes
 //   PRAM                => read your writes, monotonic reads, monotonic writes
 //
-// Nothing else holds among them, in this reading of the words. Causal means every read can be
-// explained by its causal past (CC of Bouajjani, Enea, Guerraoui, Hamza, POPL 2017): a session may
-// change its mind about the order of concurrent writes, as causal memory (CM) and PRAM forbid for
-// one session and causal convergence (CCv) for all together. Whatever is sequentially consistent,
-// and so whatever is linearizable, keeps them all.
+// With these definitions there are no other implications. Causal means that every read can be
+// explained by its causal past (CC of Bouajjani, Enea, Guerraoui, Hamza, POPL 2017), so a session
+// may change its mind about the order of concurrent writes. Causal memory (CM) and PRAM require one
+// order for each session, and causal convergence (CCv) one order for all sessions. A sequentially
+// consistent history, and so a linearizable one, satisfies every level.
 #pragma once
 
 #include <optional>
@@ -30,12 +30,12 @@ enum class CausalLevel {
   causal_memory,
 };
 
-// Weaker ones first: whatever a level implies stands before it.
+// Returns all levels, each after the weaker ones that it implies.
 std::span<const CausalLevel> causal_levels();
-// "read-your-writes", "pram", "causal", "causal-convergence" ...
+// Returns the level's identifier: "read-your-writes", "pram", "causal", "causal-convergence" ...
 std::string_view to_string(CausalLevel level);
 std::optional<CausalLevel> causal_level_from(std::string_view word);
-// In words: "read your writes", "PRAM", "causal consistency" ...
+// Returns the level's name for use in prose: "read your writes", "PRAM", "causal consistency" ...
 std::string_view words_for(CausalLevel level);
 bool implies(CausalLevel stronger, CausalLevel weaker);
 

@@ -1,10 +1,10 @@
-// The causal order CO of a history: session order and reads-from, transitively closed, as one
-// vector clock an operation (Fidge 1988, Mattern 1989).
+// The causal order CO of a history: the transitive closure of session order and reads-from, stored
+// as a vector clock for each operation (Fidge 1988, Mattern 1989).
 //
-// A clock holds a bound a session: every operation of that session below the bound is in the past.
-// It changes only where a read learns something new, so operations share clocks and only those
-// reads cost memory. Cost: O(n + k * learning reads) time and memory for k sessions, much less
-// where sessions come and go.
+// A clock holds a bound for each session, and every operation of that session below the bound is in
+// the past. It changes only when a read learns something new, so operations share clocks and only
+// those reads cost memory. Cost: O(n + k * such reads) time and memory for k sessions, and much
+// less if sessions are short-lived.
 #pragma once
 
 #include <cstddef>
@@ -16,23 +16,19 @@
 
 namespace faultrig {
 
-// Vector clocks for many sessions: persistent, so that clocks which know the same of most sessions
-// share that part.
+// Persistent vector clocks for many sessions, which share the parts on which they agree.
 //
-// Every process that ends in an unknown outcome leaves a session behind, and soon everybody knows
-// all that can be known of it. A clock is a tree of fan-out 32 whose leaves hold a bound a session;
-// a join goes down only where two trees differ, and takes over the node of one side where that side
-// knows all that the other does. With up to 32 sessions a clock is one flat row. (Persistent trees:
-// Driscoll, Sarnak, Sleator, Tarjan 1989.)
+// Every process that ends with an unknown outcome leaves a finished session behind, on which all
+// clocks soon agree. A clock is a tree of fan-out 32 whose leaves hold a bound for each session. A
+// join descends only where two trees differ, and reuses a node that dominates the other. With up to
+// 32 sessions, a clock is one flat row. (Persistent trees: Driscoll, Sarnak, Sleator, Tarjan 1989.)
 //
-// A bound is one past the last operation known of a session; 0 where none is. Cost: O(32 * nodes
-// that differ) a join, O(log k) a look.
-// Implemented in clock_tree.cpp.
-
+// A bound is one past the last known operation of a session, or 0 if none is known. Cost: O(32 *
+// nodes that differ) for a join, and O(log k) for a lookup.
 class ClockTree {
  public:
-  using Clock = std::uint32_t;         // a node
-  static constexpr Clock nothing = 0;  // of this height and of every other
+  using Clock = std::uint32_t;         // the index of the clock's root node
+  static constexpr Clock nothing = 0;  // the all-zero clock, and an all-zero subtree of any height
 
   explicit ClockTree(std::uint32_t sessions);
 
@@ -42,25 +38,26 @@ class ClockTree {
     }
     return cell(clock, session & (width - 1));
   }
-  // All that either knows.
+  // Returns the pointwise maximum of two clocks.
   Clock join(Clock a, Clock b) { return join(a, b, top_); }
-  // The same clock with at least this bound of a session.
+  // Returns `clock` with the session's bound raised to at least `bound`.
   Clock with(Clock clock, std::uint32_t session, std::uint32_t bound);
 
-  // Calls f(session, bound in newer, bound in older) where the former is higher; by session.
+  // Calls f(session, bound in newer, bound in older) for each session whose bound is higher in
+  // `newer`, in order of session.
   template <typename F>
   void visit_newer(Clock newer, Clock older, F f) const {
     visit_newer(newer, older, top_, 0, f);
   }
-  // Calls f(index) for those of the ascending sessions [begin, end) of which `newer` may know more
-  // than `older`: all of which it does, and few others.
+  // Calls f(i) for each i in [begin, end) for which the bound of sessions[i] is higher in `newer`
+  // than in `older`. `sessions` must be ascending.
   template <typename F>
   void visit_newer_among(Clock newer, Clock older, const std::uint32_t* sessions,
                          std::uint32_t begin, std::uint32_t end, F f) const {
     visit_newer_among(newer, older, top_, sessions, begin, end, f);
   }
 
-  // Drops the clocks made since there were so many nodes.
+  // Drops the clocks that were created since `nodes()` returned this count.
   void forget_since(std::uint64_t nodes) { cells_.resize(nodes * width); }
   std::size_t bytes() const { return cells_.size() * sizeof(std::uint32_t); }
   std::uint64_t nodes() const { return cells_.size() / width; }
@@ -121,14 +118,15 @@ void ClockTree::visit_newer_among(Clock newer, Clock older, unsigned shift,
 
 class CausalOrder {
  public:
-  // About `bytes` are used for clocks; is_complete tells whether that was enough.
+  // Computes the order, using at most about `bytes` for clocks.
   CausalOrder(const CausalHistory& history, std::size_t bytes);
 
+  // Returns false if the clocks did not fit in the memory limit.
   bool is_complete() const { return is_complete_; }
-  // False when there is a cycle (CyclicCO). Then no clock counts.
+  // Returns false if the order has a cycle (CyclicCO). The clocks are then meaningless.
   bool is_acyclic() const { return is_acyclic_; }
 
-  // One past the last operation of `session` that precedes `operation`; 0 when none does.
+  // Returns one past the last operation of `session` that precedes `operation`, or 0 if none does.
   std::uint32_t bound(std::uint32_t operation, std::uint32_t session) const {
     if (history_.session_of[operation] == session) return operation;
     return clocks_.bound(clock_of_[operation], session);
@@ -136,34 +134,35 @@ class CausalOrder {
   bool precedes(std::uint32_t a, std::uint32_t b) const {
     return a < bound(b, history_.session_of[a]);
   }
-  // In `clocks`; of the operation's own session it does not count. Equal clocks, equal pasts.
+  // Returns the operation's clock in `clocks()`. Its bound for the operation's own session is not
+  // meaningful. Operations with equal clocks have the same past in the other sessions.
   ClockTree::Clock clock_of(std::uint32_t operation) const { return clock_of_[operation]; }
   const ClockTree& clocks() const { return clocks_; }
-  // For who makes clocks of its own out of these, and drops them again.
+  // Lets a caller derive temporary clocks from these.
   ClockTree& clocks() { return clocks_; }
   std::uint64_t steps() const { return steps_; }
 
  private:
+  // Returns the clock `known`, extended by the write that `read` returned and that write's past.
   ClockTree::Clock learn(std::uint32_t read, ClockTree::Clock known);
 
   const CausalHistory& history_;
   ClockTree clocks_;
   std::size_t most_bytes_;
-  std::vector<ClockTree::Clock> clock_of_;  // of an operation
+  std::vector<ClockTree::Clock> clock_of_;  // by operation number
   bool is_acyclic_ = true;
   bool is_complete_ = true;
   std::uint64_t steps_ = 0;
 };
 
-// Runs every session forward at its own pace, each operation only after those it must follow, and
-// so finds out whether an order of sessions and other edges is free of cycles (Kahn's algorithm
-// with a session as one queue: no counters, no adjacency lists, memory read in order).
+// A topological sort of session order plus other edges, which finds out whether they form a cycle.
+// Each session advances until it reaches an operation with an unvisited predecessor. This is Kahn's
+// algorithm with a queue for each session: it needs no counters or adjacency lists, and reads
+// memory sequentially.
 //
-// When nothing can move any more, every session that has not ended waits for an operation of
-// another one that waits as well: the cycle. Cost: O(operations + edges), plus O(waiters) whenever
-// a session passes an operation that others wait for.
-// Implemented in session_run.cpp.
-
+// If no session can advance, each unfinished one waits for another unfinished one, which gives the
+// cycle. Cost: O(operations + edges), plus O(waiters) whenever a session passes an operation that
+// others wait for.
 class SessionRun {
  public:
   static constexpr std::uint32_t none = CausalHistory::none;
@@ -182,7 +181,8 @@ class SessionRun {
     }
   }
 
-  // Only these operations of a session take part; whatever is before them is done. For all.
+  // Resets a session and limits it to the operations [begin, end). Earlier ones count as done. Call
+  // it for every session of the next run.
   void restrict(std::uint32_t session, std::uint32_t begin, std::uint32_t end) {
     at_[session] = begin;
     end_[session] = end;
@@ -192,15 +192,15 @@ class SessionRun {
     return operation < at_[history_.session_of[operation]];
   }
 
-  // `blocker(operation)` names an operation that must come first and is not done, or none;
-  // `visit(operation)` is called in an order that keeps all edges. True when all sessions ended.
+  // Calls `visit(operation)` in topological order, and returns false if a cycle stops it.
+  // `blocker(operation)` must return a predecessor that is not done yet, or `none`.
   template <typename Blocker, typename Visit>
   bool run(std::span<const std::uint32_t> sessions, Blocker blocker, Visit visit);
 
-  // After a run that returned false: operations on a cycle, each of which waits for the next one or
-  // for something that follows the next one in its session. The last waits for the first.
+  // Returns operations on a cycle, after `run` has returned false. Each waits for the next one, or
+  // for a later operation of the next one's session. The last waits for the first.
   std::vector<std::uint32_t> stuck_cycle(std::span<const std::uint32_t> sessions) const;
-  // Where a session has come to.
+  // Returns the session's first unvisited operation.
   std::uint32_t at(std::uint32_t session) const { return at_[session]; }
 
  private:
@@ -211,14 +211,14 @@ class SessionRun {
     first_waiter_[other] = session;
     if (wake_at_[other] == none || operation < wake_at_[other]) wake_at_[other] = operation;
   }
-  // Moves to `ready_` who waits for what `session` has passed.
+  // Moves to `ready_` the sessions that wait for an operation that `session` has passed.
   void wake(std::uint32_t session);
 
   const CausalHistory& history_;
   std::vector<std::uint32_t> at_;  // the next operation of a session
   std::vector<std::uint32_t> end_;
-  std::vector<std::uint32_t> wants_;         // of a session that waits
-  std::vector<std::uint32_t> wake_at_;       // the first operation of a session that others want
+  std::vector<std::uint32_t> wants_;         // the operation that a session waits for, or `none`
+  std::vector<std::uint32_t> wake_at_;       // a session's first operation that others wait for
   std::vector<std::uint32_t> first_waiter_;  // lists of sessions, by the session waited for
   std::vector<std::uint32_t> next_waiter_;
   std::vector<std::uint32_t> ready_;
@@ -236,8 +236,7 @@ bool SessionRun::run(std::span<const std::uint32_t> sessions, Blocker blocker, V
     std::uint32_t want = none;
     while (at < end && (want = blocker(at)) == none) {
       visit(at);
-      // A session that waits for this goes on after this session, so that memory is read in long
-      // runs.
+      // Woken sessions continue only after this one stops, so that memory is read in long runs.
       if (at++ == wake_at_[session]) wake(session);
     }
     if (at == end) {

@@ -1,6 +1,6 @@
 // The four session guarantees of Terry et al. ("Session guarantees for weakly consistent replicated
-// data", PDIS 1994), each told apart by what a client can see. A client sees no replica, so each
-// guarantee is checked as far as the others make it visible:
+// data", PDIS 1994). Clients cannot inspect replicas, so each guarantee is checked through the
+// violations that they can observe:
 //
 // read your writes     a read returns something that the process itself had overwritten (it had
 //                      seen the value, then wrote another), or the initial value after its write
@@ -12,12 +12,13 @@
 // writes follow reads  the process had seen a write of another one, then misses what that one had
 //                      read before writing, or returns it after what was seen had overwritten it
 //
-// One step of each kind, no chains: those are causal consistency. Every breach of read your writes,
-// monotonic writes and writes follow reads breaks causal consistency; every breach of the first
-// three breaks PRAM. (A process that reads 1, then 2, then 1 breaks monotonic reads; causal
-// consistency as Bouajjani et al. define it, where a session may change its mind about concurrent
-// writes, allows that; causal convergence and causal memory do not.)
-// Cost: O(n), plus for each pair of sessions as much as the one has seen of the other.
+// Each pattern takes one step of each kind; longer chains belong to causal consistency. A violation
+// of read your writes, monotonic writes or writes follow reads also violates causal consistency,
+// and a violation of the first three in the table also violates PRAM. (Reading 1, then 2, then 1
+// violates monotonic reads, causal convergence and causal memory. Causal consistency as Bouajjani
+// et al. define it allows that, since a session may change its mind about concurrent writes.)
+//
+// Cost: O(n), plus, for each pair of sessions, the operations of one that the other has seen.
 #pragma once
 
 #include <array>
@@ -34,38 +35,39 @@ enum class SessionGuarantee {
   writes_follow_reads,
 };
 
+// The result of checking all four guarantees.
 struct SessionGuarantees {
   struct Breach {
-    CausalProof proof;        // of the first breach, in order of invocation; not found: none
-    std::uint64_t reads = 0;  // that break it
+    CausalProof proof;        // the first violation in order of invocation, if `found()`
+    std::uint64_t reads = 0;  // the number of reads that violate the guarantee
   };
   std::array<Breach, 4> breaches;
   std::uint64_t steps = 0;
-  bool is_complete = true;  // false when the budget ended before
+  bool is_complete = true;  // false if the budget ran out
 
   const Breach& of(SessionGuarantee guarantee) const {
     return breaches[static_cast<std::size_t>(guarantee)];
   }
 };
 
+// Checks all four guarantees, and gives up after `most_steps` steps.
 SessionGuarantees judge_session_guarantees(const CausalHistory& history, std::uint64_t most_steps);
 
-// The story of one breach of a session guarantee: from the read that is wrong, and the few
-// operations that session_guarantees noted, to all the links that prove it.
-// Implemented in breach_proof.cpp.
-
+// One violation of a session guarantee: the wrong read, and the few operations from which
+// `prove_breach` can rebuild the proof.
 struct GuaranteeBreach {
   static constexpr std::uint32_t none = CausalHistory::none;
 
-  std::uint32_t read = none;           // returned something old, or the initial value
-  std::uint32_t newer = none;          // the write it should have shown, or something after it
+  std::uint32_t read = none;           // it returned a stale or the initial value
+  std::uint32_t newer = none;          // the write that `read` missed
   std::uint32_t seen_by = none;        // monotonic reads: an earlier read that returned `newer`
-  std::uint32_t older_seen_by = none;  // where the process had seen what `read` returned before
+  std::uint32_t older_seen_by = none;  // where the process saw the stale value earlier
   // Writes follow reads: a read by another process, of `newer`; or, without `newer`, of something
   // that this process then overwrote.
   std::uint32_t other_read = none;
 };
 
+// Returns all the links that prove the violation. Implemented in breach_proof.cpp.
 CausalProof prove_breach(const CausalHistory& history, SessionGuarantee guarantee,
                          const GuaranteeBreach& breach);
 

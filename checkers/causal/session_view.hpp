@@ -1,21 +1,24 @@
-// Whether each session, by itself, can put all writes and its own reads in an order in which every
-// read returns the last write of its key: PRAM (Lipton and Sandberg 1988) where the order must keep
-// session order, causal memory (Ahamad et al. 1995) where it must keep the causal order.
+// Checks whether each session, by itself, can order all writes and its own reads so that every read
+// returns the last write of its key. For PRAM (Lipton and Sandberg 1988) the order must respect
+// session order, and for causal memory (Ahamad et al. 1995) the causal order.
 //
-// The happened-before HB of a session (Bouajjani, Enea, Guerraoui, Hamza, POPL 2017; for its last
-// operation, which includes that of all before) is what must hold in every such order: for each of
-// its reads r of t, all writes of the key before r are before t. There is an order exactly when HB
-// is acyclic (CyclicHB) and has no write of the key before a read of the initial value
-// (WriteHBInitRead): place what is before the first read, then that read, then what is before the
-// second, and so on.
+// The happened-before relation HB of a session is what must hold in every such order: if its read r
+// returned t, then all other writes of the key that precede r also precede t. (See Bouajjani, Enea,
+// Guerraoui, Hamza, POPL 2017. We use the HB of the session's last operation, which includes the
+// others.) An order exists exactly if HB is acyclic (CyclicHB) and has no write of the key before a
+// read of the initial value (WriteHBInitRead): place what precedes the first read, then that read,
+// then what precedes the second, and so on.
 //
-// Idea: the paper computes HB as a fixpoint; we need none. Let D(r) be all that is before read r,
-// one bound a session. An edge that read r adds, s -> t, has both ends in D(r), so it changes D of
-// earlier reads only, those that have t and not s. Hence, from the last read to the first, every
-// D(r) is final when we come to it. A cycle lies within D(r) minus D(the read before), its layer;
-// only layers with edges inside to two writes or more need a look. Cost: O(k) a read, as long as
-// few edges change any D (a read that went on returning t after s, written at the same time, had
-// become known), and O(n) a session at worst for the layers: O(k * n) for k sessions.
+// The paper computes HB as a fixpoint, but one pass is enough. Let D(r) be everything that precedes
+// read r, as a bound for each session. An edge s -> t that r adds has both ends in D(r), so it
+// changes D only for earlier reads, those that have t and not s. So if we go from the last read to
+// the first, each D(r) is final when we reach it (BeforeReads). A cycle lies within one layer,
+// which is D(r) minus D(the previous read), and only layers with inner edges to at least two writes
+// need checking (ReadLayers).
+//
+// Cost: O(k) for each read, as long as few edges change any D (which takes a read that still
+// returns t after a concurrent write s became known), and at worst O(n) for each session's layers.
+// That is O(k * n) for k sessions.
 #pragma once
 
 #include <algorithm>
@@ -30,30 +33,27 @@
 
 namespace faultrig {
 
+// The result of checking PRAM or causal memory.
 struct SessionViews {
-  CausalProof proof;  // that some session has no such order; of the first session that has none
-  bool is_complete = true;
+  CausalProof proof;        // the violation in the first session that has one, if `found()`
+  bool is_complete = true;  // false if the budget ran out
   std::uint64_t steps = 0;
 };
 
-// PRAM: `order` is nullptr. Causal memory: the causal order, which must be complete and acyclic,
-// and free of WriteCORead.
+// Checks PRAM if `order` is null, and causal memory otherwise. The causal order must be complete,
+// acyclic and free of WriteCORead.
 SessionViews judge_session_views(const CausalHistory& history, CausalOrder* order,
                                  const CausalLimits& limits);
 
-// For one session: what must be before each of its reads in every order that explains them, and
-// the edges between writes that this adds (see session_view.hpp for the idea and why one pass from
-// the last read to the first is enough).
-//
-// What is before a read is a clock (causal_order.hpp), so a read costs what it learnt, not what it
-// knows.
-// Implemented in before_reads.cpp.
-
+// Computes, for one session, the operations that must precede each of its reads, and the edges
+// between writes that follow. An `index` counts the session's reads. The predecessors are stored as
+// persistent clocks, so a read costs only as much as it newly learns. Implemented in
+// before_reads.cpp.
 class BeforeReads {
  public:
-  // What shows at once that there is no order. Without a write: the read itself, or something that
-  // follows it in its session, is before the read. With one: the write is before the read, and the
-  // read returned the initial value, or an older write of the same session.
+  // A contradiction that needs no search for cycles. If `write` is `none`, the read is preceded by
+  // itself or by a later operation of its session. Otherwise `write` precedes the read, which
+  // returned the initial value or an older write of the same session as `write`.
   struct Refutation {
     std::uint32_t read;
     std::uint32_t write = CausalHistory::none;
@@ -64,28 +64,29 @@ class BeforeReads {
     std::uint32_t index;
   };
 
-  // Without `order` only the session order and the session's own reads-from count. Clocks are added
-  // to those of the order, and dropped again.
+  // If `order` is null, only session order and the session's own reads-from edges count. Otherwise
+  // this adds temporary clocks to those of `order`.
   BeforeReads(const CausalHistory& history, CausalOrder* order);
-  // False when the limits do not allow it; then nothing counts.
+  // Computes the results for a session. Returns false, and leaves them invalid, if it exceeds the
+  // limits.
   bool compute(std::uint32_t session, const CausalLimits& limits);
 
   std::uint32_t session() const { return session_; }
-  // Those not implied by the order they start from, and not repeated.
+  // Returns the added edges, without repetitions and without those that the base order implies.
   std::span<const Edge> edges() const { return edges_; }
   const std::optional<Refutation>& refutation() const { return refutation_; }
   std::uint64_t steps() const { return steps_; }
 
-  // Whether the operation is before the read of this index (the read included).
+  // Returns whether the operation is the read at `index` or precedes it.
   bool is_before(std::uint32_t operation, std::uint32_t index) const {
     return is_below(before_, operation, index);
   }
-  // The first read that the operation is before; it is before the one of this index.
+  // Returns the index of the first read that the operation precedes. It must precede read `index`.
   std::uint32_t first_after(std::uint32_t operation, std::uint32_t index) const {
     return first_in(before_, operation, index);
   }
-  // Calls f(session, begin, end) for what is before the read of this index and before none of the
-  // earlier ones.
+  // Calls f(session, begin, end) for each range of operations that precede the read at `index` but
+  // no earlier read.
   template <typename F>
   void visit_layer(std::uint32_t index, F f) const;
 
@@ -105,7 +106,9 @@ class BeforeReads {
   }
   ClockTree::Clock include(ClockTree::Clock clock, std::uint32_t operation);
   bool is_implied(std::uint32_t from, std::uint32_t to) const;
+  // Extends the read's predecessors until they are closed under the edges of later reads.
   void close(std::uint32_t index);
+  // Adds the edges that the read implies, or sets the refutation.
   void look(std::uint32_t index);
   void look_at(std::uint32_t index, std::uint32_t slot, std::uint32_t bound);
   void compare(std::uint32_t index, std::uint32_t slot, std::uint32_t write);
@@ -121,12 +124,13 @@ class BeforeReads {
 
   const CausalHistory& history_;
   CausalOrder* order_;
-  ClockTree own_tree_;  // without an order
+  ClockTree own_tree_;  // used if `order_` is null
   ClockTree* tree_;
-  std::uint64_t tree_nodes_;  // that are not ours
+  std::uint64_t tree_nodes_;  // the size of the tree before this class added clocks
   std::uint32_t session_ = 0;
   std::vector<std::uint32_t> reads_;
-  // By index of the read; of the session itself a clock knows only what follows the read.
+  // The predecessors of each read. For the read's own session, a clock matters only if it reaches
+  // beyond the read.
   Clocks base_;    // without any edge
   Clocks before_;  // with the edges of all later reads
   // With few sessions a table is faster than a search. It gives each operation the index of the
@@ -136,7 +140,7 @@ class BeforeReads {
   std::vector<SlotState> slot_state_;
   std::vector<Edge> edges_;
   // An edge begins to matter at the read before the first one that its source is surely before.
-  std::vector<std::uint32_t> starts_at_;  // of a read index: list of edges, through next_start_
+  std::vector<std::uint32_t> starts_at_;  // for each read, a list of edges linked by next_start_
   std::vector<std::uint32_t> next_start_;
   std::vector<std::uint32_t> active_;
   std::optional<Refutation> refutation_;
@@ -155,23 +159,20 @@ void BeforeReads::visit_layer(std::uint32_t index, F f) const {
     reads_[index] + 1);
 }
 
-// The second half of session_view: cycles among what one read adds to what was before the read
-// before it, its layer.
-//
-// A few edges are compared with each other through the order; for more, the sessions run over the
-// layer (causal_order.hpp). Cost: O(e^3) for e edges, at most 12, or O(layer + edges).
-// Implemented in read_layers.cpp.
-
+// Searches the layers of a session for cycles. A read's layer consists of the operations that
+// precede it but not the previous read. Up to 12 edges are compared pairwise, in O(e^3). With more,
+// SessionRun sorts the layer, in O(layer + edges). Implemented in read_layers.cpp.
 class ReadLayers {
  public:
   ReadLayers(const CausalHistory& history, const CausalOrder* order);
 
-  // Whether all layers of the session are free of cycles.
+  // Returns whether all layers of the session are free of cycles. Adds its work to `steps`.
   bool are_acyclic(const BeforeReads& before, std::uint64_t& steps);
-  // After a cycle was found: edges that may be on it, in the order of `before`.
+  // Returns the edges that may be on the cycle that was found, as indices into `before.edges()`.
   const std::vector<std::uint32_t>& suspects() const { return suspects_; }
 
  private:
+  // An edge with both ends in one layer.
   struct Inner {
     std::uint32_t layer;
     std::uint32_t to;
@@ -195,9 +196,9 @@ class ReadLayers {
   const CausalOrder* order_;
   SessionRun run_;
   std::uint64_t runs_ = 0;
-  std::vector<std::uint64_t> run_of_;      // of a session: the last run it took part in
-  std::vector<std::uint32_t> sessions_;    // that take part in the run at hand
-  std::vector<std::uint32_t> first_edge_;  // into an operation; lists through next_edge_
+  std::vector<std::uint64_t> run_of_;      // the last run that each session took part in
+  std::vector<std::uint32_t> sessions_;    // the sessions of the current run
+  std::vector<std::uint32_t> first_edge_;  // lists of incoming edges, linked by next_edge_
   std::vector<std::uint32_t> next_edge_;
   std::vector<Inner> inner_;
   std::vector<std::uint32_t> suspects_;
