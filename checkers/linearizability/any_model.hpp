@@ -1,8 +1,8 @@
 // A model that is chosen at run time; checkers/models/model.hpp says what each function means.
 //
-// All that checks objects is written for this one type, so it is compiled once and not for each
-// model. A command travels as plain words, which only its model can read (model_behind.hpp).
-// Cost: a virtual call a step, some nanoseconds.
+// All linearizability algorithms use this type, so they are compiled once and not for each model. A
+// command is packed into machine words that only its model can interpret (model_behind.hpp). Cost:
+// one virtual call for each step, a few nanoseconds.
 #pragma once
 
 #include <array>
@@ -26,7 +26,6 @@ class AnyModel {
  public:
   struct Command {
     std::array<std::uint64_t, 2> words;
-    // Whether two commands of one model are the same.
     friend bool operator==(const Command&, const Command&) = default;
   };
 
@@ -34,11 +33,11 @@ class AnyModel {
   virtual Command compile(const Operation& operation) = 0;
   virtual ModelState initial() const = 0;
   virtual std::optional<ModelState> step(ModelState state, const Command& command) = 0;
-  // A step of an object that knows of time. The operation began at `invoked_at`, and some unplaced
-  // operation ends at `deadline`. Others just take the step.
+  // Like `step`, for a model whose transitions depend on real time. The operation began at
+  // `invoked_at`, and some unplaced operation ends at `deadline`. Other models ignore both.
   virtual std::optional<ModelState> step_within(ModelState state, const Command& command,
                                                 std::int64_t invoked_at, std::int64_t deadline) = 0;
-  // Whether such an object tells equal operations apart by when they began.
+  // Returns whether `step_within` treats equal commands differently depending on `invoked_at`.
   virtual bool cares_when() const = 0;
   virtual bool is_pure(const Command& command) const = 0;
   virtual bool is_blind(const Command& command) const = 0;
@@ -50,40 +49,43 @@ class AnyModel {
   virtual std::string describe(ModelState state) const = 0;
   virtual std::size_t bytes() const = 0;
 
-  // The state in which a look that saw "anything but" is impossible; nothing for all others.
+  // For a cas that reported a mismatch, returns the one state in which it is impossible.
   virtual std::optional<ModelState> excluded(const Command& command) const = 0;
-  // For a register that is appended to: the number of what a command appends, and the value that
-  // such a number or a state stands for.
+  // For an append to a register, returns the interned number of the suffix.
   virtual std::optional<ModelState> appended(const Command& command) const = 0;
+  // Returns the value behind such a number or behind a state; nil if the model has no appends.
   virtual const Value& value_of(ModelState state) const = 0;
-  // What is wrong with answers that could be read only in part; asked when all are compiled.
+  // Returns a message about responses that could be checked only in part, or an empty string. Call
+  // it after compiling all commands.
   virtual std::string complaint() const = 0;
 
-  // Asked when all commands are compiled.
+  // Returns the object's independent parts (see PartAccess). Call it after compiling all commands.
   virtual ObjectParts parts() const = 0;
-  // For those objects: appends what a command does to each part.
+  // Appends to `accesses` what the command does to each part.
   virtual void add_accesses(const Command& command, std::vector<PartAccess>& accesses) const = 0;
-  // What a part that is written holds.
+  // Returns the value of one part in a state, or 0 if the model does not provide it.
   virtual std::int64_t part_in(ModelState state, std::uint32_t part) const = 0;
 
   virtual CollectionKind collection() const = 0;
-  // For collections: whether it starts empty, and a command without its interval.
+  // Returns whether a collection is initially empty.
   virtual bool starts_empty() const = 0;
-  // For collections: the numbers of the values that a state holds. Valid until the model is asked
-  // to step or compile.
+  // Returns the interned numbers of the values that a collection holds in this state. The span is
+  // valid until the next call of `step` or `compile`.
   virtual std::span<const std::uint32_t> contents(ModelState state) const = 0;
+  // Converts a command on a collection. The caller must fill in the times.
   virtual CollectionOperation as_collection(const Command& command) const = 0;
 };
 
-// Throws ModelMismatch for an initial value that the model cannot have.
+// Creates a model. Throws ModelMismatch for an initial value that the model cannot have.
 using ModelMaker = std::unique_ptr<AnyModel> (*)(const std::string& name, const Value& initial);
 
 // Makes models of one kind.
 struct ModelFactory {
-  std::string name;  // of a script: its file
+  std::string name;  // the model's name, or the file of a scripted model
   Value initial;
   ModelMaker make;
 
+  // Returns a new instance of the model.
   std::unique_ptr<AnyModel> fresh() const { return make(name, initial); }
 };
 

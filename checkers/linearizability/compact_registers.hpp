@@ -15,10 +15,12 @@
 
 namespace faultrig {
 
-// Whether all operations read, write or compare and set a scalar other than "", with scalar keys.
+// Returns whether every operation is a read, write or cas of a scalar other than "", and every key
+// is a scalar.
 bool has_only_plain_registers(const CompactHistory& history);
 
-// Returns a valid verdict, or nothing. Requires plain registers.
+// Returns a valid verdict, or nullopt if the full checker has to decide. Requires
+// `has_only_plain_registers`.
 std::optional<Verdict> prove_compact_registers(const CompactHistory& history,
                                                std::string_view model, const Value& initial,
                                                const CheckBudget& budget,

@@ -12,21 +12,22 @@
 
 namespace faultrig {
 
-// The configurations that a search has met, each with a number by which it is found again: the
-// memoisation of Lowe 2017 ("Testing for linearizability", section 4) for a search that leaves
-// configurations and comes back to them. Exact: whole configurations are compared, not hashes.
+// The configurations that a search has visited, numbered so that it can return to them. This is the
+// memoization of Lowe 2017 ("Testing for linearizability", section 4) for a best-first search. It
+// is exact, since it compares whole configurations and not only hashes.
 //
-// They lie one after the other in the order they came, and a table of their numbers finds them.
-// Cost: words * 8 bytes a configuration, and 12 to 24 for the table.
-
+// Configurations are stored back to back in order of insertion, and indexed by a hash table. Cost:
+// words * 8 bytes for each configuration, plus 12 to 24 for the table.
 class ConfigurationStore {
  public:
   static constexpr std::uint32_t known = std::numeric_limits<std::uint32_t>::max();
 
+  // `words` is the length of every configuration, in 64-bit words.
   explicit ConfigurationStore(std::size_t words);
-  // The number of a new configuration, counted from 0, or `known`. Requires size() < known.
+  // Adds a configuration and returns its number, counted from 0. Returns `known` if it was already
+  // present. Requires size() < known.
   std::uint32_t insert(const std::uint64_t* words);
-  // That of one that was inserted.
+  // Returns the number of a configuration, which must have been inserted.
   std::uint32_t number_of(const std::uint64_t* words) const {
     return table_[place_of(words, hash_of(words))].number - 1;
   }
@@ -39,7 +40,7 @@ class ConfigurationStore {
  private:
   struct Entry {
     std::uint32_t hash = 0;
-    std::uint32_t number = 0;  // and 1; 0 is free
+    std::uint32_t number = 0;  // the configuration's number plus 1; 0 marks a free slot
   };
   std::size_t place_of(const std::uint64_t* words, std::uint32_t hash) const;
   std::uint32_t hash_of(const std::uint64_t* words) const;
@@ -48,39 +49,38 @@ class ConfigurationStore {
   std::size_t width_;
   std::size_t size_ = 0;
   std::vector<std::uint64_t> words_;
-  std::vector<Entry> table_;  // a power of two of them
+  std::vector<Entry> table_;  // the size is a power of two
 };
 
-// How promising a configuration of a search is, so that the search can go where an order is likely.
+// The heuristic that scores a search's configurations, so that it tries the promising ones first.
 //
-// Configurations of different length are compared as a sequential decoder compares paths (Fano
-// 1963, "A heuristic discussion of probabilistic decoding"; Jelinek 1969, "Fast sequential decoding
-// algorithm using a stack"). An answer that fits speaks for what came before, by as many bits as
-// it is rare that such an answer fits. What is placed before it is due was chosen among several,
-// and speaks against it by that many bits. So the way to the answers that are due, with few
-// operations in between, comes first, and whoever fits nothing for long is left.
+// Prefixes of different lengths are compared as a sequential decoder compares paths (Fano 1963, "A
+// heuristic discussion of probabilistic decoding"; Jelinek 1969, "Fast sequential decoding
+// algorithm using a stack"). A response that the model accepts is evidence for the prefix, worth
+// -log2 of the rate at which such responses are accepted. Placing an operation before it is due
+// costs log2 of the number of choices. So the search prefers short paths to the responses that are
+// due, and leaves a prefix that has explained nothing for a long time.
 //
-// How often an answer fits is counted during the search, for each operation's name. It only decides
-// what is tried first. Cost: none to speak of.
-
+// The rates are counted during the search, by operation name. They affect only the order in which
+// configurations are tried. Cost: negligible.
 class Surprise {
  public:
-  static constexpr std::int32_t bit = 16;  // scores count in sixteenths
+  static constexpr std::int32_t bit = 16;  // scores are in sixteenths of a bit
 
   Surprise(const AnyModel& model, std::span<const Interval> intervals);
 
-  // An operation was tried in some state.
+  // Records that an operation was tried in some state, and whether the model accepted it.
   void note(std::uint32_t interval, bool fits) {
     Sort& sort = sorts_[of_[interval]];
     ++sort.tried;
     sort.fitted += fits ? 1 : 0;
   }
-  // What it says that this operation fits.
+  // Returns the score for placing this operation: the more rarely its kind fits, the higher.
   std::int32_t of(std::uint32_t interval) const {
     const Sort& sort = sorts_[of_[interval]];
     return logarithm(sort.tried) - logarithm(sort.fitted);
   }
-  // To base 2, in sixteenths; linear between powers. Requires a positive number.
+  // Returns log2 of a positive number in sixteenths, interpolated linearly between powers of two.
   static std::int32_t logarithm(std::uint64_t number) {
     const auto power = static_cast<std::int32_t>(std::bit_width(number)) - 1;
     const std::uint64_t rest = number - (std::uint64_t{1} << power);
@@ -88,12 +88,12 @@ class Surprise {
   }
 
  private:
-  // Operations of one name that are pure, or are not, and answered something, or nothing.
+  // The counts for operations that agree in their name, in being pure, and in returning nil.
   struct Sort {
     std::uint64_t tried = 4;
     std::uint64_t fitted = 2;
   };
-  std::vector<std::uint8_t> of_;
+  std::vector<std::uint8_t> of_;  // each interval's index in `sorts_`
   std::vector<Sort> sorts_;
 };
 

@@ -1,7 +1,7 @@
-// Linearizability, which composes and which people mean by "consistent", and the weaker promises
-// that the same models can be checked against (checkers/promises.hpp has them all).
+// Linearizability and the weaker consistency models that use the same data models.
+// checkers/promises.hpp lists these together with the causal ones.
 //
-// linearizable implies sequential, and for registers regular, which implies safe; sequential and
+// Linearizable implies sequential and, for registers, regular, which implies safe. Sequential and
 // regular do not imply each other.
 #pragma once
 
@@ -18,8 +18,8 @@ enum class Consistency { linearizable, sequential, regular, safe };
 std::string_view to_string(Consistency consistency);
 std::optional<Consistency> consistency_from(std::string_view word);
 
-// `regular` and `safe` are about registers: for another model their verdict is unknown and says so.
-// Throws std::invalid_argument for an unknown model.
+// Returns a checker for this consistency model. `regular` and `safe` apply only to registers;
+// otherwise their verdict is unknown. Throws std::invalid_argument for an unknown model.
 std::unique_ptr<Checker> make_consistency_checker(Consistency consistency, std::string_view model,
                                                   Value initial = {});
 

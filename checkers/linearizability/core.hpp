@@ -1,11 +1,10 @@
-// The smallest part of a failing history that still fails: delta debugging (Zeller and Hildebrandt
-// 2002, "Simplifying and isolating failure-inducing input", ddmin by complements) where every
-// candidate is closed under observation and checked again by the search, so that
-// a core is always a contradiction of the whole history.
+// Shrinks a non-linearizable history to a minimal counterexample, its core. This is delta debugging
+// (Zeller and Hildebrandt 2002, "Simplifying and isolating failure-inducing input", ddmin by
+// complements). Every candidate is closed under observation (observation.hpp) and checked again, so
+// a core always proves that the whole history is invalid.
 //
-// Where mutations accumulate, whole elements of a collection are left out, and else only operations
-// that change nothing.
-// Cost: O(n log n) searches of shrinking histories when few operations matter, O(n^2) at worst.
+// If mutations accumulate, it drops only pure operations and whole elements of a collection. Cost:
+// O(n log n) searches of shrinking histories if few operations matter, O(n^2) at worst.
 #pragma once
 
 #include <algorithm>
@@ -22,43 +21,43 @@
 
 namespace faultrig {
 
-// The possible writers of what somebody saw: what a part of a history must keep so that a
-// contradiction in the part is one in the whole.
+// Which writes each read may have observed. A subset of a history must keep those writes, or a
+// violation in the subset would say nothing about the whole.
 //
-// Leaving out a write makes every read of its value look like a value from nowhere. So a part must
-// be closed: with each operation that saw value v it keeps every mutation that may be the one it
-// saw, that is, wrote v, was invoked before the observer completed, and was not surely overwritten
-// before the observer began. Then, if the whole has a linearization, its restriction to the part is
-// one of the part (the last mutation before an observer is kept, and none slips in between).
-// Where surely nobody is left to have written v, the last who did is kept all the same (it is the
-// start of the story of a stale read), or else the first who did so too late.
-// An operation that saw "anything but" a value may have seen any mutation that was not surely
-// overwritten, so it keeps them all.
-// Cost: O(n log n) where most of what is seen was written shortly before; dropping needs the pairs
-// of observer and possible writer.
-// Implemented in observation.cpp.
-
-// One interval, reduced to what it saw and left behind.
+// Dropping a write makes every read of its value look like a value from nowhere. So a subset must
+// be closed: along with an operation that saw v, it keeps every mutation that wrote v, was invoked
+// before the observer completed, and was not certainly overwritten before the observer began. A
+// linearization of the whole history, restricted to the subset, is then a linearization of the
+// subset: the last mutation before each observer is kept, and none comes in between.
+//
+// If v has no such writer, the last earlier one is kept anyway, to explain the stale read, or else
+// the first one that came too late. A cas mismatch may have seen any mutation that was not
+// certainly overwritten, so it keeps them all.
+//
+// Cost: O(n log n) if most observed values were written shortly before. Dropping operations needs
+// all pairs of an observer and a possible writer.
+// An operation, reduced to its interval and the states that it read and wrote.
 struct Sighting {
   std::int64_t invoked_at;
   std::int64_t completed_at;           // Operation::never when unknown
   std::optional<ModelState> observed;  // the one state in which it is possible
-  bool saw_anything_but = false;       // one state; `observed` is nothing then
-  std::optional<ModelState> written;   // nothing for what never changes the state
+  bool saw_anything_but = false;       // true for a cas mismatch; `observed` is then empty
+  std::optional<ModelState> written;   // empty if it never changes the state
 };
 
 class ObservationGraph {
  public:
-  // Sightings in order of invocation; they must outlive the graph.
+  // `sightings` must be in order of invocation, and must outlive the graph.
   ObservationGraph(std::span<const Sighting> sightings, ModelState initial);
 
-  // Clears `kept` of `dropped` and of everything that saw what they wrote, to the last.
+  // Clears the flags in `kept` for the operations in `dropped` and, transitively, for every
+  // operation that may have observed them.
   void drop(std::span<const std::uint32_t> dropped, std::vector<bool>& kept);
 
-  // Few operations that may contradict each other by themselves: an observer whose value was
-  // surely overwritten (or never written), the last writer of the value, who overwrote it, and
-  // whatever those must keep. The smallest of the first few such, then the earliest; empty when
-  // there is none. Ascending.
+  // Returns the indices of a few operations that probably contradict each other, in ascending
+  // order: an observer whose value was certainly overwritten or never written, the value's last
+  // writer, the overwriter, and their closure. Among the first few such sets it picks the smallest,
+  // then the earliest. The result is empty if there is none.
   std::vector<std::uint32_t> obvious_contradiction() const;
 
  private:
@@ -77,12 +76,12 @@ class ObservationGraph {
   std::vector<Latest> latest_of(std::vector<std::uint32_t> mutations) const;
   std::optional<Overwriter> overwriter_of(std::uint32_t observer,
                                           const std::vector<Latest>& latest) const;
-  // The possible writers of what the observer saw, at most `limit` of them: certain ones first,
-  // then unknown ones, each the latest invoked first.
+  // Returns at most `limit` possible writers of what the observer saw: the certain ones and then
+  // the unknown ones, each with the latest invocation first.
   std::vector<std::uint32_t> possible_authors(std::uint32_t observer, std::size_t limit) const;
-  // Where there is no possible one: who wrote it too early or too late, or nobody.
+  // For an observer without a possible writer, returns one that was too early or too late, if any.
   std::uint32_t surely_not_author(std::uint32_t observer) const;
-  // Every mutation that may be the last before the observer.
+  // Returns every mutation that may be the last before the observer.
   std::vector<std::uint32_t> possible_predecessors(std::uint32_t observer) const;
   std::vector<std::uint32_t> needed_by(std::uint32_t observer) const;
   std::vector<std::uint32_t> contradiction_of(std::uint32_t observer) const;
@@ -90,11 +89,11 @@ class ObservationGraph {
 
   std::span<const Sighting> sightings_;
   ModelState initial_;
-  // The writers of one state, in order of invocation. Unknown writers apart: nothing surely
-  // overwrites them.
+  // The writers of one state, in order of invocation. Unknown writers are kept apart, since they
+  // are never certainly overwritten.
   struct Writers {
     std::vector<std::uint32_t> certain;
-    std::vector<std::int64_t> latest_completion;  // of the certain ones up to this
+    std::vector<std::int64_t> latest_completion;  // the running maximum over `certain`
     std::vector<std::uint32_t> unknown;
   };
   std::vector<std::uint32_t> all_writers_of(ModelState state) const;
@@ -103,12 +102,13 @@ class ObservationGraph {
   // The operations that need each writer kept. It can be large, so it is made on first use.
   std::vector<std::vector<std::uint32_t>> dependents_;
   std::vector<Latest> latest_;
-  std::vector<Latest> latest_blind_;  // the same of mutations that saw nothing: a shorter story
+  std::vector<Latest> latest_blind_;  // the same for blind writes, which are easier to explain
 };
 
+// A shrunken counterexample.
 struct Core {
-  std::vector<std::uint32_t> intervals;  // numbers, ascending
-  // False if the budget ended first, or if some of them are of a kind that is never left out.
+  std::vector<std::uint32_t> intervals;  // indices, ascending
+  // False if the budget ran out, or if the core has operations of a kind that cannot be dropped.
   bool is_minimal = true;
   std::uint64_t steps = 0;
 };
@@ -123,8 +123,8 @@ class CoreShrinker {
         sightings_(sightings_of(model, intervals)),
         graph_(sightings_, model.initial()) {}
 
-  // Completion of the last operation of a contradiction that shows without a search of everything;
-  // nothing when there is none, or none can be proved within the limits.
+  // Looks for a violation that needs no full search, such as a stale read, and returns when its
+  // last operation completed. Returns nullopt if it cannot prove one within the limits.
   std::optional<std::int64_t> obviously_stuck_at() {
     if (!model_.remembers_only_last_write()) return std::nullopt;
     obvious_ = graph_.obvious_contradiction();
@@ -141,10 +141,10 @@ class CoreShrinker {
 
   std::uint64_t steps() const { return steps_; }
 
-  // `stuck_at` is what the search of all intervals found: everything invoked later is no part of
-  // the contradiction, and neither is what only saw a later write. `known`, when not empty, are
-  // intervals that the procedure holds to be a contradiction. Should a part turn out not to
-  // contradict itself, a larger one is where shrinking begins, in the end the whole history.
+  // Returns the core. `stuck_at` comes from the search of the whole history: operations invoked
+  // later, and those that observed them, are not part of the violation. `known`, if not empty, is a
+  // counterexample that the deciding algorithm proposed. If these hints turn out not to fail,
+  // shrinking starts from a larger set, and at worst from the whole history.
   Core shrink(std::int64_t stuck_at, std::span<const std::uint32_t> known) {
     std::vector<std::uint32_t> numbers, later;
     for (std::uint32_t i = 0; i < intervals_.size(); ++i) {
@@ -180,7 +180,8 @@ class CoreShrinker {
     return sightings;
   }
 
-  // One pass of ddmin from coarse to single operations; true when it left out anything.
+  // Runs one pass of ddmin, from large chunks to single operations. Returns whether another pass is
+  // worthwhile.
   bool shrink_once(std::vector<std::uint32_t>& numbers) {
     const std::size_t before = numbers.size();
     for (std::size_t chunk = (numbers.size() + 1) / 2; chunk > 0; chunk /= 2) {
@@ -224,7 +225,7 @@ class CoreShrinker {
     return rest;
   }
 
-  // Where mutations accumulate: what changes nothing, and elements with all that is about them.
+  // Drops pure operations singly, and a mutation together with all operations on its element.
   void drop_elements(std::span<const std::uint32_t> dropped, std::vector<bool>& kept) {
     std::vector<std::uint32_t> elements;
     for (std::uint32_t number : dropped) {
@@ -245,7 +246,8 @@ class CoreShrinker {
     }
   }
 
-  // The caller asks only when it has more to try, so the core is then not known to be minimal.
+  // Returns whether the budget is spent. Callers still have candidates to try, so the core is then
+  // marked as not minimal.
   bool is_over() {
     const bool is_over = steps_ >= limits_.steps || limits_.stop.stop_requested();
     is_minimal_ = is_minimal_ && !is_over;
@@ -290,7 +292,7 @@ class CoreShrinker {
     steps_ += decision.cost();
     if (!is_decision(result.end)) is_minimal_ = false;
     if (result.end != SearchEnd::impossible) return false;
-    // A part that takes far longer than what it is a part of will hardly show the same.
+    // A subset that takes far longer to decide than this one is unlikely to show the violation.
     most_ = std::max(min_steps, 8 * result.steps);
     return true;
   }
@@ -298,15 +300,15 @@ class CoreShrinker {
   AnyModel& model_;
   std::span<const Interval> intervals_;
   SearchLimits limits_;
-  std::optional<std::vector<RegisterOperation>>
-      register_;  // the intervals, if they are a register's
+  // The intervals as register operations, if the model is a register.
+  std::optional<std::vector<RegisterOperation>> register_;
   std::vector<Sighting> sightings_;
   ObservationGraph graph_;
   static constexpr std::uint64_t min_steps = 20'000;
 
   std::vector<std::uint32_t> obvious_;
   std::set<std::vector<std::uint32_t>> passed_;  // parts in which no contradiction was found
-  std::uint64_t most_ = ~std::uint64_t{0};       // steps for one try
+  std::uint64_t most_ = ~std::uint64_t{0};       // the step limit for one candidate
   std::uint64_t steps_ = 0;
   bool is_minimal_ = true;
 };

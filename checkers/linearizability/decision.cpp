@@ -49,8 +49,8 @@ namespace {
 
 using Named = std::pair<FastVerdict, std::string>;
 
-// An order that needs removals of unknown outcome is not told, since the model decides what they
-// take.
+// If the linearization needs removals with unknown outcomes, the verdict omits it, since the model
+// may have them take other values.
 FastVerdict verdict_on_bag(const std::vector<CollectionOperation>& operations) {
   FastVerdict verdict = decide_bag(operations);
   if (verdict.is_applicable || !unknown_removals_explain_bag(operations)) return verdict;
@@ -111,7 +111,8 @@ class FewElements {
 
  private:
   static constexpr std::uint64_t steps_an_operation = 100;
-  static constexpr std::uint64_t max_operations = 10;  // looked at, times all there are
+  // the total size of all subsets, in histories
+  static constexpr std::uint64_t max_operations = 10;
 
   bool is_over() const {
     return looked_at_ > max_operations * intervals_.size() || steps_ >= limits_.steps ||
@@ -124,7 +125,7 @@ class FewElements {
     for (const std::size_t element : elements) {
       part_.insert(part_.end(), elements_[element].begin(), elements_[element].end());
     }
-    if (part_.size() == intervals_.size()) return false;  // it is no part
+    if (part_.size() == intervals_.size()) return false;  // not a proper subset
     std::ranges::sort(part_);
     looked_at_ += part_.size();
     std::vector<Interval> kept;
@@ -136,26 +137,28 @@ class FewElements {
 
   Decision violation() {
     result_.steps = steps_;
-    result_.order.clear();  // it is that of a part
+    result_.order.clear();  // it covers only the subset
     return {std::move(result_), "few values alone", std::move(part_)};
   }
 
   AnyModel& model_;
   std::span<const Interval> intervals_;
   SearchLimits limits_;
-  std::vector<std::vector<std::uint32_t>> elements_;  // numbers of intervals; the rarest first
-  std::vector<std::uint32_t> always_;                 // about no element
+  std::vector<std::vector<std::uint32_t>> elements_;  // intervals by element, the rarest first
+  std::vector<std::uint32_t> always_;                 // the intervals that concern no element
   std::vector<std::uint32_t> part_;
   SearchResult result_;
   std::uint64_t looked_at_ = 0;
   std::uint64_t steps_ = 0;
 };
 
+// Translates a history with appends into register operations, and runs the frontier search on it.
 class GrowingRegister {
  public:
   GrowingRegister(const AnyModel& model, std::span<const Interval> intervals)
       : model_(model), intervals_(intervals) {}
 
+  // Returns whether the history has appends, and only values that GrowingValues supports.
   bool is_one() {
     bool grows = false, has_text = holds_text(model_.initial()), has_items = false;
     for (const Interval& interval : intervals_) {
@@ -190,7 +193,7 @@ class GrowingRegister {
     const ModelState initial = values_.number_of(model_.value_of(model_.initial()));
     auto found = search_register(operations, initial, limits, &values_);
     if (!found || !is_decision(found->result.end)) return std::nullopt;
-    // Where an operation has no seat in the order that is told afterwards, none is told.
+    // If the reconstructed order lacks a certain operation, report the verdict without an order.
     if (found->result.end == SearchEnd::linearizable && !holds_all(found->result.order)) {
       found->result.order.clear();
     }
@@ -278,8 +281,8 @@ std::optional<Named> decide_fast(const AnyModel& model, std::span<const Interval
   }
   Named named = verdict_on(model.collection(), operations, has_whole_reads);
   if (!named.first.is_applicable) return std::nullopt;
-  // A contradiction between whole reads holds for a part of what they show, and the core speaks
-  // of whole operations.
+  // With reads of the whole collection, the contradiction holds only for some of the elements that
+  // they show. A core consists of unmodified operations, so it cannot start from that.
   if (has_whole_reads) named.first.contradiction.clear();
   return named;
 }
@@ -302,8 +305,8 @@ std::optional<Decision> decide_growing_register(AnyModel& model,
                                                 std::span<const Interval> intervals,
                                                 const SearchLimits& limits) {
   if (!GrowingRegister(model, intervals).is_one()) return std::nullopt;
-  // Either search is often done at once where the other is lost, so both get a short turn first.
-  // With unknown outcomes that does not pay, because they make the frontier wide.
+  // Each search often finishes at once where the other gets stuck, so both get a short turn first.
+  // That does not pay with unknown outcomes, which make the frontier wide.
   const std::uint64_t long_turn = 100 * intervals.size();
   const bool are_certain = std::ranges::all_of(intervals, &Interval::is_certain);
   const std::uint64_t short_turn = are_certain ? 1000 + 10 * intervals.size() : long_turn;

@@ -1,17 +1,15 @@
-// Which procedure decides whether the operations of one object can be put in order: the cheapest
-// that is sure for this history. Every one of them is exact; they differ in what they need.
+// Decides whether the history of one object is linearizable, with the cheapest algorithm that
+// applies. Each is exact. They are tried in this order:
 //
-// - zones (register/zones.hpp): a register whose written values are distinct. O(n log n).
-// - frontier search (register/register_search.hpp): any register.
-// - a read that misses a completed change (register/missed_mutation.hpp), and else the frontier
-//   search over the values that matter: a register that is appended to.
-// - a fast path of the model (decision.cpp): collections of distinct elements.
-// - the parts of an object, each alone (object_parts.hpp): sets, banks, several registers.
-// - few of the values (decision.cpp): queues and stacks that are wrong.
-// - dequeues alone (queue_by_dequeues.hpp), contents that share their lower parts
-//   (stack_search.hpp): queues and stacks with repeated values.
-// - search (search.hpp): everything else; for objects with parts in turns with another
-//   (search_in_turns.hpp).
+// - A register with distinct written values: zones (register/zones.hpp), in O(n log n).
+// - Any other register: the frontier search (register/register_search.hpp).
+// - A register with appends: a scan for a stale read, and then a search (growing_register.hpp).
+// - A collection of distinct elements: a polynomial algorithm (fast/procedures.hpp).
+// - A set, a bank or several registers: each part by itself (object_parts.hpp).
+// - A queue or stack: a violation among one or two values (few_elements.hpp).
+// - A queue or stack with repeated values: queue_by_dequeues.hpp and stack_search.hpp.
+// - Anything else: the general search (search.hpp), which alternates with a specialized one if the
+//   object has parts (search_in_turns.hpp).
 #pragma once
 
 #include <cstdint>
@@ -26,49 +24,55 @@
 
 namespace faultrig {
 
+// The result for one object, which may be undecided, and the algorithm that produced it.
 struct Decision {
   SearchResult result;
-  std::string procedure;
-  // Where the procedure knows it: numbers of a few operations that contradict each other.
+  std::string procedure;  // the algorithm's name, for reports
+  // The indices of a few intervals that contradict each other; empty if the algorithm names none.
   std::vector<std::uint32_t> contradiction;
 
-  // Steps of the general search take several times as long as those of the others.
+  // Returns the steps, weighted by time: those of the general search take several times as long.
   std::uint64_t cost() const {
     return procedure == general_search || procedure == repair ? 8 * result.steps : result.steps;
   }
   static constexpr std::string_view general_search = "search";
-  static constexpr std::string_view repair = "repair of an order";  // in turns with that
+  static constexpr std::string_view repair = "repair of an order";  // alternates with the search
 };
 
-// For a model that remembers only the last write. Nothing for what no register does.
+// Converts an interval of a model that remembers only the last write. Returns nullopt if it is not
+// a read, write, cas or cas mismatch.
 std::optional<RegisterOperation> as_register_operation(const AnyModel& model,
                                                        const Interval& interval);
-// The intervals as operations of a register; nothing when the model's state is more than what the
-// last mutation wrote.
+// Converts all intervals to register operations. Returns nullopt if the model's state depends on
+// more than the last write, or if an interval cannot be converted.
 std::optional<std::vector<RegisterOperation>> as_register(const AnyModel& model,
                                                           std::span<const Interval> intervals);
 
-// By what suits registers. Nothing when more operations overlap than it has room for.
+// Decides a register by zones, or else by the frontier search. Returns nullopt if more operations
+// overlap than that search supports.
 std::optional<Decision> decide_register(std::span<const RegisterOperation> operations,
                                         ModelState initial, const SearchLimits& limits,
                                         Wanted wanted = Wanted::order);
 
+// Decides whether the intervals are linearizable, unless the limits run out first.
 Decision decide(AnyModel& model, std::span<const Interval> intervals, const SearchLimits& limits);
 
-// By a procedure that searches, whatever decided: so there is an order, or the longest found.
+// Searches for a linearization. Unlike `decide`, it always returns an order: a complete one, or the
+// longest prefix that it found.
 SearchResult search_order(AnyModel& model, std::span<const Interval> intervals,
                           const SearchLimits& limits);
 
-// A register that is appended to, decided like other registers: the frontier search
-// (register/register_search.hpp) over the values that matter (register/growing_values.hpp).
-
-// By that search alone. Nothing where nothing is appended, or to other values than text, lists and
-// nil; nor where the search comes to no end within the limits, since another may.
+// Decides a register with appends like any other register, by running the frontier search
+// (register/register_search.hpp) over the prefixes of the observed values
+// (register/growing_values.hpp).
+// Runs only the frontier search. Returns nullopt if there are no appends, if some value is not a
+// string, a list or nil, or if the limits run out, since another algorithm may still succeed.
 std::optional<Decision> search_growing_register(const AnyModel& model,
                                                 std::span<const Interval> intervals,
                                                 const SearchLimits& limits);
 
-// In turns with a short general search, which leads through most histories that have an order.
+// Like `search_growing_register`, but alternates with a short general search, which gets through
+// most linearizable histories.
 std::optional<Decision> decide_growing_register(AnyModel& model,
                                                 std::span<const Interval> intervals,
                                                 const SearchLimits& limits);

@@ -1,5 +1,5 @@
-// Why the operations of one object have no order: the smallest part without one, how far an order
-// gets, and what each operation that could come next would need.
+// Explains why an object's history is not linearizable: a minimal counterexample, the longest
+// linearizable prefix, and why the model rejects each operation that could come next.
 #pragma once
 
 #include <algorithm>
@@ -17,35 +17,34 @@
 
 namespace faultrig {
 
-// `result` says how the object was found not to be linearizable.
+// Builds the evidence for an object. `result` is the check that found the violation.
 NotLinearizable explain_contradiction(const Subhistory& subhistory, const ObjectResult& result,
                                       const ModelFactory& models, const SearchLimits& limits);
 
-// The smallest contradiction in a list or a set that is read whole: few elements, few reads.
+// Shrinks a violation in a list or set that is read as a whole to a few elements and a few reads.
 //
-// Elements of a list or a set do not touch each other. Leave out every operation about an element,
-// and the element from what every read returned: a linearizable history stays linearizable, since
-// each state of its linearization, without the element, is the state of what is left. So a
-// projection to some elements that has no order convicts the whole history, and is far easier to
-// look at than reads of a thousand elements.
+// The elements are independent. If we drop every operation on one element, and remove it from the
+// result of every read, a linearizable history stays linearizable: just remove the element from
+// each state of the linearization. So if a projection to some elements is not linearizable, neither
+// is the history, and the projection is far easier to read than lists of a thousand elements.
 //
-// Delta debugging (core.hpp) over the elements first, then over what changes nothing. Cost: O(n)
-// for each try, of which there are O(log n) where few elements matter.
-
-// Models whose reads show all elements at once.
+// This is delta debugging (core.hpp), first over the elements and then over the reads. Cost: O(n)
+// for each attempt, and O(log n) attempts if few elements matter.
+// Returns whether the model's reads show all elements at once.
 inline bool is_read_whole(const AnyModel& model) {
   return model.collection() == CollectionKind::list || model.collection() == CollectionKind::set;
 }
 
+// A counterexample that is projected to the elements in `elements`.
 struct ElementCore {
   std::vector<Operation> operations;  // in order of invocation; reads show the elements kept
-  Value initial;                      // the same of the beginning
+  Value initial;                      // the initial value, with only those elements
   std::set<Value> elements;
-  bool is_projected = false;  // some element was left out of something
+  bool is_projected = false;  // whether any element was dropped
   bool is_minimal = true;     // false when the budget ended first
 };
 
-// A list or nil without what is not in `kept`.
+// Returns the list with only the items that are in `kept`. Any other value is returned unchanged.
 inline Value projected(const Value& items, const ValueTable& kept) {
   if (!items.is_list()) return items;
   Value::List left;
@@ -61,7 +60,7 @@ class ElementCoreShrinker {
                       SearchLimits limits)
       : operations_(std::move(operations)), models_(models), limits_(std::move(limits)) {}
 
-  // Requires operations that have no order; failed ones are left out.
+  // Returns the core. The operations must not be linearizable. Failed ones are ignored.
   ElementCore shrink() {
     ValueTable all;
     const auto note = [&](const Value& items) {
@@ -89,7 +88,7 @@ class ElementCoreShrinker {
       std::vector<Operation> left = project(operations_, kept);
       Value initial = projected(core.initial, kept);
       if (!fails(left, initial)) return false;
-      // All further tries are parts of this one.
+      // All further attempts are subsets of this one.
       operations_ = std::move(left);
       core.initial = std::move(initial);
       return true;
@@ -103,7 +102,7 @@ class ElementCoreShrinker {
   }
 
  private:
-  // From coarse to single items, until no single one can be left out or the budget is spent.
+  // Removes chunks, from large ones to single items, until none can go or the budget is spent.
   template <typename Item, typename Test>
   void minimize(std::vector<Item>& items, Test still_fails) {
     for (bool changed = true; changed;) {
@@ -139,7 +138,8 @@ class ElementCoreShrinker {
     return left;
   }
 
-  // The caller asks only when it has more to try, so the core is then not known to be minimal.
+  // Returns whether the budget is spent. Callers still have candidates to try, so the core is then
+  // marked as not minimal.
   bool is_over() {
     const bool is_over = steps_ >= limits_.steps || limits_.stop.stop_requested();
     is_minimal_ = is_minimal_ && !is_over;
@@ -174,7 +174,7 @@ class ElementCoreShrinker {
     steps_ += decision.cost() + operations.size();
     is_minimal_ = is_minimal_ && is_decision(result.end);
     if (result.end != SearchEnd::impossible) return false;
-    // A part that takes far longer than what it is a part of will hardly show the same.
+    // A subset that takes far longer to decide than this one is unlikely to show the violation.
     most_ = std::max(min_steps, 8 * result.steps);
     return true;
   }
@@ -184,7 +184,7 @@ class ElementCoreShrinker {
   std::vector<Operation> operations_;
   const ModelFactory& models_;
   SearchLimits limits_;
-  std::uint64_t most_ = ~std::uint64_t{0};  // steps for one try
+  std::uint64_t most_ = ~std::uint64_t{0};  // the step limit for one candidate
   std::uint64_t steps_ = 0;
   bool is_minimal_ = true;
 };

@@ -16,13 +16,17 @@
 
 namespace faultrig {
 
-// Updates the result of a key, and adds to its steps.
+// Checks the key at this index within the limits, updates its result, and adds to its steps.
 using JudgeKey = std::function<void(std::size_t key, const SearchLimits& limits)>;
 
+// Calls `judge` on the undecided keys until all are decided, one is invalid, or the budget is
+// spent. `results` has an entry for each key.
 void judge_in_rounds(std::span<ObjectResult> results, const CheckBudget& budget,
                      const std::stop_token& stop, const JudgeKey& judge);
 
+// Returns the total number of steps spent on all keys.
 std::uint64_t steps_of(std::span<const ObjectResult> results);
+// Returns whether the object was proved not to be linearizable.
 bool is_contradiction(const ObjectResult& result);
 
 }  // namespace faultrig

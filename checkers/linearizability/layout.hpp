@@ -1,11 +1,10 @@
-// The fixed part of a search over one history: who can overlap whom, and where each operation has
-// its place in a configuration.
+// How a search encodes the set of placed operations in the bits of a configuration.
 //
-// Certain operations share slots like variables share machine registers: one takes the lowest free
-// slot when invoked and gives it back when completed, so a configuration needs as many bits as
-// operations ever overlap, not as many as there are. Unknown operations with the same command are
-// one group, used in order of invocation (any linearization that uses a later one first can be
-// changed to use the earlier one), so a group needs a count. Cost: O(n log n).
+// Certain operations share slots as variables share CPU registers: each takes the lowest free slot
+// when it is invoked, and frees it when it completes. So a configuration needs only as many bits as
+// operations ever overlap. Unknown operations with the same command form a group that is used in
+// order of invocation (a linearization that uses a later one first can use the earlier one
+// instead), so a group needs only a counter. Cost: O(n log n).
 #pragma once
 
 #include <cstddef>
@@ -16,39 +15,41 @@
 
 namespace faultrig {
 
+// The event indices of an operation's invocation and completion.
 struct Span {
   std::int64_t invoked_at;
   std::int64_t completed_at;
 };
 
+// An assignment of operations to slots, in which overlapping operations never share one.
 struct SlotLayout {
   static constexpr std::uint32_t none = std::numeric_limits<std::uint32_t>::max();
 
-  // All numbers are positions in the spans handed in.
+  // Operations are identified by their index in the constructor's argument.
   std::vector<std::uint32_t> by_completion;
-  std::vector<std::uint32_t> slot;           // of each
-  std::vector<std::uint32_t> next_in_slot;   // after each; none at the end
-  std::vector<std::uint32_t> first_in_slot;  // of each slot
+  std::vector<std::uint32_t> slot;           // each operation's slot
+  std::vector<std::uint32_t> next_in_slot;   // the next operation in the same slot, or `none`
+  std::vector<std::uint32_t> first_in_slot;  // each slot's first operation
 
   explicit SlotLayout(std::span<const Span> certain);
   std::size_t slots() const { return first_in_slot.size(); }
 };
 
-// Where a search stands: at the earliest completion whose operation is not placed. What is placed
-// beyond is a set of slots, a bit each, in words of the configuration.
+// The position of a search: the earliest completion whose operation is not placed. Placed
+// operations that complete later are kept in the caller's bit set `placed`, by slot.
 class SlotCursor {
  public:
   explicit SlotCursor(const SlotLayout& layout) : layout_(layout), current_(layout.first_in_slot) {}
 
   std::size_t at() const { return at_; }  // in layout.by_completion
   bool is_done() const { return at_ == layout_.by_completion.size(); }
-  // The operation that ends first of those that are not placed; requires that there is one.
+  // Returns the unplaced operation that completes first. Requires !is_done().
   std::uint32_t due() const { return layout_.by_completion[at_]; }
-  // The operation in the slot from here on, or none where it is placed or there is none.
+  // Returns the slot's current or next operation, or `none` if that is placed or does not exist.
   std::uint32_t left_in(std::uint32_t slot, const std::uint64_t* placed) const {
     return is_in(slot, placed) ? SlotLayout::none : current_[slot];
   }
-  // Returns how many completions that gets past.
+  // Marks the operation as placed, advances the cursor, and returns by how many completions.
   std::size_t place(std::uint32_t operation, std::uint64_t* placed) {
     const std::size_t before = at_;
     placed[layout_.slot[operation] / 64] |= bit_of(layout_.slot[operation]);
@@ -82,7 +83,7 @@ class SlotCursor {
   std::size_t at_ = 0;
 };
 
-// Counters of the given largest values, packed into words without crossing from one to the next.
+// The layout of counters with known maximums, as bit fields that never cross a word boundary.
 struct PackedCounters {
   struct Field {
     std::uint32_t word;

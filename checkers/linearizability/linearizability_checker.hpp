@@ -1,10 +1,10 @@
-// Checks whether each object of a history behaved as if it took one operation at a time, in an
-// order that keeps real time (Herlihy and Wing 1990). Splits by key, searches the keys in
-// parallel, and proves an invalid by the longest prefix and a minimal core.
+// Checks whether each object of a history behaved as if it ran one operation at a time, in an order
+// that respects real time (Herlihy and Wing 1990). Keys are checked in parallel. An invalid verdict
+// comes with the longest linearizable prefix and a minimal counterexample.
 //
-// The budget is dealt out evenly to the keys, a little at first: once a key is refuted the whole
-// is, and the others get no more than they had. What is left over goes to those that need more. So
-// a verdict depends on the budget but never on timing, unless somebody asks the check to stop.
+// The budget is shared evenly among the keys, a little at first, and what is left goes to those
+// that need more. Once a key is invalid, the others get nothing further. So a verdict depends on
+// the budget but never on timing, unless the caller stops the check.
 #pragma once
 
 #include <memory>
@@ -17,15 +17,15 @@
 namespace faultrig {
 
 struct LinearizabilityOptions {
-  // A valid verdict carries a Linearization, verified by a procedure of its own.
+  // If set, a valid verdict carries a Linearization, which is verified independently.
   bool keep_order = false;
-  // Asked to stop, the check ends soon, and what is open then is unknown: for who wants it to end
-  // in so many seconds, or on a key press. Checkers have no clock.
+  // A stop request ends the check soon, and leaves undecided keys unknown. Checkers have no clock,
+  // so this is how a caller implements a timeout or an interrupt.
   std::stop_token stop = {};
 };
 
-// `initial` is what every object holds before the first operation. Names as in model_catalog().
-// Throws std::invalid_argument for an unknown one.
+// Returns a checker for a model of model_catalog(). `initial` is every object's value before the
+// first operation. Throws std::invalid_argument for an unknown model.
 std::unique_ptr<Checker> make_linearizability_checker(std::string_view model, Value initial = {},
                                                       LinearizabilityOptions options = {});
 

@@ -1,14 +1,14 @@
-// Registers with more operations than fit into memory as a History: the lines of a history of ours
-// (checkers/history/jsonl.hpp) are read in pieces, and of each operation only what the procedures
-// for registers need is kept, 32 bytes in place of 248 and the text.
+// Checks register histories that are too long to fit in memory as a History. It reads our own
+// format (checkers/history/jsonl.hpp) in chunks, and keeps only what the register algorithms need:
+// 32 bytes for each operation instead of 248 plus the text.
 //
-// That is enough for a verdict and too little for a story. So this answers only where all is plain:
-// a history that keeps its contract, reads, writes and cas of single values, each kind with a
-// success, some answer that shows a write, and keys that are decided quickly. All else is left to
-// the usual reader and checker, who alone know what is an error and how to say so; this one is
-// never of another opinion (tests/checkers/linearizability/long_registers_test.cpp).
+// That is enough for a verdict but not for an explanation, so it handles only the simple case: a
+// well-formed history of reads, writes and cas of scalars, in which each kind of operation succeeds
+// at least once, some response shows a write, and the keys are quick to decide. Everything else,
+// including all error messages, is left to the usual reader and checker. The two never disagree
+// (tests/checkers/linearizability/long_registers_test.cpp).
 //
-// Cost: one pass over the text, and that of the registers (decision.hpp).
+// Cost: one pass over the text, plus that of the register algorithms (decision.hpp).
 #pragma once
 
 #include <cstddef>
@@ -26,27 +26,29 @@
 
 namespace faultrig {
 
+// A register history in compact form, split by key.
 struct LongRegisters {
   struct Register {
-    Value key;  // nil where the history has none
+    Value key;  // nil if the history has no keys
     ModelState initial = 0;
     std::vector<RegisterOperation> operations;
   };
   std::string model;
-  std::size_t operations = 0;  // all, also those that failed
+  std::size_t operations = 0;  // the total, including failed ones
   std::vector<Register> registers;
 };
 
-// Fills the room with the next bytes of a text and says how many there were: 0 at its end, nothing
-// when it cannot be read.
+// Reads the next bytes of the input into a buffer. Returns their number, 0 at the end of the input,
+// or nullopt on a read error.
 using ReadPiece = std::function<std::optional<std::size_t>(std::span<char> room)>;
 
-// Nothing where it is left to others; so it is for other models than register and cas-register.
-// Throws ReadingTooLong.
+// Reads a history. Returns nullopt if the usual reader has to handle it, as for any model other
+// than register and cas-register. Throws ReadingTooLong.
 std::optional<LongRegisters> read_long_registers(const ReadPiece& read, std::string_view model,
                                                  const Value& initial);
 
-// Valid, or invalid without evidence. Nothing where some key is hard and none is refuted.
+// Returns a valid verdict, or an invalid one without evidence. Returns nullopt if some key is too
+// hard to decide and none is invalid.
 std::optional<Verdict> check_long_registers(const LongRegisters& history, const CheckBudget& budget,
                                             const std::stop_token& stop);
 

@@ -30,11 +30,13 @@ inline constexpr CollectionKind collection_kind<ListModel> = CollectionKind::lis
 template <>
 inline constexpr CollectionKind collection_kind<SetModel> = CollectionKind::set;
 
+// These convert a command to the input of the algorithms in fast/, without its times.
 CollectionOperation collection_operation(const CollectionModel& model,
                                          const CollectionModel::Command& command);
 CollectionOperation collection_operation(const SetModel& model, const SetModel::Command& command);
 CollectionOperation collection_operation(const ListModel& model, const ListModel::Command& command);
 
+// Implements AnyModel by forwarding to an M, with defaults for the optional functions.
 template <Model M>
 class ModelBehind final : public AnyModel {
  public:
@@ -151,7 +153,7 @@ class ModelBehind final : public AnyModel {
     }
   }
 
-  // Member by member: what lies between them is 0, so equal commands have equal words.
+  // Packs a command member by member, so that padding is zero and equal commands compare equal.
   static Command packed(const typename M::Command& command) {
     Command words{};
     const auto* begin = reinterpret_cast<const std::byte*>(&command);
@@ -194,7 +196,7 @@ class ModelBehind final : public AnyModel {
   M model_;
 };
 
-// A ModelMaker.
+// The ModelMaker for M.
 template <Model M>
 std::unique_ptr<AnyModel> make_model(const std::string& name, const Value& initial) {
   if constexpr (std::is_constructible_v<M, const std::string&, const Value&>) {

@@ -1,5 +1,5 @@
-// Checks the objects of one model: compiles the operations, lets the cheapest sure procedure decide
-// (decision.hpp), and turns what it found into evidence (explanation.hpp).
+// Implements ObjectJudge for any model: it compiles the operations, runs the cheapest algorithm
+// that applies (decision.hpp), and turns the result into evidence (explanation.hpp).
 #pragma once
 
 #include <memory>

@@ -17,57 +17,62 @@
 
 namespace faultrig {
 
+// The result of checking one object, that is, one key.
 struct ObjectResult {
   bool is_decided = false;
   std::string mismatch;  // why the model cannot check this object; empty when it can
-  // What is wrong with answers that the model could read only in part; empty when nothing is. A
-  // contradiction stands all the same, an order proves less than all.
+  // A message about responses that the model could check only in part; empty if there are none. A
+  // violation still stands, but a linearization then does not prove the whole history valid.
   std::string complaint;
-  std::string procedure;
+  std::string procedure;  // the name of the algorithm that was used
   SearchResult search;
-  // Where the procedure knows it: operations (numbers of intervals) that show the contradiction.
+  // The indices of the intervals that show the violation; empty if the algorithm names none.
   std::vector<std::uint32_t> contradiction;
   std::size_t certain = 0;  // operations known to have happened
   std::uint64_t steps = 0;  // over all attempts
 };
 
-// "model register, 12 keys: zones of distinct values (9), frontier search, beam of 16 (3)"
+// Summarizes which algorithms decided how many keys: "model register, 12 keys: zones of distinct
+// values (9), frontier search, beam of 16 (3)".
 std::string procedures_of(std::string_view model, std::span<const ObjectResult> results);
 
+// The result of checking whether a register is regular or safe.
 struct ReadsResult {
   std::string refusal;                // why this cannot be checked; empty when it can
-  const Operation* broken = nullptr;  // the first read that breaks the promise
+  const Operation* broken = nullptr;  // the first read that violates the guarantee, or null
 };
 
+// Checks objects against one model.
 class ObjectJudge {
  public:
   virtual ~ObjectJudge() = default;
-  // Adds to what earlier attempts with smaller limits have spent. Safe to call from many threads.
+  // Checks whether the object is linearizable, and updates `result`. The steps are added to those
+  // of earlier attempts with smaller limits. Thread-safe.
   virtual void judge(const Subhistory& subhistory, const SearchLimits& limits,
                      ObjectResult& result) const = 0;
-  // Explains an object that is not linearizable: the minimal core, and how far an order gets.
+  // Returns the minimal core and the longest prefix of an object that is not linearizable.
   virtual NotLinearizable explain(const Subhistory& subhistory, const ObjectResult& result,
                                   const SearchLimits& limits) const = 0;
-  // The operations of a linearizable object, in an order that has been verified. Nothing when what
-  // decided knows no order and the limits allow no search for one. Throws std::logic_error when the
-  // verifier refuses it.
+  // Returns a verified linearization of a linearizable object. Returns nullopt if the deciding
+  // algorithm gave no order and none is found within the limits. Throws std::logic_error if the
+  // verification fails.
   virtual std::optional<std::vector<Operation>> linearization(const Subhistory& subhistory,
                                                               const ObjectResult& result,
                                                               const SearchLimits& limits) const = 0;
-  // All objects together, in an order that need only keep each process's own.
+  // Checks all objects together for sequential consistency.
   virtual ObjectResult judge_in_program_order(std::span<const Subhistory> subhistories,
                                               const SearchLimits& limits) const = 0;
-  // For models that are registers.
+  // Checks whether a register is regular or safe.
   virtual ReadsResult judge_reads(const Subhistory& subhistory, ReadPromise promise) const = 0;
 };
 
-// Makes checkers of models whose names are those of scripts (is_script_name); set by programs that
-// have an interpreter, before anything is checked. Throws ModelMismatch for a script that cannot
-// run.
+// The factory for models in scripts (`is_script_name`). Programs with an interpreter set it before
+// any check, and it is null in others. Throws ModelMismatch if the script cannot run.
 inline std::unique_ptr<ObjectJudge> (*make_scripted_judge)(const std::string& name,
                                                            Value initial) = nullptr;
 
-// A name of model_catalog(), or of a script. Throws std::invalid_argument for an unknown one.
+// Returns the checker for a model of model_catalog(), or for a script. Throws std::invalid_argument
+// for an unknown name.
 std::unique_ptr<ObjectJudge> make_object_judge(std::string_view model, Value initial);
 
 }  // namespace faultrig

@@ -1,14 +1,14 @@
 // How long a search waits for an operation of unknown outcome to take effect.
 //
-// Such an operation may take effect at any later time, and half of them never do. So a search of a
-// long history has ever more of them to mend its mistakes with. It uses them up, and learns only
-// thousands of operations later that one is missing. Yet nearly all that take effect do so soon. A
-// first try therefore passes over those that began long ago: then configurations no longer differ
-// by them, and a mistake shows at once. Every order that it finds is one; where it finds none,
-// nothing is proved, and a search with endless patience follows.
+// Such an operation may take effect at any later time, and half of them never do. So the search of
+// a long history has more and more of them with which to cover up wrong choices. It uses them up,
+// and learns only thousands of operations later that one is missing. Yet nearly all that take
+// effect do so soon. A first attempt therefore ignores those that began long ago, so that
+// configurations no longer differ by them and a wrong choice shows at once. Any linearization that
+// it finds is valid. Finding none proves nothing, and a search without the limit follows.
 //
-// That suits queues and counters. It does not suit stacks and queues without order, whose searches
-// put such an operation off until it is needed.
+// This suits FIFO queues and counters. It does not suit stacks and unordered queues, whose searches
+// postpone such an operation until it is needed.
 #pragma once
 
 #include <cstdint>
@@ -20,18 +20,18 @@
 namespace faultrig {
 
 struct PendingWindow {
-  std::int64_t events = Operation::never;
+  std::int64_t events = Operation::never;  // the window's length in events; `never` for no limit
 
   bool is_endless() const { return events == Operation::never; }
-  // Whether it is over for an operation that began at `invoked_at`, now that the search is at
-  // `now`.
+  // Returns whether the window of an operation invoked at `invoked_at` has closed by event `now`.
   bool is_over(std::int64_t invoked_at, std::int64_t now) const {
     return !is_endless() && invoked_at + events < now;
   }
 };
 
-// `search` with little patience on a part of the limits, unless few outcomes are unknown; then, if
-// that found no order, with endless patience. The result counts the steps of both.
+// Runs `search` with a short window and part of the budget, and then with an unlimited window if
+// that found no linearization. Skips the first attempt if few outcomes are unknown. The result
+// counts the steps of both.
 SearchResult search_impatiently_first(
     std::span<const Interval> intervals, const SearchLimits& limits,
     const std::function<SearchResult(const SearchLimits&, PendingWindow)>& search);

@@ -1,12 +1,12 @@
-// Is there an order of all operations that keeps each process's own order, whatever the clocks
-// said? Sequential consistency (Lamport 1979, "How to make a multiprocessor computer that correctly
-// executes multiprocess programs"). It does not split by key: two objects can each look fine and
-// contradict each other together, so one search holds the state of all of them.
+// Checks sequential consistency: whether the operations have a legal order that respects each
+// process's own order, regardless of real time (Lamport 1979, "How to make a multiprocessor
+// computer that correctly executes multiprocess programs"). Two objects can each be consistent and
+// still contradict each other, so one search holds the states of all keys.
 //
-// Depth first over (how far each process came, state of each object), none entered twice. An
-// operation that changes nothing and fits is placed at once; else what was invoked first in real
-// time is tried first, which leads straight through a history that is linearizable.
-// Cost: NP-complete (Gibbons and Korach 1997); bounded by the limits.
+// The search is depth-first over (position of each process, state of each object), and visits no
+// configuration twice. A legal pure operation is placed at once. Otherwise the earliest invocation
+// is tried first, which leads straight through a linearizable history. Cost: NP-complete (Gibbons
+// and Korach 1997); bounded by the limits.
 #pragma once
 
 #include <algorithm>
@@ -21,21 +21,21 @@
 
 namespace faultrig {
 
-// The configurations a search has been in, so that it enters none twice (the memoisation of Lowe
-// 2017, "Testing for linearizability", section 4). Exact: whole configurations are kept, not
-// hashes of them, so a collision cannot turn into a wrong verdict.
+// The set of configurations that a depth-first search has visited (the memoization of Lowe 2017,
+// "Testing for linearizability", section 4). It stores whole configurations, so a hash collision
+// cannot cause a wrong verdict.
 //
-// Open addressing over flat words of one fixed length; the first word of a configuration is never
-// 0. Cost: words * 8 bytes / load a configuration, load between 0.35 and 0.7.
-// Implemented in configuration_set.cpp.
-
+// It uses open addressing over a fixed number of machine words, the first of which is never 0.
+// Cost: words * 8 bytes / load for each configuration, with a load between 0.35 and 0.7.
 class ConfigurationSet {
  public:
   enum class Insertion { added, known, full };
 
-  // `byte_limit` bounds the table at its largest, the moment of growing included.
+  // `words` is the length of every configuration. `byte_limit` bounds the table's peak memory, even
+  // while it grows.
   ConfigurationSet(std::size_t words, std::size_t byte_limit);
-  // words.size() as constructed, words[0] != 0. `full`: the limit does not allow another.
+  // Adds a configuration, whose first word must not be 0. Returns `known` if it was already
+  // present, and `full` if it would exceed the memory limit.
   Insertion insert(std::span<const std::uint64_t> words);
   std::size_t size() const { return size_; }
   std::size_t peak_bytes() const { return peak_bytes_; }
@@ -73,6 +73,7 @@ class ProgramOrderSearch {
     }
   }
 
+  // Runs the search. SearchEnd::linearizable here means sequentially consistent.
   SearchResult run() {
     place_what_changes_nothing();
     enter();
@@ -133,7 +134,7 @@ class ProgramOrderSearch {
     return result;
   }
 
-  // Two counters a word, after the first word: positions, then states.
+  // After the first word, each word holds two numbers: first the positions, then the states.
   std::uint32_t get(std::size_t index) const {
     return static_cast<std::uint32_t>(words_[1 + index / 2] >> (index % 2 * 32));
   }
@@ -203,7 +204,7 @@ class ProgramOrderSearch {
     const std::size_t frame = sizeof(Frame) + words_.size() * 8 + programs_.size() * 4;
     return seen_.peak_bytes() + frames_.size() * frame + model_bytes_;
   }
-  // Now and then only: there may be thousands.
+  // Updates `model_bytes_`. It is called rarely, since there may be thousands of models.
   void weigh_models() {
     model_bytes_ = 0;
     for (const Object& object : objects_) model_bytes_ += object.model->bytes();

@@ -17,9 +17,6 @@
 
 namespace faultrig {
 
-// The object that queue_by_dequeues.hpp searches: a queue whose enqueues are known beforehand with
-// their times, so that only dequeues happen to it. A state says which enqueues were taken.
-
 struct KnownEnqueue {
   std::uint32_t value;
   std::int64_t invoked_at;
@@ -27,6 +24,8 @@ struct KnownEnqueue {
   std::uint32_t interval;     // its number in the history; none for what was there at first
 };
 
+// The model that the search runs on: a queue whose enqueues and their times are known in advance,
+// so that its only commands are dequeues. A state says which enqueues have been taken.
 class DequeueModel : public AccumulatingModel {
  public:
   enum class Kind : std::uint8_t { take, take_unknown, saw_empty };
@@ -46,8 +45,8 @@ class DequeueModel : public AccumulatingModel {
   DequeueModel(std::vector<KnownEnqueue> enqueues, std::vector<std::int64_t> unknown_dequeues,
                bool is_ever_empty, PendingWindow pending_window);
 
+  // Returns the certain enqueues by completion, and then the unknown ones by invocation.
   const std::vector<KnownEnqueue>& enqueues() const { return enqueues_; }
-  // In order of completion, the unknown ones last, in order of invocation.
   std::optional<Taken> take(ModelState state, const Command& command, std::int64_t invoked_at,
                             std::int64_t deadline);
   std::optional<ModelState> step_within(ModelState state, const Command& command,
@@ -59,7 +58,7 @@ class DequeueModel : public AccumulatingModel {
   bool is_pure(const Command& command) const { return command.kind == Kind::saw_empty; }
   std::size_t bytes() const { return states_.bytes(); }
 
-  // Asked of models of histories only.
+  // The Model concept requires these, but the search does not use them.
   Command compile(const Operation& operation);
   std::optional<ModelState> step(ModelState state, const Command& command);
   std::string refusal(ModelState, const Command&) const { return ""; }

@@ -1,25 +1,25 @@
-// A first-in-first-out queue with repeated values, searched by its dequeues alone.
+// Decides a FIFO queue with repeated values by searching over its dequeues only.
 //
-// Two orders of concurrent enqueues are two contents until the elements leave, and that is what
-// makes queues hard for the plain search. Here enqueues are not placed at all. A configuration
-// says which dequeues are placed and which enqueues they took; the others stay a partial order.
+// Each order of concurrent enqueues is a different state until the elements leave, which makes
+// queues hard for the general search. Here enqueues are not placed at all. A configuration says
+// which dequeues are placed and which enqueues they took; the other enqueues stay partially
+// ordered.
 //
-// Claim: dequeues in a given order can be completed to an order of everything exactly when, each
-// time, the enqueue taken began before (1) every enqueue that is left ended and (2) every dequeue
-// that is left ended; and when, each time that somebody found the queue empty, no certain enqueue
-// that is left had ended before he, or any dequeue placed so far, began.
-// - Needed: what is taken went in before all that is left, so it began before any of that ended;
-//   the same with dequeues that follow. And what had ended before an emptiness was in the queue.
-// - Enough: let the enqueues take effect in the order in which they were taken, then the others in
-//   order of completion, each as soon as all before it have begun, and none before an emptiness
-//   that precedes its dequeue. By (1) and the condition on emptiness that is before it ends. Let
-//   each dequeue take effect as soon as it and all before it, enqueue included, have begun; by (2)
+// Claim: an order of dequeues extends to a linearization exactly if each enqueue taken began before
+// (1) every remaining enqueue ended and (2) every remaining dequeue ended, and if (3) at each empty
+// dequeue, no remaining certain enqueue had ended before that dequeue, or any placed so far, began.
+// - Necessary: the element taken went in before all that remain, so its enqueue began before any of
+//   theirs ended, and likewise for later dequeues. An enqueue that violates (3) was in the queue.
+// - Sufficient: let the enqueues take effect in the order in which they were taken, and then the
+//   others in order of completion, each as soon as all before it have begun, and none before an
+//   empty dequeue that precedes its own dequeue. By (1) and (3), that is before it ends. Let each
+//   dequeue take effect as soon as it, its enqueue and all earlier dequeues have begun. By (2),
 //   that is before it ends.
 //
-// The first to end is taken among equal enqueues: where an order takes another, and this one later,
-// the two may change places. Both began before all that is left ended, and what ends first holds up
-// most. One of unknown outcome never ends, and holds up nothing. A dequeue of unknown outcome may
-// take any value that may leave, which is one candidate for each value.
+// Among equal enqueues, the first to end is taken. An order that takes another one first can swap
+// the two: both began before all remaining ones ended, and the one that ends first constrains the
+// most. An enqueue with an unknown outcome never ends, and constrains nothing. A dequeue with an
+// unknown outcome may take any value that can leave, which gives one candidate for each value.
 //
 // (Henzinger, Sezgin and Vafeiadis 2013, "Aspect-oriented linearizability proofs", for the patterns
 // that forbid an order; Lee and Mathur, "Fixed parameter tractable linearizability monitoring",
@@ -35,8 +35,8 @@
 
 namespace faultrig {
 
-// Nothing for what is no such queue, and where too many dequeues of unknown outcome might have
-// taken too many values.
+// Returns nullopt if the model is not a FIFO queue, or if there are too many combinations of
+// unknown dequeues and values that they might have taken.
 std::optional<Decision> decide_queue_by_dequeues(const AnyModel& model,
                                                  std::span<const Interval> intervals,
                                                  const SearchLimits& limits);

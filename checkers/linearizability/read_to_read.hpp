@@ -1,25 +1,26 @@
 // A search from read to read, for objects whose parts are added to and read together: banks.
 //
-// Transfers commute, and a read tells all balances. So an order is a chain of reads, each with the
-// set of transfers since the one before, and that set adds up to the difference between the two.
-// Few of the 2^k sets of k open transfers do. They are found by meeting in the middle (Horowitz and
-// Sahni 1974): the sums of all sets of one half are kept in a table, and what is missing after each
-// set of the other half is looked up. Sums are single numbers (search_pruning.hpp): no order is
-// missed by that, and the model verifies the one that is found.
+// Transfers commute, and a read shows all balances. So a linearization is a chain of links, each a
+// set of transfers followed by a read, where the set adds up to the difference from the previous
+// read. Few of the 2^k subsets of k open transfers do. They are found by meeting in the middle
+// (Horowitz and Sahni 1974): the subset sums of one half go into a table, where the remainder of
+// each subset of the other half is looked up. Balances are hashed to one number (SumWeights). That
+// misses no order, and the model verifies the one that is found.
 //
-// A configuration is what is placed after a read. Only transfers and reads that began before the
-// first unplaced read ends can belong to the next link. As in search.hpp a read that fits at once
-// is placed at once, and of equal transfers the first to end is taken. A set is left out where a
-// part of it leads to the same read: the rest adds up to nothing, and can join the next link.
+// A configuration is the set of operations placed up to a read. The next link can use only
+// operations that began before the first unplaced read ends. As in search.hpp, a read that fits is
+// placed at once, and among equal transfers the first to end is taken. A set is skipped if a subset
+// leads to the same read, since the rest sums to zero and can join the next link.
 //
-// Configurations with equally many reads compete. Those come first that used few transfers and kept
-// close to the order of the middles of the intervals. The search follows two of them, and where all
-// are stuck it goes back twice as far each time and follows twice as many. A first look at one
-// takes in only the transfers that began first, and it waits for another. So all get their turn.
+// Configurations with the same number of reads form a layer, which prefers those that used few
+// transfers and stayed close to the order of the intervals' midpoints. The search follows two in
+// each layer. Whenever all are stuck, it backs up twice as far and follows twice as many. An
+// expansion considers only the earliest transfers at first, and requeues the configuration for the
+// rest, so every choice is eventually tried.
 //
-// It decides both ways while it looks at all that is open. It looks at 28 transfers for one link,
-// of them the last 4 of unknown outcome; where it left out more, finding no order proves nothing.
-// Cost: about 2^(k/2) for each configuration and open read.
+// A link considers at most 28 transfers, including the last 4 with unknown outcomes. If more were
+// open, finding no order proves nothing; otherwise the search is exact. Cost: about 2^(k/2) for
+// each configuration and open read.
 #pragma once
 
 #include <cstddef>
@@ -36,27 +37,28 @@ namespace faultrig {
 
 class ReadToRead {
  public:
-  // The object must have weights. Keeps references to the model and the intervals.
+  // `weights` comes from `sum_weights`. Keeps references to the model and the intervals.
   ReadToRead(AnyModel& model, std::span<const Interval> intervals, SumWeights weights);
 
-  // Goes on until it has taken so many steps in all. Nothing when it has come to its end without a
-  // proof.
+  // Runs or resumes the search; steps of earlier calls count against the limits. Returns nullopt if
+  // it has finished without proving anything.
   std::optional<SearchResult> run(const SearchLimits& limits);
   std::uint64_t steps() const { return steps_; }
 
  private:
   static constexpr std::uint32_t none = SlotLayout::none;
-  // A configuration; its number is that in seen_.
+  // A configuration, with the same index as in seen_.
   struct Node {
     std::uint32_t parent;
-    std::uint32_t read;       // the last one, an interval
-    std::uint32_t transfers;  // before it: a bit for each of those that were open in the parent
+    std::uint32_t read;       // the interval of the last read placed
+    std::uint32_t transfers;  // those before that read, as a bit set of the parent's open ones
   };
+  // A node that is queued for expansion.
   struct Waiting {
-    std::int64_t doubt = 0;    // the less, the sooner it is tried
-    std::uint32_t placed = 0;  // certain operations
+    std::int64_t doubt = 0;    // lower values are expanded first
+    std::uint32_t placed = 0;  // the number of certain operations placed
     std::uint32_t node = 0;
-    std::uint32_t looks = 0;  // at it so far
+    std::uint32_t looks = 0;  // how often it has been expanded
     auto operator<=>(const Waiting&) const = default;
   };
 
@@ -81,10 +83,10 @@ class ReadToRead {
   AnyModel& model_;
   std::span<const Interval> intervals_;
   SumWeights weights_;
-  std::vector<std::uint32_t> certain_;   // numbers of intervals, ascending
-  std::vector<std::uint32_t> unknown_;   // the same
-  std::vector<std::uint32_t> position_;  // of an interval in one of these two
-  std::vector<std::uint32_t> rank_;      // of each certain one, by the middle of its interval
+  std::vector<std::uint32_t> certain_;   // the indices of the certain intervals, ascending
+  std::vector<std::uint32_t> unknown_;   // the indices of the unknown intervals, ascending
+  std::vector<std::uint32_t> position_;  // each interval's index in certain_ or unknown_
+  std::vector<std::uint32_t> rank_;      // each certain interval's rank by its midpoint
   std::vector<bool> is_read_;            // by interval
   SlotLayout layout_;
   SlotCursor cursor_;
@@ -94,24 +96,24 @@ class ReadToRead {
   ConfigurationStore seen_;
   std::vector<Node> nodes_;
   std::vector<std::vector<Waiting>> layers_;  // heaps, by the number of reads placed
-  std::size_t layer_ = 0;                     // that is expanded
-  std::size_t taken_ = 0;                     // from it, since the search came there
-  std::size_t deepest_ = 0;                   // layer that has had a configuration
-  std::size_t setbacks_ = 0;                  // since that grew
+  std::size_t layer_ = 0;                     // the layer being expanded
+  std::size_t taken_ = 0;                     // nodes taken from it during this visit
+  std::size_t deepest_ = 0;                   // the deepest layer reached
+  std::size_t setbacks_ = 0;                  // backtracks since deepest_ last grew
   std::uint32_t last_ = none;                 // the node with all reads placed
   std::uint32_t furthest_ = 0;                // the node with the latest deadline
   std::int64_t furthest_deadline_ = -1;
-  bool has_left_out_ = false;
+  bool has_left_out_ = false;  // whether some choice was skipped
   std::uint64_t steps_ = 0;
 
   // The node that is being expanded:
   std::int64_t deadline_ = 0;             // when the first unplaced read ends
-  std::int64_t horizon_ = 0;              // when the first ends of those that are not looked at
+  std::int64_t horizon_ = 0;              // the earliest end of a transfer that is not considered
   std::vector<std::uint32_t> reads_;      // intervals
   std::vector<std::uint32_t> transfers_;  // intervals, ascending
-  std::vector<std::uint32_t> twins_;      // of each: the equal ones that end earlier
-  std::vector<std::uint32_t> links_;      // to one read, as far as they are found
-  std::vector<std::uint64_t> first_sums_, second_sums_;  // by set, of the two halves
+  std::vector<std::uint32_t> twins_;      // for each transfer, the equal ones that end earlier
+  std::vector<std::uint32_t> links_;      // the sets found so far that lead to the current read
+  std::vector<std::uint64_t> first_sums_, second_sums_;  // the subset sums of the two halves
   std::vector<std::uint32_t> table_, next_in_table_;     // sets of the first half, by their sum
 };
 

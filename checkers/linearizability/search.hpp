@@ -1,4 +1,4 @@
-// Is there an order of these operations, within their intervals, that the model allows?
+// The general linearizability search, which works for any model.
 //
 // Wing and Gong 1993 ("Testing and verifying concurrent objects") with the memoisation of Lowe
 // 2017 ("Testing for linearizability", sections 3 and 4), over configurations of which none is
@@ -6,27 +6,22 @@
 // many unknown operations of each group were used, state); the frontier is the earliest completion
 // whose operation is not placed, and only operations invoked before it may come next.
 //
-// The most promising configuration is next (configuration_store.hpp says which that is), so that an
-// early mistake is left soon. Every one gets its turn before the search says that there is no
-// order.
+// The search is best-first (search_score.hpp), so it soon abandons an early mistake. It reports a
+// violation only after it has expanded every configuration. If a read's result shows which
+// operations must precede it, those are also tried together (search_pruning.hpp).
 //
-// Where the answer of a read says what has to come before it, the ways there are tried beside
-// single operations (search_pruning.hpp).
-//
-// Reductions, each kept honest by a property test against brute force:
-// - An operation that changes nothing and is possible now is placed now: it could only be placed
-//   in the same state or be refused later, and placing it constrains nothing.
-// - Of equal operations that may come next only the first to end is tried: where the other comes
-//   next and this one later, the two may change places, since both have begun and the other ends
-//   later still. An unknown one never ends.
-// - An unknown operation is placed only where the next one depends on it: an order in which a
-//   blind write or nothing follows it is as good without it.
-// - Where only the last write is remembered, unknown operations are dropped when nobody could
-//   notice them; equal ones are used in order of invocation (search_pruning.hpp).
-// - Where a value was seen that nobody can write any more, there is no order (search_pruning.hpp).
-// - Nor where a counter cannot get to what a read saw (search_pruning.hpp).
-// - A list that is no beginning of the longest read, and does not continue it either, never becomes
-//   what that read saw.
+// These reductions apply, and a property test compares each with brute force:
+// - A pure operation that is legal now is placed now. That constrains nothing, and later it might
+//   be illegal.
+// - Among equal candidates, only the first to end is tried. An order that takes another one first
+//   can swap the two, since both have begun and the other ends later. An unknown one never ends.
+// - An unknown operation is placed only if the next one depends on it. If a blind write or nothing
+//   follows it, the order is also legal without it.
+// - If the model remembers only the last write, unknown operations that nothing could observe are
+//   dropped. Equal ones are used in order of invocation (search_pruning.hpp).
+// - A configuration is dropped if a read needs a value that can no longer be written, or a sum that
+//   a counter can no longer reach (search_pruning.hpp).
+// - A list must be a prefix or an extension of the longest read.
 //
 // Cost: exponential in the number of operations that overlap, at worst; linear where few do.
 #pragma once
@@ -46,13 +41,13 @@ namespace faultrig {
 
 class Search {
  public:
-  // Keeps references to the model and the intervals; results speak of the intervals' numbers.
-  // With `pending_window` (pending_window.hpp) finding no order proves nothing.
+  // Keeps references to the model and the intervals. Results refer to intervals by index. With a
+  // limited `pending_window`, finding no linearization proves nothing.
   Search(AnyModel& model, std::span<const Interval> intervals, const SearchLimits& limits,
          PendingWindow pending_window = {});
 
   SearchResult run();
-  // Within other limits, from where it has ended; the steps so far count.
+  // Resumes the search after `run` with new limits. The steps taken so far count against them.
   SearchResult go_on(const SearchLimits& limits);
 
  private:
@@ -63,11 +58,12 @@ class Search {
     std::uint32_t group;
     ModelState state;  // afterwards
   };
-  // A configuration that was entered; its number is that in seen_.
+  // A visited configuration, with the same index as in seen_.
   struct Node {
     std::uint32_t parent;
-    std::uint32_t placed_end;  // in placed_: what was placed on the way here begins with the node's
-                               // predecessor's end
+    // The end of the range of placed_ that leads from the parent to this node. The range begins at
+    // the previous node's end.
+    std::uint32_t placed_end;
     std::int32_t score;
   };
 
@@ -76,7 +72,7 @@ class Search {
   std::int64_t deadline() const { return certain(cursor_.due()).completed_at; }
   ModelState state() const { return static_cast<ModelState>(words_[0]); }
   void set_head(ModelState state) { words_[0] = ((cursor_.at() + 1) << 32) | state; }
-  // The certain operation in this slot if it may come next, or none.
+  // Returns the certain operation in this slot if it may come next, or `none`.
   std::uint32_t open_in(std::uint32_t slot) const {
     const std::uint32_t number = cursor_.left_in(slot, words_.data() + 1);
     return number == none || certain(number).invoked_at > deadline() ? none : number;
@@ -85,7 +81,7 @@ class Search {
   std::uint32_t& first_like(std::uint32_t number) {
     return first_to_end_[kinds_.of[certain_[number]]];
   }
-  // The next unknown operation of a group if it may come next, or none.
+  // Returns the next unknown operation of a group if it may come next, or `none`.
   std::uint32_t open_of(std::uint32_t group) const;
 
   void find_longest_read();
@@ -110,7 +106,7 @@ class Search {
   bool place_way(const TowardsReads::Way& way, std::int32_t choice);
 
   std::vector<std::uint32_t> order_of(std::uint32_t node) const;
-  // Work beyond the steps of the model: places looked through for candidates, states built.
+  // Charges steps for other work than the model's: scanning for candidates and building states.
   void count_work();
   std::size_t bytes() const;
   SearchResult finish(SearchEnd end);
@@ -129,7 +125,7 @@ class Search {
   SlotLayout layout_;
   PackedCounters counters_;
   std::size_t group_words_;                      // where in a configuration the counters start
-  std::span<const std::uint32_t> longest_read_;  // of a list
+  std::span<const std::uint32_t> longest_read_;  // for a list, the longest value read
 
   std::vector<std::uint64_t> words_;  // the configuration: frontier and state, slots, counters
   SlotCursor cursor_;
@@ -143,16 +139,16 @@ class Search {
   std::uint32_t furthest_ = 0;          // the node with the largest frontier
   std::size_t furthest_frontier_ = 0;   // in layout_.by_completion
 
-  std::vector<Candidate> candidates_;  // of the node that is expanded
+  std::vector<Candidate> candidates_;  // for the node being expanded
   std::vector<std::uint32_t> open_;    // intervals, for needed_values_ and towards_reads_
   std::vector<TowardsReads::Way> ways_;
   std::vector<std::uint32_t> first_to_end_;  // by kind, of those that may come next; or none
-  std::vector<std::uint64_t> wanted_;        // by state: the stamp of who asked last
+  std::vector<std::uint64_t> wanted_;        // by state; wanted_stamp_ if a candidate needs it
   std::uint64_t wanted_stamp_ = 0;
   bool any_wanted_ = false;
 
   std::uint64_t steps_ = 0;
-  std::size_t counted_bytes_;  // of the model, in steps_
+  std::size_t counted_bytes_;  // the model's memory that has already been charged to steps_
 };
 
 }  // namespace faultrig

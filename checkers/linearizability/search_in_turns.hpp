@@ -1,10 +1,10 @@
-// The general search (search.hpp), and beside it what suits an object with several parts: the
-// search from read to read for banks (read_to_read.hpp), the repair of an order for registers and
-// sets. A counter gets an impatient try first (pending_window.hpp).
+// Alternates the general search (search.hpp) with a specialized one: read_to_read.hpp for banks,
+// and order_repair.hpp for sets and multiple registers. A counter is instead searched with a short
+// pending window first (pending_window.hpp).
 //
-// Nobody can tell beforehand which of two will end first, so they take turns, each going on from
-// where it was, with shares that double. The general one begins: it decides small histories at
-// once. Cost: a small multiple of what the better one would take alone.
+// There is no telling which search will finish first, so they take turns with doubling budgets,
+// each resuming where it stopped. The general one starts, since it decides small histories at once.
+// Cost: a small multiple of what the faster one would take alone.
 #pragma once
 
 #include <cstddef>
@@ -18,32 +18,33 @@
 
 namespace faultrig {
 
+// Returns the result of whichever search decides first.
 Decision search_in_turns(AnyModel& model, std::span<const Interval> intervals,
                          const SearchLimits& limits);
 
-// Finds an order by repairing a wrong one, for objects whose parts are written and read together:
-// several registers, sets that are read whole.
+// Finds a linearization by local search, for objects whose parts are written and read together:
+// multiple registers, and sets that are read as a whole.
 //
-// Where many clients write few values there are very many orders, and yet a search from the
-// beginning drowns: it learns only dozens of operations later that a choice was wrong. Here every
-// operation has a moment within its interval from the start, so real time is always kept, and only
-// reads can be wrong. For a wrong read the reader, a writer of its value and some neighbours move,
-// each to a moment where the wrong reads weigh least (Minton and others 1992, "Minimizing
-// conflicts"). A read that stays wrong gets heavier, until others give way to it (Morris 1993, "The
-// breakout method for escaping from local minima"); if that does not help, all around it begin
-// anew. An operation of unknown outcome begins at the
-// moment `never`, and is fetched to where a read needs it.
+// If many clients write few values there are very many linearizations, yet a search from the start
+// gets lost, since it learns only dozens of operations later that a choice was wrong. Here every
+// operation always has a moment within its interval, so real time is respected and only reads can
+// be wrong. For a wrong read, the reader, a writer of its value and some neighbors each move to a
+// moment that minimizes the total weight of wrong reads (Minton and others 1992, "Minimizing
+// conflicts"). A read that stays wrong gains weight until others give way (Morris 1993, "The
+// breakout method for escaping from local minima"). If that fails too, the operations around it get
+// random moments. An unknown operation starts at the moment `never`, and moves to where a read
+// needs it.
 //
-// It can only find an order, which the model verifies; it never shows that there is none. It does
-// best where a search does worst, and badly where few orders exist. Its chance has a fixed seed.
-// Cost of a move: the accesses to the operation's parts during its interval.
-
+// This can find a linearization, which the model verifies, but never proves that there is none. It
+// does best where the general search does worst, and badly if few linearizations exist. Its random
+// seed is fixed. Cost of a move: the accesses to the operation's parts during its interval.
 class OrderRepair {
  public:
-  // The object must be one whose parts are written. Keeps references to both.
+  // The object's parts must be overwritten, not added to. Keeps references to both arguments.
   OrderRepair(AnyModel& model, std::span<const Interval> intervals);
 
-  // Goes on until it has taken so many steps in all. Nothing where it is of no use.
+  // Runs or resumes the repair; steps of earlier calls count against the limits. Returns nullopt if
+  // operations touch too many parts, or if the model rejects the order that was found.
   std::optional<SearchResult> run(const SearchLimits& limits);
   std::uint64_t steps() const;
 
@@ -57,7 +58,7 @@ class OrderRepair {
     std::uint32_t part;
     std::uint32_t seen;     // or none
     std::uint32_t written;  // or none
-    std::int32_t weight;    // of what it saw; 0 where it saw nothing
+    std::int32_t weight;    // the penalty if its read is wrong; 0 if it reads nothing
     std::uint32_t place_in_wrong = none;
   };
   struct Entry {
@@ -69,7 +70,7 @@ class OrderRepair {
     std::vector<Entry> entries;          // by moment
     std::vector<std::uint32_t> unknown;  // accesses that write, by invocation
   };
-  // From this moment on it costs so much more to stand there.
+  // From the moment `at` on, placing the operation costs `cost` more.
   struct Change {
     Moment at;
     std::int64_t cost;
@@ -108,17 +109,18 @@ class OrderRepair {
 
   AnyModel& model_;
   std::span<const Interval> intervals_;
-  std::vector<std::uint32_t> first_access_;  // of each interval, and the end; empty: of no use
+  // Each interval's start in accesses_, and then the end. Empty if the repair does not apply.
+  std::vector<std::uint32_t> first_access_;
   std::vector<Access> accesses_;
   std::vector<Part> parts_;
   std::vector<Moment> moments_;       // by interval
-  std::vector<std::uint32_t> wrong_;  // accesses that saw something else than is there
+  std::vector<std::uint32_t> wrong_;  // the accesses whose reads are currently wrong
   std::vector<Change> changes_, more_changes_, merged_;
-  std::vector<std::uint32_t> values_;  // of a part, before each of some entries
-  std::vector<Gap> gaps_;              // the cheapest
-  std::vector<std::size_t> places_;    // of each access that moves: where it was, and where it is
+  std::vector<std::uint32_t> values_;  // a part's value before each entry of a range
+  std::vector<Gap> gaps_;              // the cheapest gaps for the current move
+  std::vector<std::size_t> places_;    // the old and new entry index of each access that moves
   std::uint64_t draws_ = 0;
-  std::uint64_t looked_at_ = 0;  // entries
+  std::uint64_t looked_at_ = 0;  // the number of entries examined
 };
 
 }  // namespace faultrig

@@ -12,9 +12,8 @@
 
 namespace faultrig {
 
-// Operations that do the same, by number: two of one kind change places in any order that keeps
-// real time, so that searches need not try both. Cost: O(n) hashing.
-
+// Groups operations with equal commands into numbered kinds. Two of a kind are interchangeable as
+// far as real time allows, so a search need not try both. Cost: O(n) hashing.
 struct CommandKinds {
   std::vector<std::uint32_t> of;  // each interval's kind
   std::uint32_t count = 0;
@@ -22,23 +21,21 @@ struct CommandKinds {
   explicit CommandKinds(std::span<const Interval> intervals);
 };
 
-// Detects early that a later response can no longer be explained.
+// Detects early that a value was overwritten although a later read still needs it. This applies to
+// several registers that are read and written together.
 //
-// Where several registers are read and written together, an operation that saw another value than
-// the one that is there needs somebody to write it again: one who is not placed and begins before
-// the operation ends. Where there is none, no order goes on from here. So a search finds out at
-// once that it wrote over what somebody still had to see.
-//
-// An operation of unknown outcome counts as somebody who may always write: that it writes but once
-// is not looked at. Cost: for each configuration the reads and writes of what may come next.
-
+// An operation that read a value other than the current one needs an unplaced writer of that value
+// that begins before the operation ends. Without one, the configuration is a dead end. An unknown
+// write always counts as available, even if it has been used. Cost for each configuration: the
+// reads and writes of the operations that may come next.
 class NeededValues {
  public:
   NeededValues(const AnyModel& model, std::span<const Interval> intervals);
 
-  // False for an object that is no such one.
+  // Returns whether this test applies to the object.
   bool is_of_use() const { return !begin_.empty(); }
-  // `open`: all certain operations that are not placed and began before `deadline`, by which the
+  // Returns whether every value that the `open` operations read is current or can still be written.
+  // `open` holds all unplaced certain operations that began before `deadline`, which is when the
   // first of them ends.
   bool can_be_written(ModelState state, std::span<const std::uint32_t> open, std::int64_t deadline);
 
@@ -55,32 +52,32 @@ class NeededValues {
 
   const AnyModel& model_;
   std::span<const Interval> intervals_;
-  std::vector<std::uint32_t> begin_;  // of each interval's accesses
+  std::vector<std::uint32_t> begin_;  // each interval's start in accesses_
   std::vector<Access> accesses_;
-  // By number of the pair:
+  // These are indexed by Access::value.
   std::vector<std::int64_t> values_;
   std::vector<std::vector<std::int64_t>> writers_;  // when the certain ones began, ascending
   std::vector<std::int64_t> unknown_writer_;        // when the first one began
-  std::vector<std::uint32_t> open_writer_;          // the stamp of when one was open
+  std::vector<std::uint32_t> open_writer_;          // stamp_ if an open operation writes it
   std::uint32_t stamp_ = 0;
 };
 
 // Detects early that a later read of a counter can no longer be explained.
 //
-// Until a read ends, the counter can rise by no more than the positive additions that are not
-// placed and begin by then, and fall by no more than the negative ones. Where an open read saw
-// something beyond, no order goes on from here. So a search finds out at once that it spent an
-// addition too early. Additions of unknown outcome always count as not placed.
+// Until a read ends, the counter can rise by at most the unplaced positive additions that begin by
+// then, and fall by at most the negative ones. If an open read lies outside that range, the search
+// has used an addition too early, and the configuration is a dead end. Unknown additions always
+// count as unplaced.
 //
-// Cost: for each configuration what may come next, and one binary search.
-
+// Cost for each configuration: the operations that may come next, and one binary search.
 class ReachableSums {
  public:
   ReachableSums(const AnyModel& model, std::span<const Interval> intervals);
 
-  // False for an object that is no counter, and where sums might wrap round.
+  // Returns whether this test applies: the object is a counter, and its sums cannot overflow.
   bool is_of_use() const { return !until_.empty(); }
-  // `open`: all certain operations that are not placed and began before `deadline`.
+  // Returns whether every read in `open` is still within reach of `sum`. `open` holds all unplaced
+  // certain operations that began before `deadline`.
   bool can_be_reached(std::int64_t sum, std::span<const std::uint32_t> open,
                       std::int64_t deadline) const;
 
@@ -93,78 +90,70 @@ class ReachableSums {
   struct Effect {
     bool is_read;
     std::int64_t amount;       // seen or added
-    std::size_t begun_by_end;  // how many intervals
+    std::size_t begun_by_end;  // the number of intervals that begin before this one ends
   };
   std::size_t begun_by(std::int64_t moment) const;
 
   std::span<const Interval> intervals_;
   std::vector<Effect> effects_;
-  std::vector<Range> until_;          // of the first so many intervals
-  std::vector<Range> certain_until_;  // of the certain ones among them
+  std::vector<Range> until_;          // prefix sums over the intervals
+  std::vector<Range> certain_until_;  // the same, counting only the certain ones
 };
 
-// Balances of several accounts as one number: each times a random weight of its account, modulo
-// 2^64. Where transfers lead from some balances to others, their numbers add up to the difference.
-// The converse fails only by rare accident. Cost: one pass over all accesses.
-
+// A linear hash of a bank's balances: the sum of each balance times a random weight of its account,
+// modulo 2^64. If some transfers lead from one state to another, their hashes add up to the
+// difference. The converse fails only in a rare collision. Cost: one pass over all accesses.
 struct SumWeights {
   std::uint64_t initial = 0;
-  std::vector<std::uint64_t> of;  // each interval: what it adds, or saw
+  std::vector<std::uint64_t> of;  // for each interval, the hash of what it adds or read
 };
 
-// Nothing unless the object is made of several sums: a single one is reached in any number of ways.
+// Returns nullopt unless the object consists of several sums. With only one, too many sets of
+// additions lead to the same value.
 std::optional<SumWeights> sum_weights(const AnyModel& model, std::span<const Interval> intervals);
 
-// Which operations of unknown outcome the search has to think about, and which are the same to it.
-//
-// Unknown operations of one command differ only in when they were invoked, so that an order may
-// use them in order of invocation: the search counts how many of a group it used (search.hpp).
-// Where the model remembers only the last write, an unknown write that nobody could notice is
-// dropped: an order with it is an order without it.
-//
-// Cost: the number of unknown operations times that of distinct commands among them.
-
-// Unknown operations of one command, in order of invocation.
+// Operations with an unknown outcome and the same command, in order of invocation. They differ only
+// in when they began, so the search uses them in that order and just counts how many it has used.
 struct UnknownGroup {
   AnyModel::Command command;
-  std::vector<std::uint32_t> intervals;  // their numbers
+  std::vector<std::uint32_t> intervals;  // their indices
 };
 
-// Those that somebody could notice.
+// Groups the unknown operations. If the model remembers only the last write, it drops those whose
+// value no operation reads. Cost: the number of unknown operations times the number of distinct
+// commands among them.
 std::vector<UnknownGroup> noticeable_groups(const AnyModel& model,
                                             std::span<const Interval> intervals);
 
-// Ways to the next read, for objects whose parts are added to and read together: banks.
+// Suggests sets of transfers that lead from the current state of a bank to the result of a read.
 //
-// A read tells all balances, so the difference between them and the present ones is known before
-// anything is placed, and only few of the many choices of open transfers add up to it. They are
-// found by meeting in the middle: the sums of up to two transfers are sorted, and what is missing
-// after two others is looked up. Sums are single numbers; should some add up by
-// accident, the model refuses the read, and nothing is lost.
+// A read shows all balances, so the difference from the current ones is known in advance, and few
+// sets of open transfers add up to it. They are found by meeting in the middle: the sums of up to
+// two transfers are sorted, and the remainder after two others is looked up. Sums are hashes
+// (SumWeights). A collision is harmless, since the model then rejects the read.
 //
-// These are only suggestions to a search that tries every order in the end. They cannot show that
-// there is none: of reads that need five transfers or more they say nothing. read_to_read.hpp finds
-// those too, but it overlooks transfers of unknown outcome that began long ago.
-// Cost: for k open transfers k^2 log k once and the same for each read.
-
+// These are only hints for a search that tries every order in the end. They miss reads that need
+// five transfers or more. read_to_read.hpp finds those too, but overlooks unknown transfers that
+// began long ago. Cost for k open transfers: k^2 log k once, and the same for each read.
 class TowardsReads {
  public:
   static constexpr std::uint32_t none = ~std::uint32_t{0};
-  // A choice of open operations. Unused places are `none`.
+  // Up to four transfers, as indices of intervals. Unused entries are `none`.
   using Way = std::array<std::uint32_t, 4>;
 
   TowardsReads(const AnyModel& model, std::span<const Interval> intervals);
 
-  // False for an object that is no such one.
+  // Returns whether the object consists of several sums, as this class requires.
   bool is_of_use() const { return !weight_of_.empty(); }
-  // How a state differs from the first: kept for states as the search meets them.
+  // Records the hash of the state `after`, which the search reached from `before` by `interval`.
   void note(ModelState before, ModelState after, std::uint32_t interval);
 
-  // What may come next: numbers of intervals that change something, the certain ones first.
+  // Sets the transfers that may come next. The first `certain` of them are the certain ones.
   void open(std::span<const std::uint32_t> intervals, std::size_t certain);
-  // Appends the shortest ways from a state to what this read saw.
+  // Appends to `ways` the smallest sets of those transfers that lead from `state` to what `read`
+  // returned.
   void add_ways(ModelState state, std::uint32_t read, std::vector<Way>& ways) const;
-  // What was looked through for it.
+  // Returns the size of the table of sums, as a measure of the work for each read.
   std::size_t pairs() const { return pairs_.size(); }
 
  private:
@@ -175,11 +164,11 @@ class TowardsReads {
   };
   std::span<const Pair> pairs_with(std::uint64_t sum) const;
 
-  std::vector<std::uint64_t> weight_of_;    // of an interval: what it adds, or saw
-  std::vector<std::uint64_t> weight_then_;  // of a state
+  std::vector<std::uint64_t> weight_of_;    // for each interval, the hash of what it adds or read
+  std::vector<std::uint64_t> weight_then_;  // each state's hash
   std::vector<std::uint32_t> open_;
-  std::size_t certain_ = 0;  // of open_
-  std::vector<Pair> pairs_;  // of certain ones, or one alone; sorted
+  std::size_t certain_ = 0;  // how many of open_ are certain
+  std::vector<Pair> pairs_;  // all sets of one or two certain transfers, sorted by sum
 };
 
 }  // namespace faultrig

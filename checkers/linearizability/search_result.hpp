@@ -1,4 +1,8 @@
-// The input, the limits and the result of a search, as far as they do not depend on the model.
+// The input, the limits and the result that all linearizability searches share.
+//
+// In this folder, an operation is "certain" if it completed with ok, and "unknown" if it may or may
+// not have taken effect. To "place" an operation is to append it to the linearization being built,
+// and a "configuration" is a state of the search. Times are indices of events in the history.
 #pragma once
 
 #include <algorithm>
@@ -15,46 +19,39 @@
 
 namespace faultrig {
 
-// What a search may spend, and how it ends: the part that does not depend on the model.
-//
-// A search that spent its budget or was stopped has proved nothing (`steps_spent`, `memory_spent`,
-// `stopped`); only `impossible` accuses. search.hpp is where the searching is done.
-
+// The steps and memory that a search may use, and a token that cancels it.
 struct SearchLimits {
   std::uint64_t steps;
   std::size_t bytes;
   std::stop_token stop = {};
 
-  // The same for somebody who has spent `used` steps of it, and may take `most` more.
+  // Returns the limits that remain after `used` steps, capped at `most` steps.
   SearchLimits after(std::uint64_t used, std::uint64_t most = ~std::uint64_t{0}) const {
     return {std::min(most, steps - std::min(steps, used)), bytes, stop};
   }
 };
 
+// How a search ended. `impossible` means not linearizable, and the last three prove nothing.
 enum class SearchEnd { linearizable, impossible, steps_spent, memory_spent, stopped };
 
 constexpr bool is_decision(SearchEnd end) {
   return end == SearchEnd::linearizable || end == SearchEnd::impossible;
 }
 
-// What ended an undecided search: "the step budget was spent".
+// Returns why an undecided search ended, such as "the step budget ran out".
 std::string_view words_for(SearchEnd end);
 
 struct SearchResult {
   SearchEnd end = SearchEnd::impossible;
   std::uint64_t steps = 0;           // model steps tried
-  std::size_t configurations = 0;    // entered
+  std::size_t configurations = 0;    // the number visited
   std::size_t bytes = 0;             // at the peak
-  std::vector<std::uint32_t> order;  // the longest linearization found: numbers of intervals
-  // Completion of the earliest operation that no order gets past; never when there is an order.
+  std::vector<std::uint32_t> order;  // the longest linearization found, as indices of intervals
+  // The earliest completion that no order gets past; `never` if the history is linearizable.
   std::int64_t stuck_at = Operation::never;
 };
 
-// What a search works on: commands of a model with the interval in which each took effect.
-//
-// Left out before any search, because they cannot change a verdict: operations that failed (they
-// never took effect), and unknown operations that change nothing (a read without an answer).
-
+// An operation as a search sees it: a model's command, and the time in which it can take effect.
 struct Interval {
   AnyModel::Command command;
   const Operation* operation;
@@ -63,15 +60,16 @@ struct Interval {
   bool is_certain() const { return completed_at != Operation::never; }
 };
 
-// Throws ModelMismatch.
+// Compiles operations to intervals. Leaves out those that cannot affect the verdict: failed
+// operations, and pure ones with an unknown outcome. Throws ModelMismatch.
 std::vector<Interval> intervals_of(AnyModel& model, std::span<const Operation* const> operations);
 
-// Positions of the certain ones, and when each of those was under way.
+// Returns the indices of the certain intervals.
 std::vector<std::uint32_t> certain_numbers(std::span<const Interval> intervals);
+// Returns the invocation and completion times of the certain intervals.
 std::vector<Span> certain_spans(std::span<const Interval> intervals);
 
-// The hash of a configuration of a search: SplitMix64's finalizer over the running value.
-
+// Hashes a configuration by applying SplitMix64's finalizer after each word.
 inline std::uint64_t hash_of_words(const std::uint64_t* words, std::size_t count) {
   std::uint64_t hash = 0x9e3779b97f4a7c15ULL;
   for (std::size_t i = 0; i < count; ++i) {

@@ -13,8 +13,7 @@
 
 namespace faultrig {
 
-// The operations on a stack as stack_search.hpp needs them. Cost: O(n log n).
-
+// The operations on a stack, indexed as the search needs them. Cost: O(n log n).
 struct StackHistory {
   enum class Kind : std::uint8_t { push, pop, saw_empty };
   struct Action {
@@ -23,24 +22,26 @@ struct StackHistory {
   };
   static constexpr std::uint32_t none = SlotLayout::none;
 
-  std::vector<std::uint32_t> certain;  // numbers of the certain intervals
-  std::vector<Action> actions;         // of each
-  // For each pop: the beginning of the last equal pop that ends before it.
+  std::vector<std::uint32_t> certain;  // the indices of the certain intervals
+  std::vector<Action> actions;         // parallel to `certain`
+  // For each pop, the latest invocation among the pops of the same value that end before it.
   std::vector<std::int64_t> earlier_pops;
-  std::uint32_t values = 0;                             // one more than the largest
-  std::vector<std::vector<std::int64_t>> pushes_begun;  // of the certain ones by value, ascending
+  std::uint32_t values = 0;  // the largest value number plus 1
+  // For each value, the invocation times of its certain pushes, ascending.
+  std::vector<std::vector<std::int64_t>> pushes_begun;
 
-  // Operations of unknown outcome, in order of invocation: pops, then pushes of one value each.
+  // Groups of unknown operations, each in order of invocation. Group 0 has the pops, and each
+  // further group has the pushes of one value.
   std::vector<std::vector<std::uint32_t>> unknown = {{}};
-  std::vector<std::uint32_t> unknown_pushes;  // by value: where in `unknown`, or none
+  std::vector<std::uint32_t> unknown_pushes;  // each value's group in `unknown`, or `none`
 
   // The model must be a stack.
   StackHistory(const AnyModel& model, std::span<const Interval> intervals);
-  // Whether a certain push of the value begins in between.
+  // Returns whether a certain push of the value begins between `after` and `before`.
   bool is_pushed(std::uint32_t value, std::int64_t after, std::int64_t before) const;
   std::size_t count_unknown() const;
-  // How far a search counts: each group of `unknown`; what unknown pops took of each of the first
-  // `counted_values` values; and to 1.
+  // Returns the maximum of each counter in a configuration: one for each group of `unknown`, one
+  // for the unknown pops of each of the first `counted_values` values, and a flag.
   std::vector<std::size_t> largest_counters(std::uint32_t counted_values) const;
 
  private:
@@ -48,36 +49,35 @@ struct StackHistory {
   void note_earlier_pops(std::span<const Interval> intervals);
 };
 
-// What counting says about the operations of unknown outcome on a stack, long before a search
-// would find it out.
+// Bounds the unknown operations on a stack by counting pushes and pops.
 //
 // An unknown pop that takes the wrong value does no harm until that value is missed, and an unknown
-// push none until somebody sees the stack empty. Either may be a thousand operations later, and a
-// search does not find its way back so far. But how often each value goes in and comes out is known
-// in advance. Both answers only guide the rounds of stack_search.hpp that prove nothing by failing.
+// push does none until a pop finds the stack empty. Either may be a thousand operations later, too
+// far for a search to backtrack. But the number of pushes and pops of each value is known in
+// advance. The bounds guide only the quick rounds of stack_search.hpp, whose failure proves
+// nothing.
 //
-// Cost: O(n log n), and O(log n) a question. Moments are positions of events.
-
+// Cost: O(n log n), and O(log n) for each query. Moments are indices of events.
 class StackBalance {
  public:
   // `initial`: the values that the stack holds at first.
   StackBalance(const StackHistory& history, std::span<const Interval> intervals,
                std::span<const std::uint32_t> initial);
 
-  // How many elements of this value unknown pops can have taken by `moment`. With one more, some
-  // certain pop that ends then or later finds none, even if all unknown pushes took effect.
-  // Nothing if no such pop is left.
+  // Returns how many copies of this value unknown pops can have taken by `moment`. With one more, a
+  // certain pop that ends then or later would find none, even if all unknown pushes took effect.
+  // Returns nullopt if there is no such pop.
   std::optional<std::int64_t> spare(std::uint32_t value, std::int64_t moment) const;
 
-  // How many elements of this value the certain operations leave when the stack is next seen empty.
-  // An estimate: each is taken to happen in the middle of its interval. Nothing if no such sighting
+  // Estimates how many copies of this value the certain operations leave on the stack when it is
+  // next seen empty, assuming that each happens at its midpoint. Returns nullopt if no empty pop
   // ends at `moment` or later.
   std::optional<std::int64_t> surplus(std::uint32_t value, std::int64_t moment) const;
 
  private:
   struct Pop {
     std::int64_t completed_at;
-    std::int64_t spare;  // the least from here on
+    std::int64_t spare;  // the minimum over this pop and all later ones
   };
   struct Account {
     std::int64_t initial = 0;
@@ -89,7 +89,7 @@ class StackBalance {
   static void settle(Account& account, std::vector<std::int64_t> pushes_begun);
 
   std::vector<Account> accounts_;  // by value
-  std::vector<Span> sightings_;    // of emptiness, by completion
+  std::vector<Span> sightings_;    // the pops that found the stack empty, by completion
 };
 
 }  // namespace faultrig

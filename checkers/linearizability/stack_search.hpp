@@ -1,4 +1,35 @@
 // Decides the linearizability of a stack with repeated values.
+//
+// Each order of concurrent pushes is a different state until the elements leave, although what lies
+// below the top hardly matters until then. So a configuration records only the top: which push put
+// it there, and when. Below it are links to the configurations from which that push was made. A pop
+// continues from each of them, and a link that is found later replays all pops found before.
+// Parsers call this a graph-structured stack. (Lee and Mathur, "Fixed parameter tractable
+// linearizability monitoring", arXiv 2509.05586, treat stacks as a question about a language.)
+//
+// Only canonical orders need to be tried. They use the fewest unknown operations. Among those, they
+// minimize the sum of the positions of empty pops and of pops that take an initial value or a
+// certain push. Among those, whatever can wait does, and equal operations are sorted by completion.
+// These rules hold for such an order, since one that breaks a rule can be improved:
+// - An empty pop comes as soon as the stack is empty.
+// - Among equal operations that may come next, the first to end does.
+// - A pop p that may take the top x does so at once, if every pop of that value that ends earlier
+//   has begun, and no remaining push of it begins before p ends. For then p takes x or something
+//   below. In the latter case another pop takes x first, and the two can swap, since p ends first.
+//   What was done on top of x until then can also be done without it. If p takes an unknown push
+//   instead, that push can feed the pop that takes x. (If such a push does remain, p may have to
+//   wait for it, since it may cover elements that other pops need.)
+// - What is pushed on x and popped again comes before the push of x, unless one of those operations
+//   began after that push had ended.
+// - An unknown push comes just before the pop that takes its value, and both wait until that pop is
+//   the first to end. It is left out if no pop takes it.
+// - An unknown pop comes just before a pop, empty or not, that needs the element gone.
+//
+// In the quick rounds, a pop takes the top at once regardless of the remaining pushes. That gets
+// through most linearizable histories, but proves nothing if it fails. These rounds also count what
+// unknown pops took of each value, and apply the bounds of stack_history.hpp.
+//
+// Cost: linear in the length, and at worst exponential in the number of overlapping operations.
 #pragma once
 
 #include <cstddef>
@@ -15,59 +46,25 @@
 
 namespace faultrig {
 
-// Decides a stack with repeated values: hasty rounds of stack_search.hpp, each with a share of the
-// steps, then the exact search with the rest. Only that one can find that there is no order.
-
-// The model must be a stack.
+// Decides a stack by running quick rounds, each with a share of the steps, and then the exact
+// search with the rest. Only the exact search can prove a violation. The model must be a stack.
 Decision decide_stack(const AnyModel& model, std::span<const Interval> intervals,
                       const SearchLimits& limits);
 
-// A stack with repeated values, searched so that contents share their lower parts.
-//
-// Two orders of concurrent pushes are two contents until the elements leave, however little lies
-// below matters until then. So a configuration knows the top alone: which push put it there, and
-// when. What lies below are links to the configurations from which that push came; whoever pops the
-// top goes on from each of them, and a link that is found later gets all pops that were found
-// before. Parsers know this as a graph-structured stack. (Lee and Mathur, "Fixed parameter
-// tractable linearizability monitoring", arXiv 2509.05586, for stacks as a question about a
-// language.)
-//
-// Only some orders need be tried. They use the fewest operations of unknown outcome. Among those,
-// they have the least sum of the positions of sightings of emptiness and of pops that take what a
-// certain push or nobody pushed. Among those, what may wait does, and equal operations stand by
-// their ends. Each rule holds for such an order, since one that breaks it can be changed into a
-// better one.
-// - Who saw emptiness comes as soon as the stack is empty.
-// - Of equal operations that may come next the first to end does.
-// - A pop p that may take the top x does so at once, if every pop of that value that ends earlier
-//   has begun, and no push of it is left that begins before p ends. For then p takes x or what lies
-//   below. In the latter case another pop takes x before, and the two change places, since p ends
-//   first. What was done on top of x until then can as well be done without it. If p takes an
-//   unknown push instead, that one can feed the pop which takes x.
-//   (Where such a push is left p may have to wait for it: that one may lie on what others need.)
-// - What is pushed on x and popped again stands before the push of x, unless something of it began
-//   when that push had ended.
-// - A push of unknown outcome comes right before the pop that takes its value, and both wait until
-//   that pop is the first to end. It is left out where none takes it.
-// - A pop of unknown outcome comes right before a pop, or a sighting, that needs the element gone.
-//
-// In the first rounds every such pop takes the top at once, whatever is left. That leads through
-// most histories that have an order, and proves nothing where it finds none. These rounds also
-// count what unknown pops took of each value, and go by stack_history.hpp.
-//
-// Cost: exponential in the number of operations that overlap, at worst; linear in the length.
-
+// The settings of one round of the search. Scores are in the units of search_score.hpp.
 struct StackSearchRound {
-  bool is_quick = false;
-  std::int32_t percent_for_unknown = 100;  // how dear operations of unknown outcome are
-  // Scores, as in configuration_store.hpp:
-  std::int32_t for_the_last = 0;  // cost of the last one of a kind that is left; of n, an nth of it
-  std::int32_t for_progress = Surprise::bit / 8;  // gain by each completion that is got past
+  bool is_quick = false;  // whether it takes shortcuts that may miss a linearization
+  std::int32_t percent_for_unknown = 100;  // scales the penalty for using an unknown operation
+  // The extra penalty for using the last available unknown operation of a group. If n are
+  // available, it is divided by n.
+  std::int32_t for_the_last = 0;
+  std::int32_t for_progress = Surprise::bit / 8;  // the reward for each completion passed
 };
 
+// One round of the search.
 class StackSearch {
  public:
-  // The model must be a stack. Keeps references to both; results speak of the intervals' numbers.
+  // The model must be a stack. Keeps a reference to the intervals; results refer to them by index.
   StackSearch(const AnyModel& model, std::span<const Interval> intervals,
               const SearchLimits& limits, const StackSearchRound& round);
 
@@ -76,20 +73,21 @@ class StackSearch {
  private:
   using Kind = StackHistory::Kind;
   static constexpr std::uint32_t none = SlotLayout::none;
-  static constexpr std::uint32_t ground = 0;  // the element below all: the stack is empty
+  static constexpr std::uint32_t ground = 0;  // the sentinel that is on top of an empty stack
 
-  // An element on top, by the configuration that its push led to.
+  // A stack element, identified by the configuration that its push led to.
   struct Element {
     std::uint32_t value;
     std::int64_t pushed_until;  // when its push ended
-    std::int32_t score;         // with which it was pushed first
+    std::int32_t score;         // the score when it was first pushed
     std::uint32_t first_link = none;
     std::uint32_t last_link = none;
     std::uint32_t last_exit = none;
   };
+  // An edge from an element to one that may lie directly below it.
   struct Link {
     std::uint32_t below;  // element
-    std::uint32_t from;   // configuration; none for what was there at first
+    std::uint32_t from;   // the configuration before the push; `none` for an initial element
     std::uint32_t push;   // interval
     std::int32_t score;   // after the push
     std::uint32_t next = none;
@@ -100,8 +98,9 @@ class StackSearch {
     std::uint32_t pop;   // a certain operation; none for an unknown one
     std::uint32_t previous;
   };
-  // How a configuration was reached since its top was pushed: from `parent`, by a push and all that
-  // led from there to `through`, and by intervals in placed_. Without a parent: by its own push.
+  // How a configuration was reached since its top was pushed: from `parent`, by `push`, then the
+  // path to `through`, and then its intervals in placed_. Without a parent, it was reached directly
+  // by the push of its top.
   struct Way {
     std::uint32_t parent = none;
     std::uint32_t push = none;
@@ -119,12 +118,12 @@ class StackSearch {
   std::uint32_t top_of(std::uint32_t configuration) const {
     return static_cast<std::uint32_t>(*seen_.at(configuration));
   }
-  // The certain operation in this slot if it may come next, or none.
+  // Returns the certain operation in this slot if it may come next, or `none`.
   std::uint32_t open_in(std::uint32_t slot) const {
     const std::uint32_t number = cursor_.left_in(slot, words_.data() + 1);
     return number == none || certain(number).invoked_at > deadline() ? none : number;
   }
-  // The next unknown operation of a group if it may come next, or none.
+  // Returns the next unknown operation of a group if it may come next, or `none`.
   std::uint32_t open_of(std::uint32_t group) const;
   std::int32_t cost_of_next(std::uint32_t group) const;
   std::optional<std::int32_t> cost_of_taking(std::uint32_t value) const;
@@ -137,7 +136,7 @@ class StackSearch {
     return static_cast<std::int64_t>(counters_.get(words_.data() + counter_words_, counter));
   }
   std::uint64_t* counters() { return words_.data() + counter_words_; }
-  // Whether an unknown pop came last.
+  // Returns whether the last operation placed was an unknown pop.
   bool is_popping() const { return count(counters_.fields.size() - 1) != 0; }
   std::uint32_t& first_like(std::uint32_t number) {
     const StackHistory::Action& action = history_.actions[number];
@@ -182,21 +181,21 @@ class StackSearch {
   std::int32_t choice_ = 0;  // what it costs to place something that is not due yet
 
   ConfigurationStore seen_;
-  std::vector<Way> ways_;      // to each
-  ConfigurationStore pushes_;  // that made an element: like configurations, with the push as top
-  ConfigurationStore pairs_;   // of an element and one below
+  std::vector<Way> ways_;      // by configuration
+  ConfigurationStore pushes_;  // identifies elements: configurations with the push as their top
+  ConfigurationStore pairs_;   // the pairs of elements that already have a Link
   std::uint32_t first_pushed_ = 1;
   std::vector<Element> elements_;
   std::vector<Link> links_;
   std::vector<Exit> exits_;
-  std::vector<std::uint32_t> placed_;   // numbers of intervals, way after way
+  std::vector<std::uint32_t> placed_;   // the intervals of all of `ways_`, back to back
   std::vector<std::uint64_t> waiting_;  // a heap of configurations to expand: score, number
   std::uint32_t last_ = none;           // the configuration with everything placed
   std::uint32_t furthest_ = 0;
   std::size_t furthest_frontier_ = 0;
 
   std::vector<std::uint32_t> first_to_end_;  // by kind and value, of those that may come next
-  std::vector<std::uint32_t> open_;          // the first to end of each
+  std::vector<std::uint32_t> open_;          // the entries of first_to_end_ that are set
   std::uint64_t steps_ = 0;
 };
 

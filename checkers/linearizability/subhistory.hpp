@@ -17,10 +17,10 @@ struct Subhistory {
   std::vector<const Operation*> operations;  // in order of invocation; not owned
 };
 
-// In order of key, operations without a key first.
+// Returns the operations of each key, sorted by key. Operations without a key come first.
 std::vector<Subhistory> subhistories_by_key(std::span<const Operation> operations);
 
-// "key 7", or "the history" for operations without a key.
+// Returns a name for messages: "key 7", or "the history" for operations without a key.
 std::string name_of(const Subhistory& subhistory);
 
 }  // namespace faultrig

@@ -1,5 +1,5 @@
-// Is this an order that the model allows and that keeps real time? Deliberately simple, and
-// ignorant of how the order was found: it is what one has to believe to believe a "valid".
+// Verifies that an order is a linearization. The code is deliberately simple and independent of the
+// searches, so that it is all that one has to trust when a valid verdict comes with an order.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +11,8 @@
 
 namespace faultrig {
 
-// Empty when it is; else what is wrong. `order`: numbers of intervals.
+// Returns why `order`, a list of indices into `intervals`, is not a linearization, or an empty
+// string if it is one.
 std::string what_is_wrong_with(std::span<const std::uint32_t> order,
                                std::span<const Interval> intervals, AnyModel& model);
 

@@ -1,4 +1,10 @@
-// The input and the result of the polynomial procedures.
+// The input and the result of the polynomial algorithms for queues, stacks, bags, sets and lists.
+// They are independent of the models, and a value is only a number.
+//
+// They are fast because inserted values are distinct ("unambiguous histories"), so each value
+// identifies its insertion and no search is needed (Gibbons and Korach 1997, "Testing shared
+// memories", section 4; Lee and Mathur 2025, "Efficient decrease-and-conquer linearizability
+// monitoring"). The general search is in ../search.hpp.
 #pragma once
 
 #include <cstdint>
@@ -12,24 +18,16 @@
 
 namespace faultrig {
 
-// What the polynomial procedures judge: operations on a collection (queue, stack, bag, set, list),
-// freed of models and values: a value is a number, told apart from others and nothing more.
-//
-// They are fast because insertions are distinct ("unambiguous histories"): who put a value in is
-// known from the value alone, so that no search is needed (Gibbons and Korach 1997, "Testing shared
-// memories", section 4; Lee and Mathur 2025, "Efficient decrease-and-conquer linearizability
-// monitoring"). The general search is one room up, in search.hpp.
-
 enum class CollectionAction {
   insert,       // enqueue, push, append, add: always succeeds
-  remove,       // dequeue, pop: what it took; in a set: take this value out
+  remove,       // a dequeue or pop that returned the value, or its removal from a set
   saw_empty,    // a dequeue or pop that found nothing
-  saw_present,  // a set's `contains` that said true
-  saw_absent,   // and false
+  saw_present,  // a set's `contains` that returned true
+  saw_absent,   // a set's `contains` that returned false
   read_all,     // a read of the whole list or set
 };
 
-// The number that stands for no operation, value or gap, wherever this room keeps numbers.
+// The sentinel for a missing operation, value or gap throughout this folder.
 namespace fast_numbers {
 inline constexpr std::uint32_t none = std::numeric_limits<std::uint32_t>::max();
 }
@@ -38,34 +36,33 @@ struct CollectionOperation {
   static constexpr std::uint32_t no_value = std::numeric_limits<std::uint32_t>::max();
 
   CollectionAction action = CollectionAction::insert;
-  std::uint32_t value =
-      no_value;                 // no_value: a remove whose answer never came, saw_empty, read_all
-  std::int64_t invoked_at = 0;  // event indices, as in Operation; distinct
-  std::int64_t completed_at = Operation::never;  // `never`: may yet happen, or not
-  std::span<const std::uint32_t> contents = {};  // of a read_all; not owned
+  // This is `no_value` for saw_empty, read_all, and a dequeue or pop with an unknown outcome.
+  std::uint32_t value = no_value;
+  std::int64_t invoked_at = 0;                   // event indices, as in Operation; distinct
+  std::int64_t completed_at = Operation::never;  // `never` if the outcome is unknown
+  std::span<const std::uint32_t> contents = {};  // what a read_all returned; not owned
 
   bool is_certain() const { return completed_at != Operation::never; }
 };
 
-// What a polynomial procedure answers, always with something that can be checked without it: an
-// order to replay, or a contradiction small enough to try every order of.
-// Implemented in fast_verdict.cpp.
-
+// The result of a polynomial algorithm. It can be checked independently: it has an order to replay,
+// or a counterexample that is small enough for brute force.
 struct FastVerdict {
-  // False when the procedure cannot tell; then nothing but `reason` counts. Ask the search.
+  // False if the algorithm cannot decide this history. Only `reason` is then meaningful.
   bool is_applicable = false;
   bool is_linearizable = false;
-  // Why it cannot tell, or the pattern of the contradiction in a few words; a literal.
+  // Why the algorithm does not apply, or the kind of violation. It points to a string literal.
   std::string_view reason = {};
-  // Positions of operations, ascending, that no order explains: they alone, once every value whose
-  // insertion is in the history but not among them is dropped from whole reads, are not
-  // linearizable. (Dropping a value, or an observation, from a legal order leaves a legal order.)
+  // The indices of operations that are not linearizable by themselves, ascending. Reads of the
+  // whole collection must first be stripped of the values that were inserted by other operations.
+  // (Dropping a value or an observation from a legal order leaves a legal order.)
   std::vector<std::uint32_t> contradiction = {};
-  // Positions in an order that is legal and keeps real time: every certain operation once, and
-  // unknown ones that must have happened; the other unknown ones never happen.
+  // A linearization, as indices of operations. It has every certain operation once, and the unknown
+  // ones that must have happened.
   std::vector<std::uint32_t> order = {};
 };
 
+// These construct the three kinds of result. Implemented in fast_verdict.cpp.
 FastVerdict not_applicable(std::string_view reason);
 FastVerdict contradicted(std::string_view pattern, std::vector<std::uint32_t> positions);
 FastVerdict linearizable_as(std::vector<std::uint32_t> order);

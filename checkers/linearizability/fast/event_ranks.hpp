@@ -12,8 +12,8 @@
 
 namespace faultrig {
 
-// Time as the procedures use it: the events of a history numbered 0, 1, ... without holes, and the
-// gaps between them, in which operations take effect.
+// Logical time: the events of a history numbered 0, 1, ... without holes, and the gaps between
+// them, in which operations take effect.
 //
 //     event      0     1     2     3
 //     gap     0     1     2     3     4       gap g lies just before event g
@@ -21,36 +21,34 @@ namespace faultrig {
 // An operation invoked at event s and completed at event e takes effect in one of the gaps
 // s+1 ... e; many operations may share a gap, in any order. Cost: O(n log n) to rank, O(n) to sort
 // by rank.
-
 struct EventRanks {
-  std::vector<std::uint32_t> invoked;    // by position of the operation
+  std::vector<std::uint32_t> invoked;    // the rank of each operation's invocation
   std::vector<std::uint32_t> completed;  // `events` for one that never completed
-  std::uint32_t events = 0;              // so the last gap is `events`
+  std::uint32_t events = 0;              // the number of events, which is also the last gap
 };
 
-// Events of one index (there should be none) count as simultaneous: neither operation precedes the
-// other. Throws std::invalid_argument for an operation that ends before it begins, a certain insert
-// or remove without a value, and for more than 2^29 operations.
+// Ranks the invocations and completions. Events with the same index (there should be none) count as
+// simultaneous. Throws std::invalid_argument for an operation that ends before it begins, a certain
+// insert or remove without a value, or more than 2^29 operations.
 EventRanks rank_events(std::span<const CollectionOperation> operations);
 
-// The numbers 0 ... keys.size()-1 by ascending key, equal keys in order of number. Keys are at most
-// `largest`. Cost: O(keys + largest).
+// Returns the indices of `keys`, stably sorted by key. No key may exceed `largest`. Cost: O(keys +
+// largest).
 std::vector<std::uint32_t> sorted_by(std::span<const std::uint32_t> keys, std::uint32_t largest);
 
-// An operation put into a gap.
+// The gap in which the operation at `position` takes effect.
 struct Placement {
   std::uint32_t gap;
   std::uint32_t position;
 };
 
-// The positions gap by gap, those of one gap as they stand in `placements`.
+// Returns the operations' positions, stably sorted by gap.
 std::vector<std::uint32_t> order_by_gap(std::span<const Placement> placements,
                                         std::uint32_t last_gap);
 
-// Numbers for the values that operations name, small enough to index an array; values may be any
-// 32-bit number. Cost: O(n) where values are small already, O(n log n) to build and O(log n) a
-// question otherwise. Only memory in proportion to the history is used.
-
+// Maps the operations' 32-bit values to numbers that are small enough to index an array. Cost: O(n)
+// if the values are already small, and otherwise O(n log n) to build and O(log n) for each lookup.
+// Memory is linear in the history.
 class ValueNumbers {
  public:
   static constexpr std::uint32_t none = std::numeric_limits<std::uint32_t>::max();
@@ -70,7 +68,8 @@ class ValueNumbers {
   }
 
   std::size_t size() const { return size_; }
-  // `none` for a value that may belong to no operation; certain only where values are sparse.
+  // Returns the value's number. A value that no operation has gets `none` or, if values are their
+  // own numbers, possibly an unused number.
   std::uint32_t of(std::uint32_t value) const {
     if (values_.empty()) return value < size_ ? value : none;
     const auto at = std::lower_bound(values_.begin(), values_.end(), value);

@@ -1,5 +1,5 @@
-// What a list and a set have in common when values only ever come and every read returns all of
-// them: reads that can be lined up from the smallest to the largest give each operation a stage.
+// The common part of checking a grow-only list or set whose reads return everything. Once the reads
+// are lined up from the smallest to the largest, each operation belongs to a stage:
 //
 //     stage   0        1         2         3           4         5
 //           read []  append a  read [a]  append b  read [a,b]  values nobody read
@@ -29,32 +29,36 @@ class GrowingReads {
   // Throws as rank_events.
   explicit GrowingReads(std::span<const CollectionOperation> operations);
 
-  // Why the procedure cannot tell, where it cannot.
+  // Returns a "not applicable" verdict if the algorithm cannot decide this history.
   const std::optional<FastVerdict>& refusal() const { return refusal_; }
 
-  // Positions of the certain reads.
+  // Returns the positions of the certain reads.
   const std::vector<std::uint32_t>& reads() const { return reads_; }
   std::span<const std::uint32_t> contents(std::uint32_t read) const {
     return operations_[read].contents;
   }
+  // Returns the exclusive upper bound of the value numbers.
   std::size_t numbers() const { return insert_.size(); }
-  // The number of a value that was inserted, by `insert(number)`; none for any other.
+  // Returns the number of a value, or `none` if it was never inserted.
   std::uint32_t number_of(std::uint32_t value) const {
     const std::uint32_t number = numbers_.of(value);
     return number == ValueNumbers::none || insert_[number] == none ? none : number;
   }
+  // Returns the position of the operation that inserted the value with this number.
   std::uint32_t insert(std::uint32_t number) const { return insert_[number]; }
 
-  // Everything fits in a line: `size` how many values a read saw, by its position; `seen` how many
-  // the smallest read with a value saw (or, where reads have an order, its place from 1), by
-  // number, and `seen_by` a read with that value and none of a later stage; none: nobody saw it.
+  // Decides a history whose reads are known to form a chain.
+  // - `size`, by position: how many values each read returned.
+  // - `seen`, by value number: the size of the smallest read with the value or, in a list, its
+  //   position counted from 1. It is `none` if the value was never read.
+  // - `seen_by`, by value number: a read with that value and with none of a later stage.
   FastVerdict decide(std::span<const std::uint32_t> size, std::span<const std::uint32_t> seen,
                      std::span<const std::uint32_t> seen_by) const;
 
  private:
   struct Inversion {
-    std::uint32_t earlier;  // by stage
-    std::uint32_t later;    // and yet it precedes `earlier`
+    std::uint32_t earlier;  // the operation of the earlier stage
+    std::uint32_t later;    // that of the later stage, which precedes `earlier` in real time
   };
   std::vector<std::uint32_t> in_stages(std::span<const std::uint32_t> stage) const;
   std::optional<Inversion> inversion(std::span<const std::uint32_t> order) const;

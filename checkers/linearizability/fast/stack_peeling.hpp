@@ -1,7 +1,8 @@
 // Peels values off a stack's history from the outside in, until nothing is left (then there is a
 // legal order) or nothing can be peeled (then there is none). procedures.hpp says why.
 //
-// Cost: O(n log n): each gap becomes uncovered once, each window is handed out once.
+// The classes below are its data structures, implemented in gap_coverage.cpp. Cost: O(n log n),
+// since each gap is uncovered once and each window is taken once.
 #pragma once
 
 #include <bit>
@@ -17,49 +18,45 @@
 namespace faultrig {
 
 struct StackPeeling {
-  // In the order in which they were peeled, numbers of lives and the gaps of push and pop.
+  // A peeled value: its index in `lives`, and the gaps in which its push and pop take effect.
   struct Peeled {
     std::uint32_t life;
     std::uint32_t push_gap;
     std::uint32_t pop_gap;  // the last gap for one never popped
   };
-  std::vector<Peeled> peeled;
-  std::vector<std::uint32_t> stuck;  // numbers of lives; empty exactly when linearizable
+  std::vector<Peeled> peeled;        // in the order in which they were peeled
+  std::vector<std::uint32_t> stuck;  // the lives that remain; empty exactly if linearizable
 };
 
-// Peels the lives that are certainly present at some time. The others do not concern the stack.
+// Peels the values that are certainly present at some time. The others cannot cause a violation.
 StackPeeling peel_stack(std::span<const ValueLife> lives, std::uint32_t events);
 
-// How many certain presences cover each gap while lives are taken away one by one, and which gaps
-// become uncovered by that; gaps stay uncovered once they are.
-//
-// A tree of minima with additions that stay at the nodes: O(log n) to uncover a range, and O(log n)
-// for each gap that becomes uncovered, which happens once to each. Beside it a set of the uncovered
-// gaps for the question which is the next one, 64 to a word, level upon level.
-// Implemented in gap_coverage.cpp.
-
-// A growing set of numbers below a bound. Cost: O(log n / 6) a call.
+// An insert-only set of numbers below a bound, as a 64-ary tree of bits. Cost: O(log n / 6) for
+// each call.
 class GrowingSet {
  public:
   static constexpr std::uint32_t none = UINT32_MAX;
 
   explicit GrowingSet(std::size_t bound);
   void insert(std::uint32_t number);
-  // The largest member up to `number`, or none.
+  // Returns the largest member that is at most `number`, or `none`.
   std::uint32_t last_up_to(std::uint32_t number) const;
-  // The smallest member from `number` on, or none.
+  // Returns the smallest member that is at least `number`, or `none`.
   std::uint32_t first_from(std::uint32_t number) const;
 
  private:
   std::vector<std::vector<std::uint64_t>> levels_;  // a bit says the word below it is not empty
 };
 
+// Counts the values that are certainly present in each gap while values are peeled off, and reports
+// the gaps whose count reaches zero. It is a segment tree of minima with range additions. Cost:
+// O(log n) to decrement a range, and O(log n) for each gap that this uncovers.
 class GapCoverage {
  public:
-  // `counts` by gap.
+  // `counts` has the initial count of each gap.
   explicit GapCoverage(const std::vector<std::uint32_t>& counts);
 
-  // Takes one from the gaps first ... last, and appends those that thereby reach zero.
+  // Decrements the gaps `first` to `last`, and appends those that reach zero to `uncovered`.
   void uncover(std::uint32_t first, std::uint32_t last, std::vector<std::uint32_t>& uncovered);
   // Appends the gaps that were never covered. Call once, before anything else.
   void start(std::vector<std::uint32_t>& uncovered);
@@ -71,26 +68,26 @@ class GapCoverage {
   void collect(std::vector<std::uint32_t>& uncovered);
 
   std::size_t leaves_;
-  std::vector<std::int32_t> minimum_;  // of the subtree, its own addition included
-  std::vector<std::int32_t> added_;    // to all of the subtree
+  std::vector<std::int32_t> minimum_;  // each subtree's minimum, including its own addition
+  std::vector<std::int32_t> added_;    // the amount added to the whole subtree
   GrowingSet uncovered_;
 };
 
-// Windows of gaps, each handed out once: when a gap in it becomes uncovered. Cost: O(n) to build,
-// O(log n) a question.
+// Ranges of gaps, each of which waits for one of its gaps to be uncovered. Cost: O(n) to build, and
+// O(log n) for each query.
 class WaitingWindows {
  public:
   static constexpr std::uint32_t none = UINT32_MAX;
 
-  // Ascending by `first`.
   struct Window {
     std::uint32_t first;
     std::uint32_t last;
     std::uint32_t owner;
   };
+  // `windows` must be sorted by `first`.
   explicit WaitingWindows(std::vector<Window> windows);
 
-  // The owner of some window with this gap in it, which is handed out thereby; or none.
+  // Removes a window that contains this gap and returns its owner, or `none` if there is none.
   std::uint32_t take_one_with(std::uint32_t gap);
 
  private:
@@ -99,15 +96,12 @@ class WaitingWindows {
   std::vector<std::uint32_t> latest_;  // end + 1 of the window that ends last in the subtree, or 0
 };
 
-// The smallest part of a failing list that still fails: no element of it can be left out. Halving
-// finds the shortest prefix that fails; its last element is needed, and the search goes on among
-// those before it (as QuickXplain, Junker 2004, does with preferences).
-//
-// `fails` must be monotone: a list with a failing part fails. Cost: k log n questions for a core of
-// k elements, but it stops asking once the elements asked about exceed `work`, with a part that
-// fails all the same and may be larger than it need be.
-// Implemented in minimal_core.cpp.
-
+// Shrinks a failing list until no element can be removed. Binary search finds the shortest prefix
+// that fails. Its last element is needed, and the search continues among those before it (as
+// QuickXplain, Junker 2004, does with preferences). Cost: k log n tests for a core of k elements.
+// Returns a minimal subset of `elements` for which `fails` holds. `fails` must be monotone: a
+// superset of a failing list fails too. Once the tested lists total more than `work` elements, it
+// returns a subset that fails but may not be minimal.
 std::vector<std::uint32_t> minimal_core(
     std::vector<std::uint32_t> elements, std::size_t work,
     const std::function<bool(std::span<const std::uint32_t>)>& fails);

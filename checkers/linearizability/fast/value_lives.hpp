@@ -1,17 +1,17 @@
-// What queue, stack and bag have in common: every value lives from its one insertion to its one
-// removal, and what cannot be told (unknown outcomes, values inserted twice) is set aside soundly.
+// The common part of checking a queue, stack or bag: it pairs each value's insertion with its
+// removal, and deals soundly with unknown outcomes and values that are inserted twice.
 //
-// Everything here rests on one fact: leaving a value out of a legal order, with all its operations,
-// leaves a legal order. (What comes out next is decided among the values that are left, in the same
-// way; a collection that was empty still is.) Hence
+// Everything here rests on one fact: dropping all operations on one value from a legal order leaves
+// a legal order. (The remaining values come out in the same order, and an empty collection is still
+// empty.) Hence:
 //
-// - an unknown insert of a value that nobody removed is left out: if an order has it, an order has
-//   it not. An unknown insert of a removed value happened, at the latest before that removal.
-// - an unknown remove took a value that no other operation removed, or nothing. So a contradiction
-//   among values whose removal is known stands, whatever it took; an order that does without it
-//   stands, since it need not have happened. Only between the two the procedure cannot tell.
-// - a value inserted more than once (ambiguous) is left out: a contradiction among the others
-//   stands, an order of the others proves nothing.
+// - An unknown insert of a value that was never removed is dropped. If the value was removed, the
+//   insert happened before that removal.
+// - An unknown remove took a value that no other operation removed, or nothing. So a violation
+//   among values with known removals stands, and so does a linearization without that remove. In
+//   any other case the algorithm cannot decide.
+// - A value that is inserted more than once is dropped. A violation among the others stands, but a
+//   linearization of the others proves nothing.
 //
 // A removal of a value nobody inserted, a second removal, and a removal that ends before the
 // insertion begins are contradictions of their own. Cost: O(n log n), for ranking events.
@@ -28,7 +28,7 @@
 
 namespace faultrig {
 
-// One value. Times are ranks of events (event_ranks.hpp).
+// The lifetime of one value. Times are ranks of events (event_ranks.hpp).
 //
 //        ins_begin        ins_end         rem_begin       rem_end
 //            |---- insert ----|               |--- remove ---|
@@ -38,17 +38,19 @@ struct ValueLife {
   static constexpr std::uint32_t none = std::numeric_limits<std::uint32_t>::max();
 
   std::uint32_t insert;  // positions in the history
-  std::uint32_t remove;  // none: nobody took it out
+  std::uint32_t remove;  // `none` if the value was never removed
   std::uint32_t insert_begin;
-  std::uint32_t insert_end;    // number of events: unknown outcome
-  std::uint32_t remove_begin;  // number of events, as remove_end: never
+  std::uint32_t insert_end;    // the number of events if the outcome is unknown
+  std::uint32_t remove_begin;  // like remove_end, the number of events if never removed
   std::uint32_t remove_end;
 
   bool is_removed() const { return remove != none; }
-  // Otherwise insertion and removal can take effect one right after the other.
+  // Returns whether the insert ends before the remove begins. If not, the two can take effect back
+  // to back.
   bool is_certainly_present_sometime() const { return insert_end < remove_begin; }
 };
 
+// A removal that found the collection empty: its position in the history and its event ranks.
 struct EmptySighting {
   std::uint32_t position;
   std::uint32_t begin;
@@ -61,14 +63,14 @@ struct ValueLives {
   std::uint32_t events = 0;
 };
 
-// Decides lives all of which are as they seem; its verdict is always applicable.
+// An algorithm for lifetimes that are free of ambiguity. Its verdict is always applicable.
 using DecideLives = FastVerdict (*)(const ValueLives& lives);
 
-// Pairs up the operations, and asks `decide` as often (at most twice) as unknown outcomes need.
-// Not applicable to other actions than insert, remove and saw_empty. Throws as rank_events.
+// Pairs up the operations and calls `decide`, twice if unknown outcomes require it. It applies only
+// to insert, remove and saw_empty. Throws what `rank_events` throws.
 FastVerdict decide_by_lives(std::span<const CollectionOperation> operations, DecideLives decide);
 
-// The positions of these lives' operations.
+// Returns the positions of the operations that insert and remove these values.
 std::vector<std::uint32_t> positions_of(std::span<const ValueLife> lives);
 
 // Where a collection cannot be empty: the union of the gaps in which some value is certainly
@@ -79,14 +81,13 @@ std::vector<std::uint32_t> positions_of(std::span<const ValueLife> lives);
 //     covered        ===============            gaps; value 1 and 2 are the chain that covers them
 //     saw empty        |---------|              contradicts values 1 and 2
 //
-// For queue, stack and bag this is all there is to it, and the gap may be chosen freely; each says
-// why in its own file. (The pattern is VWit of Henzinger, Sezgin and Vafeiadis 2013, section 4, and
-// of Bouajjani, Emmi, Enea and Hamza 2015.) Cost: O(n + events) to build, O(log n) a question.
-// Implemented in certain_cover.cpp.
-
+// For a queue, stack or bag, any such gap will do, and procedures.hpp says why. (The pattern is
+// VWit of Henzinger, Sezgin and Vafeiadis 2013, section 4, and of Bouajjani, Emmi, Enea and Hamza
+// 2015.) Cost: O(n + events) to build, and O(log n) for each query. Implemented in
+// certain_cover.cpp.
 class CertainCover {
  public:
-  // Gaps, both ends included.
+  // An inclusive range of gaps.
   struct Range {
     std::uint32_t first;
     std::uint32_t last;
@@ -95,24 +96,25 @@ class CertainCover {
   // `lives` must outlive this.
   CertainCover(std::span<const ValueLife> lives, std::uint32_t events);
 
-  // The maximal covered ranges, ascending.
+  // Returns the maximal covered ranges, ascending.
   std::span<const Range> ranges() const { return ranges_; }
   std::optional<std::uint32_t> first_uncovered(Range within) const;
-  // As few lives as possible that together cover a range which is covered. Ascending by insertion.
+  // Returns the fewest lives that cover `range`, in order of insertion. The range must be covered.
   std::vector<ValueLife> chain(Range range) const;
 
  private:
   std::span<const ValueLife> lives_;
   std::vector<std::uint32_t> starts_;   // first covered gaps of the certain presences, ascending
-  std::vector<std::uint32_t> longest_;  // of those up to here, the life that lasts longest
+  std::vector<std::uint32_t> longest_;  // for each prefix of starts_, the life that ends last
   std::vector<Range> ranges_;
 };
 
-// A gap for every sighting of emptiness, or a contradiction.
+// An uncovered gap for every empty removal, or the violation if one of them has none.
 struct EmptyGaps {
-  std::vector<std::uint32_t> gaps;  // by number of the sighting
+  std::vector<std::uint32_t> gaps;  // parallel to ValueLives::empties
   std::optional<FastVerdict> contradiction;
 };
+// Chooses the gap in which each empty removal takes effect.
 EmptyGaps place_empties(const ValueLives& lives, const CertainCover& cover);
 
 }  // namespace faultrig

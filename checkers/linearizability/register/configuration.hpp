@@ -1,12 +1,11 @@
-// A configuration of the frontier search (frontier.hpp), and sets of configurations in which none
-// makes another superfluous.
+// The configurations of the frontier search (frontier.hpp), and sets of them in which none
+// dominates another.
 //
-// `a` dominates `b` when both hold the same state and whatever completes `b` completes `a`: `a`
-// needs no operation that `b` does not need, may still use every mutation that `b` may use, and
-// has used no more unknown mutations. Any way on from `b` is then a way on from `a`: follow it, and
-// leave out the placements of what `a` needs no more (a look that changes nothing, or a write
-// already absorbed, which stays usable and so is placed like in `b`). A cas that is not placed is
-// both needed and usable, so that two configurations compare only when they agree on it.
+// `a` dominates `b` if both have the same state, `a` needs no operation that `b` does not need, may
+// still use every mutation that `b` may use, and has used no more unknown mutations. Any
+// continuation of `b` is then one of `a`: skip the reads that `a` no longer needs, and place an
+// absorbed write as in `b`, since it stays usable. An unplaced cas is both needed and usable, so
+// two configurations are comparable only if they agree on it.
 //
 // Cost: an insertion compares with all configurations that hold the same state.
 #pragma once
@@ -23,9 +22,8 @@
 
 namespace faultrig {
 
-// A set of slots, one for each operation that can be in flight at a time: a few machine words, so
-// that a configuration costs what the concurrency costs and not what the history costs.
-
+// A bit set with a slot for each operation that can be in flight at once. So the size of a
+// configuration depends on the concurrency, and not on the length of the history.
 template <std::size_t Words>
 class SlotSet {
  public:
@@ -54,7 +52,7 @@ class SlotSet {
     for (std::uint64_t word : words_) count += std::popcount(word);
     return count;
   }
-  // The slots of both; of this and not of the other; of either.
+  // Intersection, difference and union.
   friend SlotSet operator&(SlotSet a, const SlotSet& b) {
     for (std::size_t i = 0; i < Words; ++i) a.words_[i] &= b.words_[i];
     return a;
@@ -69,7 +67,7 @@ class SlotSet {
   }
   friend bool operator==(const SlotSet&, const SlotSet&) = default;
 
-  // In ascending order.
+  // Calls `visit` with each slot of the set, in ascending order.
   template <typename Visit>
   void for_each(Visit visit) const {
     for (std::size_t i = 0; i < Words; ++i) {
@@ -84,14 +82,12 @@ class SlotSet {
   std::array<std::uint64_t, Words> words_{};
 };
 
-// How many unknown mutations of each kind a configuration has used. An unknown mutation may take
-// effect at any time after its invocation, so those with equal effect are interchangeable and a
-// count says all. The counts of a configuration are interned to one number: most configurations
-// share a few, and comparing numbers comes first.
+// Counts how many unknown mutations of each group a configuration has used. They may take effect at
+// any time after their invocation, so those with the same effect are interchangeable. Each vector
+// of counts is interned as one number, `uses`, since most configurations share a few and numbers
+// are quick to compare.
 //
-// Cost: a new vector of counts for each distinct combination ever used.
-// Implemented in unknown_uses.cpp.
-
+// Cost: one vector for each distinct combination. Implemented in unknown_uses.cpp.
 class UnknownUses {
  public:
   // Number 0 stands for "none used".
@@ -102,9 +98,9 @@ class UnknownUses {
     return group < counts.size() ? counts[group] : 0;
   }
   std::uint32_t total(std::uint32_t uses) const { return totals_[uses]; }
-  // The number for one more use of `group`.
+  // Returns the number that stands for `uses` plus one more use of `group`.
   std::uint32_t after_use_of(std::uint32_t group, std::uint32_t uses);
-  // Whether `a` has used no more of any group than `b`.
+  // Returns whether `a` has used no more of any group than `b`.
   bool is_at_most(std::uint32_t a, std::uint32_t b) const;
   std::size_t bytes() const { return bytes_; }
 
@@ -119,21 +115,23 @@ class UnknownUses {
 template <std::size_t Words>
 struct Configuration {
   ModelState state = 0;
-  std::uint32_t uses = 0;   // of unknown mutations, a number of UnknownUses
-  std::uint32_t trail = 0;  // how it was reached, for the witness
-  SlotSet<Words> needed{};  // in flight, and still without a place in the order
+  std::uint32_t uses = 0;   // the unknown mutations used, as interned by UnknownUses
+  std::uint32_t trail = 0;  // its last step in the Trail, from which the order is rebuilt
+  SlotSet<Words> needed{};  // operations in flight that must still be placed
   SlotSet<Words> usable{};  // mutations in flight that may still be placed
 };
 
+// A set of configurations in which none dominates another.
 template <std::size_t Words>
 class Antichain {
  public:
-  // With `counts_matter` an unknown mutation more of one kind is never made up for by one less of
-  // another; without, only their sum is compared, and `has_guessed` tells when that decided.
+  // If `counts_matter`, uses of unknown mutations are compared group by group, which is exact.
+  // Otherwise only their totals are compared.
   Antichain(const UnknownUses& uses, bool counts_matter)
       : uses_(&uses), counts_matter_(counts_matter) {}
 
-  // False when another dominates it. Those that it dominates leave.
+  // Adds a configuration and removes those that it dominates. Returns false, and changes nothing,
+  // if it is itself dominated.
   bool insert(const Configuration<Words>& configuration) {
     std::vector<Configuration<Words>>& bucket = bucket_for(configuration.state);
     for (const Configuration<Words>& other : bucket) {
@@ -164,6 +162,7 @@ class Antichain {
   }
   std::size_t size() const { return size_; }
   std::uint64_t comparisons() const { return comparisons_; }
+  // Returns whether comparing totals has dropped a configuration that an exact comparison keeps.
   bool has_guessed() const { return has_guessed_; }
 
  private:

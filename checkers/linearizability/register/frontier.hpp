@@ -1,31 +1,26 @@
-// All the ways in which a register's history can have gone up to one moment, kept as few as
-// possible: breadth first over the events, each operation placed when it must be.
+// The frontier search for a register. It goes through the events in order, and keeps a minimal set
+// of the configurations that the history so far allows.
 //
-// Just-in-time linearization (Lowe 2017, "Testing for linearizability", section 3): when an
-// operation completes, every configuration that has no place for it yet is extended by operations
-// in flight until it has. A configuration is the state, what is still needed and what is still
-// usable of the operations in flight (configuration.hpp), so memory follows the concurrency and
-// never the length. What makes 100 clients tractable:
+// This is just-in-time linearization (Lowe 2017, "Testing for linearizability", section 3): when an
+// operation completes, every configuration that has not placed it is extended with operations in
+// flight until it has. A configuration is the state plus the operations in flight that are still
+// needed or usable (configuration.hpp), so memory depends on the concurrency and not on the length.
+// In the code, a "look" is an operation that only reads, and a "maker" of a value is a mutation
+// that produces it. These reductions make 100 clients tractable:
 //
-// - Looks are placed at the first moment that satisfies them: they change nothing, and a later
-//   place constrains more.
-// - A write is *absorbed* when it can stand where nobody sees it: just before another write placed
-//   since its invocation, or in a moment in which the register held its value already. From then on
-//   it is not needed, and stays usable until it completes: nothing remembers which absorbed writes
-//   "really" stood there.
-// - So a write on the way to a goal is placed only if somebody sees it: a look that it satisfies,
-//   a cas or an append next. Any other would stand right before the next write, absorbed.
-// - An append is absorbed like a write, and once the value is lost (growing_values.hpp).
-// - Of mutations with equal effect the first to complete is used first (in_flight.hpp).
-// - When a usable write completes, both ways are kept: it was absorbed, or it is placed now. The
-//   second only if something can still look for its value.
-// - A configuration that misses a look which nothing can satisfy any more is dead (Foresight).
-// - Dominated configurations go (configuration.hpp).
-//
-// Fidelity: `exact` decides. `beam` keeps the most promising few after each event: reaching the end
-// proves that an order exists; dying out proves nothing if anything was cut. `relaxed` lets
-// mutations in flight be used any number of times: dying out proves that no order exists, since
-// every true order is a relaxed one; reaching the end proves nothing.
+// - A read is placed as soon as the state satisfies it, since waiting only adds constraints.
+// - A write is *absorbed* if it can go where nothing observes it: just before another write that
+//   was placed since its invocation, or while the register already held its value. It is then no
+//   longer needed, but stays usable until it completes. Nothing records which absorbed writes
+//   "really" happened there.
+// - So an intermediate write is placed only if a read, a cas or an append observes it next. Any
+//   other would come just before the next write, and be absorbed.
+// - An append is absorbed like a write, and also once the value is `lost` (growing_values.hpp).
+// - Among mutations with the same effect, the first to complete is used first (in_flight.hpp).
+// - When a usable write completes, both cases are kept: it was absorbed, or it is placed now. The
+//   second is kept only if some operation can still read its value.
+// - A configuration is dropped if it needs a read that nothing can satisfy any more (Foresight), or
+//   if another dominates it (configuration.hpp).
 //
 // Cost: exponential in the number of operations in flight, at worst. The functions that every event
 // passes are flattened, because g++ otherwise leaves even their smallest helpers as calls.
@@ -46,27 +41,32 @@
 
 namespace faultrig {
 
-// What a whole history tells a frontier at one of its moments about the rest: without it (a run
-// that still goes on) anything may come.
-
+// Facts about the rest of a complete history, which let the frontier drop configurations early. An
+// online check has none, and must assume that anything may follow.
 struct Foresight {
-  // By state: when the last operation that looks for it is invoked.
+  // For each state, the last invocation of an operation that reads it.
   std::vector<std::int64_t> last_look;
-  // By number of a look: when the last mutation that could satisfy it is invoked.
+  // For each read, by operation number, the last invocation of a mutation that could satisfy it.
   std::vector<std::int64_t> last_maker;
-  // Somebody saw "anything but": then any value may be looked for.
+  // Whether the history has a cas mismatch, which may have observed any value.
   bool has_mismatches = false;
-  // Where something is appended; nullptr elsewhere.
+  // The states of a register with appends; null for any other.
   GrowingValues* growing = nullptr;
-  // There, the operations that saw a value, or would have to, in order of invocation.
+  // An operation that observed a value, or would have to in order to take effect.
   struct Look {
     std::int64_t invoked_at;
-    std::int64_t first_end;  // of this one and all that follow
+    std::int64_t first_end;  // the earliest completion among this and all later entries
     std::uint32_t place;     // GrowingValues::place_of
   };
-  std::vector<Look> looks = {};
+  std::vector<Look> looks = {};  // in order of invocation; only for a register with appends
 };
 
+// How closely the frontier follows the true set of configurations.
+// - `exact` decides either way.
+// - `beam` keeps the most promising few after each event. Reaching the end proves linearizability,
+//   but dying out proves nothing if any were cut.
+// - `relaxed` lets mutations in flight be used any number of times. Every true order is also a
+//   relaxed one, so dying out proves a violation, but reaching the end proves nothing.
 enum class Fidelity { exact, beam, relaxed };
 
 template <std::size_t Words>
@@ -75,8 +75,8 @@ class Frontier {
   using Slots = SlotSet<Words>;
   using Place = Configuration<Words>;
 
-  // `beam` counts configurations and matters for Fidelity::beam only. The foresight must outlive
-  // the frontier; it may be nullptr.
+  // `beam` is the number of configurations that Fidelity::beam keeps. `foresight` may be null, and
+  // must otherwise outlive the frontier.
   Frontier(ModelState initial, Fidelity fidelity, std::size_t beam, const Foresight* foresight)
       : fidelity_(fidelity),
         beam_(beam),
@@ -86,25 +86,27 @@ class Frontier {
     current_.push_back({.state = initial});
   }
 
+  // Returns whether a slot is free for another certain operation.
   bool has_room() const { return in_flight_.has_room(); }
-  // Operations are told in order of invocation and completion; `number` names one in the trail.
-  // Returns the slot to complete, for a certain operation; requires has_room() for it.
+  // Processes an invocation. Events must arrive in history order, and `number` identifies the
+  // operation in the trail. For a certain operation, it requires `has_room()` and returns the slot
+  // to pass to `complete`.
   std::uint32_t invoke(std::uint32_t number, const RegisterOperation& operation);
-  // False when no configuration is left; the frontier is then as it was before the call, but for
-  // spent steps, so that best_trail() says how far one got.
+  // Processes a completion. Returns false if no configuration survives. The old configurations are
+  // then kept, so that `best_trail()` shows how far the search got.
   bool complete(std::uint32_t slot);
 
   const std::vector<Place>& configurations() const { return current_; }
-  // Dying out proves nothing.
+  // Returns whether a heuristic has dropped configurations, so that dying out proves nothing.
   bool was_cut() const { return was_cut_ || next_.has_guessed() || visited_.has_guessed(); }
-  // Where the configuration that needs least has come to.
+  // Returns the last step in `trail()` of the configuration with the fewest operations to place.
   std::uint32_t best_trail() const;
   const Trail& trail() const { return trail_; }
-  // Configurations made and compared.
+  // Returns the work so far, based on the configurations created and compared.
   std::uint64_t steps() const {
     return steps_ + (next_.comparisons() + visited_.comparisons()) / 8;
   }
-  // Ends an expansion that takes too long; complete() then returns false and is_spent() true.
+  // Sets the budget. Once it is exceeded, `complete()` returns false and `is_spent()` true.
   void set_limits(std::uint64_t steps, std::size_t bytes, std::stop_token stop = {}) {
     step_limit_ = steps;
     byte_limit_ = bytes;
@@ -118,6 +120,8 @@ class Frontier {
   }
 
  private:
+  // What an expansion must achieve for the completing operation. `has_a_place` is also met by
+  // absorbing it, while `is_placed` requires that it takes effect now.
   enum class Goal { has_a_place, is_placed };
 
   bool is_over() const {
@@ -127,8 +131,8 @@ class Frontier {
   bool can_be_seen(const Place& from, ModelState value) const;
   bool can_grow(const Place& from, ModelState value) const;
   void note_next_looks();
-  // Whether somebody looks for what grows out of this value, before a write has to end it: before
-  // an operation that is still to come and sees something else is over.
+  // Returns whether this value is a prefix of one that is read soon enough: before a future read of
+  // something else completes, which forces a write.
   bool is_of_use(ModelState value) const {
     return foresight_->growing->leads_to(value, next_looks_);
   }
@@ -161,15 +165,15 @@ class Frontier {
   Trail trail_;
   std::vector<Place> current_;
   Antichain<Words> next_;
-  // The places that one expansion has met, and those that it has yet to extend.
+  // The configurations that the current expansion has visited, and those that it has yet to extend.
   Antichain<Words> visited_;
   std::vector<Place> worklist_;
   Goal goal_ = Goal::has_a_place;
   std::uint32_t goal_slot_ = 0;
   std::int64_t now_ = 0;
-  std::vector<std::uint32_t> next_looks_;  // places of what is seen next, ascending
-  Slots starving_;                         // looks in flight whose last possible maker was invoked
-  std::size_t most_ = 0;
+  std::vector<std::uint32_t> next_looks_;  // the ranks of the values that are read next, ascending
+  Slots starving_;                         // reads in flight whose last possible writer was invoked
+  std::size_t most_ = 0;                   // the peak size of current_
   std::uint64_t steps_ = 0;
   std::uint64_t step_limit_ = ~std::uint64_t{0};
   std::size_t byte_limit_ = ~std::size_t{0};
@@ -205,7 +209,7 @@ template <std::size_t Words>
   return slot;
 }
 
-// Looks that this mutation was the last hope of.
+// Marks the reads in flight for which this mutation is the last possible writer.
 template <std::size_t Words>
 void Frontier<Words>::note_starving(const RegisterOperation& maker) {
   if (maker.is_append()) {
@@ -258,7 +262,7 @@ template <std::size_t Words>
   return true;
 }
 
-// Something in flight would look at this value, right after it is written.
+// Returns whether an operation in flight would observe this value right after it is written.
 template <std::size_t Words>
 bool Frontier<Words>::can_be_seen(const Place& from, ModelState value) const {
   return from.needed.meets(in_flight_.lookers(value)) ||
@@ -266,7 +270,7 @@ bool Frontier<Words>::can_be_seen(const Place& from, ModelState value) const {
          !in_flight_.unknown_cas_from(value).empty() || (is_growing() && can_grow(from, value));
 }
 
-// Something in flight may be appended, and somebody sees what that leads to, or anything else.
+// Returns whether an append in flight can extend this value towards one that is observed.
 template <std::size_t Words>
 [[gnu::noinline]] bool Frontier<Words>::can_grow(const Place& from, ModelState value) const {
   if (value == RegisterOperation::lost) return false;
@@ -284,9 +288,8 @@ template <std::size_t Words>
   return can;
 }
 
-// Nothing in flight and nothing to come looks for the value: it may as well stay absorbed, or be
-// absorbed before the next write, if it is not needed; and if it is, another write absorbs it or it
-// is reached as a goal of its own.
+// Returns false if no current or future operation reads the write's value. The write may then stay
+// absorbed. If it is still needed, another write absorbs it or Goal::has_a_place places it.
 template <std::size_t Words>
 bool Frontier<Words>::is_worth_placing(const Place& from, const RegisterOperation& write) const {
   if (foresight_ == nullptr || foresight_->has_mismatches) return true;
@@ -294,7 +297,7 @@ bool Frontier<Words>::is_worth_placing(const Place& from, const RegisterOperatio
   return can_be_seen(from, write.desired) || foresight_->last_look[write.desired] > now_;
 }
 
-// What finds its place in the state just reached.
+// Removes from `needed` the reads that the new state satisfies and the mutations that it absorbs.
 template <std::size_t Words>
 void Frontier<Words>::settle(Place& place, bool after_write) const {
   place.needed = place.needed - in_flight_.content_in(place.state);
@@ -368,7 +371,7 @@ bool Frontier<Words>::is_dead(const Place& place) const {
   return dead;
 }
 
-// The most promising: those that need little and can do much.
+// Keeps the most promising configurations: those with few needed and many usable operations.
 template <std::size_t Words>
 [[gnu::noinline]] void Frontier<Words>::cut_to_beam() {
   was_cut_ = true;
@@ -388,8 +391,7 @@ std::uint32_t Frontier<Words>::best_trail() const {
   return best == current_.end() ? 0 : best->trail;
 }
 
-// How the frontier search places the next mutation.
-
+// Collects the values that the operations in flight and the next reads observe.
 template <std::size_t Words>
 [[gnu::noinline]] void Frontier<Words>::note_next_looks() {
   next_looks_.clear();
@@ -421,7 +423,7 @@ void Frontier<Words>::place_writes(const Place& from) {
   }
   for (const std::uint32_t group : in_flight_.unknown_writes()) {
     const ModelState value = in_flight_.group(group).desired;
-    // One that has to be placed anyway comes before one that need not.
+    // A certain write must be placed anyway, so it is used before an equal unknown one.
     if (from.usable.meets(in_flight_.writes_of(value))) continue;
     place_unknown(from, group, can_be_seen(from, value));
   }

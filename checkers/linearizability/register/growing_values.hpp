@@ -1,13 +1,11 @@
-// What a register can hold that is appended to, as far as it matters: beginnings of what somebody
-// saw.
+// The states of a register with appends, reduced to the prefixes of the values that were observed.
 //
-// A value that is no beginning of one that was seen never becomes one by appending. So all such
-// are one state, `lost`, which only a write ends; and the others are few, whatever is appended in
-// whatever order. No text is ever joined: a state is a length and the part of the sorted texts that
-// begin alike.
+// No append can turn any other value into such a prefix. So all other values are one state, `lost`,
+// which only a write leaves, and few states remain whatever the order of the appends. Strings are
+// never concatenated: a state is a length and the range of sorted observed values with that prefix.
 //
-// Cost: O(n log n) to sort what was seen; a logarithm and the length of what is appended for a
-// step.
+// Cost: O(n log n) to sort the observed values. A step takes a binary search, with comparisons as
+// long as the suffix.
 #pragma once
 
 #include <compare>
@@ -22,25 +20,30 @@
 
 namespace faultrig {
 
+// To set it up, call `add_seen` for every observed value, then `sort_seen`, and then `suffix_of`
+// for every appended value. Only strings may be appended to strings.
 class GrowingValues {
  public:
-  // Whether it is text, a list or nil, which are those that grow here.
+  // Returns whether the value is a string, a list or nil, which are the supported types.
   static bool can_hold(const Value& value);
 
-  // All that is seen first, then all that is appended, then the rest. For values that can be held;
-  // what is appended to text is text.
+  // Registers a value that an operation observed. Requires `can_hold(value)`.
   void add_seen(const Value& value) { texts_.push_back(spelled(value)); }
   void sort_seen();
+  // Interns an appended value and returns its suffix number.
   std::uint32_t suffix_of(const Value& appended);
+  // Returns the state for a value, which is `lost` unless it is a prefix of an observed one.
   ModelState number_of(const Value& value) { return longer(nil, spelled(value)); }
 
+  // Returns the state after appending the suffix.
   ModelState after(ModelState state, std::uint32_t suffix);
-  // The suffixes with which the value of a state may have come to be.
+  // Returns the suffixes that the state's value ends with, any of which may be its last append.
   std::vector<std::uint32_t> last_of(ModelState state) const;
+  // Returns whether the state's value ends with this suffix.
   bool may_end(ModelState state, std::uint32_t suffix) const;
-  // The place of a value that was seen, among those that were.
+  // Returns the rank of an observed value among the sorted observed values.
   std::uint32_t place_of(ModelState state) const { return states_[state].from; }
-  // Whether one of these places, ascending, is that of a value which grows out of the state.
+  // Returns whether the state is a prefix of an observed value with one of these ascending ranks.
   bool leads_to(ModelState state, const std::vector<std::uint32_t>& places) const;
 
  private:
@@ -48,17 +51,17 @@ class GrowingValues {
   static constexpr ModelState unasked = ~ModelState{0};
 
   struct Beginning {
-    std::uint32_t from;  // of the texts that begin so
+    std::uint32_t from;  // [from, to) is the range of texts_ with this prefix
     std::uint32_t to;
     std::uint32_t length;
     friend auto operator<=>(const Beginning&, const Beginning&) = default;
   };
-  // Appended to text, and as an item of a list.
+  // An appended value, encoded both as the end of a string and as an item of a list.
   struct Suffix {
     std::string text;
     std::string item;
     bool is_text;
-    std::vector<ModelState> after;  // by state; `unasked` where nobody asked
+    std::vector<ModelState> after;  // the cached next state, by state, or `unasked`
   };
   std::string item_of(const Value& value);
   std::string spelled(const Value& value);
@@ -68,13 +71,13 @@ class GrowingValues {
   }
   ModelState longer(ModelState state, std::string_view more);
 
-  std::vector<std::string> texts_;  // of what was seen: one letter for the kind, then what it holds
+  std::vector<std::string> texts_;  // the observed values: a letter for the type, then the content
   std::vector<Beginning> states_;
   std::map<Beginning, ModelState> numbers_;
   std::map<Value, std::uint32_t> items_;
   std::vector<Suffix> suffixes_;
   std::map<Value, std::uint32_t> suffix_numbers_;
-  // By what they add, and how long that is.
+  // Suffix numbers by their encoding, and the distinct lengths of the string suffixes.
   std::map<std::string, std::uint32_t, std::less<>> suffix_texts_, suffix_items_;
   std::vector<std::size_t> lengths_;
 };

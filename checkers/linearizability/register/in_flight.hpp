@@ -1,9 +1,9 @@
-// The operations in flight at one moment of a history, by what they look for and what they leave:
-// all that the frontier search asks of them, as sets of slots.
+// The operations in flight at one moment of a history, as sets of slots that are indexed by the
+// values that they read and write.
 //
-// Unknown mutations have no slot: once invoked they stay usable for ever, and those with equal
-// effect are one group, of which only the number matters (UnknownUses).
-// Cost: O(1) an invocation or completion; tables by state of the model.
+// Unknown mutations have no slot. They stay usable forever once invoked, and those with the same
+// effect form a group in which only the count matters (UnknownUses). Cost: O(1) for each invocation
+// or completion, and tables with an entry for each state.
 #pragma once
 
 #include <algorithm>
@@ -24,10 +24,10 @@ class InFlight {
  public:
   using Slots = SlotSet<Words>;
   struct UnknownGroup {
-    ModelState expected;  // of a cas
+    ModelState expected;  // only for a cas
     ModelState desired;
     RegisterOperation::Kind kind;        // write, cas or append
-    std::vector<std::uint32_t> numbers;  // of those invoked so far, in order
+    std::vector<std::uint32_t> numbers;  // the operations invoked so far, in order
   };
 
   InFlight() {
@@ -37,7 +37,7 @@ class InFlight {
   }
 
   bool has_room() const { return !free_.empty() || operations_.size() < Slots::capacity; }
-  // A certain operation gets a slot; requires has_room().
+  // Adds a certain operation and returns its slot. Requires `has_room()`.
   std::uint32_t add(std::uint32_t number, const RegisterOperation& operation) {
     if (free_.empty()) {
       free_.push_back(static_cast<std::uint32_t>(operations_.size()));
@@ -58,7 +58,7 @@ class InFlight {
     if (operation.kind == RegisterOperation::Kind::write) note_write(operation.desired, -1);
     free_.push_back(slot);
   }
-  // An unknown mutation joins its group.
+  // Adds an unknown mutation to its group.
   [[gnu::noinline]] void add_unknown(std::uint32_t number, const RegisterOperation& operation) {
     const bool is_cas = operation.is_cas();
     const std::tuple key{operation.kind, is_cas ? operation.expected : 0, operation.desired};
@@ -85,20 +85,20 @@ class InFlight {
   std::uint32_t number(std::uint32_t slot) const { return numbers_[slot]; }
   const UnknownGroup& group(std::uint32_t group) const { return groups_[group]; }
 
-  // Looks (and nothing else) that the state would satisfy.
+  // Returns the reads and cas mismatches that this state satisfies.
   Slots lookers(ModelState state) const {
     return knows(state) ? states_[state].looks | (mismatches_ - states_[state].mismatches)
                         : mismatches_;
   }
-  // Operations that find their place when the register comes to this state: those that look for
-  // it, and writes of the same value, which change nothing there.
+  // Returns the operations that can take effect in this state without changing it: the reads that
+  // it satisfies, writes of the same value and, if the state is `lost`, all appends.
   Slots content_in(ModelState state) const {
     const Slots appends = state == RegisterOperation::lost ? appends_ : Slots{};
     return (knows(state) ? lookers(state) | states_[state].writes : mismatches_) | appends;
   }
-  // Mutations that can stand unseen before a write.
+  // Returns the writes and appends, which can go unobserved just before another write.
   Slots blind() const { return writes_ | appends_; }
-  Slots looks() const { return looks_; }  // but for those that saw "anything but"
+  Slots looks() const { return looks_; }  // the reads, without cas mismatches
   Slots cas() const { return cas_; }
   Slots appends() const { return appends_; }
   Slots appends_of(std::uint32_t suffix) const {
@@ -108,16 +108,17 @@ class InFlight {
   Slots cas_from(ModelState state) const {
     return knows(state) ? states_[state].cas_from : Slots{};
   }
-  // Mutations that leave this state.
+  // Returns the certain writes and cas that produce this state.
   Slots makers_of(ModelState state) const {
     return knows(state) ? states_[state].writes | states_[state].cas_to : Slots{};
   }
-  // Values that some certain write in flight leaves.
+  // Returns the values of the certain writes in flight.
   const std::vector<ModelState>& written_values() const { return written_values_; }
   bool has_unknown() const { return !groups_.empty(); }
   const std::vector<std::uint32_t>& unknown_appends() const { return unknown_appends_; }
   const std::vector<UnknownGroup>& groups() const { return groups_; }
-  // Groups of unknown writes, of unknown cas from a state, and of both that leave a state.
+  // These return the groups of unknown writes, of unknown cas that expect a state, and of either
+  // kind that produce a state.
   const std::vector<std::uint32_t>& unknown_writes() const { return unknown_writes_; }
   const std::vector<std::uint32_t>& unknown_cas_from(ModelState state) const {
     return knows(state) ? states_[state].unknown_cas_from : no_groups_;
@@ -125,8 +126,8 @@ class InFlight {
   const std::vector<std::uint32_t>& unknown_makers_of(ModelState state) const {
     return knows(state) ? states_[state].unknown_makers : no_groups_;
   }
-  // The one of these that completes first: of mutations with equal effect it is as good to use the
-  // first to complete, since whoever used a later one first can swap the two.
+  // Returns the slot whose operation completes first. Among mutations with the same effect it is
+  // the only one worth trying, since an order that uses a later one first can swap the two.
   std::uint32_t first_to_complete(const Slots& slots) const {
     std::uint32_t first = Slots::capacity;
     slots.for_each([&](std::uint32_t slot) {
@@ -144,7 +145,7 @@ class InFlight {
  private:
   struct OfState {
     Slots looks;       // reads of it, and cas from it to itself
-    Slots mismatches;  // that saw anything but it
+    Slots mismatches;  // cas operations that found another value
     Slots writes;
     Slots cas_from;
     Slots cas_to;

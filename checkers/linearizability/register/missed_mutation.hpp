@@ -18,13 +18,15 @@
 
 namespace faultrig {
 
+// A stale read: it does not show a write or append that completed before it began.
 struct MissedMutation {
   std::uint32_t read;  // the first to complete among those found
-  // The read and the mutations that may precede it, ascending. They have no order by themselves.
+  // The read and the mutations that may precede it, ascending. They alone are not linearizable.
   std::vector<std::uint32_t> contradiction;
 };
 
-// Requires that all values are text, lists or nil, and that only text is appended to text.
+// Returns a stale read if it finds one. All values must be strings, lists or nil, and only strings
+// may be appended to strings.
 std::optional<MissedMutation> find_missed_mutation(const AnyModel& model,
                                                    std::span<const Interval> intervals);
 

@@ -1,10 +1,9 @@
-// Is there an order of these operations on one register, within their intervals?
+// Decides whether the history of one register is linearizable.
 //
-// The frontier search (frontier.hpp) in rounds, each of which decides or says that it cannot:
-// a narrow beam, in which most histories that are linearizable are through at once; the relaxed
-// search, in which most that are not die at once; wider beams; and the exact search with what is
-// left of the budget. So a verdict is proved either way, and the cost of a wide history is paid
-// only by those that lie between.
+// It runs the frontier search (frontier.hpp) in rounds until one decides: a narrow beam, which
+// quickly accepts most linearizable histories; the relaxed search, which quickly rejects most
+// others; wider beams; and the exact search with the remaining budget. So either verdict is proved,
+// and only the histories in between pay the full cost of high concurrency.
 //
 // Cost: linear in the length for a fixed concurrency; at worst exponential in the concurrency.
 #pragma once
@@ -21,13 +20,13 @@
 namespace faultrig {
 
 struct RegisterVerdict {
-  SearchResult result;         // its order counts in positions of the operations given
+  SearchResult result;         // its order holds indices into the given operations
   std::string_view procedure;  // "frontier search, beam of 16" ...
 };
 
-// Operations in order of invocation, their indices distinct; unknown looks must be left out.
-// `growing`: what values mean where something is appended.
-// Nothing when more operations overlap than a frontier has room for.
+// Runs the rounds. Returns nullopt if more operations overlap than a frontier has slots. The
+// operations must be in order of invocation, with distinct event indices and no unknown reads.
+// `growing` defines the states of a register with appends.
 std::optional<RegisterVerdict> search_register(std::span<const RegisterOperation> operations,
                                                ModelState initial, const SearchLimits& limits,
                                                GrowingValues* growing = nullptr,

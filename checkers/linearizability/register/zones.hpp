@@ -1,6 +1,6 @@
-// Registers whose written values are distinct, in O(n log n): each value has one writer, so who saw
-// whom is known, and what is left to decide is the order of the values (Gibbons and Korach 1997,
-// "Testing shared memories", section 4: zones of clusters).
+// Decides a register whose written values are distinct, in O(n log n). Each read identifies its
+// write, so only the order of the values remains to be found (Gibbons and Korach 1997, "Testing
+// shared memories", section 4: zones of clusters).
 //
 // A cluster is a write with all that saw it. A cas joins the cluster of what it found to that of
 // what it left, with nothing in between, so the clusters that cas connect form a chain; in an order
@@ -13,10 +13,9 @@
 // predecessor too.) And within a chain the order of the clusters is given, and each operation must
 // fit to it.
 //
-// A history without an order is also searched for the first moment at which it had none. A history
-// cut at a moment (what had not completed is unknown then) has an order if a longer one has, so
-// halving finds the moment in O(n log^2 n). What completes there is the first stale read, not one
-// of the many that may follow it.
+// For a violation, it also finds the shortest prefix that is not linearizable, treating operations
+// in flight at the cut as unknown. Linearizability is prefix-closed, so binary search finds it in
+// O(n log^2 n). It ends with the first stale read, not one of the many that may follow.
 #pragma once
 
 #include <cstdint>
@@ -31,14 +30,14 @@ namespace faultrig {
 
 struct ZonesVerdict {
   SearchResult result;
-  // When there is no order: positions of a few operations that contradict each other by
-  // themselves, with the writers of all that is seen in them. Ascending. The last of them to
-  // complete is the first operation in the history that fits no order of what was before it.
+  // For a violation, the ascending indices of a few operations that contradict each other, with the
+  // writers of all values that they read. The last of them to complete is the first operation at
+  // which the history stops being linearizable.
   std::vector<std::uint32_t> contradiction;
 };
 
-// Operations in order of invocation. Nothing when this procedure does not apply: a value written
-// twice, the initial value written again, or somebody who saw "anything but" a value.
+// Decides the operations, which must be in order of invocation. Returns nullopt if a value is
+// written twice, the initial value is written again, or there is a cas mismatch.
 std::optional<ZonesVerdict> order_by_zones(std::span<const RegisterOperation> operations,
                                            ModelState initial);
 
