@@ -1,5 +1,5 @@
-// How much a check may cost. Past it the verdict is unknown, never a guess and never without end.
-// Counted in steps and bytes, not in seconds, so that a verdict does not depend on the machine.
+// The limits on the cost of a check. A check that exceeds them stops with an unknown verdict. They
+// are counted in steps and bytes, not in seconds, so that a verdict does not depend on the host.
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,5 @@
-// The interface of everything that checks a history: pure, no clock, no file, no thread of its own
-// beyond the pool of checkers/parallel.
+// The interface of everything that checks a history. A checker is pure: it uses no clock, no file,
+// and no threads other than those of checkers/parallel.hpp.
 #pragma once
 
 #include <string>
@@ -14,7 +14,8 @@ class Checker {
  public:
   virtual ~Checker() = default;
   virtual std::string name() const = 0;
-  // Never throws for what the history says; guarded_check turns what it throws into unknown.
+  // Checks the history within the budget. Problems in the history are reported in the verdict, not
+  // thrown. `guarded_check` turns any exception into an unknown verdict.
   virtual Verdict check(const History& history, const CheckBudget& budget) const = 0;
 };
 

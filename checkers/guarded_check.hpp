@@ -1,5 +1,5 @@
-// Runs a checker so that nothing it does can end the program or look like valid: whatever it
-// throws, lack of memory included, becomes an unknown verdict that says so.
+// Runs a checker so that its failure neither ends the program nor passes as valid. Any exception,
+// including std::bad_alloc, becomes an unknown verdict that gives the error as its reason.
 #pragma once
 
 #include "checkers/checker.hpp"

@@ -13,18 +13,21 @@
 
 namespace faultrig {
 
-// 0, "", false or an empty collection: what systems without nil hold before the first write.
+// Returns whether the value is 0, "", false or an empty collection, which is what systems without
+// nil hold before the first write.
 bool is_zero_value(const Value& value);
 
-// Whether reads return "" and never nil, as they do for a missing key in a program written in Go.
+// Returns whether reads return "" and never nil, as they do for a missing key in a Go program.
 bool reads_empty_text_for_nil(std::span<const Operation> operations);
 
-// At most three values for `--initial`, a zero value first. `model` is the name of a built-in
-// model, and "multi-register" for any transactions. Requires the model's own names of operations.
+// Returns at most three candidates for `--initial`, a zero value first. `model` is the name of a
+// built-in model, or "multi-register" for any transactions. The operations must already have the
+// names that the model uses.
 std::vector<Value> likely_initial_values(std::span<const Operation> operations,
                                          std::string_view model);
 
-// Transactions need a map by key. Any other value but nil is given to every key that they use.
+// Returns `initial` as the map from key to value that transactions need. A map or nil is returned
+// unchanged. Any other value is assigned to every key that the transactions use.
 Value initial_by_key(std::span<const Operation> transactions, const Value& initial);
 
 }  // namespace faultrig

@@ -1,8 +1,8 @@
-// A checker that receives a history while it grows, so that a run can end at its first certain
-// violation instead of going on for nothing.
+// A checker that receives a history while it grows, so that a run can stop at its first certain
+// violation.
 //
-// It may only accuse: silence proves nothing, and the verdict of a run is always that of the
-// checkers, which judge the whole history afterwards. Pure, as they are.
+// Finding no violation proves nothing. The verdict of a run always comes from the ordinary
+// checkers, which check the whole history afterwards. Like them, an online checker is pure.
 #pragma once
 
 #include <string>
@@ -14,11 +14,11 @@ namespace faultrig {
 class OnlineChecker {
  public:
   virtual ~OnlineChecker() = default;
-  // Events of one history, all of them, in order of their index; the contract of
-  // checkers/history/history.hpp is taken for granted.
+  // Takes the next event. The caller must pass all events of one history, in order of their index,
+  // and they must satisfy the contract of checkers/history/history.hpp.
   virtual void feed(const Event& event) = 0;
-  // Why nothing that may still come can make the history valid; empty while something might. Once
-  // given it stays.
+  // Returns why the history is invalid whatever events may follow, or an empty string while it
+  // could still be valid. Once set, the result does not change.
   virtual const std::string& violation() const = 0;
 };
 

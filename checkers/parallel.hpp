@@ -1,6 +1,5 @@
-// A small pool: `task(0) ... task(count - 1)`, up to `threads` at a time. Which thread runs which
-// task is left to chance, so tasks write to their own place and the caller joins the results in
-// order. Cost: the threads are made for each call (tens of microseconds).
+// A parallel loop. Any thread may run any task, so each task should write to its own result, which
+// the caller then combines in order. Cost: each call starts new threads (tens of microseconds).
 #pragma once
 
 #include <cstddef>
@@ -8,8 +7,9 @@
 
 namespace faultrig {
 
-// Returns when all have ended. If some threw, all still run and the exception of the lowest number
-// is thrown on, so that it does not depend on timing. threads < 2 runs everything here.
+// Runs `task(0)` to `task(count - 1)` on up to `threads` threads, including the caller's, and waits
+// for them. All tasks run even if some throw. The exception of the task with the lowest index is
+// then rethrown, so that the result does not depend on timing.
 void parallel_for(std::size_t count, unsigned threads,
                   const std::function<void(std::size_t)>& task);
 

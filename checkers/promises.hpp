@@ -1,11 +1,12 @@
-// All promises that a history can be checked against, in one list: linearizability and what is
-// weaker (linearizability/consistency.hpp), and those about causality (causal/causal_level.hpp);
-// and the ladder, which tells the strongest that hold.
+// The consistency models that a history can be checked against, which this interface calls
+// promises: linearizability and its weaker relatives (linearizability/consistency.hpp), and the
+// causal models (causal/causal_level.hpp). The "ladder" checks them all to find the strongest that
+// hold.
 //
 //   linearizable => sequential => causal memory, causal convergence => ... => session guarantees
 //   linearizable => regular => safe     (of registers)
 //
-// So a history can keep several promises of which none contains another.
+// This is a partial order, so there may be several strongest models for one history.
 #pragma once
 
 #include <memory>
@@ -17,33 +18,36 @@
 
 namespace faultrig {
 
-// "linearizable", "sequential", "causal-memory" ... "safe"; no promise before one that implies it.
+// Returns "linearizable", "sequential", "causal-memory" ... "safe". Each name comes before those
+// that it implies.
 const std::vector<std::string>& promise_names();
+// Returns whether `word` is one of `promise_names()`.
 bool is_promise(std::string_view word);
-// These and the levels of isolation (transactions/isolation.hpp), which transactions are held
-// against.
+// Returns `promise_names()` followed by the isolation levels (transactions/isolation.hpp).
 std::vector<std::string> consistency_names();
-// Whether keeping `stronger` keeps `weaker`. False for an unknown name.
+// Returns whether the consistency model `stronger` implies `weaker`; false for an unknown name.
 bool promise_implies(std::string_view stronger, std::string_view weaker);
 
-// Whether the promise says something about this model: those about causality and about single reads
-// speak of registers. Throws std::invalid_argument for a model that there is not.
+// Returns whether the consistency model applies to this data model. The causal models, regular and
+// safe apply only to registers; for them, an unknown `model` throws std::invalid_argument.
 bool promise_fits(std::string_view promise, std::string_view model);
 
-// Throws std::invalid_argument for a promise or model that there is not. A promise that makes no
-// sense for the model is unknown, and its verdict says why.
+// Returns a checker for the consistency model `promise` on the data model `model`. Throws
+// std::invalid_argument for an unknown name. If the two do not fit together, the checker's verdict
+// is unknown and says why.
 std::unique_ptr<Checker> make_promise_checker(std::string_view promise, std::string_view model,
                                               const Value& initial = {});
 
+// The verdict for one consistency model.
 struct Rung {
   std::string promise;
   Verdict verdict;
 };
-// Every promise that makes sense for the model, the strongest first. Promises about causality that
-// cannot be checked at all, for one reason, are one rung, "causal".
+// Checks the history against every consistency model that applies to `model`, the strongest first.
+// If all causal models are unknown for the same reason, they share one entry, "causal".
 std::vector<Rung> climb_ladder(const History& history, std::string_view model, const Value& initial,
                                const CheckBudget& budget);
-// The promises that hold and that none that holds contains.
+// Returns the consistency models that hold and are not implied by another that holds.
 std::vector<std::string> strongest_of(const std::vector<Rung>& rungs);
 
 }  // namespace faultrig

@@ -21,7 +21,7 @@ inline bool contains_any(std::string_view text, std::initializer_list<std::strin
   return std::ranges::any_of(parts, [&](std::string_view part) { return contains(text, part); });
 }
 
-// Whether a list of names holds this one.
+// Returns whether `names` contains `name`.
 template <typename Names>
 bool is_among(std::string_view name, const Names& names) {
   return std::find(std::begin(names), std::end(names), name) != std::end(names);
@@ -40,7 +40,7 @@ inline std::string_view first_line(std::string_view text) {
   return text.substr(0, text.find('\n'));
 }
 
-// Keeps empty parts, so there is one more part than there are separators.
+// Splits the text at every separator, and keeps empty parts.
 inline std::vector<std::string_view> split(std::string_view text, char separator) {
   std::vector<std::string_view> parts;
   for (;;) {
@@ -51,7 +51,7 @@ inline std::vector<std::string_view> split(std::string_view text, char separator
   }
 }
 
-// The parts between runs of separators. None is empty.
+// Splits the text at runs of separators. No part is empty.
 inline std::vector<std::string_view> words(std::string_view text,
                                            std::string_view separators = whitespace) {
   std::vector<std::string_view> parts;
