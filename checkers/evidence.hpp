@@ -32,7 +32,7 @@ struct NotLinearizable {
   std::vector<Operation> core;
   bool core_is_minimal = true;  // false when the budget ended before minimality was shown
   // Whether `initial` and the reads in `core` show only the relevant elements of a list or set
-  // (checkers/linearizability/explanation.hpp).
+  // (checkers/linearizability/element_core.hpp).
   bool core_is_projected = false;
   std::vector<Operation> prefix;   // the longest linearization found, in its order
   std::string state_after_prefix;  // the model's state after `prefix`, as text

@@ -2,6 +2,8 @@
 
 #include <numeric>
 
+#include "checkers/causal/session_run.hpp"
+
 namespace faultrig {
 
 CausalOrder::CausalOrder(const CausalHistory& history, std::size_t bytes)

@@ -1,4 +1,4 @@
-#include "checkers/causal/causal_order.hpp"
+#include "checkers/causal/clock_tree.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,8 +1,8 @@
 #include <algorithm>
 #include <numeric>
 
-#include "checkers/causal/causal_order.hpp"
 #include "checkers/causal/conflict_order.hpp"
+#include "checkers/causal/session_run.hpp"
 
 namespace faultrig {
 namespace {

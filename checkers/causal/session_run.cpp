@@ -1,4 +1,4 @@
-#include "checkers/causal/causal_order.hpp"
+#include "checkers/causal/session_run.hpp"
 
 #include <algorithm>
 

@@ -30,6 +30,7 @@
 #include "checkers/causal/causal_order.hpp"
 #include "checkers/causal/causal_proof.hpp"
 #include "checkers/causal/conflict_order.hpp"
+#include "checkers/causal/session_run.hpp"
 
 namespace faultrig {
 

@@ -1,4 +1,4 @@
-#include "checkers/linearizability/program_order.hpp"
+#include "checkers/linearizability/configuration_set.hpp"
 
 #include <algorithm>
 #include <utility>

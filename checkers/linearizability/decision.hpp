@@ -62,19 +62,4 @@ Decision decide(AnyModel& model, std::span<const Interval> intervals, const Sear
 SearchResult search_order(AnyModel& model, std::span<const Interval> intervals,
                           const SearchLimits& limits);
 
-// Decides a register with appends like any other register, by running the frontier search
-// (register/register_search.hpp) over the prefixes of the observed values
-// (register/growing_values.hpp).
-// Runs only the frontier search. Returns nullopt if there are no appends, if some value is not a
-// string, a list or nil, or if the limits run out, since another algorithm may still succeed.
-std::optional<Decision> search_growing_register(const AnyModel& model,
-                                                std::span<const Interval> intervals,
-                                                const SearchLimits& limits);
-
-// Like `search_growing_register`, but alternates with a short general search, which gets through
-// most linearizable histories.
-std::optional<Decision> decide_growing_register(AnyModel& model,
-                                                std::span<const Interval> intervals,
-                                                const SearchLimits& limits);
-
 }  // namespace faultrig

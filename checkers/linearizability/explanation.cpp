@@ -7,6 +7,7 @@
 
 #include "checkers/linearizability/core.hpp"
 #include "checkers/linearizability/decision.hpp"
+#include "checkers/linearizability/element_core.hpp"
 
 namespace faultrig {
 namespace {

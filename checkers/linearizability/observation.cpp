@@ -1,4 +1,4 @@
-#include "checkers/linearizability/core.hpp"
+#include "checkers/linearizability/observation.hpp"
 
 #include <algorithm>
 #include <iterator>

@@ -58,7 +58,7 @@ class DequeueModel : public AccumulatingModel {
   bool is_pure(const Command& command) const { return command.kind == Kind::saw_empty; }
   std::size_t bytes() const { return states_.bytes(); }
 
-  // The Model concept requires these, but the search does not use them.
+  // The Model concept requires these, but only models of histories need them.
   Command compile(const Operation& operation);
   std::optional<ModelState> step(ModelState state, const Command& command);
   std::string refusal(ModelState, const Command&) const { return ""; }

@@ -36,6 +36,7 @@
 #include "checkers/linearizability/pending_window.hpp"
 #include "checkers/linearizability/search_pruning.hpp"
 #include "checkers/linearizability/search_result.hpp"
+#include "checkers/linearizability/search_score.hpp"
 
 namespace faultrig {
 

@@ -7,11 +7,7 @@
 // Cost: a small multiple of what the faster one would take alone.
 #pragma once
 
-#include <cstddef>
-#include <cstdint>
-#include <optional>
 #include <span>
-#include <vector>
 
 #include "checkers/linearizability/decision.hpp"
 #include "checkers/linearizability/search_result.hpp"
@@ -21,106 +17,5 @@ namespace faultrig {
 // Returns the result of whichever search decides first.
 Decision search_in_turns(AnyModel& model, std::span<const Interval> intervals,
                          const SearchLimits& limits);
-
-// Finds a linearization by local search, for objects whose parts are written and read together:
-// multiple registers, and sets that are read as a whole.
-//
-// If many clients write few values there are very many linearizations, yet a search from the start
-// gets lost, since it learns only dozens of operations later that a choice was wrong. Here every
-// operation always has a moment within its interval, so real time is respected and only reads can
-// be wrong. For a wrong read, the reader, a writer of its value and some neighbors each move to a
-// moment that minimizes the total weight of wrong reads (Minton and others 1992, "Minimizing
-// conflicts"). A read that stays wrong gains weight until others give way (Morris 1993, "The
-// breakout method for escaping from local minima"). If that fails too, the operations around it get
-// random moments. An unknown operation starts at the moment `never`, and moves to where a read
-// needs it.
-//
-// This can find a linearization, which the model verifies, but never proves that there is none. It
-// does best where the general search does worst, and badly if few linearizations exist. Its random
-// seed is fixed. Cost of a move: the accesses to the operation's parts during its interval.
-class OrderRepair {
- public:
-  // The object's parts must be overwritten, not added to. Keeps references to both arguments.
-  OrderRepair(AnyModel& model, std::span<const Interval> intervals);
-
-  // Runs or resumes the repair; steps of earlier calls count against the limits. Returns nullopt if
-  // operations touch too many parts, or if the model rejects the order that was found.
-  std::optional<SearchResult> run(const SearchLimits& limits);
-  std::uint64_t steps() const;
-
- private:
-  using Moment = std::int64_t;  // finer than events
-  static constexpr std::uint32_t none = SlotLayout::none;
-  static constexpr Moment never = Operation::never;
-
-  struct Access {
-    std::uint32_t interval;
-    std::uint32_t part;
-    std::uint32_t seen;     // or none
-    std::uint32_t written;  // or none
-    std::int32_t weight;    // the penalty if its read is wrong; 0 if it reads nothing
-    std::uint32_t place_in_wrong = none;
-  };
-  struct Entry {
-    Moment at;
-    std::uint32_t access;
-  };
-  struct Part {
-    std::uint32_t initial = 0;
-    std::vector<Entry> entries;          // by moment
-    std::vector<std::uint32_t> unknown;  // accesses that write, by invocation
-  };
-  // From the moment `at` on, placing the operation costs `cost` more.
-  struct Change {
-    Moment at;
-    std::int64_t cost;
-  };
-  struct Gap {
-    Moment begin;
-    Moment length;
-  };
-  struct Choice {
-    Moment at;
-    std::int64_t cost;
-  };
-
-  std::uint64_t below(std::uint64_t bound);
-  Moment begin_of(std::uint32_t interval) const;
-  Moment end_of(std::uint32_t interval) const;
-  static std::size_t first_at(const Part& part, Moment moment);
-  std::size_t index_of(std::uint32_t access) const;
-  std::uint32_t value_before(const Part& part, std::size_t index, std::uint32_t without);
-
-  void note(std::uint32_t access, std::uint32_t found);
-  void look_again(const Part& part, std::size_t index);
-  void move(std::uint32_t interval, Moment to);
-
-  std::int64_t add_changes(std::uint32_t access, Moment from, Moment until);
-  Choice best_moment(std::uint32_t interval, Moment from, Moment until);
-  void improve(std::uint32_t interval, std::uint32_t reader);
-  std::uint32_t some_unknown_write(const Access& reader);
-  std::uint32_t some_writer(std::uint32_t read);
-  std::uint32_t neighbour_of(std::uint32_t access);
-  void shake(std::uint32_t interval);
-  void repair(std::uint32_t read);
-
-  std::size_t bytes() const;
-  std::optional<SearchResult> finish(SearchEnd end);
-
-  AnyModel& model_;
-  std::span<const Interval> intervals_;
-  // Each interval's start in accesses_, and then the end. Empty if the repair does not apply.
-  std::vector<std::uint32_t> first_access_;
-  std::vector<Access> accesses_;
-  std::vector<Part> parts_;
-  std::vector<Moment> moments_;       // by interval
-  std::vector<std::uint32_t> wrong_;  // the accesses whose reads are currently wrong
-  std::vector<Change> changes_, more_changes_, merged_;
-  std::vector<std::uint32_t> values_;  // a part's value before each entry of a range
-  std::vector<Gap> gaps_;              // the cheapest gaps for the current move
-  std::vector<std::size_t> places_;    // the old and new entry index of each access that moves
-  std::uint64_t draws_ = 0;
-  std::uint64_t looked_at_ = 0;  // the number of entries examined
-};
 
 }  // namespace faultrig

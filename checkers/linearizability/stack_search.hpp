@@ -42,6 +42,7 @@
 #include "checkers/linearizability/decision.hpp"
 #include "checkers/linearizability/layout.hpp"
 #include "checkers/linearizability/search_result.hpp"
+#include "checkers/linearizability/search_score.hpp"
 #include "checkers/linearizability/stack_history.hpp"
 
 namespace faultrig {

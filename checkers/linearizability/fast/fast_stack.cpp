@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "checkers/linearizability/fast/event_ranks.hpp"
+#include "checkers/linearizability/fast/minimal_core.hpp"
 #include "checkers/linearizability/fast/stack_peeling.hpp"
 #include "checkers/linearizability/fast/value_lives.hpp"
 

@@ -1,4 +1,4 @@
-#include "checkers/linearizability/fast/stack_peeling.hpp"
+#include "checkers/linearizability/fast/minimal_core.hpp"
 
 #include <utility>
 

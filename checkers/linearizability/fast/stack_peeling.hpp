@@ -8,7 +8,6 @@
 #include <bit>
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <optional>
 #include <span>
 #include <vector>
@@ -95,15 +94,5 @@ class WaitingWindows {
   std::size_t leaves_;
   std::vector<std::uint32_t> latest_;  // end + 1 of the window that ends last in the subtree, or 0
 };
-
-// Shrinks a failing list until no element can be removed. Binary search finds the shortest prefix
-// that fails. Its last element is needed, and the search continues among those before it (as
-// QuickXplain, Junker 2004, does with preferences). Cost: k log n tests for a core of k elements.
-// Returns a minimal subset of `elements` for which `fails` holds. `fails` must be monotone: a
-// superset of a failing list fails too. Once the tested lists total more than `work` elements, it
-// returns a subset that fails but may not be minimal.
-std::vector<std::uint32_t> minimal_core(
-    std::vector<std::uint32_t> elements, std::size_t work,
-    const std::function<bool(std::span<const std::uint32_t>)>& fails);
 
 }  // namespace faultrig

@@ -1,5 +1,5 @@
 // Clocks that share their parts against plain rows of bounds.
-#include "checkers/causal/causal_order.hpp"
+#include "checkers/causal/clock_tree.hpp"
 
 #include <gtest/gtest.h>
 

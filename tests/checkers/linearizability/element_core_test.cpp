@@ -1,5 +1,5 @@
 // Contradictions between reads of whole lists and sets are shown by the few elements that matter.
-#include "checkers/linearizability/explanation.hpp"
+#include "checkers/linearizability/element_core.hpp"
 
 #include <gtest/gtest.h>
 

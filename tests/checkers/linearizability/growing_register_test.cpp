@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "checkers/linearizability/decision.hpp"
+#include "checkers/linearizability/growing_register.hpp"
 #include "checkers/linearizability/model_behind.hpp"
 #include "checkers/linearizability/register/missed_mutation.hpp"
 #include "checkers/linearizability/search.hpp"

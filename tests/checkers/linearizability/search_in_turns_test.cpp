@@ -13,6 +13,7 @@
 
 #include "checkers/history/timeline.hpp"
 #include "checkers/linearizability/model_behind.hpp"
+#include "checkers/linearizability/order_repair.hpp"
 #include "checkers/linearizability/read_to_read.hpp"
 #include "checkers/linearizability/search.hpp"
 #include "checkers/linearizability/verify_order.hpp"

@@ -7,6 +7,7 @@
 #include <stdexcept>
 
 #include "checkers/linearizability/fast/event_ranks.hpp"
+#include "checkers/linearizability/fast/minimal_core.hpp"
 #include "checkers/linearizability/fast/stack_peeling.hpp"
 
 namespace faultrig {
