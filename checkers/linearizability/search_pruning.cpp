@@ -195,7 +195,13 @@ std::optional<SumWeights> sum_weights(const AnyModel& model, std::span<const Int
 std::vector<UnknownGroup> noticeable_groups(const AnyModel& model,
                                             std::span<const Interval> intervals) {
   std::vector<UnknownGroup> groups = group_unknown(intervals);
-  if (!model.remembers_only_last_write()) return groups;
+  // A cas that reports a mismatch may have seen any other value.
+  const auto is_mismatch = [&](const Interval& one) {
+    return model.excluded(one.command).has_value();
+  };
+  if (!model.remembers_only_last_write() || std::ranges::any_of(intervals, is_mismatch)) {
+    return groups;
+  }
   // Dropping an unknown cas may leave what it would have noticed unnoticed: until nothing changes.
   for (std::size_t before = groups.size() + 1; before != groups.size();) {
     before = groups.size();

@@ -120,8 +120,8 @@ struct UnknownGroup {
 };
 
 // Groups the unknown operations. If the model remembers only the last write, it drops those whose
-// value no operation reads. Cost: the number of unknown operations times the number of distinct
-// commands among them.
+// value no operation may have seen. Cost: the number of unknown operations times the number of
+// distinct commands among them.
 std::vector<UnknownGroup> noticeable_groups(const AnyModel& model,
                                             std::span<const Interval> intervals);
 

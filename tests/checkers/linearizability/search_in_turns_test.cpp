@@ -20,6 +20,7 @@
 #include "checkers/models/bank.hpp"
 #include "checkers/models/counter.hpp"
 #include "checkers/models/multi_register.hpp"
+#include "checkers/models/register.hpp"
 #include "tests/checkers/models/model_twins_support.hpp"
 
 namespace faultrig {
@@ -149,6 +150,25 @@ CompiledHistory crowded_registers(const Crowd& crowd, std::uint64_t seed) {
     return operation;
   };
   return {crowd_history(crowd, dice, happen), make_model<MultiRegisterModel>, Value()};
+}
+
+TEST(GeneralSearch, an_unknown_write_can_explain_a_cas_mismatch) {
+  Operation write;
+  write.f = "write";
+  write.input = Value(2);
+  Operation cas;
+  cas.f = "cas";
+  cas.input = Value::list({1, 3});
+  cas.output = Value(false);
+  cas.outcome = Outcome::ok;
+  cas.invoked_at = 1;
+  cas.completed_at = 2;
+  const auto search = [](std::vector<Operation> operations) {
+    const CompiledHistory history(std::move(operations), make_model<CasRegisterModel>, Value(1));
+    return Search(*history.model, history.intervals, ample_turns).run().end;
+  };
+  EXPECT_EQ(search({write, cas}), SearchEnd::linearizable);
+  EXPECT_EQ(search({cas}), SearchEnd::impossible);
 }
 
 TEST(ReadToRead, agrees_with_every_order) {
