@@ -12,25 +12,30 @@
 
 namespace faultrig {
 
-// Many applications keep keys as strings, such as "17", "1,700", "17.00" or "order-17".
+// Extracts the number from a string such as "17", "1,700", "17.00" or "order-17", since many
+// applications store keys as strings. Returns other values unchanged.
 Value as_number_if_possible(const Value& value);
-// The same for a count or a balance, which may have a sign and a dollar sign, but no other text.
+// Like `as_number_if_possible`, for a count or a balance. It allows a sign and a dollar sign, but
+// no other text.
 Value as_amount_if_possible(const Value& value);
 
-// Row IDs count up as elements do, so a read of the wrong column would seem to work until a request
-// fails. Clients therefore skip the first unused number, which only such a read can return.
+// Returns whether a read seems to list row IDs instead of the added elements. Both count up, so the
+// wrong column would appear to work until a request fails. Clients therefore skip the first unused
+// number, which only such a read can return.
 bool shows_row_ids(const Value& list, std::int64_t skipped);
+// Returns the completion that reports such a read as a setup mistake.
 Completion row_ids_mistake(std::int64_t skipped);
 
-// For a read of one key, or a dequeue, that returned a list or an object. Names the field that has
-// one of the written values, if there is one, as the value for `key` under [client].
+// Reports a read of one key, or a dequeue, that returned a list or an object. If one of its fields
+// has a written value, the error suggests that field for `key` under [client].
 Completion structure_mistake(const Value& read, const std::set<Value>& written,
                              std::string_view key);
-// The same for a list whose new rows are objects, if it is one.
+// Reports a list whose new elements are whole rows or nulls instead of numbers. Returns nullopt for
+// any other list.
 std::optional<Completion> whole_rows_mistake(const Value& list, const std::set<Value>& old_rows,
                                              const std::set<Value>& written);
 
-// For a bank that did not begin with these accounts and this total.
+// Reports a bank that did not start with the expected accounts and total.
 Completion initial_balances_mistake(std::size_t accounts, std::int64_t total,
                                     const Value& balances);
 
@@ -38,7 +43,7 @@ Completion initial_balances_mistake(std::size_t accounts, std::int64_t total,
 // to name one resource and do not. Paths that name an operation, such as /get/{key}, differ on
 // purpose.
 bool has_other_path(const std::string& read, const std::string& write);
-// For status 404 from such a read, until one has returned a value.
+// Reports status 404 from a read with such a path. It applies until some read has returned a value.
 Completion read_path_mistake();
 
 }  // namespace faultrig

@@ -1,4 +1,4 @@
-// Workloads for what applications promise.
+// Workloads that test the guarantees of applications.
 //
 // `exactly_once` adds numbered elements, whose number is the idempotency key, and sends an element
 // again if an attempt does not succeed. Each attempt is an operation of its own. `delivery` is the
@@ -24,10 +24,11 @@ inline constexpr const char* cache_summary =
 WorkloadMaker read_exactly_once_workload(const RunPlan& plan);
 WorkloadMaker read_delivery_workload(const RunPlan& plan);
 WorkloadMaker read_cache_workload(const RunPlan& plan);
+// Returns how long the plan allows a `cache` value to be stale (`max_stale_ms`).
 Duration max_staleness_of(const RunPlan& plan);
 // With a longer limit than this, the final reads of `cache` wait for all of it.
 inline constexpr Duration max_short_staleness = std::chrono::seconds(3);
-// For how long at most the load of `cache` continues after healing.
-inline constexpr Duration cache_load_after_healing = std::chrono::seconds(15);  // of that workload
+// The longest time for which the load of `cache` continues after healing.
+inline constexpr Duration cache_load_after_healing = std::chrono::seconds(15);
 
 }  // namespace faultrig

@@ -1,10 +1,9 @@
 // Workload `bank`: transfers between random accounts, and reads of all of them at once.
 //
 // Bodies: transfer {from, to, amount} -> transfer_ok; read {} -> read_ok {balances: {"0": 13 ...}}.
-// A transfer that was never executed is a definite error (Maelstrom's 22 for an account that
-// holds too little, 30 for a conflict). The accounts are 0, 1, 2 ..., and the system holds `total`
-// in all when the run begins: the workload brings no money in. Checked by the total of every read.
-// Source: Jepsen's bank workload.
+// A transfer that was not executed gets a definite error: Maelstrom's 22 for insufficient funds, or
+// 30 for a conflict. The accounts are 0, 1, 2 ..., and must already hold `total` between them when
+// the run begins. The checker verifies the total of every read. Source: Jepsen's bank workload.
 #pragma once
 
 #include "harness/client.hpp"

@@ -10,11 +10,11 @@
 
 namespace faultrig {
 
-// From now on, an update that fails with the text of a timeout has an unknown outcome. Returns
-// their count, which grows during the run.
+// Changes the workload so that a failed update whose error mentions a timeout has an unknown
+// outcome. Returns a counter of such updates, which grows during the run.
 std::shared_ptr<const std::int64_t> treat_timeouts_as_unknown(Workload& workload);
 
-// Empty if the count is 0.
+// Returns a warning about that many corrected updates, or "" if the count is 0.
 std::string describe_misreported_timeouts(std::int64_t count);
 
 }  // namespace faultrig

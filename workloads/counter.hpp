@@ -2,10 +2,12 @@
 //
 // Bodies are those of Maelstrom's g-counter: {type: add, delta} -> add_ok; {type: read} ->
 // {type: read_ok, value}. Deltas are 1 ... `most`, with `negative = true` (pn-counter) also
-// -most ... -1. After healing replicas are left alone for `quiet_ms`, and every client reads once
-// more. Checked by counter: final reads show all that was acknowledged and any choice of what is
-// unknown; reads before that may be behind, unless `promise = "linearizable"`. A target must
-// promise that an add counts once, however often it was sent between its nodes.
+// -most ... -1. After healing, the replicas get `quiet_ms` to converge, and every client reads once
+// more.
+//
+// The `counter` checker requires final reads to include all acknowledged adds, and any subset of
+// those with an unknown outcome. Earlier reads may be stale, unless `promise = "linearizable"`. The
+// target must count each add once, however often its nodes exchange it.
 #pragma once
 
 #include "harness/client.hpp"

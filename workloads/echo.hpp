@@ -1,7 +1,7 @@
-// Workload `echo`: every answer says what was asked.
+// Workload `echo`: every reply must repeat the payload of its request.
 //
-// Bodies are those of Maelstrom's echo: {type: echo, echo} -> {type: echo_ok, echo}. Checked by
-// echo. A target must promise nothing else.
+// Bodies are those of Maelstrom's echo: {type: echo, echo} -> {type: echo_ok, echo}. The `echo`
+// checker needs no other guarantee from the target.
 #pragma once
 
 #include "harness/client.hpp"
@@ -18,7 +18,7 @@ class EchoCodec : public ClientCodec {
 
 inline constexpr const char* echo_summary = "messages that are returned unchanged: echo";
 
-// Throws UsageError for an option: there are none.
+// Throws UsageError for an unknown option. This workload has none of its own.
 WorkloadMaker read_echo_workload(const RunPlan& plan);
 
 }  // namespace faultrig

@@ -35,11 +35,12 @@ class RequestLedger {
   // The number that requests leave out, to recognize row IDs (application_replies.hpp). There is
   // one while nothing has arrived, if a read succeeded before the first request.
   std::optional<std::int64_t> skipped() const { return arrived_.empty() ? skipped_ : std::nullopt; }
-  // Requests that were never acknowledged: all that a read has shown, and the newest of the others.
+  // Returns unacknowledged requests: all that a read has shown, and the newest `max_others` of the
+  // rest.
   std::vector<Value> unresolved(std::size_t max_others) const;
   std::set<Value> sent() const;
   const std::set<Value>& existing() const { return existing_; }
-  const std::vector<Value>& accepted() const { return accepted_; }  // in that order
+  const std::vector<Value>& accepted() const { return accepted_; }  // in order of acceptance
 
   std::size_t arrived() const { return arrived_.size(); }  // requests that some read has shown
   bool is_complete() const { return is_complete_; }  // the last read showed all accepted requests
@@ -53,22 +54,26 @@ class RequestLedger {
   std::map<Value, bool> sent_;  // true if acknowledged
   std::vector<Value> accepted_;
   std::set<Value> arrived_;
-  std::set<Value> existing_;  // shown before any client sent them
+  std::set<Value> existing_;  // elements that were read before any client sent them
   std::optional<std::int64_t> skipped_;
   std::map<ProcessId, std::size_t> accepted_before_read_;
   bool is_complete_ = false, has_duplicate_ = false, has_lag_ = false;
 };
 
+// The settings for the generators of `exactly_once` and `delivery`.
 struct EffectLoad {
   std::vector<KindWeight> kinds;
   std::int64_t max_retries = 0;
   EffectRules rules;
   Duration first_read_timeout{};  // requests begin after that, even if no read has succeeded
-  Duration settle{};              // for the system to serve a request after healing
+  Duration settle{};              // how long the system may take to serve a request after healing
   bool is_scripted = false;       // the final phase then only reads
 };
 
+// Returns the generator for the main phase: adds, their retries, and reads.
 GeneratorPtr effect_requests(const EffectLoad& load, std::shared_ptr<const RequestLedger> ledger);
+// Returns the generator that runs after healing: the last retries and duplicates, and the final
+// reads.
 GeneratorPtr effect_final_phase(const EffectLoad& load,
                                 std::shared_ptr<const RequestLedger> ledger);
 // The longest time that the final phase takes once the system serves.

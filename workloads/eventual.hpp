@@ -1,4 +1,5 @@
-// Workloads `cart` and `delete`, which test eventually consistent stores.
+// Workloads `cart` and `delete`, which test eventually consistent stores. Each is implemented in
+// NAME.cpp and NAME_load.cpp.
 #pragma once
 
 #include <cstdint>
@@ -14,15 +15,10 @@
 
 namespace faultrig {
 
-// Workload `cart`: sets that grow, on a store that merges what was added on both sides of a cut
-// (Dynamo, the shopping cart).
-//
-// Bodies: add {key, element} -> add_ok; read {key} -> read_ok {value: [elements]}; delete {key} ->
-// delete_ok empties the cart. Every element is new in a run. A missing cart reads as empty. Checked
-// at the end: what was acknowledged is in the final reads (checkers/invariants/cart), and all nodes
-// show the same where the target promises that.
-// Implemented in cart.cpp.
-
+// The messages of the workload `cart`:
+// - add {key, element} -> add_ok
+// - read {key} -> read_ok {value: [elements]}; a missing cart is empty
+// - delete {key} -> delete_ok, which empties the cart
 class CartCodec : public ClientCodec {
  public:
   Value request(const Invocation& invocation) const override;
@@ -33,56 +29,46 @@ class CartCodec : public ClientCodec {
 inline constexpr const char* cart_summary =
     "grow-only sets: no acknowledged element is missing at the end (eventual consistency)";
 
-// Throws UsageError for an option that is unknown or out of range.
+// Parses the workload `cart`, Dynamo's shopping cart: sets in a store that merges what was added on
+// both sides of a partition. The final reads must contain what was acknowledged
+// (checkers/invariants/cart), and must agree if the target guarantees convergence. Throws
+// UsageError for an option that is unknown or out of range.
 WorkloadMaker read_cart_workload(const RunPlan& plan);
 
-// The operations of workload `cart`: elements are put into a few carts at a time, carts are looked
-// into and now and then emptied; a cart that has had its share of operations gives way to a new
-// one, so that none gets large.
-//
-// Cost: an offer copies the live carts; O(live carts).
-// Implemented in cart_load.cpp.
-
 struct CartLoadOptions {
-  int carts = 0;  // live at a time
+  int carts = 0;  // how many are in use at a time
   int operations_per_cart = 0;
   std::uint64_t add_weight = 0, read_weight = 0, delete_weight = 0;
 };
 
-// Endless; by any client worker, as fast as asked. Every element is new.
+// Returns an endless, unpaced generator that adds unique elements to a few carts, reads them, and
+// sometimes empties them. A cart is replaced after `operations_per_cart`, so that none grows large.
+// Cost: O(carts in use) for each offer.
 GeneratorPtr cart_load(const CartLoadOptions& options, std::shared_ptr<UsedKeys> used);
-
-// Workload `delete`: keys that are written, deleted, and never written again. What was deleted must
-// not come back (resurrection).
-//
-// Bodies are those of Maelstrom's lin-kv workload without cas, and delete {key} -> delete_ok; a
-// missing key reads as nil. Every key is written and deleted by one worker, so by one node; every
-// value is new in a run. After healing replicas are left alone for `quiet_ms`, or as long as the
-// target promises to need to agree, if that is longer; then every node is asked for every key.
-// Checked by deleted (final reads; with `promise = "linearizable"` all reads), and, where the
-// target promises it, by whether the nodes agree. A target must promise that a deletion covers what
-// its client has written before through the same node, and that it is not undone. Implemented in
-// delete.cpp.
 
 inline constexpr const char* delete_summary =
     "keys are written, deleted and never reused: no deleted key reappears (resurrection)";
 
-// Throws UsageError for an option that is unknown or out of range.
+// Parses the workload `delete`, which checks that deleted keys do not reappear. Throws UsageError
+// for an option that is unknown or out of range.
+//
+// Bodies are those of Maelstrom's lin-kv without cas, plus delete {key} -> delete_ok. A missing key
+// reads as nil. Each key is written and deleted by one worker, and so through one node. The target
+// must guarantee that a delete permanently covers that client's earlier writes through that node.
+//
+// After healing, the replicas get `quiet_ms` or the target's convergence time, whichever is longer,
+// and then every key is read on every node. The `deleted` checker examines these reads, or all
+// reads with `promise = "linearizable"`. They must also agree if the target guarantees convergence.
 WorkloadMaker read_delete_workload(const RunPlan& plan);
 
-// The operations of workload `delete`: every worker writes keys of its own, deletes each after a
-// while until that is acknowledged, and never writes it again; everybody reads the keys of all,
-// deleted ones included.
-//
-// Cost: an offer copies the live keys; O(workers * keys).
-// Implemented in delete_load.cpp.
-
 struct DeleteLoadOptions {
-  int keys = 0;  // of each worker, live at a time
+  int keys = 0;  // how many each worker has in use at a time
   std::uint64_t write_weight = 0, read_weight = 0, delete_weight = 0;
 };
 
-// Endless; by any client worker, as fast as asked. Every value is new.
+// Returns an endless, unpaced generator. Each worker writes unique values to its own keys, later
+// deletes each key until that is acknowledged, and never writes it again. All workers read all
+// keys, including deleted ones. Cost: O(workers * keys) for each offer.
 GeneratorPtr delete_load(const DeleteLoadOptions& options, std::shared_ptr<UsedKeys> used);
 
 // Reads every used key on every node, once the nodes have had time to agree.

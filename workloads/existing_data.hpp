@@ -23,31 +23,34 @@ struct ExistingData;
 
 // If the first read never succeeds, clients use numbers above this one, which old data hardly has.
 inline constexpr std::int64_t unlikely_number = 1'000'000;
-// A key's value as the history has it, if the clients have added an offset to it.
+// Returns a register's value as the history records it, without the offset that clients may add.
 Value without_run_offset(const Value& value);
 
+// What `avoid_existing_data` needs to know about the clients and the run.
 struct ClientFacts {
-  // Otherwise the system speaks our own protocol, and its responses are taken as they are.
+  // True if requests come from the user's templates. Otherwise the system speaks faultrig's own
+  // protocol, and its responses are taken as they are.
   bool has_templates = true;
   Duration first_read_timeout{};  // updates other than a counter's begin after it in any case
   bool reads_other_path = false;  // see has_other_path in application_replies.hpp
   bool has_fault_script = false;  // its faults do not wait for the first reads
-  std::int64_t start_second =
-      0;  // of the run; unlike the seed, it differs from that of earlier runs
+  // When the run started. Unlike the seed, this differs from earlier runs.
+  std::int64_t start_second = 0;
 };
 
-// Requires an unscripted workload. Returns null, and changes nothing, for one that is not listed
-// above.
+// Adapts an unscripted workload to tolerate old data, and returns the record of what it finds.
+// Returns null, and changes nothing, for a workload that is not listed above.
 std::shared_ptr<const ExistingData> avoid_existing_data(const std::string& name, Workload& workload,
                                                         const ClientFacts& facts);
 
-// How the history differs from the requests and responses; empty if it does not.
+// Describes how the history differs from the real requests and responses; "" if it does not.
 std::string describe_avoidance(const ExistingData& data);
 
-// Whether a first read that ended so is worth repeating. A list may not exist before its first
-// element, so only a system that is unavailable or has an error of its own is asked again.
+// Returns whether an initial read with this completion should be retried. A list may not exist
+// before its first element, so only unavailability and server errors are retried.
 bool should_repeat_first_read(const Event& completion);
-// For how long. It is brief after status 500, which may also be all that an empty system returns.
+// Returns how long to retry the initial read. That is brief after status 500, which may be all that
+// an empty system returns.
 Duration first_read_timeout_after(const Event& completion, Duration timeout);
 
 }  // namespace faultrig

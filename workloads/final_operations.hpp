@@ -1,10 +1,10 @@
-// The last phase of a workload: every client worker does a list of operations, one after the other,
-// each again and again until it is done, with a pause after one that was not ok; ends when all are
-// done, or when its patience is over.
+// The last phase of a workload. Each client runs a list of operations in order, and retries each
+// one until it is done, with a pause after a failure. The phase ends when all are done, or at its
+// timeout.
 //
-// Reads that are marked as final come when the nodes are at rest. Where a run does not know when
-// that is (harness/generators/run_facts.hpp), the same reads go round without the mark until they
-// show nothing new any more. Cost: an offer looks at each worker.
+// Reads that are marked as final must wait until replication has finished. If the run does not know
+// how long that takes (harness/generators/run_facts.hpp), the same reads are repeated without the
+// mark until their results stop changing. Cost: O(workers) for each offer.
 #pragma once
 
 #include <functional>
@@ -16,43 +16,43 @@
 
 namespace faultrig {
 
-// The answers to the reads of each node that was asked.
+// For each node that was polled, the latest results of its reads.
 using LastAnswers = std::vector<std::vector<Value>>;
 
+// Describes the operations that clients run after healing, and how long to wait for them.
 struct FinalPhase {
-  // The steps of the client worker at `place` of `workers`. Asked when the phase begins.
+  // Returns the operations for the client with index `place` out of `workers`. Called when the
+  // phase begins.
   std::function<std::vector<OperationSpec>(std::size_t place, std::size_t workers)> steps;
-  // Whether this completion, which is ok, ends its step; by default it does.
+  // Returns whether an `ok` completion finishes its step. If not, the operation is repeated.
   std::function<bool(const Event&)> is_done = [](const Event&) { return true; };
-  Duration quiet{};     // before the first operation, for replicas to agree
-  Duration patience{};  // from then on
-  // Whether all nodes show all that clients know of, so that nothing can be on its way. Empty:
-  // nobody can tell.
+  Duration quiet{};     // the wait before the first operation, for replicas to converge
+  Duration patience{};  // the timeout of the phase, counted after `quiet`
+  // Returns whether every node shows everything that clients know of, so that there is no need to
+  // wait longer. Null if the workload cannot tell.
   std::function<bool(const LastAnswers&)> nothing_is_missing = {};
-  // How long the nodes may say nothing new, while `is_behind` says that they lack something.
+  // How long to wait for unchanging reads to catch up, while `is_behind` returns true.
   Duration max_lag{};
   std::function<bool(const LastAnswers&)> is_behind = [](const LastAnswers&) { return true; };
 };
 
+// Returns the generator that runs the phase.
 GeneratorPtr final_operations(FinalPhase phase);
-// Every client does this operation until it is ok, at once and for as long as it is let.
+// Returns a generator in which every client retries the operation until it succeeds. It starts at
+// once, and the caller must limit its time.
 GeneratorPtr probe_with(OperationSpec operation);
 
-// What clients do between healing and the reads that count: one client a node reads again and again
-// until the nodes are at rest.
-//
-// They are when every node has answered and none has said anything new for as long as the run calls
-// unrest, or as soon as nothing can be missing. A node that does not answer is waited for with the
-// patience of the phase, and nodes that go on changing for three times that. A node that has not
-// answered by then is not asked for the last word: it may have begun to serve a moment ago.
-// Nodes that disagree get the run's `divergence_timeout`, unless the phase has a `max_lag`.
-// Cost: an offer looks at each node.
-// Implemented in settling.cpp.
-
-// Whether such a phase has to find out when the nodes are at rest.
+// Returns whether the phase must poll the nodes to find out when replication has finished.
 bool has_to_settle(const FinalPhase& phase, const GeneratorContext& context);
 
-// Then goes on as final_operations would, without its quiet time.
+// Polls each node from one client until replication has finished, and then continues like
+// `final_operations` without the `quiet` wait. Implemented in settling.cpp.
+//
+// Replication has finished when nothing can be missing, or when every node has answered and no
+// result has changed for RunFacts::unrest. Nodes that disagree get the run's `divergence_timeout`,
+// unless the phase has a `max_lag`. The wait is limited to the phase's timeout for a silent node,
+// and to three times that for results that keep changing. A node that has not answered by then gets
+// no final read, because it may only just have recovered. Cost: O(nodes) for each offer.
 GeneratorPtr settle_before(std::shared_ptr<const FinalPhase> phase,
                            const GeneratorContext& context);
 

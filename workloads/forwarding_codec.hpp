@@ -1,4 +1,4 @@
-// The base of a codec that changes some of what another one does.
+// A codec that forwards every call to another one. Decorators derive from it.
 #pragma once
 
 #include <memory>

@@ -2,13 +2,13 @@
 //
 // Requests: {"type":"send","key":"1","msg":5}, {"type":"poll","offsets":{"1":7,"2":0,"3":4}},
 // {"type":"commit_offsets","offsets":{"2":0}} and {"type":"list_committed_offsets","keys":["2"]}.
-// An operation is about one log. With `several_logs`, polls, commits and lists name its neighbours
-// as well, before it and behind it, as Maelstrom's clients do: a poll asks for what comes next
-// there, a commit repeats what was committed. What is said of those is not looked at.
+// Each operation concerns one log. With `several_logs`, polls, commits and lists also name the
+// previous and the next log, as Maelstrom's clients do. For those, a poll asks for the next offset,
+// a commit repeats the committed one, and the results are ignored.
 //
-// In a history a send has its message as input and [offset, message] as output; a poll has its
-// offset, or {"from":0,"final":true} for a final one, and the pairs [offset, message] that came. A
-// commit has its offset; who asks for it is shown one, or nil.
+// In a history, a send has its message as input and [offset, message] as output. A poll has its
+// offset as input, or {"from":0,"final":true} if it is final, and [offset, message] pairs as
+// output. A commit has its offset, and a list returns the committed offset or nil.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +23,7 @@ namespace faultrig {
 
 inline constexpr const char* kafka_summary = "append messages to logs, poll them by offset";
 
-// What the answers have told of the logs, by name.
+// What the clients have learned about each log from the replies, by the log's name.
 struct KafkaLogs {
   std::map<std::string, std::int64_t> ends;       // the highest offset that a send was given
   std::map<std::string, std::int64_t> committed;  // the highest that was committed
@@ -42,7 +42,8 @@ class KafkaCodec final : public ClientCodec {
   }
 
  private:
-  // The log with its neighbours among the known ones, each with its number and `behind` more.
+  // Returns {log: number}. With `names_several_`, adds the log's two neighbors in `known`, each
+  // with its offset plus `behind`.
   Value::Map with_neighbours(const std::string& log, const Value& number,
                              const std::map<std::string, std::int64_t>& known,
                              std::int64_t behind) const;

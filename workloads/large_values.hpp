@@ -14,13 +14,14 @@
 
 namespace faultrig {
 
-// 0 if values are integers. Throws UsageError.
+// Returns the option `value_bytes`, or 0 if values are plain integers. Throws UsageError.
 std::size_t read_value_bytes(const RunPlan& plan);
 
 // Throws UsageError unless the manifest says that the system stores values of the plan's size. A
 // system that expects integers might store something else, which would look like an anomaly.
 void refuse_large_values(const RunPlan& plan, const TargetManifest& manifest);
 
+// Wraps a codec so that its integer values travel as strings of `bytes` bytes.
 std::unique_ptr<ClientCodec> with_large_values(std::unique_ptr<ClientCodec> codec,
                                                std::size_t bytes);
 

@@ -11,15 +11,14 @@
 
 namespace faultrig {
 
-// Workload `lock`: clients acquire and release locks, each of which one client holds at a time.
+// The codec of the workload `lock`, in which clients acquire and release mutually exclusive locks.
 //
 //   {type: acquire, key: 3, owner: 1} -> {type: acquire_ok, token: 7}; somebody holds it: error 22
 //   {type: release, key: 3, owner: 1} -> {type: release_ok}; this owner does not: error 22
 //
-// Each acquire of a lock gives a larger token than all before it, so that what the lock guards can
-// refuse a holder that was thought dead. Checked by linearizability against the model fenced-lock.
-// A client that does not know whether it got a lock releases it.
-
+// Each acquire returns a larger token than all earlier ones, so that the guarded resource can
+// reject a holder that was presumed dead. The history is checked for linearizability against the
+// model fenced-lock. A client that does not know whether it got a lock releases it.
 class LockCodec : public ClientCodec {
  public:
   Value request(const Invocation& invocation) const override;
@@ -32,16 +31,18 @@ inline constexpr const char* lock_summary = "locks with tokens: acquire, release
 // Throws UsageError for an option that is unknown or out of range.
 WorkloadMaker read_lock_workload(const RunPlan& plan);
 
-// Clients take locks, write to what a lock guards, and free it.
-//
-// Requests: {"type":"acquire","key":1} -> {"type":"acquire_ok","token":7}; {"type":"write","key":1,
-// "token":7,"value":3}; {"type":"release","key":1,"token":7}; {"type":"read","key":1} -> {"type":
-// "read_ok","value":3}. A client comes with the last token
-// that it was given, however long ago, as one does that was paused and knows nothing of it.
-
 inline constexpr const char* fencing_summary =
     "acquire locks, write to the resources they guard, release them";
 
+// The codec of the workload `fencing`, in which clients acquire a lock, write to the resource that
+// it guards, and release it:
+// - {"type":"acquire","key":1} -> {"type":"acquire_ok","token":7}
+// - {"type":"write","key":1,"token":7,"value":3}
+// - {"type":"release","key":1,"token":7}
+// - {"type":"read","key":1} -> {"type":"read_ok","value":3}
+//
+// A client always sends the last token that it got, however old, like a process that was paused
+// without noticing.
 class FencingCodec final : public ClientCodec {
  public:
   Value request(const Invocation& invocation) const override;

@@ -2,10 +2,10 @@
 //
 // Bodies are those of Maelstrom's txn-rw-register: {type: txn, txn: [["r", k, null], ...]} ->
 // {type: txn_ok, txn: [["r", k, value], ...]}. A client writes the next key and then reads its
-// group; between that it reads groups that others have just written to (jepsen.tests.long-fork).
-// After healing every client reads the youngest groups once more. Checked by long-fork: no two
-// reads see two writes in opposite orders. A target must promise snapshot isolation or more for
-// transactions that only read.
+// group. In between, it reads groups that others have just written to (jepsen.tests.long-fork).
+// After healing, every client reads the newest groups once more. The `long-fork` checker verifies
+// that no two reads see two writes in opposite orders. The target must guarantee at least snapshot
+// isolation for read-only transactions.
 #pragma once
 
 #include "harness/client.hpp"

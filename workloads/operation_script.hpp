@@ -1,9 +1,9 @@
-// The main phase as a list: which worker does what, and when. What shrinking leaves of a random
-// load; also for whoever wants to ask one exact question.
+// A main phase that is an explicit list of operations, each with its worker and time. Shrinking
+// reduces a random load to such a list, and users can write one to test an exact scenario.
 //
 //   [[workload.script]]  at_ns = 1250000000  worker = 3  f = "write"  key = 0  value = 7
 //
-// An operation starts at its instant after the main phase began, or as soon as its worker is free.
+// Times count from the start of the main phase. An operation waits if its worker is still busy.
 #pragma once
 
 #include <span>
@@ -24,15 +24,16 @@ struct ScriptedOperation {
   friend bool operator==(const ScriptedOperation&, const ScriptedOperation&) = default;
 };
 
-// Throws UsageError for a missing or unknown part, an f that is not in `kinds`, and a worker that
-// is not in 0 ... clients - 1.
+// Parses the steps. Throws UsageError for a missing or unknown key, an `f` that is not in `kinds`,
+// or a worker outside 0 ... clients - 1.
 std::vector<ScriptedOperation> read_operation_script(const std::vector<Options>& steps,
                                                      const std::vector<std::string>& kinds,
                                                      int clients);
 // The step that read_operation_script turns into this operation.
 Options to_step(const ScriptedOperation& operation);
 
-// Ends after the last operation. In any order; those of a worker at one instant keep theirs.
+// Returns a generator that runs the script and then ends. The script need not be sorted. One
+// worker's operations at the same instant keep their order.
 GeneratorPtr scripted_operations(std::vector<ScriptedOperation> script);
 
 }  // namespace faultrig

@@ -1,5 +1,5 @@
-// What workloads are put together from: options that several have, the main phase as load or
-// script, the kinds of operation that must succeed, and the first half of reading a reply.
+// Building blocks for workloads: common options, the main phase, the kinds of operation that must
+// succeed, and the handling of error replies and malformed ones.
 #pragma once
 
 #include <cstdint>
@@ -27,37 +27,39 @@ struct KindWeight {
 // The options of the named workload. Throws UsageError for one that it does not have.
 DeclaredOptions options_of_workload(std::string_view name, const Options& given);
 
-// Option `KIND_weight`.
+// Reads the option `KIND_weight`.
 std::uint64_t read_weight(const DeclaredOptions& options, const std::string& kind);
-// That of each kind. Throws UsageError when all are 0.
+// Reads the weight of each kind. Throws UsageError if all are 0.
 std::vector<KindWeight> read_weights(const DeclaredOptions& options,
                                      std::initializer_list<const char*> kinds);
-// Requires that not all weights are 0.
+// Picks a random kind of operation in proportion to the weights, which must not all be 0.
 const std::string& draw_kind(const std::vector<KindWeight>& kinds, Random& random);
 
-// Option `promise`: "eventual" or "linearizable".
+// Reads the option `promise`, which is "eventual" or "linearizable".
 Promise read_promise(const Options& options, Promise fallback);
-// Option `quiet_ms`: how long replicas are left alone between healing and the final reads.
+// Reads the option `quiet_ms`: the wait between healing and the final reads.
 Duration read_quiet(const DeclaredOptions& options);
-// Option `final_reads`: whether there are any.
+// Reads the option `final_reads`: whether the workload ends with final reads.
 bool read_final_reads(const Options& options);
 
-// Where the target promises that its nodes come to agree, the final reads are compared.
+// Adds the checker that compares the nodes' final reads, if the target guarantees convergence.
 void judge_agreement(const WorkloadSettings& settings, Workload& workload);
 
-// The script if there is one, else the load at its rate; clients only.
+// Returns the clients' generator: the plan's script if it has one, or else `load` at the plan's
+// rate.
 GeneratorPtr main_phase(const WorkloadSettings& settings, GeneratorPtr load);
-// The kinds without which the run did not do what the plan asked for: those of its script, else
-// those of weight above 0.
+// Returns the kinds of operation that must succeed for the run to count: those in its script, or
+// else those with a positive weight.
 std::vector<std::string> required_kinds(const WorkloadSettings& settings,
                                         const std::vector<KindWeight>& kinds);
 
-// Unknown, with what was expected and what came.
+// Returns an `info` completion for a malformed reply, showing what was expected and what arrived.
 Completion wrong_shape(std::string_view expected, const Value& body);
-// The same for a `read_ok` whose field is missing or of another kind than `expected`. A field that
-// is there is quoted alone, since a built-in client may have made up the message around it.
+// Like `wrong_shape`, for a `read_ok` whose field is missing or has the wrong type. If the field is
+// present, only it is quoted, because a built-in client may have made up the message around it.
 Completion wrong_read_value(std::string_view expected, std::string_view field, const Value& body);
-// For an error, or a reply of another type; nothing when the type is `expected`.
+// Returns nullopt if the reply has the `expected` type, for the caller to decode. Otherwise returns
+// the completion for an error or a malformed reply.
 std::optional<Completion> completion_unless(std::string_view expected, const ClientCodec& codec,
                                             const Invocation& invocation, const Value& body);
 

@@ -3,9 +3,10 @@
 // Bodies in the style of Maelstrom, which has no such workload: {type: enqueue, value} ->
 // enqueue_ok; {type: dequeue} -> {type: dequeue_ok, value}, with null for an empty queue. After
 // healing every client dequeues until its node says that the queue is empty.
-// Checked by total-queue: nothing acknowledged is lost, nothing comes out twice (allowed with
-// `at_least_once = true`) or from nowhere. A target must promise that a dequeue that was answered
-// with null found the queue empty. A dequeue without an answer may have taken a value with it.
+//
+// The `total-queue` checker verifies that no acknowledged value is lost, that every dequeued value
+// was enqueued, and that none is dequeued twice, unless `at_least_once = true`. The target must
+// return null only if the queue is empty. A dequeue without a reply may have removed a value.
 #pragma once
 
 #include "harness/client.hpp"

@@ -1,13 +1,14 @@
 // Workload `set`: a set that only grows; every element is added once and all of it is read.
 //
 // Bodies are those of Maelstrom's g-set (add, read -> value) or, with `bodies = "broadcast"`, of
-// its broadcast (broadcast, read -> messages); no topology is sent. After healing replicas are left
-// alone for `quiet_ms`, or until they are at rest, and every client reads once more: what its node
-// says then is final.
-// Checked by set-full: no acknowledged element is lost, none shown twice or out of thin air; with
-// `promise = "linearizable"` none is missing from any read that began after it was acknowledged.
-// A target must promise that what one node acknowledged reaches all of them without further adds.
-// Reads are few (read_weight 1 of 20), since each carries all elements.
+// its broadcast (broadcast, read -> messages). No topology is sent. Only 1 in 20 operations is a
+// read, because each returns all elements. After healing, the run waits for `quiet_ms` or until the
+// replicas stop changing, and every client makes a final read.
+//
+// The `set-full` checker verifies that no acknowledged element is lost, and that none is duplicated
+// or appears without an add. With `promise = "linearizable"`, an element must be in every read that
+// began after it was acknowledged. The target must replicate acknowledged elements to all nodes
+// without needing further adds.
 #pragma once
 
 #include <algorithm>
@@ -23,11 +24,9 @@
 
 namespace faultrig {
 
-// The elements of a set that clients know to be there: acknowledged, or shown by a read. While a
-// node lacks one of them something may still be on its way to it.
-//
-// Cost: a bit for each element, and a step for each that a read shows.
-
+// The elements that clients know to be in the set, because they were acknowledged or read. While a
+// node lacks one of them, replication may still be in progress. Cost: one bit for each element, and
+// time linear in the size of a read.
 class KnownElements {
  public:
   void know(const Value& element) {
@@ -36,8 +35,8 @@ class KnownElements {
   void know_all(const Value& elements) {
     for (const Value& element : elements.as_list()) know(element);
   }
-  // Whether the list has each of them. Elements that are no small numbers are not told apart, and
-  // then it never has.
+  // Returns whether the list contains every known element. Only small non-negative integers are
+  // tracked, so it always returns false once any other element is known.
   bool are_in(const Value& list) const {
     if (has_others_ || !list.is_list()) return false;
     std::vector<bool> shown;
@@ -67,8 +66,8 @@ class KnownElements {
 
 class SetCodec : public ClientCodec {
  public:
-  // The field in which a read finds the elements: "value", or "messages" of the broadcast bodies.
-  // `known` learns what clients are told; may be nullptr.
+  // `elements_field` is the field of a read's reply that has the elements: "value", or "messages"
+  // for broadcast. `known`, unless it is null, is updated from the replies.
   explicit SetCodec(std::string elements_field = "value",
                     std::shared_ptr<KnownElements> known = nullptr)
       : elements_field_(std::move(elements_field)), known_(std::move(known)) {}
@@ -87,8 +86,8 @@ inline constexpr const char* set_summary =
 // Throws UsageError for an option that is unknown or out of range.
 WorkloadMaker read_set_workload(const RunPlan& plan);
 
-// An estimate of the memory that the end of a run with `keep_last` takes at this rate. Every read
-// names all elements, so no sieve can bound it.
+// Estimates the memory needed at the end of a run with `keep_last` at this rate. Every read returns
+// all elements, so pruning the history cannot bound it.
 double bytes_of_long_set(const RunPlan& plan, std::int64_t rate);
 
 }  // namespace faultrig

@@ -1,4 +1,5 @@
-// What every workload takes of a plan beside its own options: plain values, read once.
+// The settings that every workload takes from a plan, apart from its own options, and the pacing of
+// a load in bursts.
 #pragma once
 
 #include <chrono>
@@ -20,26 +21,26 @@ namespace faultrig {
 // are in flight when it is injected and it has traffic to act on. A burst goes on, slowly, until
 // one of its updates has succeeded, so silence never hides whether the system serves.
 // Cost: constant for each operation.
-
 struct Bursts {
   std::int64_t max_size = 1'000;  // operations
   std::chrono::milliseconds max_silence{4'000};
 };
 
-// The operations of `load`, as fast as the clients can send them during a burst.
+// Paces `load` in bursts, during which the clients send as fast as they can.
 GeneratorPtr in_bursts(const Bursts& bursts, GeneratorPtr load);
 
 struct WorkloadSettings {
   int nodes = 1;
   int clients = 1;
-  int rate = 0;                             // operations a second in all; 0: as fast as possible
-  std::chrono::milliseconds settle{};       // patience of the final reads
-  std::chrono::milliseconds convergence{};  // in which the nodes come to agree; 0: not promised
+  int rate = 0;                             // total operations per second; 0: unlimited
+  std::chrono::milliseconds settle{};       // the timeout of the final reads
+  std::chrono::milliseconds convergence{};  // the deadline for the nodes to agree; 0: none
   std::vector<ScriptedOperation> script;    // instead of a random load; empty: none
   std::optional<Bursts> bursts = {};        // instead of a steady rate
 };
 
-// `kinds` are what a script may hold. Throws UsageError, with its place, for a step that is wrong.
+// `kinds` lists the operations that a script may use. Throws UsageError with the location of an
+// invalid step.
 WorkloadSettings read_workload_settings(const RunPlan& plan, const std::vector<std::string>& kinds);
 
 // The keys that the script names, ascending.

@@ -1,10 +1,10 @@
-// Which operations a long run can do without, once they have been checked and nothing certain was
-// found in them.
+// Prunes the history of a long run. A sieve selects the operations that can be discarded once they
+// have been checked without a violation.
 //
-// What is left is a history of its own. It is never wrong where the whole one is right, whatever
-// follows, and it keeps what a later answer may yet contradict: a value that has not come out of
-// the queue, an add, a key in use. Sieves are pure. Cost: linear in the operations and in what
-// reads show.
+// What remains is itself a history, which is valid whenever the full one is, however the run
+// continues. It keeps whatever a later response could contradict, such as a value still in the
+// queue, an add, or a key in use. Sieves are pure functions. Cost: linear in the operations and in
+// the size of the reads.
 #pragma once
 
 #include <cstdint>
@@ -17,21 +17,22 @@
 
 namespace faultrig {
 
-// `old` says of each operation whether it has ended long enough ago to go. The result says which do
-// go; all of them are old.
+// Returns, for each operation, whether to discard it. Only those marked in `old`, which ended long
+// enough ago, may be discarded.
 using Sieve = std::function<std::vector<bool>(std::span<const Operation> operations,
                                               const std::vector<bool>& old)>;
 
-// The retired keys of workload `register` that a long run keeps and reads at its end: the newest
-// ones, and a sample by which the loss of old data shows: the powers of two and one in a thousand.
+// The retired keys of the `register` workload that a long run keeps and reads at its end. These are
+// the newest keys, and a sample that reveals the loss of old data: the powers of two and every
+// thousandth key.
 class KeptKeys {
  public:
-  // The newest ones are those of the plan's `keep_last`, and of 50,000 operations at most.
+  // The newest keys cover the plan's `keep_last`, up to 50,000 operations.
   KeptKeys(const RunPlan& plan, int operations_per_key);
 
   int operations_per_key() const { return operations_per_key_; }
-  // Keys 0 ... begun - 1 have been used. A key that is kept with a higher `begun` is kept with a
-  // lower.
+  // Returns whether the key is kept once keys 0 ... begun - 1 have been used. A dropped key stays
+  // dropped as `begun` grows.
   bool has(std::int64_t key, std::int64_t begun) const;
 
  private:
@@ -39,15 +40,16 @@ class KeptKeys {
   std::int64_t newest_;
 };
 
-// Retired keys, each as a whole, once they have been read again (register.hpp).
+// Discards all operations of a retired key together, once it has been reread (register.hpp).
 Sieve register_sieve(const KeptKeys& kept);
-// Everything: each read is checked alone.
+// Discards every old operation, because each read is checked on its own.
 Sieve bank_sieve();
-// Values that came out or whose enqueue failed, and dequeues that took nothing. The last value that
-// was put in stays, and so does the last dequeue that found the queue empty. If values may be
-// delivered again, failed enqueues stay too: without them such a value would pass for a redelivery.
+// Discards values that were dequeued or whose enqueue failed, and dequeues that returned nothing.
+// Keeps the last enqueued value, and the last dequeue that found the queue empty. With
+// `at_least_once` it also keeps failed enqueues, whose values would otherwise pass for
+// redeliveries.
 Sieve queue_sieve(bool at_least_once);
-// Reads, but for the last one and those that show an element which it lacks. Every add stays.
+// Discards reads, except for the last one and those with an element that it lacks. Keeps every add.
 Sieve set_sieve();
 
 }  // namespace faultrig

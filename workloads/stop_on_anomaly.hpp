@@ -1,5 +1,5 @@
-// Ends a run's main phase at the first certain violation: the workload's online checker is told of
-// every event as it happens, and asked whether it has seen enough.
+// Ends a run's main phase at the first certain violation, by feeding each event to the workload's
+// online checker as it happens.
 #pragma once
 
 #include "harness/run/run_observer.hpp"

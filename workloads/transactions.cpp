@@ -22,12 +22,11 @@
 
 namespace faultrig {
 
-// Transactions on a few live keys at a time, after Jepsen's generator for Elle: mostly on the first
-// of them, and each key is retired after a number of writes, so that no list gets long. Values are
-// distinct per key.
+// Options for transactions on a few keys at a time, modeled on Jepsen's generator for Elle. Most go
+// to the first of these keys, and each key is retired after a number of writes, so that no list
+// gets long. Values are unique within a key.
 //
 // Cost: an offer copies a few words for each live key.
-
 struct TransactionLoadOptions {
   const char* write = "append";            // or "w"
   std::int64_t keys = 0;                   // live at a time

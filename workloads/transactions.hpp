@@ -9,23 +9,24 @@
 
 namespace faultrig {
 
-// Workloads `append` and `txn`: transactions that read and write a few keys, lists or registers.
+// The codec of the workloads `append` and `txn`, whose transactions access a few lists or
+// registers.
 //
 // Bodies are Maelstrom's: {type: txn, txn: [["r", k, null], ["append", k, v]]} -> {type: txn_ok,
 // txn: [["r", k, [...]], ["append", k, v]]}, with ["w", k, v] and single values for registers. A
-// key that nobody wrote reads as null, a list also as []. A transaction that was not executed is
-// a definite error (30 for a conflict). Checked by a level of isolation
-// (checkers/transactions/isolation.hpp): strict-serializable, unless --promise names another.
-
+// key that was never written reads as null, or as [] for a list. A transaction that was not
+// executed gets a definite error (30 for a conflict). The history is checked against an isolation
+// level (checkers/transactions/isolation.hpp): strict-serializable, unless --consistency names
+// another.
 class TransactionCodec : public ClientCodec {
  public:
   Value request(const Invocation& invocation) const override;
   Completion reply(const Invocation& invocation, const Value& body) const override;
-  // One that only reads.
+  // Returns true for a read-only transaction.
   bool is_idempotent(const Invocation& invocation) const override;
 };
 
-// Nothing if the plan checks against no model. Throws UsageError.
+// Returns the isolation level to check, or nullopt if the plan checks none. Throws UsageError.
 std::optional<IsolationLevel> isolation_level_of(const RunPlan& plan);
 
 inline constexpr const char* append_summary =
@@ -33,8 +34,8 @@ inline constexpr const char* append_summary =
 inline constexpr const char* txn_summary =
     "transactions that read and write registers (Maelstrom txn-rw-register)";
 
-// Throw UsageError for an option that is unknown or out of range, and for a promise that is no
-// level of isolation.
+// These throw UsageError for an option that is unknown or out of range, and for a consistency model
+// that is not an isolation level.
 WorkloadMaker read_append_workload(const RunPlan& plan);
 WorkloadMaker read_txn_workload(const RunPlan& plan);
 
@@ -45,7 +46,6 @@ WorkloadMaker read_txn_workload(const RunPlan& plan);
 //
 // A key is inserted once and deleted at most once, and only a few rows share a value. The bodies
 // are those of `txn`. A transaction whose delete finds no row must fail.
-
 inline constexpr const char* predicate_summary =
     "transactions that insert and delete rows, and select them by value";
 

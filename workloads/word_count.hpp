@@ -1,4 +1,4 @@
-// Clients have the words of texts counted: the job that everybody knows from MapReduce.
+// Clients ask the system to count the words in a text, as in the classic MapReduce example.
 // {"type":"count","text":"a b a"} -> {"type":"count_ok","counts":{"a":2,"b":1}}
 #pragma once
 

@@ -1,6 +1,6 @@
-// What clients do, and which checkers apply: a codec, the operations of the main phase and of the
-// final reads, and the checkers. What a plan says of it is read once; a fresh one is made for every
-// run.
+// A workload defines what clients do and how that is checked: a codec, generators for the main
+// phase and the final reads, and checkers. A plan's options are parsed once, and each run gets a
+// fresh Workload.
 #pragma once
 
 #include <functional>
@@ -18,64 +18,64 @@
 namespace faultrig {
 
 struct Workload {
-  std::string model;  // of the linearizability checker, for `faultrig check`; may be empty
-  // A search for an order of all operations would seldom end, or there is none to look for: by
-  // default the workload is held to its target's promise by its own checkers alone.
+  std::string model;  // the linearizability model, for `faultrig check`; may be empty
+  // True if a search for a total order of the operations would rarely finish, or does not apply. By
+  // default, only the workload's own checkers then verify the target's consistency model.
   bool is_hard_to_order = false;
   bool may_have_pages = false;      // a read may return only a part of the list
-  bool has_promise_option = false;  // `promise` of [workload], as in workloads/parts.hpp
-  // Its checkers are those of the plan's promise already: a level of isolation, say.
+  bool has_promise_option = false;  // it accepts `promise` in [workload]; see workloads/parts.hpp
+  // True if `checkers` already cover the plan's consistency model, such as an isolation level.
   bool is_held_to_promise = false;
   std::unique_ptr<ClientCodec> codec;
   GeneratorPtr main;   // clients only
   GeneratorPtr final;  // clients only, after healing; ends by itself
-  // Clients only, while some nodes are still cut off: shows that somebody is served. nullptr: as
-  // `final`. A workload whose final reads wait, or say that they are final, needs one of its own.
+  // Client operations that show progress while some nodes are still cut off. If null, `final` is
+  // used. A workload needs its own probe if its final reads wait, or are marked as final.
   GeneratorPtr probe;
   std::vector<std::unique_ptr<Checker>> checkers;
-  // For runs that end at the first certain violation; nullptr where no such checker exists.
+  // The checker for runs that stop at the first certain violation; null if there is none.
   std::unique_ptr<OnlineChecker> online;
-  Sieve sieve;  // for long runs; empty where nothing of a history can be dropped
-  // Whether anybody looks at what clients were told, and not only at how many got an answer. Where
-  // nobody does, no run is valid. Filled in by the catalogue.
+  Sieve sieve;  // prunes the history of long runs; null if nothing can be discarded
+  // Whether some checker examines the content of responses, rather than just counting them. If none
+  // does, the run cannot be valid. Set by the catalog.
   bool judges_answers = true;
-  // What a target must promise for these verdicts to mean anything, but for what the history is
-  // checked against as a whole; in words that manifests use. Filled in by the catalogue.
+  // The guarantees that the checkers assume, as manifests name them, apart from the consistency
+  // model for the whole history. Set by the catalog.
   std::vector<std::string> needs;
   // How long `final` may wait for background work, beyond the time for the system to settle.
   Duration final_wait{};
 };
 
-// Holds what a plan says of its workload, every word of it understood.
+// Creates a fresh Workload from options that have already been parsed and validated.
 using WorkloadMaker = std::function<Workload()>;
 
+// A workload's entry in the catalog.
 struct WorkloadDescription {
   std::string name;
   std::string summary;
-  // Default families of faults for live runs: those that bring out what the workload looks for.
+  // The default fault families for live runs, chosen to provoke the anomalies that it detects.
   std::vector<std::string> faults;
-  std::string needs;  // what a target must promise for the verdict to mean anything, in a sentence
-  // The same in words that manifests use: those of checkers/promises.hpp and of unpromised() below.
-  // Each must be promised, or something that contains it.
+  std::string needs;  // a sentence on what the target must guarantee for a meaningful verdict
+  // The same guarantees as manifests name them; see checkers/promises.hpp and
+  // `manifest_promise_implies`. The target must claim each one, or something stronger.
   std::vector<std::string> promises;
 };
 
 const std::vector<WorkloadDescription>& workload_catalog();
-// nullptr for a name that there is not.
+// Returns nullptr for an unknown name.
 const WorkloadDescription* find_workload(const std::string& name);
-// Whether whoever promises `stronger` promises `weaker`: what promise_implies says, what the levels
-// of isolation contain, and
+// Returns whether the guarantee `stronger` implies `weaker`. This covers `promise_implies`, the
+// hierarchy of isolation levels, and, as far as the workloads can observe:
 //   strict-serializable => linearizable => convergent, deleted-stays-deleted, unique-ids, fencing
-// as far as the workloads look.
 bool manifest_promise_implies(const std::string& stronger, const std::string& weaker);
-// What is needed and not promised; nothing where there are no promises at all, since such a
-// manifest is silent about it.
+// Returns the `needed` guarantees that `promises` does not imply. Returns none if `promises` is
+// empty, because such a manifest makes no statement either way.
 std::vector<std::string> unpromised(const std::vector<std::string>& needed,
                                     const std::vector<std::string>& promises);
-// Throws UsageError, with its place, for an unknown name or option and for a promise that the
-// workload cannot be held to.
+// Parses the plan's workload. Throws UsageError, with the location, for an unknown name or option,
+// or a consistency model that the workload cannot check.
 WorkloadMaker read_workload(const RunPlan& plan);
-// For whoever needs a single one.
+// Parses the plan's workload and creates one instance of it.
 Workload make_workload(const RunPlan& plan);
 
 }  // namespace faultrig

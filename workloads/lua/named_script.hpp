@@ -1,5 +1,5 @@
-// Scripts that a plan, a manifest or a flag names beside itself, and the copies that a run folder
-// keeps of those of its plan, so that it can be checked and repeated when they have changed.
+// Loads the Lua scripts that a plan, a manifest or a flag refers to. A run folder keeps copies of
+// its plan's scripts, so that the run can be checked and repeated after the originals have changed.
 #pragma once
 
 #include <filesystem>
@@ -12,12 +12,12 @@
 
 namespace faultrig {
 
-// Relative to the file in which the name stands; of a flag, to where the program was started.
-// Throws UsageError with that place for a file that cannot be read.
+// Reads a script. `name` is relative to the file that mentions it, or to the working directory if
+// it comes from a flag. Throws UsageError at `place` if the script cannot be read.
 ScriptFile read_named_script(const std::string& name, const SourcePlace& place);
 
-// Writes the scripts that the plan names into the folder, and returns the plan that names them
-// there. Throws EnvironmentError.
+// Copies the plan's scripts into `folder`, and returns a plan that refers to the copies. Throws
+// EnvironmentError.
 RunPlan keep_scripts(const RunPlan& plan, const std::filesystem::path& folder);
 
 }  // namespace faultrig

@@ -1,4 +1,5 @@
-// What a workload in a file has beside Lua: how it accuses and measures, and what C++ calls.
+// The Lua code that is loaded with every user's workload: functions for reporting violations and
+// metrics, and the entry points that C++ calls.
 #pragma once
 
 namespace faultrig {

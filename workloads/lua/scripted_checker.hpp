@@ -1,4 +1,8 @@
-// Checks and measures a history with the functions of a user's workload file.
+// Checks and measures a history with the functions of a user's Lua workload.
+//
+// The script may record metrics, and set limits for them. The metrics of many runs are merged
+// before the limits are checked: ratios sum their numerators and denominators, and percentiles
+// cover all samples. Cost: eight bytes for each sample.
 #pragma once
 
 #include <map>
@@ -16,52 +20,50 @@
 
 namespace faultrig {
 
-// What a workload in a file measures of a run, and limits for it: rates, shares and percentiles.
-//
-// Figures of many runs add up before they are checked against a limit: the share is that of all
-// parts in all wholes, and percentiles are those of all samples. One run alone convicts nobody.
-// Cost: eight bytes a sample.
-
-// A share (part / whole), or samples.
+// A metric that a script has recorded: either a ratio (part / whole) or a list of samples.
 struct Figure {
   double part = 0, whole = 0;
   std::vector<double> samples;
 };
 using Figures = std::map<std::string, Figure>;
 
+// A bound that a metric must satisfy.
 struct FigureLimit {
-  std::string figure;
-  // "most" and "least": of the share, or of every sample. "p99": of so many per cent of the
-  // samples.
+  std::string figure;  // the name of the metric
+  // "most" or "least" bounds the ratio or every sample. A name such as "p99" bounds that
+  // percentile.
   std::string kind;
-  double percentile = 100;  // of samples
+  double percentile = 100;  // applies only to samples
   double bound = 0;
 };
 
-// {"seconds to a ticket": {"p99": 0.5}}. Throws std::invalid_argument, saying what is wrong.
+// Parses limits such as {"seconds to a ticket": {"p99": 0.5}}. Throws std::invalid_argument with
+// the reason.
 std::vector<FigureLimit> read_limits(const Value& limits);
 
+// Merges the metrics in `more` into `all`.
 void add_figures(const Figures& more, Figures& all);
 
-// "0.25", "99 % within 0.31, 231 samples"; nothing where there is no whole and no sample.
+// Formats a metric as its ratio, or as its median, 99th percentile and number of samples. Returns
+// nullopt if nothing was measured.
 std::optional<std::string> words_of_figure(const Figure& figure);
 
-// Name and words of each, as reports show them.
+// Returns the name and formatted value of each metric, for reports.
 std::vector<std::pair<std::string, std::string>> words_of_figures(const Figures& figures);
 
-// Invalid where a limit is exceeded, unknown where nothing was measured for one. One run alone is
-// never invalid.
+// Returns invalid if a limit is exceeded, and unknown if its metric was not measured. `is_alone`
+// means that the metrics come from a single run, which is too small a sample: it gives unknown
+// instead of invalid.
 Verdict judge_limits(const Figures& figures, const std::vector<FigureLimit>& limits, bool is_alone);
 
 inline constexpr const char* limits_verdict = "limits";
 
-// Checks a history with the function `judge` of a user's file, which sees every operation with its
-// times and its node, and what the nemesis did to whom and when.
+// Checks a history with the function `check_history` (or `judge`) of a user's script, which sees
+// every operation with its times and node, and every fault with its times and targets.
 //
-// The function begins with nothing that the clients' functions remember: what it says follows from
-// the stored run alone, so `faultrig check` comes to the same. Cost: that of the function; a
-// kilobyte of Lua's memory for each operation.
-
+// The function shares no state with the clients' functions. Its result depends only on the stored
+// run, so `faultrig check` gives the same verdict. Cost: that of the function, and a kilobyte of
+// Lua memory for each operation.
 class ScriptedJudge final : public Checker {
  public:
   static constexpr const char* verdict_name = "judge";
@@ -70,9 +72,9 @@ class ScriptedJudge final : public Checker {
   std::string name() const override { return verdict_name; }
   Verdict check(const History& history, const CheckBudget& budget) const override;
 
-  // What the function is told beside the history; without it there were no faults.
+  // Passes the run's nodes, faults and phase times to later checks. Otherwise they see no faults.
   void learn(const RunRecord& record);
-  // The figures of the last history that was checked.
+  // Returns the metrics of the last history that was checked.
   const Figures& figures() const { return figures_; }
   const std::vector<FigureLimit>& limits() const { return limits_; }
 
@@ -83,7 +85,7 @@ class ScriptedJudge final : public Checker {
   mutable Figures figures_;
 };
 
-// The one among these; nullptr where there is none.
+// Returns the Lua checker among `checkers`, or nullptr if there is none.
 ScriptedJudge* scripted_judge_of(std::span<const std::unique_ptr<Checker>> checkers);
 
 }  // namespace faultrig

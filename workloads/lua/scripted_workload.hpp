@@ -25,17 +25,13 @@
 
 namespace faultrig {
 
-// Requires that the plan's workload is the name of a script. Throws UsageError with the place of a
-// mistake in it.
+// Loads the Lua script that the plan names as its workload. Throws UsageError with the location of
+// a mistake in the script.
 WorkloadMaker read_scripted_workload(const RunPlan& plan);
 
-// What clients ask by a file of the user's: its functions `request` and `final` are called once for
-// every operation, in the order in which operations come, so a simulation repeats them by its seed.
-//
-// The operation in the history is called by the type of its request; its value is the rest of it.
-// The answer's usual type, "read_ok", is left out.
-
-// Any request and any answer. `reads`: the types of those that change nothing.
+// A codec for arbitrary messages. An operation's `f` is the type of its request, and its value is
+// the rest of the body. The usual type of a reply, such as "read_ok", is left out of the history.
+// `reads` lists the request types that change nothing.
 class AnyCodec final : public ClientCodec {
  public:
   explicit AnyCodec(std::vector<std::string> reads) : reads_(std::move(reads)) {}
@@ -47,12 +43,14 @@ class AnyCodec final : public ClientCodec {
   std::vector<std::string> reads_;
 };
 
-// The body of a request from its type and the rest.
+// Builds the body of a request from its type and its other fields.
 Value request_body(const std::string& type, const Value& rest);
-// What scripts see of an answer: always a table.
+// Returns a reply as scripts see it, with nil replaced by an empty table.
 Value reply_value(const Value& answer);
 
-// The clients of one run. Copies of its generators share it: a run goes on with one of them.
+// Generates the requests of one run by calling the script's `request` and `final`. The calls follow
+// the order of the operations, one for each, so a simulation is reproducible from its seed. Copies
+// of a generator share this object, so a run must continue with only one of them.
 class ScriptedClients {
  public:
   ScriptedClients(ScriptFile file, const RunPlan& plan);
@@ -60,12 +58,13 @@ class ScriptedClients {
   ScriptedClients(const ScriptedClients&) = delete;
   ScriptedClients& operator=(const ScriptedClients&) = delete;
 
-  // What goes wrong in the script ends the load: "tickets.lua:7: ..."; empty when nothing did.
+  // Returns the script error that ended the load, such as "tickets.lua:7: ...", or "" if none did.
   const std::string& failure() const;
 
-  // Requests without end.
+  // Returns the endless generator for the main phase.
   static GeneratorPtr load(std::shared_ptr<ScriptedClients> clients);
-  // What every client asks after healing, each until it is answered, `quiet` after it.
+  // Returns the generator for the final requests. They start `quiet` after healing, and each is
+  // retried until it succeeds or `timeout` has passed.
   static GeneratorPtr last_requests(const std::shared_ptr<ScriptedClients>& clients, Duration quiet,
                                     Duration timeout);
 
