@@ -13,7 +13,7 @@
 #include "harness/cut_line.hpp"
 #include "harness/plain_log_line.hpp"
 #include "harness/store.hpp"
-#include "nemesis/waits.hpp"
+#include "nemesis/triggers.hpp"
 
 namespace faultrig {
 namespace {

@@ -1,5 +1,5 @@
-// The parsed fault settings of a plan: which faults may be injected, when, how strongly and whom.
-// Read once, from plain tables of options; the nemesis is made from it.
+// The parsed fault settings of a plan: which faults may be injected, when, how strongly and on
+// which nodes. They are parsed once, and each run's nemesis is built from them.
 #pragma once
 
 #include <chrono>
@@ -21,25 +21,26 @@ struct ScriptedFault {
   FaultOrder order;
   std::chrono::milliseconds at{};
   std::chrono::milliseconds length{};
-  SourcePlace place = {};  // in the plan, for refusals
+  SourcePlace place = {};  // its location in the plan, for error messages
   Trigger trigger = {};
 };
 
-// One of the three, or nothing: a run without faults.
+// The faults that a plan asks for: random streams, a swarm or a script. With none of the three, the
+// run has no faults.
 struct FaultChoice {
-  SourcePlace place;                        // of the plan's list of faults, for refusals
-  std::vector<FaultStreamOptions> streams;  // at random, again and again
+  SourcePlace place;                        // where the plan lists its faults, for error messages
+  std::vector<FaultStreamOptions> streams;  // faults that recur at random times
   std::optional<SwarmOptions> swarm;        // the seed decides which streams there are
   std::vector<ScriptedFault> script;
   bool is_scripted = false;                      // the script may still be empty
-  std::map<std::string, Trigger> triggers = {};  // of a random schedule, by family; "": of all
-  std::vector<ScriptedFault> long_faults = {};   // that end a run with `streams` (long_faults.hpp)
-  std::set<NodeName> spared = {};                // no role such as "random" selects them
+  std::map<std::string, Trigger> triggers = {};  // for random faults, by family; "" applies to all
+  std::vector<ScriptedFault> long_faults = {};   // these follow the `streams` (long_faults.hpp)
+  std::set<NodeName> spared = {};                // nodes that roles such as "random" never select
 };
 
-// Throws UsageError, with its place in the file, for an unknown fault or option, for a fault that
-// cannot be done there (naming fault, backend and what would make it possible), and for one that
-// can do nothing with so few nodes.
+// Parses the plan's faults. Throws UsageError, with the location, for an unknown fault or option, a
+// fault that needs more nodes, or one that the backend does not support. The last message names the
+// fault, the backend and how to enable it.
 FaultChoice read_faults(const RunPlan& plan, const FaultScene& scene);
 
 }  // namespace faultrig

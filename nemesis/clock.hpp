@@ -1,12 +1,11 @@
 // Clock faults: what one of them does to the clock of a node, and how several on one node combine.
 //
-// Idea: as with links, every active fault pushes the clock by so much, the clock shows the sum, and
-// the sum is computed afresh whenever a fault starts or ends. A drift pushes further the longer it
-// is active, and a clock that stands still falls back further; all of it ends with the fault:
-// then nothing but the others' pushes is left. A clock has one strobe: of several the last one
-// counts, and it starts anew when another fault sets the clock.
+// Each active fault shifts the clock by some amount. The clock shows the sum, which is recomputed
+// whenever a fault starts or ends. The shift of a drift or a freeze grows while the fault is
+// active, and disappears when it ends. A clock has at most one strobe: the latest one wins, and it
+// restarts when another fault sets the clock.
 //
-// Ranges as Jepsen's nemesis.time has them: jumps of milliseconds to minutes, strobes of
+// The ranges follow Jepsen's nemesis.time: jumps of milliseconds to minutes, and strobes of
 // milliseconds to a second.
 #pragma once
 
@@ -20,28 +19,30 @@
 
 namespace faultrig {
 
+// One fault's contribution to the error of a node's clock.
 struct ClockPush {
   std::chrono::nanoseconds jump{};
   std::int64_t drift_ppm = 0;
-  std::chrono::nanoseconds period{};  // not 0: the jump is to and fro
+  std::chrono::nanoseconds period{};  // if nonzero, the jump is a strobe with this period
   bool freezes = false;
-  Time since{};  // from when drift and standstill count
+  Time since{};  // when the drift or the freeze began
 
-  // The offset so far, and how it goes on from now.
+  // Returns the setting that continues this fault from `now`, including its offset so far.
   ClockSetting at(Time now) const;
-  // How far it has moved the clock by now, at its widest.
+  // Returns how far the fault has shifted the clock by `now`. For a strobe, that is its amplitude.
   std::chrono::nanoseconds reach(Time now) const;
-  // Whether what it does shows at once. A drift or a standstill shows only later.
+  // Returns whether the effect is measurable immediately, unlike that of a drift or a freeze.
   bool shows_at_once() const { return jump.count() != 0; }
 };
 
+// Combines the settings of two faults on the same clock.
 ClockSetting operator+(const ClockSetting& a, const ClockSetting& b);
 
-// Requires a kind of the clock family.
+// Returns the shift caused by a fault that starts at `since`. `kind` must be in the clock family.
 ClockPush clock_push(std::string_view kind, const Amounts& given, Time since);
-// "clocks 512 ms ahead", "clocks 1000 ppm too slow" ...
+// Describes a clock fault, as in "clocks 512 ms ahead" or "clocks 1000 ppm too slow".
 std::string clock_words(std::string_view kind, const Amounts& given);
-// "2.500 ms ahead", "0.010 ms behind", for evidence.
+// Formats a measured offset as evidence, as in "2.500 ms ahead" or "0.010 ms behind".
 std::string offset_words(std::chrono::nanoseconds offset);
 
 }  // namespace faultrig

@@ -47,6 +47,7 @@ class CrashPoints final : public Subject {
   std::vector<CrashSite> sites() const;
 
  private:
+  // The state of one active fault: where it waits to kill a node, and where it has done so.
   struct Trap {
     std::set<std::string> nodes;
     bool takes_new_sites = true;   // false if the order lists its sites
@@ -58,6 +59,7 @@ class CrashPoints final : public Subject {
   bool wants(const Trap& trap, const std::string& site) const;
   std::set<std::string> sites_to_repeat();
   Counts total_seen() const;
+  // Updates the node's site counts. Returns the site at which its disk is stalled, or "".
   std::string poll(const std::string& node);
   void kill_at(const std::string& site, const std::string& node, FaultRecord& record);
   void restart(const std::string& node);
@@ -68,7 +70,7 @@ class CrashPoints final : public Subject {
   const Presence& presence_;
   std::map<int, Trap> traps_;           // by the record's id
   std::set<std::string> armed_;         // nodes that may still have a rule
-  std::set<std::string> down_;          // killed by us and not restarted, since that was refused
+  std::set<std::string> down_;          // nodes that were killed and whose restart failed
   std::map<std::string, Counts> seen_;  // by node
   Counts seen_during_setup_;            // before the first fault; these do not count
   Counts seen_at_last_start_;

@@ -8,7 +8,7 @@
 #include "harness/faults/fault_catalog.hpp"
 #include "harness/plan/plan_values.hpp"
 #include "nemesis/schedule.hpp"
-#include "nemesis/waits.hpp"
+#include "nemesis/triggers.hpp"
 
 namespace faultrig::declared {
 namespace {

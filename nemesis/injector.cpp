@@ -8,8 +8,8 @@
 
 #include "nemesis/crash_points.hpp"
 #include "nemesis/links.hpp"
-#include "nemesis/members.hpp"
 #include "nemesis/node_faults.hpp"
+#include "nemesis/operator_actions.hpp"
 #include "nemesis/processes.hpp"
 
 namespace faultrig {

@@ -1,7 +1,7 @@
 // Performs the faults of a schedule, several at a time, records what they did, and undoes them.
 //
-// What is struck, and how that is proven and undone, is each Subject's affair; here is only which
-// faults are active. Healing ends every one of them, also one of a family that nobody ranked.
+// The injector only tracks which faults are active. Each `Subject` knows how to inject, verify and
+// undo its own. Healing ends every fault, even one whose family has no `heal_rank`.
 #pragma once
 
 #include <functional>
@@ -25,16 +25,16 @@ class ClusterInjector : public FaultInjector {
  public:
   // Called with a record when its fault starts and again when it ends. May throw EnvironmentError.
   using RecordSink = std::function<void(const FaultRecord&)>;
-  // `cluster` and `roles` must outlive the injector.
-  // `newcomer` leaves the system when faults may begin, so that it can join; empty: nobody does.
+  // `cluster` and `roles` must outlive the injector. `newcomer`, unless empty, is removed from the
+  // cluster when the schedule begins, so that it can join later. Roles never select `spared` nodes.
   ClusterInjector(Cluster& cluster, const Roles& roles, Random random, RecordSink sink,
                   const NodeName& newcomer = "", std::set<NodeName> spared = {});
 
-  // What the machine refuses is undone, recorded and completed as info; it never throws for that.
+  // If the backend fails to inject a fault, undoes and records it, and returns `info` without
+  // throwing.
   Completion apply(const Invocation& operation, Time now) override;
-  // Ends everything by heal_rank. One refused step does not keep the others from being done; what
-  // failed is tried again by the next heal. Throws EnvironmentError at the very end when a step
-  // failed.
+  // Ends all faults in the order of `heal_rank`. If a step fails, the others still run, and
+  // EnvironmentError is thrown at the end. The next call retries what failed.
   void heal(Time now) override;
   void heal_within(const std::vector<std::string>& core, Time now) override;
   void tend(Time now) override;
@@ -44,7 +44,7 @@ class ClusterInjector : public FaultInjector {
   std::vector<CrashSite> crash_sites() const override;
 
  private:
-  struct Strikable {  // what one kind of fault needs
+  struct Strikable {  // a kind's catalog entry and its handler
     const FaultDescription* fault = nullptr;
     Subject* subject = nullptr;
   };
@@ -57,23 +57,26 @@ class ClusterInjector : public FaultInjector {
 
   Strikable find(const std::string& kind);
   Subject& subject_of(FaultSubject subject);
-  // In the order in which they are brought to rest.
+  // Returns the subjects in healing order.
   std::vector<Subject*> subjects();
 
   Completion start(const FaultOrder& order, Time now);
   Completion step(const FaultOrder& order);
   Completion stop(const FaultOrder& order, Time now);
-  // Decides whom the order means; where it is to keep a majority, anew until one is left.
+  // Chooses the fault's targets. If it must keep a majority, draws again a limited number of times
+  // until one remains.
   void aim(const Strikable& what, const FaultOrder& order, FaultRecord& record);
-  // A fault that was aimed at the leader and hit another node is recorded as what it was.
+  // Relabels a fault that was meant for the leader and hit another node.
   void rename_if_leader_missed(const FaultOrder& order, FaultOrder& exact, FaultRecord& record);
-  // Whether a majority is up and in touch with this fault beside those in force.
   std::size_t minority() const;  // the most nodes that may be lost
+  // Returns the combined damage of all active faults.
   Damage damage_in_force() const;
+  // Returns whether a majority stays up and connected if this fault is added to `others`.
   bool leaves_majority(const Strikable& what, const FaultRecord& record,
                        const Damage& others) const;
+  // Stores the resolved order and its start time in `record.order`, for replays.
   void write_down(const FaultOrder& exact, FaultRecord& record) const;
-  // Takes the fault out of what is active and writes its record.
+  // Ends an active fault and writes its record.
   void finish(Active::iterator fault, Time now, Refusals& refused);
   Active::iterator in_slot(const std::string& slot);
 
@@ -81,8 +84,8 @@ class ClusterInjector : public FaultInjector {
   Aim aim_;
   RecordSink sink_;
   Presence presence_;
-  StruckMembers* members_ = nullptr;                         // among struck_
-  std::map<FaultSubject, std::unique_ptr<Subject>> struck_;  // each of fault_subjects
+  StruckMembers* members_ = nullptr;                         // points into `struck_`
+  std::map<FaultSubject, std::unique_ptr<Subject>> struck_;  // one for each FaultSubject
   std::vector<FaultRecord> records_;
   Active active_;              // in the order in which they started
   std::optional<Time> begun_;  // when begin-faults was applied

@@ -12,7 +12,7 @@
 namespace faultrig {
 namespace {
 
-constexpr std::string_view of_clients = "partition-clients";
+constexpr std::string_view client_partition_kind = "partition-clients";
 
 LinkRule cut_rule() {
   LinkRule cut;
@@ -23,10 +23,10 @@ LinkRule cut_rule() {
 }  // namespace
 
 std::string StruckLinks::kind_that_bites(const FaultOrder& order) const {
-  const bool may_choose =
-      order.keeps_majority && !traits_of(cluster_.backend()).is_simulated &&
-      (fallback_kind_ != of_clients || cluster_.cannot(Capability::client_links).empty());
-  return may_choose && !fallback_kind_.empty() ? std::string(fallback_kind_) : order.kind;
+  const bool may_substitute = order.keeps_majority && !traits_of(cluster_.backend()).is_simulated &&
+                              (fallback_kind_ != client_partition_kind ||
+                               cluster_.cannot(Capability::client_links).empty());
+  return may_substitute && !fallback_kind_.empty() ? std::string(fallback_kind_) : order.kind;
 }
 
 FaultOrder StruckLinks::aim(const FaultDescription& fault, const FaultOrder& order,
@@ -39,10 +39,10 @@ FaultOrder StruckLinks::aim(const FaultDescription& fault, const FaultOrder& ord
                                                 : aim_packets(order, record, injection.rules);
 }
 
-// Whatever its shape, a partition is repeated by its links.
+// The returned order lists the cut links, so that it replays a partition of any shape exactly.
 FaultOrder StruckLinks::aim_partition(const FaultOrder& order, FaultRecord& record, Rules& rules) {
-  FaultOrder exact{"", "partition-cut", {}, {}, {}, {}};
-  if (order.kind == exact.kind) {
+  FaultOrder resolved{"", "partition-cut", {}, {}, {}, {}};
+  if (order.kind == resolved.kind) {
     for (const std::string& text : order.links) {
       if (const std::optional<Link> link = link_from(text)) rules[*link] = cut_rule();
     }
@@ -50,7 +50,7 @@ FaultOrder StruckLinks::aim_partition(const FaultOrder& order, FaultRecord& reco
     record.detail = !order.note.empty()    ? order.note
                     : !order.links.empty() ? fmt::format("{}", fmt::join(order.links, ", "))
                                            : "no link";
-    exact.note = record.detail;
+    resolved.note = record.detail;
   } else {
     const PartitionScene scene{cluster_.nodes(), cluster_.client_machines(), aim_.leadership()};
     const ResolvedTargets side =
@@ -62,11 +62,11 @@ FaultOrder StruckLinks::aim_partition(const FaultOrder& order, FaultRecord& reco
     record.detail = std::move(partition.detail);
     if (!side.note.empty()) record.detail += "; " + side.note;
     if (record.kind != order.kind) record.detail += "; the previous partition dropped no packet";
-    exact.note = record.kind + ": " + record.detail;
+    resolved.note = record.kind + ": " + record.detail;
   }
-  exact.targets = record.targets;
-  for (const auto& entry : rules) exact.links.push_back(to_text(entry.first));
-  return exact;
+  resolved.targets = record.targets;
+  for (const auto& entry : rules) resolved.links.push_back(to_text(entry.first));
+  return resolved;
 }
 
 FaultOrder StruckLinks::aim_packets(const FaultOrder& order, FaultRecord& record, Rules& rules) {
@@ -84,8 +84,8 @@ FaultOrder StruckLinks::aim_packets(const FaultOrder& order, FaultRecord& record
 }
 
 Damage StruckLinks::damage_of(const FaultRecord& record) const {
-  const auto is_node = [&](const std::string& end) {
-    return std::ranges::count(cluster_.nodes(), end) > 0;
+  const auto is_node = [&](const std::string& endpoint) {
+    return std::ranges::count(cluster_.nodes(), endpoint) > 0;
   };
   Damage damage;
   for (const auto& [link, rule] : injections_.at(record.id).rules) {
@@ -106,46 +106,50 @@ void StruckLinks::strike(FaultRecord& record, Time) {
   if (!refused.empty()) throw EnvironmentError(refused.front());
 }
 
-// Per direction, so that a one-way cut that only dropped the wrong way shows.
-void StruckLinks::prove(FaultRecord& record, Time time) {
-  constexpr std::size_t shown_links = 6;
+// Counts each direction separately, so that the evidence shows which way a one-way cut dropped
+// packets.
+void StruckLinks::prove(FaultRecord& record, Time now) {
+  constexpr std::size_t max_listed_links = 6;
   const std::map<Link, LinkCounters>& counters_before = injections_.at(record.id).before;
-  const std::string_view word = bite_word(record.kind);
+  const std::string_view verb = bite_word(record.kind);
   std::uint64_t total = 0;
-  std::vector<std::pair<std::uint64_t, Link>> bitten_links;
+  std::vector<std::pair<std::uint64_t, Link>> affected_links;
   for (const auto& [link, before] : counters_before) {
-    const std::uint64_t now = bitten(record.kind, cluster_.links().counters(link.from, link.to));
-    const std::uint64_t earlier = bitten(record.kind, before);
-    const std::uint64_t count = now > earlier ? now - earlier : 0;
+    const std::uint64_t count_after =
+        bitten(record.kind, cluster_.links().counters(link.from, link.to));
+    const std::uint64_t count_before = bitten(record.kind, before);
+    const std::uint64_t count = count_after > count_before ? count_after - count_before : 0;
     total += count;
-    if (count > 0) bitten_links.emplace_back(count, link);
+    if (count > 0) affected_links.emplace_back(count, link);
     if (record.kind != lost_reply_kind) continue;
     for (const Duration age : cluster_.links().take_lost_replies(link.from, link.to)) {
-      record.lost_replies.push_back({link.from, link.to, time - age});
+      record.lost_replies.push_back({link.from, link.to, now - age});
     }
   }
   record.took_effect = total > 0;
   if (record.family == to_string(FaultFamily::partition)) {
-    // These two leave every node a link, which is all that a follower needs for its leader.
+    // Choose the next partition in case this one dropped nothing. These two kinds leave every node
+    // a link, which is all that a follower needs to reach its leader.
     const bool is_partial =
         record.kind == "partition-bridge" || record.kind == "partition-majorities-ring";
-    fallback_kind_ = is_partial ? "partition-one" : of_clients;
-    if (total > 0 || record.kind == of_clients) fallback_kind_ = {};
+    fallback_kind_ = is_partial ? "partition-one" : client_partition_kind;
+    if (total > 0 || record.kind == client_partition_kind) fallback_kind_ = {};
   }
   if (total == 0) {
     record.evidence.push_back(
-        {"", fmt::format("no packet was {} on {} links", word, counters_before.size())});
+        {"", fmt::format("no packet was {} on {} links", verb, counters_before.size())});
     return;
   }
-  const std::string what = record.kind != lost_reply_kind
-                               ? count_words(total, "packet")
-                               : fmt::format("{} {}", total, total == 1 ? "reply" : "replies");
-  record.evidence.push_back({"", fmt::format("{} {} on {} of {} links", what, word,
-                                             bitten_links.size(), counters_before.size())});
-  std::stable_sort(bitten_links.begin(), bitten_links.end(),
+  const std::string total_text =
+      record.kind != lost_reply_kind
+          ? count_words(total, "packet")
+          : fmt::format("{} {}", total, total == 1 ? "reply" : "replies");
+  record.evidence.push_back({"", fmt::format("{} {} on {} of {} links", total_text, verb,
+                                             affected_links.size(), counters_before.size())});
+  std::stable_sort(affected_links.begin(), affected_links.end(),
                    [](const auto& a, const auto& b) { return a.first > b.first; });
-  if (bitten_links.size() > shown_links) bitten_links.resize(shown_links);
-  for (const auto& [count, link] : bitten_links) {
+  if (affected_links.size() > max_listed_links) affected_links.resize(max_listed_links);
+  for (const auto& [count, link] : affected_links) {
     record.evidence.push_back({to_text(link), fmt::format("{}", count)});
   }
 }
@@ -155,22 +159,23 @@ void StruckLinks::release(const FaultRecord& record, Time, Refusals& refused) {
   if (!injection.empty()) settle_rules(injection.mapped().rules, refused);
 }
 
-// Counters from before the strike are kept, so what the fault did on links that it leaves counts.
+// Keeps the initial counters, so that a fault's earlier effect on the healed links still counts as
+// evidence.
 void StruckLinks::spare(const std::vector<std::string>& core, Time, std::vector<FaultRecord>&,
                         Refusals& refused) {
-  Rules left;
+  Rules healed;
   for (auto& entry : injections_) {
     Rules& rules = entry.second.rules;
-    for (auto at = rules.begin(); at != rules.end();) {
-      const bool leaves = is_inside(at->first.from, core) && is_inside(at->first.to, core);
-      if (leaves) left.insert(*at);
-      at = leaves ? rules.erase(at) : std::next(at);
+    for (auto rule = rules.begin(); rule != rules.end();) {
+      const bool is_in_core = is_inside(rule->first.from, core) && is_inside(rule->first.to, core);
+      if (is_in_core) healed.insert(*rule);
+      rule = is_in_core ? rules.erase(rule) : std::next(rule);
     }
   }
-  settle_rules(left, refused);
+  settle_rules(healed, refused);
 }
 
-// Also releases what jams still hold.
+// Also delivers the packets that jams are still holding.
 void StruckLinks::clear(Time, Refusals& refused) {
   attempt(refused, [&] {
     cluster_.links().heal_links();
@@ -178,25 +183,25 @@ void StruckLinks::clear(Time, Refusals& refused) {
   });
 }
 
-bool StruckLinks::is_inside(const std::string& end, const std::vector<std::string>& core) const {
-  return std::ranges::count(core, end) + std::ranges::count(cluster_.client_machines(), end) > 0;
+bool StruckLinks::is_inside(const std::string& name, const std::vector<std::string>& core) const {
+  return std::ranges::count(core, name) + std::ranges::count(cluster_.client_machines(), name) > 0;
 }
 
 void StruckLinks::settle_rules(const Rules& links, Refusals& refused) {
   for (const auto& entry : links) {
     const Link& link = entry.first;
-    LinkRule wanted;
+    LinkRule desired;
     for (const auto& injection : injections_) {
       const auto rule = injection.second.rules.find(link);
-      if (rule != injection.second.rules.end()) wanted = compose(wanted, rule->second);
+      if (rule != injection.second.rules.end()) desired = compose(desired, rule->second);
     }
     attempt(refused, [&] {
       const auto current = active_.find(link);
-      if (current == active_.end() ? wanted.is_clear() : current->second == wanted) return;
-      active_[link] = std::nullopt;
-      cluster_.links().set_link(link.from, link.to, wanted);
-      active_[link] = wanted;
-      if (wanted.is_clear()) active_.erase(link);
+      if (current == active_.end() ? desired.is_clear() : current->second == desired) return;
+      active_[link] = std::nullopt;  // stays unknown if set_link throws
+      cluster_.links().set_link(link.from, link.to, desired);
+      active_[link] = desired;
+      if (desired.is_clear()) active_.erase(link);
     });
   }
 }

@@ -1,9 +1,10 @@
-// Injects link faults: partitions and packet faults. Every fault has one rule a link; what is in
-// force is their composition (packet.hpp).
+// Injects network faults: partitions, packet faults and faults between services. Each fault has one
+// rule for each link that it affects, and a link gets the composition of all its rules
+// (packet.hpp).
 //
-// Nodes that do not talk to each other miss nothing when they are cut off from each other. So where
-// such a partition was in vain in a live run, the next one that is left to chance keeps clients
-// from nodes.
+// A partition has no effect between nodes that do not talk to each other. So if one drops no packet
+// in a live run, the next random partition is of another kind: it isolates one node after a partial
+// partition, and otherwise separates clients from nodes.
 #pragma once
 
 #include <map>
@@ -17,6 +18,7 @@
 
 namespace faultrig {
 
+// The handler for network faults.
 class StruckLinks final : public Subject {
  public:
   // Both must outlive this.
@@ -30,29 +32,36 @@ class StruckLinks final : public Subject {
   void release(const FaultRecord& record, Time now, Refusals& refused) override;
   void spare(const std::vector<std::string>& core, Time now, std::vector<FaultRecord>& records,
              Refusals& refused) override;
-  void settle(const std::string&, Time, Refusals&) override {}  // spare has done it
+  // `spare` has already updated the links
+  void settle(const std::string&, Time, Refusals&) override {}
   void clear(Time now, Refusals& refused) override;
 
  private:
   using Rules = std::map<Link, LinkRule>;
+  // The state of one active fault.
   struct Injection {
     Rules rules;
-    std::map<Link, LinkCounters> before;  // as they were when it struck
+    std::map<Link, LinkCounters> before;  // the counters when the fault was injected
   };
 
   FaultOrder aim_partition(const FaultOrder& order, FaultRecord& record, Rules& rules);
   FaultOrder aim_packets(const FaultOrder& order, FaultRecord& record, Rules& rules);
+  // Sets each of these links to the composition of its active faults' rules. Uses only the map's
+  // keys.
   void settle_rules(const Rules& links, Refusals& refused);
-  // The kind that is meant, for an order that leaves it to chance.
+  // Returns the kind of partition to inject: the order's, or `fallback_kind_` if that may replace
+  // it.
   std::string kind_that_bites(const FaultOrder& order) const;
-  bool is_inside(const std::string& end, const std::vector<std::string>& core) const;
+  // Returns whether the endpoint is a node of `core` or a client host.
+  bool is_inside(const std::string& name, const std::vector<std::string>& core) const;
 
   Cluster& cluster_;
   Aim& aim_;
   ServiceLinks service_links_;
   std::string_view fallback_kind_;       // set if the last partition between nodes dropped nothing
   std::map<int, Injection> injections_;  // by the record's id
-  // Rules ordered and not cleared since; empty where an order was refused, so anything may hold.
+  // The current rule of each faulty link. It is nullopt if setting it failed, so the state is
+  // unknown.
   std::map<Link, std::optional<LinkRule>> active_;
 };
 

@@ -13,23 +13,24 @@
 
 namespace faultrig {
 
-// The script of these faults, in order of time. It is empty unless the target is an application.
-// It has outages only if `streams` kill, and pauses only if they pause, and neither if the plan
-// sets the times or targets of that family.
+// Returns the long faults in order of time, or none unless the target is an application. They
+// include outages only if `streams` has kills, and pauses only if it has pauses. A family is left
+// out if the plan sets its times or targets.
 std::vector<ScriptedFault> plan_long_faults(const RunPlan& plan, const FaultScene& scene,
                                             const std::vector<FaultStreamOptions>& streams);
 
-// How long a node must be away to show that a cluster misses this deadline for progress.
+// Returns how long a node must be unreachable to show that a cluster misses its progress deadline.
 std::chrono::milliseconds time_to_test_failover(std::chrono::milliseconds deadline,
                                                 std::chrono::milliseconds request_timeout);
 
-// A partition of the leader for that long. It is empty unless a user's cluster states such a
-// deadline, and the run has random partitions and twice that time.
+// Returns a fault that isolates the leader for `time_to_test_failover`. Returns none unless a
+// user's manifest states a progress deadline, and the run has random partitions and lasts twice
+// that time.
 std::vector<ScriptedFault> plan_long_partition(const RunPlan& plan, const FaultScene& scene,
                                                const std::vector<FaultStreamOptions>& streams);
 
-// From when on no random fault may start, so that the last one is over when the script begins, and
-// until when.
+// Returns the period around the long faults in which no random fault may start. It begins early, so
+// that the last random fault is over in time.
 QuietPeriod quiet_period_for(const std::vector<ScriptedFault>& long_faults);
 
 }  // namespace faultrig

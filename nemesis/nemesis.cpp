@@ -7,7 +7,7 @@
 
 #include "nemesis/injector.hpp"
 #include "nemesis/long_faults.hpp"
-#include "nemesis/members.hpp"
+#include "nemesis/operator_actions.hpp"
 #include "nemesis/orders.hpp"
 #include "nemesis/processes.hpp"
 #include "nemesis/script.hpp"

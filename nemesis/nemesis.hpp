@@ -20,15 +20,18 @@ struct Nemesis {
   std::shared_ptr<TriggerLog> triggers;  // the run passes it the nodes' events; never null
 };
 
-// `cluster` and `roles` must outlive the nemesis; the seed decides what the choice leaves open.
-// Throws UsageError for a fault that this cluster cannot do though its backend can. `on_record` is
-// called with a record when its fault starts and again when it ends; it may throw EnvironmentError.
-// `chance` is told of all draws, and borrowed.
+// Builds the nemesis for one run. `seed` decides whatever `faults` leaves open. Throws UsageError
+// for a fault that the backend supports but this cluster does not.
+//
+// `on_record` is called when a fault starts and again when it ends, and may throw EnvironmentError.
+// `chance`, unless it is null, observes all random draws. It must outlive the nemesis, as must
+// `cluster` and `roles`.
 Nemesis make_nemesis(const FaultChoice& faults, std::uint64_t seed, Cluster& cluster,
                      const Roles& roles, std::function<void(const FaultRecord&)> on_record,
                      DrawLog* chance = nullptr);
 
-// After the run: the triggers that started no fault, and the operator actions that always failed.
+// Returns warnings, after the run, for triggers that started no fault, ignored SIGTERMs, and
+// operator actions that always failed.
 std::vector<std::string> warnings_of(const Nemesis& nemesis);
 
 }  // namespace faultrig

@@ -11,9 +11,8 @@
 
 namespace faultrig {
 
-// Injects clock faults: each fault shifts a clock by some amount, and the clock shows the sum
+// Injects clock faults. Each fault shifts a clock by some amount, and the clock shows the sum
 // (clock.hpp).
-
 class StruckClocks final : public Subject {
  public:
   // Both must outlive this.
@@ -36,21 +35,20 @@ class StruckClocks final : public Subject {
     ClockPush push;
   };
 
+  // Returns the combined setting of all active faults on the node.
   ClockSetting wanted(const std::string& node, Time now) const;
   void set_clock(const std::string& node, Time now, Refusals& refused);
-  // Reads the clocks that the fault pushes and sees whether they are where it pushed them.
+  // Measures the fault's clocks, and checks that they are shifted as intended.
   std::vector<FaultEvidence> read(const Injection& strike, FaultRecord& record, Time now);
 
   Cluster& cluster_;
   Aim& aim_;
   std::map<int, Injection> injections_;  // by the record's id
-  std::set<std::string> skewed_;         // that we set and that may not be right again
+  std::set<std::string> skewed_;         // nodes whose clocks may still be wrong
 };
 
-// Injects disk faults into running nodes: synced writes take longer, by the sum of what all faults
-// add; there is no room, or nothing works. A program that ends for that is started again when its
-// disk is good.
-
+// Injects disk faults into running nodes: slow syncs, whose delays add up, a full disk, or I/O
+// errors. A program that exits because of them is restarted once its disk is healthy.
 class StruckDisks final : public Subject {
  public:
   // All three must outlive this.
@@ -70,25 +68,26 @@ class StruckDisks final : public Subject {
 
  private:
   struct Injection {
-    std::map<std::string, DiskCounters> before;  // of each node, as they were when it struck
+    std::map<std::string, DiskCounters> before;  // each node's counters at injection
     DiskRule rule;
-    // Calls that it has disturbed, of those that a node has counted.
+    // Returns how many calls the fault has affected between two readings of a node's counters.
     std::uint64_t disturbed(const DiskCounters& now, const DiskCounters& then) const;
   };
   void set_disk(const std::string& node, Refusals& refused);
+  // Restarts a node that exited while its disk was failing.
   void revive(const std::string& node);
 
   Cluster& cluster_;
   Aim& aim_;
   Presence& presence_;
   std::map<int, Injection> injections_;  // by the record's id
-  std::set<std::string> ruled_;          // that got a rule from us and may still have it
-  std::set<std::string> failed_;  // whose calls we let fail, so that their programs may have ended
+  std::set<std::string> ruled_;          // nodes that may still have a disk rule
+  std::set<std::string> failed_;         // nodes that got disk errors, and so may have exited
 };
 
-// The fault `stall`: threads of a node are held up for a moment as they return from system calls,
-// so that others overtake them. Where two such faults overlap, the stronger values hold.
-
+// Injects the fault `stall`, which briefly delays a node's threads as they return from system
+// calls, so that other threads overtake them. If two such faults overlap, the stronger values
+// apply.
 class ThreadStalls final : public Subject {
  public:
   // Both must outlive this.

@@ -1,10 +1,10 @@
 // Packet faults: from parameters to the rule of a link, and how the rules of several faults on one
 // link combine.
 //
-// Idea: every active fault contributes one LinkRule a link; the link's rule is their composition,
-// computed afresh whenever a fault starts or ends, so that removing one never disturbs another.
-// Composition is commutative and associative, with the clear rule as its unit (ratios: up to their
-// rounding to 32 bits).
+// Each active fault contributes one LinkRule to each of its links. A link's rule is their
+// composition, recomputed whenever a fault starts or ends, so removing one never disturbs another.
+// Composition is commutative and associative, up to the rounding of ratios to 32 bits, and the
+// default rule is its identity.
 #pragma once
 
 #include <cstdint>
@@ -16,21 +16,20 @@
 
 namespace faultrig {
 
-// The stronger block wins (drop over reject over jam); delays and jitters add up; independent
-// ratios combine to 1-(1-a)(1-b); the lower rate and the shorter queue win.
+// Combines two rules for one link. The stronger block wins (drop, then reject, then jam), as do the
+// lower rate and the shorter queue. Delays and jitters add up, and probabilities give 1-(1-a)(1-b).
 LinkRule compose(const LinkRule& a, const LinkRule& b);
 
-// The rule of a packet fault, missing parameters by their fallbacks. Requires a kind of the packet
-// family.
+// Returns the link rule for a kind in the packet family. Missing parameters take their defaults.
 LinkRule packet_rule(std::string_view kind, const Amounts& parameters);
 
-// The fault in words: "packets late by 100 ms", "20 % of the packets lost".
+// Describes a packet fault, as in "packets late by 100 ms" or "20 % of the packets lost".
 std::string packet_words(std::string_view kind, const Amounts& given);
 
-// Packets in `counters` that show that a fault of this kind acted: what a cut dropped, what a delay
-// delayed ...
+// Returns the number of packets that a fault of this kind has affected: those dropped for a cut,
+// those delayed for a delay, and so on.
 std::uint64_t bitten(std::string_view kind, const LinkCounters& counters);
-// "dropped", "delayed" ... for evidence.
+// Returns the verb for what this kind does to packets, such as "dropped" or "delayed".
 std::string_view bite_word(std::string_view kind);
 
 }  // namespace faultrig

@@ -1,6 +1,6 @@
-// The shapes of network partitions, as pure functions from node names, chance and roles to a set of
-// directed links to cut. Jepsen calls such a set a grudge; the shapes are those of
-// jepsen/nemesis.clj, with the one-way and client-side cuts that it lacks.
+// The shapes of network partitions, as pure functions from node names, roles and a random stream to
+// the directed links to cut. Jepsen calls such a set a grudge. The shapes are those of
+// jepsen/nemesis.clj, plus one-way and client-side cuts.
 //
 // Cost: O(n^2) links for n nodes.
 #pragma once
@@ -17,13 +17,13 @@
 
 namespace faultrig {
 
-// Links that carry nothing.
+// The directed links that a partition cuts.
 using Grudge = std::set<Link>;
 using Names = std::vector<std::string>;
 
-// Every link from `from` to `to`, an endpoint to itself left out.
+// Returns every link from an endpoint in `from` to a different one in `to`.
 Grudge one_way(const Names& from, const Names& to);
-// Both directions between `a` and `b`.
+// Returns all links between the two groups, in both directions.
 Grudge between(const Names& a, const Names& b);
 // `all` without `some`, in the order of `all`.
 Names without(const Names& all, const Names& some);
@@ -31,27 +31,27 @@ Names without(const Names& all, const Names& some);
 // The smallest number of nodes that is more than half of `count`.
 std::size_t majority_of(std::size_t count);
 
-// Every node still hears from a majority (itself included) and no two from the same one. Links are
-// symmetric where that is possible (4 nodes and more); with 3 nodes each hears one neighbour.
-// `ring` is the order of the nodes on it. Fewer than 3 nodes: nothing to cut.
+// Returns a cut in which every node hears from a different majority, itself included. `ring` is the
+// order of the nodes. The cut is symmetric with 4 nodes or more. With 3, each node hears one
+// neighbor, and with fewer nothing is cut.
 Grudge majorities_ring(const Names& ring);
-// `bridge` reaches everyone; the two sides reach only it.
+// Returns a cut that separates `left` from `right`, while the node `bridge` still reaches both.
 Grudge bridge(const std::string& bridge, const Names& left, const Names& right);
 
-// Whom a fault takes for the leader when it strikes.
+// What is known about the leader when a fault is injected.
 struct Leadership {
-  std::optional<std::string> leader;  // as far as is known, and running
-  Names stand_ins;                    // one of them is struck where there is none; empty: any node
+  std::optional<std::string> leader;  // empty unless it is known and running
+  Names stand_ins;                    // the nodes to pick from if there is no leader; empty: all
   std::string why_unknown = "the leader is not known";
 
-  // For the detail of a fault that struck a stand-in.
+  // Returns the note for a fault that hit a random node instead of the leader.
   std::string note() const { return why_unknown + ", so a random node was chosen"; }
 };
 
-// What a partition needs to know to be drawn.
+// The inputs for choosing a partition.
 struct PartitionScene {
   Names nodes;
-  Names clients;  // client machines
+  Names clients;  // the client hosts
   Leadership leadership;
 };
 
@@ -61,9 +61,9 @@ struct Partition {
   std::string detail;  // "n2 | n1 n3 n4 n5"
 };
 
-// Draws a partition of a kind of the catalogue ("partition-halves" ...). `side` are the nodes on
-// one side when the plan names them, else empty. Requires a known kind; an impossible one (halves
-// of a single node) is an empty cut whose detail says so.
+// Chooses a random partition of a kind in the catalog, such as "partition-halves". `side` has the
+// nodes on one side if the plan names them, and is otherwise empty. An impossible partition, such
+// as halves of one node, gives an empty cut whose `detail` says so.
 Partition draw_partition(std::string_view kind, const PartitionScene& scene, const Names& side,
                          Random& random);
 

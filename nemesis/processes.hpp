@@ -17,26 +17,26 @@
 
 namespace faultrig {
 
-// The faults that damage the files of a node while it is down.
-//
-// No system can promise to survive damage to a majority of its copies, and damage is never healed.
-// So, as in Jepsen, it is confined to one minority for the whole run, unless a plan names nodes.
-
-// Nothing if the order is for another kind of fault. Its parameters must be complete.
+// Returns the file damage that the order asks for, or nullopt for another kind of fault. The
+// order's parameters must be complete.
 std::optional<FileDamage> file_damage_of(const FaultOrder& order);
 
-// "3 bits flipped in wal at byte 7".
+// Describes the damage done, as in "3 bits flipped in wal at byte 7".
 std::string file_damage_evidence(const FileDamage& damage, const DamagedFiles& damaged);
 
+// Confines file damage to one minority of the nodes for the whole run, as Jepsen does, unless a
+// plan names nodes. Damage is never healed, and no system can survive it on a majority of its
+// copies.
 class DamagedMinority {
  public:
-  // `node`, or one that was damaged before if the minority is already as large as it can be.
+  // Returns the node to damage: `node`, or an already damaged one if the minority cannot grow.
   std::string admit(const std::string& node, std::size_t cluster_size, Random& rng);
 
  private:
   std::vector<std::string> nodes_;
 };
 
+// The handler for faults that kill, stop or pause nodes.
 class StruckProcesses final : public Subject {
  public:
   // All must outlive this.
@@ -49,7 +49,7 @@ class StruckProcesses final : public Subject {
                  FaultRecord& record) override;
   Damage damage_of(const FaultRecord& record) const override;
   void strike(FaultRecord& record, Time now) override;
-  // A rolling restart.
+  // A rolling restart takes one step for each node.
   bool has_step(const FaultRecord& record) const override;
   void step(FaultRecord& record) override;
   void prove(FaultRecord& record, Time now) override;
@@ -62,11 +62,11 @@ class StruckProcesses final : public Subject {
 
  private:
   struct Injection {
-    std::set<std::string> held_down;
-    std::set<std::string> held_still;
-    std::vector<std::string> to_restart;  // the next one last
-    bool loses_power = false;             // those held down, and not just their processes
-    std::optional<FileDamage> damage;     // on those held down
+    std::set<std::string> held_down;      // nodes that this fault keeps down
+    std::set<std::string> held_still;     // nodes that it keeps paused
+    std::vector<std::string> to_restart;  // the rest of a rolling restart, in reverse order
+    bool loses_power = false;             // `held_down` nodes also lose unsynced writes
+    std::optional<FileDamage> damage;     // applied to the `held_down` nodes
   };
 
   void take_down(const Injection& strike, FaultRecord& record, const std::string& node);
@@ -76,6 +76,7 @@ class StruckProcesses final : public Subject {
   void pause_node(FaultRecord& record, const std::string& node);
   void damage_files(const FileDamage& damage, FaultRecord& record, const std::string& node);
   void wake_node(const std::string& node, int stopped);
+  // Returns whether an active fault keeps the node down or paused.
   bool is_held(const std::string& node) const;
   bool is_held_down(const std::string& node) const;
 
@@ -84,9 +85,9 @@ class StruckProcesses final : public Subject {
   const Presence& presence_;
   std::map<int, Injection> injections_;  // by the record's id
   std::set<std::string> down_;           // killed by us, not started since
-  // Paused by us, not resumed or killed since; how many processes were seen to stop.
+  // The nodes that are still paused, each with the number of its suspended processes.
   std::map<std::string, int> still_;
-  std::map<std::string, int> stopping_;  // sent SIGTERM and not seen to exit; the id of the record
+  std::map<std::string, int> stopping_;  // nodes yet to exit after SIGTERM, with the fault's id
   std::set<std::string> upgraded_;
   DamagedMinority damaged_;
 };

@@ -1,9 +1,8 @@
-// Scripts, both ways: from the [[nemesis.script]] steps of a plan to a schedule, and from what a
-// run did to the steps that do it again.
+// Converts the [[nemesis.script]] steps of a plan to a schedule, and recorded faults back to steps.
 //
-// A record repeats exactly because the injector writes down what chance and roles decided when a
-// fault strikes (FaultRecord::order), its instant after begin-faults included, and because random
-// schedules strike in whole milliseconds, as steps do. (On real machines instants are rounded.)
+// A recorded fault replays exactly, because the injector stores its resolved targets, parameters
+// and start time (FaultRecord::order), and because random schedules use whole milliseconds, as
+// steps do. In live runs the times are rounded.
 #pragma once
 
 #include <vector>
@@ -15,14 +14,14 @@
 
 namespace faultrig {
 
-// Throws UsageError for an unknown fault or option and for what cannot be done there.
+// Parses the script's faults. Throws UsageError for an unknown or unsupported fault or option.
 std::vector<ScriptedFault> read_script(const RunPlan& plan, const FaultScene& scene);
-// `random` is for what a step leaves open.
+// Returns the generator that runs a script. `random` decides what a step leaves unspecified.
 GeneratorPtr scripted_faults(const std::vector<ScriptedFault>& script, std::size_t nodes,
                              const Random& random, std::shared_ptr<TriggerLog> triggers = nullptr);
 
-// The step that repeats the fault of the record. `end`: when the main phase ended; a fault that was
-// still open then gets a for_ms up to there. Requires a record with an order.
+// Returns the script step that replays a recorded fault, which must have an `order`. A fault that
+// was still active lasts until `end`, the end of the main phase.
 Options script_step(const FaultRecord& record, Time end);
 
 }  // namespace faultrig

@@ -1,7 +1,7 @@
 // The family `link`: faults on the links over which one service calls another, such as
 // "api -> db", or "clients -> api".
 //
-// A fault that is left to chance takes the next link in turn, so that a short run covers them all.
+// A fault that names no link takes the next one in turn, so that even a short run covers them all.
 #pragma once
 
 #include <cstddef>
@@ -25,10 +25,11 @@ inline constexpr const char* lost_reply_kind = "link-lost-reply";
 // those of the services in `targets`. Throws UsageError.
 void read_service_links(const Options& options, const FaultScene& scene, FaultOrder& order);
 
+// Picks the links for faults of the `link` family, round-robin.
 class ServiceLinks {
  public:
-  // Chooses the links, sets their rules and describes them in the record. Returns an order that
-  // does the same again.
+  // Chooses the links, adds their rules to `rules` and describes them in the record. Returns an
+  // order that replays the fault exactly.
   FaultOrder aim(const FaultOrder& order, const Cluster& cluster, Random& random,
                  FaultRecord& record, std::map<Link, LinkRule>& rules);
 

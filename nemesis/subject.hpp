@@ -1,9 +1,9 @@
-// What faults affect: links, processes, clocks, disks, members. Each is a class that knows how its
-// things are struck, proves it, and undoes it; the injector knows none of that.
+// The interface between the injector and the handlers for each part of a cluster: links, processes,
+// clocks, disks, members and so on.
 //
-// Idea: the faults in force are the truth, the cluster follows. A subject computes what a link or a
-// node should look like from all its faults, and orders only the difference. So overlapping faults
-// need no special cases, and an order that the machine refused is tried again by clear().
+// The active faults define the desired state. A handler computes that state for a link or a node
+// from all its faults, and applies only the difference. Overlapping faults therefore need no
+// special cases, and `clear` can retry a change that the backend failed to make.
 #pragma once
 
 #include <functional>
@@ -19,26 +19,25 @@
 
 namespace faultrig {
 
-// What faults leave of a cluster: whether enough nodes are up and reach each other, both ways.
-//
-// Cost: O(lost nodes * cut links). The smallest set of nodes that covers all cut links is hard to
-// find in general; the greedy choice is exact for a network in two parts and never too low.
+// The nodes and links that faults make unavailable, for deciding whether a majority remains.
 // Implemented in majority.cpp.
-
-// What one or several faults do to nodes.
 struct Damage {
-  std::set<std::string> held;  // nodes that are down or stand still
-  Grudge cut;                  // links between nodes that carry nothing
+  std::set<std::string> held;  // nodes that are down or paused
+  Grudge cut;                  // blocked links between nodes
 
   void add(const Damage& other);
 };
 
-// How many nodes have to be given up so that all others run and reach each other.
+// Returns how many nodes must be excluded so that the rest are running and connected both ways. The
+// minimum is a vertex cover, so this is a greedy estimate, which is never too low and is exact for
+// a partition into two sides. Cost: O(lost nodes * cut links).
 std::size_t nodes_lost(const Damage& damage);
 
-// What the machine refused while other steps went on.
+// Backend errors that were collected so that the remaining steps could still run.
 using Refusals = std::vector<EnvironmentError>;
 
+// Runs `step`. If it throws an EnvironmentError, appends that to `refused` instead of propagating
+// it.
 template <typename Step>
 void attempt(Refusals& refused, const Step& step) {
   try {
@@ -48,56 +47,60 @@ void attempt(Refusals& refused, const Step& step) {
   }
 }
 
-// Records are told apart by their id, which is 1 for the first one in `records`.
+// Injects, verifies and undoes the faults on one part of the cluster. For each fault, the injector
+// calls `aim`, `strike`, `prove` and `release`, in that order. A fault is identified by its
+// record's id, which is its index in `records` plus 1.
 class Subject {
  public:
   virtual ~Subject() = default;
 
-  // Decides whom and what the order means, fills in the record's `targets` and `detail`, and
-  // remembers it, in place of what an earlier call for the record decided; the cluster stays as it
-  // is. Returns the order with everything filled in that
-  // chance or roles decided: one that does exactly the same again.
+  // Chooses the fault's targets and parameters without changing the cluster, and fills in the
+  // record's `targets` and `detail`. Another call for the same record replaces that choice. Returns
+  // the order with all roles and random choices resolved, which replays the fault exactly.
   virtual FaultOrder aim(const FaultDescription& fault, const FaultOrder& order,
                          FaultRecord& record) = 0;
-  // What the fault does to a majority, once it is aimed.
+  // Returns the nodes and links that the fault makes unavailable. Call it after `aim`.
   virtual Damage damage_of(const FaultRecord& record) const = 0;
-  // Does it, and adds the evidence that shows at once. Throws EnvironmentError; what was done by
-  // then is undone by release().
+  // Injects the fault, and records any immediate evidence. If it throws EnvironmentError, `release`
+  // undoes the partial work.
   virtual void strike(FaultRecord& record, Time now) = 0;
 
-  // Faults that go on in steps.
+  // For faults with several steps, such as a rolling restart: whether a step remains, and taking
+  // it.
   virtual bool has_step(const FaultRecord&) const { return false; }
   virtual void step(FaultRecord&) {}
 
-  // Adds the evidence that shows only at the end, before the fault is released.
+  // Records the evidence that is available only at the fault's end. Called before `release`.
   virtual void prove(FaultRecord& record, Time now) = 0;
-  // Forgets the fault, and brings what it held to what the others want.
+  // Ends the fault, and restores its nodes or links as far as the other active faults allow.
   virtual void release(const FaultRecord& record, Time now, Refusals& refused) = 0;
 
-  // Takes these nodes, and the links between them and with clients, out of every fault, which stays
-  // in force for the others. settle() then brings each node to what is left.
+  // Removes the `core` nodes, and their links to each other and to clients, from every active
+  // fault. The faults continue on the other nodes. Call `settle` for each of these nodes
+  // afterwards.
   virtual void spare(const std::vector<std::string>& core, Time now,
                      std::vector<FaultRecord>& records, Refusals& refused) = 0;
+  // Brings the node into the state that the remaining faults call for.
   virtual void settle(const std::string& node, Time now, Refusals& refused) = 0;
-  // Once no fault is active: undoes what a refused step left behind.
+  // Undoes whatever failed steps have left behind. Called once no fault is active.
   virtual void clear(Time now, Refusals& refused) = 0;
 
-  // What takes its time goes on by itself, also after the fault has ended. Returns the ids of the
-  // records that tell more than before.
+  // Advances background work, which may outlast its fault. Returns the ids of the records that it
+  // has updated.
   virtual std::vector<int> tend(std::vector<FaultRecord>& records) {
     (void)records;
     return {};
   }
 };
 
-// Who is there to be struck, as the subjects tell each other.
+// The state of the nodes that the handlers share with each other.
 struct Presence {
-  std::set<std::string> outside;  // no members of the system: whoever adds one starts it
-  std::function<bool(const std::string&)> is_held_down;
-  std::set<std::string> with_failing_disk = {};  // a fault makes their writes fail
+  std::set<std::string> outside;  // non-members; the handler that adds one also starts it
+  std::function<bool(const std::string&)> is_held_down;  // whether a fault keeps a node down
+  std::set<std::string> with_failing_disk = {};          // a fault makes their writes fail
 };
 
-// "1 process", "2 processes".
+// Formats a count with its noun, as in "1 process" or "2 processes". `plural` is the suffix.
 std::string count_words(std::uint64_t count, std::string_view noun, std::string_view plural = "s");
 
 }  // namespace faultrig

@@ -1,13 +1,13 @@
 // Swarm testing: a different adversary for every seed.
 //
-// Idea: a nemesis that always does everything finds less than many that each leave most of it out:
-// faults hide one another (a node that is killed every second never lives long enough to act on a
-// clock that is wrong). So the seed first decides which kinds exist at all in this run, then for
-// each how often, how long, how strong and whom; sometimes with a calm now and then, so that the
-// system recovers between faults.
-// Source: A. Groce, C. Zhang, E. Eide, Y. Chen, J. Regehr, "Swarm Testing", ISSTA 2012. There every
-// feature is in with even odds; here the odds are drawn as well, since a single kind is half of
-// what we look for.
+// A nemesis that always uses every fault finds fewer bugs than many that each use a few, because
+// faults hide one another: a node that is killed every second never lives long enough to act on a
+// wrong clock. So the seed first picks the kinds for the run, and then the frequency, length,
+// strength and targets of each. Some runs also get calm periods, in which the system can recover.
+//
+// Source: A. Groce, C. Zhang, E. Eide, Y. Chen, J. Regehr, "Swarm Testing", ISSTA 2012. The paper
+// includes each feature with probability 1/2. Here the probability is random too, because half of
+// what we look for needs just a single kind.
 #pragma once
 
 #include <chrono>
@@ -23,7 +23,7 @@
 
 namespace faultrig {
 
-// A kind that the swarm may choose; what is given here is not left to chance.
+// A kind that the swarm may choose. Values that are set here are not randomized.
 struct SwarmKind {
   FaultOrder order;
   std::optional<std::chrono::milliseconds> first = {};
@@ -32,21 +32,21 @@ struct SwarmKind {
 };
 
 struct SwarmOptions {
-  std::vector<SwarmKind> kinds;    // what may be chosen from
-  std::vector<std::string> allow;  // kinds that few systems promise to survive, and yet
-  // Whether the plan says if a majority is to be kept; else the seed decides that as well.
+  std::vector<SwarmKind> kinds;    // the candidates
+  std::vector<std::string> allow;  // opt-in kinds that the plan allows; see FaultUse
+  // Whether the plan specifies if faults must keep a majority. Otherwise the seed decides that too.
   bool majority_is_given = false;
 };
 
-// All kinds that chance may draw, nothing given.
+// Returns every kind that a swarm may draw, with no values fixed.
 std::vector<SwarmKind> every_kind();
 
-// Throws UsageError when none of its kinds can be done there, or with so few nodes.
+// Throws UsageError if the backend and the number of nodes allow none of the swarm's kinds.
 void refuse_idle(const SwarmOptions& options, const FaultScene& scene, const SourcePlace& place);
 
-// One stream a chosen kind: at least one, unless the cluster can do none of them or has too few
-// nodes for each. A function of its arguments; a kind's draws do not depend on which others there
-// are.
+// Chooses the kinds for one run, and returns a stream for each. There is at least one, unless no
+// kind is possible on this cluster. The result depends only on the arguments, and the draws for one
+// kind do not depend on the other kinds.
 std::vector<FaultStreamOptions> draw_swarm(const Random& random,
                                            const std::function<bool(Capability)>& can,
                                            const std::vector<NodeName>& nodes,

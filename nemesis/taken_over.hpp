@@ -1,8 +1,8 @@
-// A schedule of faults that another one takes over from in the middle of a run.
+// Lets a new fault schedule replace the current one in the middle of a run.
 //
-// Idea: the new schedule is of the whole run, and agrees with the old one in what has started by
-// then. So its first starts are passed over, one for each that there was, and what ends these
-// faults or goes on with them is given the slots that they have here.
+// The new schedule covers the whole run, and must agree with the old one on the faults that have
+// already started. That many of its starts are skipped, and their steps and stops are mapped to the
+// slots that those faults already have.
 #pragma once
 
 #include <functional>
@@ -12,11 +12,13 @@
 
 namespace faultrig {
 
-// The schedule that holds from now on; nothing while the old one does. Asked at least so often.
+// Returns a replacement schedule, or nullopt to keep the current one.
 using NextSchedule = std::function<std::optional<GeneratorPtr>(Time now)>;
+// The longest time between two calls of a NextSchedule.
 inline constexpr Duration between_questions = std::chrono::milliseconds(20);
 
-// Never exhausted, since another schedule may still come.
+// Returns a generator that follows `schedule` until `next` supplies a replacement. It is never
+// exhausted, because one may still come.
 GeneratorPtr taken_over(GeneratorPtr schedule, NextSchedule next);
 
 }  // namespace faultrig

@@ -19,38 +19,37 @@
 
 namespace faultrig {
 
-// Selects the nodes that a fault affects: from roles ("leader", "minority") and names to nodes, at
-// the moment it strikes.
-
-// The words a plan may use instead of node names.
+// Returns the roles that a plan may use instead of node names, such as "leader" and "minority".
 const std::vector<std::string>& target_roles();
 // Joins a role and a service in the targets of an order: "minority of shard".
 inline constexpr std::string_view within_service = " of ";
 
-// How few nodes there may be for the fault to do anything. `targets` as the plan gives them.
+// Returns the smallest cluster size at which the fault, with the plan's `targets`, has any effect.
 std::size_t fewest_nodes(const FaultDescription& fault, const std::vector<std::string>& targets);
 
-// The kinds that a family stands for where a plan names it as a whole: those that chance may draw,
-// that systems promise to survive, and that can do anything with so few nodes. `targets` as the
-// plan gives them.
+// Expands a family that a plan names into its kinds: those that may be drawn at random, that
+// systems normally claim to survive, and that have an effect with this many nodes and the plan's
+// `targets`.
 std::vector<std::string> useful_kinds(std::string_view family, std::size_t nodes,
                                       const std::vector<std::string>& targets = {});
 
-// Whether a fault that chooses for itself leaves no majority of so many nodes up and in touch.
+// Returns whether the fault, with its default targets, leaves a cluster of this size without a
+// running, connected majority.
 bool takes_majority(const FaultDescription& fault, std::size_t nodes);
 
 struct ResolvedTargets {
   std::vector<std::string> nodes;  // in the order of the cluster, each once
-  std::string note;  // "the leader is not known, so a node at random"; empty when all is plain
+  std::string note;  // explains a substitution, as when the leader is unknown; usually empty
 };
 
-// `words` are roles or node names; others are left out. A minority of one or two nodes is empty.
+// Resolves the roles and node names in `words` to nodes, and ignores anything else. In a cluster of
+// one or two nodes, "minority" selects none.
 ResolvedTargets resolve_targets(const std::vector<std::string>& words,
                                 const std::vector<std::string>& nodes, const Leadership& leadership,
                                 Random& random);
 
-// Chooses whom the orders of one run mean, with the cluster and its leader as they are now. All
-// faults share it, since what is left open is drawn from one stream of chance.
+// Selects the nodes that each fault targets, from the current state of the cluster and its leader.
+// All faults of a run share one instance, and so one random stream.
 class Aim {
  public:
   // `cluster` and `roles` must outlive this.
@@ -58,14 +57,17 @@ class Aim {
       : cluster_(cluster), roles_(roles), random_(random), spared_(std::move(spared)) {}
 
   Random& random() { return random_; }
-  // The targets as ordered, else as the kind chooses.
+  // Returns the order's roles or node names; if it has none, the kind's default or a random role.
   std::vector<std::string> words_of(const FaultOrder& order);
+  // Resolves roles and node names to nodes, leaving out the spared ones.
   ResolvedTargets resolve(const std::vector<std::string>& words);
-  // "n1 n3", or that there is nobody; with the note.
+  // Describes the selection, as in "n1 n3" or "no minority among 2 nodes", followed by its note.
   std::string detail_of(const std::vector<std::string>& words, const ResolvedTargets& chosen) const;
-  // A node that does not run is not called the leader, whatever its last trace line said.
+  // Returns the current leader. A node that is not running never counts, whatever its trace said
+  // last.
   Leadership leadership();
-  // Where all that were chosen by role are dead, as many others that live; none where all are.
+  // If roles selected only dead nodes, replaces them with up to as many live ones, if there are
+  // any.
   void prefer_alive(const std::vector<std::string>& words, ResolvedTargets& chosen);
 
  private:
@@ -74,33 +76,32 @@ class Aim {
   Cluster& cluster_;
   const Roles& roles_;
   Random random_;
-  std::set<NodeName> spared_;  // never chosen
+  std::set<NodeName> spared_;  // nodes that are never chosen
 };
 
-// Where faults can be injected, as far as it is known before anything runs: so that a plan's faults
-// are understood, or refused, before a folder is made or a process started.
-
+// What is known about a cluster before it starts: its endpoints and the faults that it supports. It
+// lets a plan's faults be validated before any folder or process is created.
 struct FaultScene {
   std::string backend;
   std::vector<NodeName> nodes;
   std::vector<std::string> client_machines;
-  // As Cluster::cannot: why it cannot be done; empty when it can.
+  // Returns why a capability is unsupported, or "" if it is supported, like Cluster::cannot.
   std::function<std::string(Capability)> cannot;
   std::vector<std::string> actions = {};  // the names of the manifest's [[operator]] actions
   bool knows_leader = true;               // the manifest says how to identify the leader
   // Who calls whom, as in "api -> db". Nothing if the scene was made without the manifest.
   std::optional<std::vector<std::string>> service_links = {};
-  bool is_application = false;     // so there is no majority to keep
+  bool is_application = false;     // an application has no majority to keep
   std::set<NodeName> spared = {};  // the replicas of services with `faults = false`
   std::chrono::milliseconds progress_deadline = {};  // as a user's manifest states it; 0: none
 };
 
-// The scene of a cluster that is not there yet. Where clients have one machine or many is the
-// cluster's affair, so every name that they may have is known.
+// Returns the scene for a cluster that has not been created yet. The number of client hosts is up
+// to the cluster, so the scene has every name that they could have.
 FaultScene scene_before(std::string backend, int nodes,
                         std::function<std::string(Capability)> cannot, int first_node = 1);
 
-// The same scene without the faults that need something the manifest does not declare.
+// Returns the scene restricted to the faults for which the manifest declares what they need.
 FaultScene with_manifest(FaultScene scene, const TargetManifest& manifest);
 
 // The scene of an existing cluster, which must outlive it.

@@ -6,12 +6,9 @@
 #include <algorithm>
 #include <functional>
 #include <memory>
-#include <stdexcept>
 #include <tuple>
 #include <utility>
 
-#include "harness/backend_traits.hpp"
-#include "harness/plan/log_expression.hpp"
 #include "nemesis/fault_keys.hpp"
 #include "nemesis/orders.hpp"
 
@@ -76,21 +73,6 @@ std::string describe_wait(const ScriptWait& wait) {
                                                       : fmt::format("`{}`", wait.condition);
   if (!places.empty()) text += fmt::format(" on {}", fmt::join(places, " or "));
   return wait.count == 1 ? text : fmt::format("{}, {} times", text, wait.count);
-}
-
-constexpr std::string_view leader_trigger = "leader";
-
-void check_log_trigger(const Options& options, const std::string& name, const FaultScene& scene) {
-  if (traits_of(scene.backend).is_simulated) {
-    throw options.error("trigger", "simulated nodes have no log for a `log:` trigger",
-                        "name an event of their trace, or use `--backend local`");
-  }
-  try {
-    [[maybe_unused]] const LogExpression compiles(name.substr(log_trigger_prefix.size()));
-  } catch (const std::invalid_argument& error) {
-    throw options.error("trigger", fmt::format("trigger `{}` is not a valid regular expression: {}",
-                                               name, error.what()));
-  }
 }
 
 }  // namespace
@@ -258,39 +240,6 @@ std::uint64_t ScriptClock::messages_on(const std::vector<Link>& links) const {
   std::uint64_t count = 0;
   for (const Link& link : links) count += cluster_.links().counters(link.from, link.to).entered;
   return count;
-}
-
-Trigger read_trigger(const Options& options, const Trigger& fallback, const FaultScene& scene) {
-  using std::chrono::milliseconds;
-  const Key& timeout = declared::nemesis_options().at("trigger_timeout_ms");
-  Trigger trigger{options.text("trigger", fallback.name),
-                  milliseconds(timeout.integer(options, fallback.timeout.count()))};
-  if (!options.has("trigger")) return trigger;
-  if (trigger.name == leader_trigger && !scene.knows_leader) {
-    throw options.error("trigger", "trigger `leader` needs a way to identify the leader",
-                        "add roles.leader_log to the manifest");
-  }
-  if (trigger.name.starts_with(log_trigger_prefix)) check_log_trigger(options, trigger.name, scene);
-  return trigger;
-}
-
-void TriggerLog::watch(const Trigger& trigger) {
-  if (!trigger.name.empty()) firings_.try_emplace(trigger.name);
-}
-
-std::vector<std::string> TriggerLog::names() const {
-  std::vector<std::string> all;
-  all.reserve(firings_.size());
-  for (const auto& entry : firings_) all.push_back(entry.first);
-  return all;
-}
-
-void TriggerLog::observe(const TraceEvent& event, const std::string& leader_event) {
-  for (auto& [name, firings] : firings_) {
-    if (event.event != (name == leader_trigger ? leader_event : name)) continue;
-    ++firings.count;
-    firings.node = event.node;
-  }
 }
 
 }  // namespace faultrig

@@ -5,7 +5,7 @@
 #include <set>
 
 #include "nemesis/injector.hpp"
-#include "nemesis/members.hpp"
+#include "nemesis/operator_actions.hpp"
 #include "tests/nemesis/cluster_support.hpp"
 
 namespace faultrig {

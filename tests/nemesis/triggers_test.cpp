@@ -1,4 +1,4 @@
-#include "nemesis/waits.hpp"
+#include "nemesis/triggers.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
