@@ -15,6 +15,7 @@
 
 #include "checkers/evidence.hpp"
 #include "checkers/transactions/isolation.hpp"
+#include "harness/sql_schedule.hpp"
 #include "harness/transcript.hpp"
 #include "reports/sql_script.hpp"
 #include "runner/interruption.hpp"

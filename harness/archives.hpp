@@ -1,4 +1,8 @@
-// Standard encodings of files and bytes: tar, zip and cpio archives, and Base64.
+// Standard encodings of files and bytes: writes tar and zip archives, unpacks cpio archives, and
+// converts to and from Base64.
+//
+// archives.cpp is the only file that includes libarchive. Cost: one pass over the data; an archive
+// that is being written is held in memory.
 #pragma once
 
 #include <filesystem>
@@ -7,17 +11,15 @@
 #include <string>
 #include <string_view>
 
-// Writes tar and zip archives and unpacks cpio archives. The .cpp is the one file that includes
-// libarchive. Cost: one pass; an archive that is being written is held in memory.
-
 struct archive;
 
 namespace faultrig {
 
 enum class ArchiveFormat { tar, zip };
 
-// The same files give the same bytes: entries have no times and no owners. Paths are relative, and
-// `mode` holds the permission bits. All members throw EnvironmentError.
+// Builds an archive in memory. Entries have no timestamps or owners, so the same files always give
+// the same bytes. Paths are relative, and `mode` holds the permission bits. All methods throw
+// EnvironmentError on failure.
 class ArchiveBuilder {
  public:
   explicit ArchiveBuilder(ArchiveFormat format);
@@ -27,7 +29,7 @@ class ArchiveBuilder {
   void add_file(const std::string& path, std::string_view content, unsigned mode = 0644);
   void add_folder(const std::string& path, unsigned mode);
   void add_link(const std::string& path, const std::string& target);
-  // The whole archive. Nothing can be added afterwards.
+  // Returns the bytes of the archive. Nothing can be added afterwards.
   std::string finish();
 
  private:
@@ -42,17 +44,16 @@ class ArchiveBuilder {
 // EnvironmentError if a file cannot be written, or if an entry would lie outside the folder.
 bool unpack_archive(const std::filesystem::path& file, const std::filesystem::path& folder);
 
-// The content of a file that may be compressed with xz. Throws EnvironmentError.
+// Returns the content of a file, decompressed if it is in xz format. Throws EnvironmentError.
 std::string read_decompressed(const std::filesystem::path& file);
 
 }  // namespace faultrig
 
 namespace faultrig {
 
-// Base64 (RFC 4648, section 4), computed by OpenSSL. Cost: linear.
-
+// Encodes bytes as Base64 (RFC 4648, section 4), using OpenSSL.
 std::string to_base64(std::string_view bytes);
-// Nothing if the text is not valid base64.
+// Returns nullopt if the text is not valid Base64.
 std::optional<std::string> from_base64(std::string_view text);
 
 }  // namespace faultrig

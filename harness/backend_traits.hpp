@@ -9,7 +9,7 @@
 namespace faultrig {
 
 struct BackendTraits {
-  std::string_view name;  // as in `--backend`, and of its table of options in a plan
+  std::string_view name;  // the value of `--backend`, and its table's name in a plan
   // Nodes are objects in virtual time. Runs cost milliseconds, and the nodes can be inspected.
   bool is_simulated = false;
   // A seed decides the whole run, however busy the host is. Such a run can be replayed, shrunk and
@@ -17,9 +17,9 @@ struct BackendTraits {
   bool is_deterministic = false;
   // The whole run, faultrig included, happens in a VM with one emulated processor.
   bool runs_in_vm = false;
-  bool runs_in_namespaces = false;  // nodes are programs of this host, which a VM can take along
+  bool runs_in_namespaces = false;  // nodes are local programs, which can be copied into a VM
   bool runs_in_containers = false;
-  bool uses_remote_hosts = false;   // which serve one run at a time
+  bool uses_remote_hosts = false;   // these hosts serve one run at a time
   bool runs_on_kubernetes = false;  // nodes are pods that are running already
 };
 

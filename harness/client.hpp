@@ -1,10 +1,11 @@
-// How an operation becomes a request and a reply becomes an outcome, without I/O: the codec of one
-// workload. The transport (live sockets, a simulated network) carries it and never re-sends.
+// The client side of a workload, without I/O. A codec turns an operation into a request, and a
+// reply into an outcome. The transport (sockets or the simulated network) delivers the request, and
+// never sends it twice.
 //
-// By the book: an answer decides; a definite error is fail, any other is info; a request that was
-// never sent (connection refused, client could not open) is fail; everything else (no answer in
-// time, connection lost after sending) is info. A read has no effect, so a workload may claim fail
-// for a read whose answer is lost: `is_idempotent`.
+// Outcomes follow Jepsen's rules. A definite error is `fail`, and any other error is `info`. A
+// request that was never sent, as when the connection is refused, is `fail`. A timeout, or a
+// connection lost after sending, is `info`. A read has no effect, so a codec may have a read with a
+// lost reply recorded as `fail`; see `is_idempotent`.
 #pragma once
 
 #include <optional>
@@ -21,17 +22,19 @@ using WorkerId = int;
 // The nemesis is a worker of its own in generators and in the interpreter.
 inline constexpr WorkerId nemesis_worker = -1;
 
+// An operation that a worker has started.
 struct Invocation {
   WorkerId worker = 0;
   ProcessId process = 0;
-  std::string f;
+  std::string f;  // the operation's function, such as "read"
   std::optional<Value> key;
   Value value;
-  std::string node;  // the node asked; worker modulo node count
+  std::string node;  // the node that gets the request: worker modulo node count
 
   friend bool operator==(const Invocation&, const Invocation&) = default;
 };
 
+// How an operation ended.
 struct Completion {
   Outcome outcome = Outcome::info;
   Value value;
@@ -40,34 +43,38 @@ struct Completion {
   friend bool operator==(const Completion&, const Completion&) = default;
 };
 
-// Why no answer came.
+// Why a request got no reply.
 enum class TransportFailure {
   not_sent,   // refused, unreachable or not connected in time: the request never left
   timed_out,  // sent, no answer within the time limit
   broken,     // sent, then the connection ended
 };
-// The code that leads its error in a history: "timed-out".
+// Returns the prefix of the failure's error text in a history, such as "timed-out".
 std::string_view word_of(TransportFailure failure);
 
+// Translates between the operations of one workload and message bodies.
 class ClientCodec {
  public:
   virtual ~ClientCodec() = default;
-  // The body without msg_id, which the transport adds.
+  // Returns the body of the request, without the `msg_id` that the transport adds.
   virtual Value request(const Invocation& invocation) const = 0;
-  // A body of the wrong shape is info with an error that shows what was expected and what came.
+  // Interprets a reply. A malformed body gives `info`, with an error that shows what was expected
+  // and what was received.
   virtual Completion reply(const Invocation& invocation, const Value& body) const = 0;
-  // True when taking effect or not makes no difference, as for a read.
+  // Returns true if it makes no difference whether the operation took effect, as for a read.
   virtual bool is_idempotent(const Invocation& invocation) const = 0;
 };
 
-// Text of the tested system as it may stand in a history and on a terminal: `shown` of
-// checkers/history/shown_text.hpp. What is much longer than `longest` bytes is cut in the middle.
+// Makes text from the system under test safe for a history and a terminal, as `shown` in
+// checkers/history/shown_text.hpp does. Text much longer than `longest` bytes is cut in the middle.
 std::string printable(std::string_view text, std::size_t longest = 200);
 
-// The rules above for an `error` body; `code` and the printable `text` go into the completion's
-// error.
+// Turns an `error` body into `fail` if its code is definite or the operation is idempotent, and
+// otherwise into `info`. The completion's error contains the body's `code` and printable `text`.
 Completion completion_of_error(const ClientCodec& codec, const Invocation& invocation,
                                const Value& body);
+// Turns a missing reply into `fail` if the request was never sent or the operation is idempotent,
+// and otherwise into `info`.
 Completion completion_of_failure(const ClientCodec& codec, const Invocation& invocation,
                                  TransportFailure failure, std::string_view detail);
 

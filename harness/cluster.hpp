@@ -4,9 +4,9 @@
 // Every backend is a Cluster, which starts and stops nodes. For each further kind of fault that it
 // supports it implements one small interface, and lists it in ClusterControls.
 //
-// Calls return when the change is active, and block for milliseconds at most. They throw
-// EnvironmentError when the host refuses, never for what the tested system does (a node that dies
-// is a NodeStatus).
+// Calls return once the change is active, and block for milliseconds at most. They throw
+// EnvironmentError if the host fails to make the change. Misbehavior of the system under test never
+// throws: a node that dies is reported through NodeStatus.
 #pragma once
 
 #include <chrono>
@@ -24,30 +24,32 @@
 
 namespace faultrig {
 
+// Something that a fault needs a backend to support.
 enum class Capability {
-  cut,
-  reject,
-  jam,
-  packet,
-  client_links,
+  cut,           // silently dropping all packets on a link
+  reject,        // refusing packets, with an error to the sender
+  jam,           // holding packets back and delivering them later
+  packet,        // packet delay, loss, duplication and the like
+  client_links,  // faults on the links between clients and nodes
   kill,
   terminate,          // a graceful stop by SIGTERM
   upgrade,            // a second build that a node can switch to
   operator_actions,   // the manifest's [[operator]] commands and requests
   removal_at_leader,  // a membership change that is sent from the leader's own host
   pause,
-  stall,  // single threads of a node
+  stall,  // delaying single threads of a node
   power,
   clock,
   disk,
   crash_points,
-  disk_errors,  // calls of programs that fail
+  disk_errors,  // making a program's file operations fail
   members       // nodes that join and leave the system
 };
 std::string_view to_string(Capability capability);
-// The first five, which LinkControl provides.
+// Returns true for the first five capabilities, which LinkControl provides.
 inline bool needs_links(Capability capability) { return capability <= Capability::client_links; }
 
+// A `stopped` node was killed by faultrig or never started. An `exited` node ended by itself.
 enum class NodeState { stopped, running, paused, exited };
 std::string_view to_string(NodeState state);
 
@@ -60,41 +62,42 @@ struct NodeStatus {
   std::string output = {};
 };
 
-// What a power failure took.
+// What a node lost in a power failure.
 struct PowerLoss {
-  int processes = 0;              // ended; 0 when it was not running
-  std::uint64_t lost_writes = 0;  // that the disk had not been told to keep
+  int processes = 0;              // processes killed; 0 if the node was not running
+  std::uint64_t lost_writes = 0;  // unsynced writes that were discarded
   std::uint64_t lost_bytes = 0;
-  bool torn = false;  // one of them survived in part
-  // False where nobody can tell what was lost: a real machine's memory is gone.
+  bool torn = false;  // one of those writes survived in part
+  // False if the loss cannot be measured, as when a real host loses its memory.
   bool is_counted = true;
   std::uint64_t lost_entries = 0;  // creates, renames and removals that were undone
 };
 
-// How the clocks of a node lie, from the instant at which it is set.
+// How a node's clocks deviate from the true time, starting when the setting is applied.
 struct ClockSetting {
-  std::chrono::nanoseconds offset{};  // of the wall clock, from the true time, at that instant
-  // The wall clock runs this much too fast; negative: too slow. In simulations the monotonic clock
-  // does so too. On real machines it does not: the kernel's timers and waits cannot be made to
-  // follow, and a program whose waits disagree with its clock fails in a way no machine makes it.
+  std::chrono::nanoseconds offset{};  // the wall clock's initial offset from the true time
+  // How much too fast the wall clock runs; negative if it is too slow. In simulations the monotonic
+  // clock drifts too. In live runs it does not, because the kernel's timers cannot be made to
+  // follow, and a program whose timers disagree with its clock would fail in unrealistic ways.
   std::int64_t drift_ppm = 0;
-  // The wall clock jumps by so much more, and back after a period, and so on.
+  // An extra offset of the wall clock, which is switched on and off every `strobe_period`.
   std::chrono::nanoseconds strobe{};
   std::chrono::nanoseconds strobe_period{};  // 0: no strobe
-  bool frozen = false;                       // the wall clock stands still
+  bool frozen = false;                       // the wall clock is stopped
   friend bool operator==(const ClockSetting&, const ClockSetting&) = default;
 };
 
-// How the disk of a node misbehaves while it works.
+// How the disk of a running node misbehaves.
 struct DiskRule {
   std::chrono::nanoseconds sync_delay{};  // added to every synced write
   bool is_full = false;                   // nothing may grow (ENOSPC)
   bool is_broken = false;                 // reads, writes and syncs fail (EIO)
   friend bool operator==(const DiskRule&, const DiskRule&) = default;
 };
+// Running totals for a node's disk, which show whether a DiskRule took effect.
 struct DiskCounters {
-  std::uint64_t synced = 0;
-  std::uint64_t delayed = 0;  // by a rule
+  std::uint64_t synced = 0;   // synced writes
+  std::uint64_t delayed = 0;  // synced writes that a rule delayed
   std::uint64_t refused = 0;  // calls that a rule made fail
 };
 
@@ -104,8 +107,9 @@ struct FileDamage {
   // copy.
   enum class Kind { flip, truncate, restore };
   Kind kind = Kind::flip;
-  std::uint64_t bits = 0;  // to flip
+  std::uint64_t bits = 0;  // the number of bits to flip
 };
+// The result of applying a FileDamage.
 struct DamagedFiles {
   std::uint64_t amount = 0;  // bits flipped, or bytes cut off or restored; 0: nothing changed
   std::string where = {};    // "wal/1.log at byte 4096"; may be empty
@@ -124,11 +128,11 @@ struct CrashPointStatus {
 
 // How often a node's threads are held up as they return from a system call. The default is never.
 struct StallRule {
-  int percent = 0;                        // of the calls
-  std::chrono::nanoseconds max_length{};  // each stall is up to a thousand times shorter
+  int percent = 0;                        // the share of system calls that stall
+  std::chrono::nanoseconds max_length{};  // a stall lasts from 1/1000 of this to all of it
 };
 
-// A change of who belongs to the system.
+// A change to the cluster's membership.
 enum class MemberChange { add, remove };
 
 // One of the manifest's [[operator]] actions.
@@ -142,43 +146,46 @@ struct ActionResult {
   std::string output;  // its last line; may be empty
 };
 
-// What a connectivity probe measured: an ordered pair that could not be reached, and why.
+// The result of a connectivity probe: the directed links that did not work, and why.
 struct Connectivity {
   struct Broken {
     std::string from;
     std::string to;
     std::string why;
   };
-  std::size_t pairs = 0;  // probed
+  std::size_t pairs = 0;  // the number of links probed
   std::vector<Broken> broken;
+  // Returns true if at least one link was probed and all of them worked.
   bool whole() const { return pairs > 0 && broken.empty(); }
 };
 
-// Endpoints are the nodes ("n1" ... "n5") and the client hosts ("c1" ...). Every ordered pair of
-// them is a link with its own rule.
+// Injects network faults. Endpoints are the nodes ("n1" ... "n5") and the client hosts ("c1" ...).
+// Every ordered pair of them is a link with its own rule.
 class LinkControl {
  public:
   virtual ~LinkControl() = default;
   virtual void set_link(const std::string& from, const std::string& to, const LinkRule& rule) = 0;
   virtual LinkRule link(const std::string& from, const std::string& to) const = 0;
   virtual LinkCounters counters(const std::string& from, const std::string& to) const = 0;
-  // How long ago the link lost each reply (LinkRule::reply_loss) since the last call, oldest first.
+  // Returns the age of each reply that the link has dropped (LinkRule::reply_loss) since the last
+  // call, oldest first.
   virtual std::vector<std::chrono::nanoseconds> take_lost_replies(const std::string& /*from*/,
                                                                   const std::string& /*to*/) {
     return {};
   }
-  // Clears every rule and releases what was jammed.
+  // Clears every rule, and delivers the packets that jams were holding.
   virtual void heal_links() = 0;
 };
 
 class ClockControl {
  public:
   virtual ~ClockControl() = default;
-  // A ClockSetting of zeros sets the clocks right. The monotonic clock never goes back.
+  // A default ClockSetting restores the true time. The monotonic clock never goes back.
   virtual void set_clock(const NodeName& node, const ClockSetting& setting) = 0;
-  // How far the node's wall clock is from the true time now, as measured.
+  // Measures how far the node's wall clock is from the true time.
   virtual std::chrono::nanoseconds clock_offset(const NodeName& node) = 0;
-  // Makes fast clocks run at normal speed for the rest of the run. False if they do already.
+  // Makes accelerated clocks run at normal speed for the rest of the run. Returns false if they
+  // already do.
   virtual bool slow_down() { return false; }
 };
 
@@ -187,14 +194,14 @@ class DiskControl {
   virtual ~DiskControl() = default;
   virtual void set_disk(const NodeName& node, const DiskRule& rule) = 0;
   virtual DiskCounters disk_counters(const NodeName& node) = 0;
-  // The node notices when it reads the files again.
+  // Corrupts the files of a node that is down. The node notices when it next reads them.
   virtual DamagedFiles damage_files(const NodeName& node, const FileDamage& damage) = 0;
 };
 
 class CrashPointControl {
  public:
   virtual ~CrashPointControl() = default;
-  // Also lets a stalled disk continue.
+  // Sets the sites at which the node's disk stalls, and lets a stalled disk continue.
   virtual void set_crash_points(const NodeName& node, const CrashPointRule& rule) = 0;
   virtual CrashPointStatus crash_points(const NodeName& node) = 0;
 };
@@ -210,11 +217,12 @@ class StallControl {
 class MemberControl {
  public:
   virtual ~MemberControl() = default;
-  // Begins to tell the system, in the way of its manifest, that the node joins or leaves it, and
-  // goes on until it has agreed. Before an `add` the node, which must not run, loses all files,
-  // unless the manifest says otherwise.
+  // Starts adding or removing the node with the manifest's command or request, which is retried
+  // until the system accepts it. For an `add` the node must be down, and its files are deleted
+  // first unless the manifest keeps them.
   virtual void tell_members(const NodeName& node, MemberChange change) = 0;
-  // What the system said when it agreed; nothing while it has not. Goes on with it, so ask often.
+  // Returns the system's response once it has accepted the node's membership change, and nullopt
+  // until then. Polling also drives the retries, so call this often.
   virtual std::optional<std::string> members_answer(const NodeName& node) = 0;
   // Whether a node that waits to be added may be started already.
   virtual bool may_start_joining(const NodeName& /*node*/) { return false; }
@@ -231,7 +239,7 @@ class ActionControl {
   // `other` is the action's {other}.
   virtual int begin_action(const NodeName& node, const std::string& name,
                            const NodeName& other) = 0;
-  // Nothing while it runs.
+  // Returns nullopt while the action is still running.
   virtual std::optional<ActionResult> action_result(int id) = 0;
   virtual void cancel_action(int id) = 0;
 };
@@ -240,15 +248,16 @@ class ActionControl {
 class ClusterDiagnostics {
  public:
   virtual ~ClusterDiagnostics() = default;
-  // What keeps a running node from being reached, and what to do about it, as a clause.
+  // Returns a clause that says why a running node is unreachable, and how to fix that.
   virtual std::string why_unreachable(const NodeName& /*node*/) { return ""; }
-  // Why the running nodes do not agree as the target promises; empty when they do.
+  // Describes how the states of the running nodes differ. Returns "" if they have converged, and
+  // nullopt if the backend cannot tell.
   virtual std::optional<std::string> disagreement() const { return std::nullopt; }
-  // While they do not agree: a node that lacks what another has.
+  // Returns a node that lags behind another, while the nodes have not converged.
   virtual NodeName behind() const { return ""; }
   // The longest time that one thread has waited for a processor since the last call.
   virtual std::chrono::nanoseconds longest_cpu_wait() { return {}; }
-  // What a reader has to know about how the faults were injected, in sentences. Ask at the end.
+  // Returns notes for the report on how faults were injected, as sentences. Call it after the run.
   virtual std::vector<std::string> remarks() { return {}; }
 };
 
@@ -264,6 +273,7 @@ struct ClusterControls {
   ActionControl* actions = nullptr;
 };
 
+// The nodes of the system under test, as one backend runs them.
 class Cluster {
  public:
   virtual ~Cluster() = default;
@@ -271,13 +281,13 @@ class Cluster {
   virtual std::string backend() const = 0;  // "local", "sim" ...
   virtual const std::vector<NodeName>& nodes() const = 0;
   virtual const std::vector<std::string>& client_machines() const = 0;
-  // Why this backend cannot do it and what would make it possible; empty when it can.
+  // Returns why the backend lacks the capability and how to enable it, or "" if it is supported.
   virtual std::string cannot(Capability capability) const = 0;
 
   virtual ClusterControls controls() = 0;
   LinkControl& links() { return *controls().links; }
   ClusterDiagnostics& diagnostics() { return *controls().diagnostics; }
-  // If the backend lacks one of these, an EnvironmentError says what `cannot` says.
+  // These throw EnvironmentError, with the reason from `cannot`, if the backend lacks the control.
   ClockControl& clocks() { return required(controls().clocks, Capability::clock); }
   DiskControl& disks() { return required(controls().disks, Capability::disk); }
   CrashPointControl& crash_sites() {
@@ -287,24 +297,24 @@ class Cluster {
   MemberControl& members() { return required(controls().members, Capability::members); }
   ActionControl& actions() { return required(controls().actions, Capability::operator_actions); }
 
-  // Starts the program of a stopped, killed or exited node with its disk as it is. Where its
-  // machine has yet to boot after a power failure, it is started then: see await_started.
+  // Starts a stopped, killed or exited node with its existing data. If its host is still rebooting
+  // after a power failure, the node starts once the host is up; see `await_started`.
   virtual void start(const NodeName& node) = 0;
-  // Waits for every program that was to be started and is not yet, because its machine boots.
+  // Waits until every node whose start was deferred by a reboot has started.
   virtual void await_started() {}
-  // Ends every process of the node at once, as power loss would but with the disk kept. Returns how
-  // many processes were ended: the evidence. 0 when it was not running.
+  // Kills all processes of the node at once, without losing disk writes. Returns how many were
+  // killed, as evidence of the fault; 0 if the node was not running.
   virtual int kill(const NodeName& node) = 0;
-  // Stops every process of the node; its kernel still answers. Returns how many were seen stopped.
+  // Suspends all processes of the node; its kernel still responds. Returns how many were suspended.
   virtual int pause(const NodeName& node) = 0;
   virtual int resume(const NodeName& node) = 0;
   virtual NodeStatus status(const NodeName& node) = 0;
-  // The run is over. A node that ran before it goes on running; all others are killed.
+  // Called at the end of the run. Kills the node, unless it was already running before the run.
   virtual void release(const NodeName& node) { kill(node); }
   // Kills the node after its programs have printed the stacks of their threads, and returns that
   // text (harness/crash/thread_dump.hpp). Does nothing and returns "" if the backend cannot.
   virtual std::string kill_with_stacks(const NodeName& /*node*/) { return ""; }
-  // As kill, but what was not synced may be lost, in whole or in part.
+  // Like `kill`, but unsynced writes may be lost, in whole or in part.
   virtual PowerLoss power_off(const NodeName& /*node*/) { unsupported(Capability::power); }
   // Sends SIGTERM to the node's program and does not wait. Returns false if it was not running.
   virtual bool terminate(const NodeName& /*node*/) { unsupported(Capability::terminate); }
@@ -313,10 +323,10 @@ class Cluster {
   // The build that the node runs at its next start; empty unless the run can upgrade nodes.
   virtual std::string version(const NodeName& /*node*/) const { return ""; }
 
-  // Opens a connection over every ordered pair of running nodes and from every client machine to
-  // every running node, all at once, and waits for them until the timeout.
+  // Tests connectivity: connects in parallel between every ordered pair of running nodes, and from
+  // every client host to every running node, and waits up to `timeout`.
   virtual Connectivity probe(std::chrono::milliseconds timeout) = 0;
-  // Trace lines written since the last call, in the order of each node's file.
+  // Returns the trace events written since the last call, in the order of each node's file.
   virtual std::vector<TraceEvent> new_trace() = 0;
 
  protected:
@@ -330,13 +340,13 @@ class Cluster {
   }
 };
 
-// What is broken, in words: how many links, and the first of them.
+// Describes the broken links: how many there are, and the first of them.
 std::string describe(const Connectivity& measured);
-// A majority of the nodes, drawn by the seed, in the order of their names.
+// Picks a random majority of the nodes, called the core, sorted by name.
 std::vector<NodeName> draw_core(const Cluster& cluster, std::uint64_t seed);
-// Cuts every other node off from everybody, clients included, where the backend can cut. A quorum
-// system promises to get on without a minority that is gone, not beside one that limps: a leader on
-// a slow link, say, is followed for as long as it is heard.
+// Isolates every node outside `core` from all nodes and clients, if the backend can cut links. A
+// quorum system guarantees progress when a minority is gone, but not when it is merely degraded: a
+// leader on a slow link keeps its followers for as long as they hear from it.
 void cut_off_all_but(const std::vector<NodeName>& core, Cluster& cluster);
 
 }  // namespace faultrig

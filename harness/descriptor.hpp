@@ -1,4 +1,4 @@
-// A file descriptor with an owner: closed once, by the destructor.
+// Owns a file descriptor, and closes it in the destructor.
 #pragma once
 
 #include <unistd.h>

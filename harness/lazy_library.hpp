@@ -17,18 +17,22 @@
 
 namespace faultrig {
 
-// `library` is a name without "lib" and suffix. Throws EnvironmentError.
+// Loads the library if necessary, and returns the address of a symbol. `library` is a name without
+// "lib" and suffix. Throws EnvironmentError.
 void* lazy_symbol(std::string_view library, const char* name);
 
-// Loads all of them and returns their files, for making a copy of faultrig that runs elsewhere.
+// Loads all lazy libraries and returns their paths, for making a copy of faultrig that runs
+// elsewhere.
 std::vector<std::filesystem::path> load_lazy_libraries();
 
+// A string literal that can be a template argument.
 template <std::size_t size>
 struct SymbolName {
   constexpr SymbolName(const char (&name)[size]) { std::copy_n(name, size, text); }
   char text[size]{};
 };
 
+// Returns a symbol of the library, which is looked up only on the first call.
 template <typename Type, SymbolName name>
 Type& lazy(std::string_view library) {
   static void* const symbol = lazy_symbol(library, name.text);

@@ -22,7 +22,8 @@ inline std::size_t escape_sequence_length(std::string_view text) {
   return std::min(length + 1, text.size());
 }
 
-// Returns a part of `line`, or of `storage`.
+// Strips escape sequences, byte order marks and trailing carriage returns. The result points into
+// `line` or `storage`.
 inline std::string_view plain_log_line(std::string_view line, std::string& storage) {
   constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
   if (line.find('\x1B') != std::string_view::npos ||

@@ -1,6 +1,7 @@
-// The only source of randomness. One seed a run; each component forks its own named stream, so that
-// a draw in one place never shifts the draws of another, and a seed repeats on every machine: own
-// distributions (the standard ones differ by library), integer ratios instead of doubles.
+// The only source of randomness. A run has one seed, and each component forks its own named stream,
+// so that draws in one component never affect another. A seed gives the same values on every host,
+// because the code uses its own distributions (the standard ones differ between libraries), and
+// integer ratios instead of doubles.
 //
 // Generator: xoshiro256** by Blackman and Vigna (2018), seeded with SplitMix64; a fork hashes the
 // parent's seed with the name and draws nothing from the parent.
@@ -16,7 +17,7 @@
 
 namespace faultrig {
 
-// An exact probability; `numerator` of `denominator` times. denominator > 0.
+// An exact probability, as a fraction. The denominator must be positive.
 struct Ratio {
   std::uint32_t numerator = 0;
   std::uint32_t denominator = 1;
@@ -24,12 +25,13 @@ struct Ratio {
   friend bool operator==(const Ratio&, const Ratio&) = default;
 };
 
-// Sees every draw, for finding out where two runs of one seed part. Streams are told apart by
-// their seeds; a fork says which stream is whose.
+// Observes every random draw, to find where two runs with the same seed diverge, and may replace
+// the values. A stream is identified by its seed, and `on_fork` gives its name.
 class DrawLog {
  public:
   virtual ~DrawLog() = default;
-  // What the stream gives in place of `value`, which is then told to on_draw.
+  // Returns the value that the stream yields instead of `value`. `on_draw` then receives that
+  // value.
   virtual std::uint64_t turned(std::uint64_t /*stream*/, std::uint64_t value) const {
     return value;
   }
@@ -39,9 +41,9 @@ class DrawLog {
 
 class Random {
  public:
-  // `log`, where there is one, must outlive this stream and every copy and fork of it.
+  // `log`, unless it is null, must outlive this stream and all its copies and forks.
   explicit Random(std::uint64_t seed, DrawLog* log = nullptr);
-  // An independent stream: a function of this stream's seed and the name only.
+  // Returns an independent stream, which depends only on this stream's seed and the name.
   Random fork(std::string_view name) const;
   Random fork(std::uint64_t number) const;
 
@@ -51,6 +53,7 @@ class Random {
   // Uniform in [low, high], both included; low <= high.
   std::int64_t between(std::int64_t low, std::int64_t high);
   std::chrono::nanoseconds between(std::chrono::nanoseconds low, std::chrono::nanoseconds high);
+  // Returns true with the given probability.
   bool chance(Ratio ratio);
   // Picks from anything with size() and []. It must not be empty.
   template <typename List>
@@ -72,10 +75,8 @@ class Random {
 // link, packet number) rather than of a stream.
 std::uint64_t mix64(std::uint64_t value);
 
-// Draws an integer so that every order of magnitude is about as likely as the next. It uses no
-// floating point, so a seed gives the same value on every host.
-
-// In [min, max]. Requires 0 <= min <= max.
+// Draws an integer in [min, max] so that all orders of magnitude are about equally likely. It uses
+// no floating point, so a seed gives the same value on every host. Requires 0 <= min <= max.
 inline std::int64_t log_uniform(std::int64_t min, std::int64_t max, Random& rng) {
   const auto width = [](std::int64_t value) {
     return static_cast<std::int64_t>(std::bit_width(static_cast<std::uint64_t>(value)));

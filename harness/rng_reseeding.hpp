@@ -1,8 +1,8 @@
-// Reseeds the random streams in the middle of a run: what was drawn before stays as it was, and
-// from a moment on every stream draws what another seed would have given.
+// Reseeds all random streams in the middle of a run, so that the run branches at that point.
+// Earlier draws are unchanged.
 //
-// Idea: streams are spread over nodes, disks and clients, each with a copy of its own. All of them
-// report their draws (harness/random.hpp), so that is where a draw can be turned into another.
+// Nodes, disks and clients each own their streams, so these cannot be reseeded directly. But every
+// draw passes through a DrawLog (harness/random.hpp), which can replace its value.
 #pragma once
 
 #include <cstdint>
@@ -15,13 +15,14 @@ namespace faultrig {
 
 class RngReseeding final : public DrawLog {
  public:
-  // Nothing turns before `turn` is called.
+  // Changes no draws until `turn` is called.
   RngReseeding() = default;
-  // By itself, once `clock` shows `at`. `then` is told of all draws, unless it is nullptr. Both are
-  // borrowed.
+  // Reseeds automatically once `clock` reaches `at`. All draws are forwarded to `then`, unless it
+  // is null. `clock` and `then` must outlive this.
   RngReseeding(const Time& clock, Time at, std::uint64_t seed, DrawLog* then)
       : clock_(&clock), at_(at), seed_(seed), then_(then) {}
 
+  // Reseeds all streams now.
   void turn(std::uint64_t seed) {
     seed_ = seed;
     clock_ = &at_;

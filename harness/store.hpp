@@ -1,11 +1,11 @@
-// The run folder: `runs/NNNN-name/` with a `latest` link, and the files in it, appended as things
-// happen. The only room of the core that touches files.
+// The run folder, `runs/NNNN-name/` with a `latest` link, and the file access for the rest of the
+// core. A run appends to its files as things happen:
 //
 //   plan.toml history.jsonl faults.jsonl run.json verdict.json story.txt report.html journal.jsonl
 //   capture.pcapng nodes/NAME/{log.txt,trace.jsonl,data/}
 //
-// Requires a file system with atomic rename. A full disk or a missing right is an EnvironmentError
-// that names the file; what was written before stays readable.
+// Requires a file system with atomic rename. A full disk or a missing permission throws an
+// EnvironmentError that names the file. What was written before stays readable.
 #pragma once
 
 #include <filesystem>
@@ -27,7 +27,7 @@ class LineFile {
   ~LineFile();
   LineFile(const LineFile&) = delete;
   LineFile& operator=(const LineFile&) = delete;
-  // `line` without its newline. Throws EnvironmentError.
+  // Appends `line` and a newline. Throws EnvironmentError.
   void append(std::string_view line);
 
  private:
@@ -37,12 +37,12 @@ class LineFile {
 
 class RunFolder {
  public:
-  // Makes the next free `NNNN-name` below `runs` (made when missing) and points `latest` at it.
+  // Creates the next free `NNNN-name` in `runs`, and `runs` if needed, and points `latest` at it.
   static RunFolder create(const std::filesystem::path& runs, const std::string& name);
 
   const std::filesystem::path& path() const { return path_; }
   std::filesystem::path file(std::string_view name) const { return path_ / name; }
-  // nodes/NAME, made when missing.
+  // Returns the folder nodes/NAME, which it creates if needed.
   std::filesystem::path node(const std::string& name) const;
 
  private:
@@ -50,19 +50,19 @@ class RunFolder {
   std::filesystem::path path_;
 };
 
-// With the folders above it; one that exists is fine. EnvironmentError.
+// Creates a folder and its parents, unless they exist. Throws EnvironmentError.
 void make_folders(const std::filesystem::path& path);
-// Writes beside and renames, so that a reader sees the old or the new content; what is there and no
-// regular file (a pipe, a device) is written to instead. EnvironmentError.
+// Replaces a file atomically, by renaming a temporary one. If the path is not a regular file, such
+// as a pipe or a device, writes to it directly. Throws EnvironmentError.
 void write_file(const std::filesystem::path& path, std::string_view content);
-// EnvironmentError when it cannot be read.
+// Throws EnvironmentError if the file cannot be read.
 std::string read_file(const std::filesystem::path& path);
-// When the file was last written, by the file system's clock: RFC 3339, UTC. EnvironmentError.
+// Returns the file's modification time in RFC 3339 format, in UTC. Throws EnvironmentError.
 std::string written_at(const std::filesystem::path& path);
-// What has been appended since, and `read` moved behind it; at most 1 MiB at a time. Empty when
-// there is no file; a file that was cut is read on from its new end.
+// Returns up to 1 MiB of the file from the offset `read`, and advances that offset. Returns "" if
+// the file is missing. If it was truncated, reading continues from its new end.
 std::string read_from(const std::filesystem::path& path, std::uint64_t& read);
-// The last `count` lines, reading no more than the file's end; empty when there is no file.
+// Returns the last `count` lines, reading only the end of the file; none if the file is missing.
 std::vector<std::string> last_lines(const std::filesystem::path& path, std::size_t count);
 
 }  // namespace faultrig

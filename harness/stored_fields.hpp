@@ -26,12 +26,15 @@
 
 namespace faultrig {
 
+// Converts a record or a field to JSON.
 template <typename T>
 Value to_stored(const T& content);
-// False if the value has the wrong type; `content` is then unchanged.
+// Reads `content` from JSON. Returns false, and leaves it unchanged, if the value has the wrong
+// type.
 template <typename T>
 bool from_stored(const Value& value, T& content);
 
+// The visitor that `list_fields` gets. It either reads or writes each field that it is called with.
 class StoredFields {
  public:
   StoredFields() = default;                                         // writes
@@ -45,7 +48,7 @@ class StoredFields {
       write_only(name, member);
     }
   }
-  // Not written if it is empty, zero or false.
+  // Lists a field that is omitted from the output if it is empty, zero or false.
   template <typename T>
   void unless_empty(std::string_view name, T& member) {
     if constexpr (requires { member.empty(); }) {

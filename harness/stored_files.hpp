@@ -12,41 +12,37 @@
 
 namespace faultrig {
 
-// In a node's folder: the path of a file that its /tmp had when it was killed.
+// A note in a node's folder, which names a file that was in the node's /tmp when it was killed.
 inline constexpr const char* discarded_file_note = "discarded-file.txt";
 
-// What a run or a suite has left as JSON, for those who can do without it.
-
-// Nil where there is no such file or it is damaged. EnvironmentError when it cannot be read.
+// Reads an optional JSON file of a run or a suite. Returns nil if it is missing or damaged. Throws
+// EnvironmentError if it exists and cannot be read.
 Value stored_value(const std::filesystem::path& file);
 
-// Skips the lines that are not JSON, such as the one that a killed process was writing.
+// Calls `take` for each line of JSON. Skips other lines, such as one truncated by a kill.
 void for_each_json_line(std::string_view text, const std::function<void(const Value&)>& take);
 
-// The formats of what a run folder holds: a number for each kind of file, which grows when programs
-// that read it would go wrong. New fields are no new format.
+// The format versions of the files in a run folder. A version is raised only if older readers would
+// misread the file, so not for new fields. That of histories is in checkers/history/jsonl.hpp.
 //
-// The number stands under "format", in history.jsonl in the first event, in faults.jsonl in every
-// line, in plan.toml in a comment, since the first release refuses keys that it does not know. What
-// has no number was written by that release and is of format 1. That of histories is in
-// checkers/history/jsonl.hpp.
-
+// The version is stored under "format": in the first event of history.jsonl, and in every line of
+// faults.jsonl. plan.toml has it in a comment, because the first release rejects unknown keys. A
+// file without a version comes from that release, and has format 1.
 inline constexpr std::int64_t faults_format = 1;
 inline constexpr std::int64_t run_format = 1;
 inline constexpr std::int64_t verdict_format = 1;
 inline constexpr std::int64_t plan_format = 1;
 
-// Throws UsageError where `stored`, the content of `file`, is of a newer format than `known`.
+// Throws UsageError if `stored`, the content of `file`, has a newer format than `known`.
 void refuse_newer(const Value& stored, std::int64_t known, const std::string& file);
 
-// The first line of a plan that is stored, with its line end.
+// Returns the comment line that starts a stored plan and gives its format, with the newline.
 std::string plan_headline();
-// Throws UsageError where the comments at the start of a plan name a newer format.
+// Throws UsageError if the comments at the start of a plan name a newer format.
 void refuse_newer_plan(std::string_view toml, const std::string& file);
 
-// Whether a folder holds stored runs, for whoever packs or copies what lies beside it.
-
-// It has the link `latest` to a run folder beside it, as every folder of runs has.
+// Returns whether the folder contains stored runs, as shown by a `latest` link to a run folder in
+// it. Code that packs or copies a user's files uses this to skip them.
 bool holds_runs(const std::filesystem::path& folder);
 
 }  // namespace faultrig

@@ -1,17 +1,17 @@
-// The reading of a faulty wall clock, as arithmetic on whole nanoseconds: pushed by an offset, too
-// fast or too slow, jumping to and fro (strobe), or standing still.
+// Computes the reading of a faulty wall clock in whole nanoseconds. The clock may be offset, drift,
+// jump back and forth (strobe), or be frozen.
 //
-// One file for the simulation and for the image that live programs read their clocks through
-// (live/clock), so that a setting means the same in both. Nothing but integers: the image
-// has no library.
+// The simulator shares this file with the image through which live programs read their clocks
+// (live/clock), so that a setting means the same in both. It uses only integers, because that image
+// has no standard library.
 #pragma once
 
 #include <cstdint>
 
 namespace faultrig {
 
-// `length` on a clock that runs `drift_ppm` too fast (negative: too slow); towards zero.
-// In two parts: hours of nanoseconds times a million do not fit.
+// Returns `length` as measured by a clock that runs `drift_ppm` too fast, or too slow if that is
+// negative, rounded towards zero. It multiplies in two parts to avoid overflow.
 constexpr std::int64_t stretched(std::int64_t length, std::int64_t drift_ppm) {
   if (drift_ppm == 0) return length;
   constexpr std::int64_t million = 1'000'000;
@@ -19,19 +19,21 @@ constexpr std::int64_t stretched(std::int64_t length, std::int64_t drift_ppm) {
   return length / million * rate + length % million * rate / million;
 }
 
+// A mapping from the true time to the time that a faulty clock shows.
 struct WallClock {
-  std::int64_t set_at = 0;  // the true time at which the rest came into force
-  std::int64_t offset = 0;  // from the true time, at that instant
+  std::int64_t set_at = 0;  // the true time at which this setting was applied
+  std::int64_t offset = 0;  // the offset from the true time at `set_at`
   std::int64_t drift_ppm = 0;
   std::int64_t strobe = 0;         // added in the first, third ... period
   std::int64_t strobe_period = 0;  // 0: no strobe
-  std::int64_t frozen = 0;         // not 0: it stands still
+  std::int64_t frozen = 0;         // nonzero if the clock is stopped
 
+  // Returns whether the clock shows the true time.
   constexpr bool is_true() const {
     return offset == 0 && drift_ppm == 0 && strobe_period == 0 && frozen == 0;
   }
 
-  // Requires magnitudes of less than a century.
+  // Returns the clock's reading at `true_time`. All magnitudes must be less than a century.
   constexpr std::int64_t at(std::int64_t true_time) const {
     const std::int64_t passed = true_time - set_at;
     std::int64_t shown = set_at + offset;
@@ -40,10 +42,9 @@ struct WallClock {
     return shown;
   }
 
-  // For who waits until it shows `time`, which it does not at `now`: the true time at which to look
-  // again. No later than `longest` from now, nor than when a strobe turns, nor later than one step
-  // of the clock's after it first shows `time`; so whoever looks again each time misses nothing.
-  // Requires now not before set_at.
+  // Returns the true time at which to check again when waiting for the clock to reach `time`. That
+  // is no later than `longest` from now, the next jump of a strobe, or one tick after it reaches
+  // `time`, so a caller that loops misses nothing. Requires at(now) < time and now >= set_at.
   constexpr std::int64_t look_again(std::int64_t time, std::int64_t now,
                                     std::int64_t longest) const {
     constexpr std::int64_t million = 1'000'000;
@@ -56,9 +57,9 @@ struct WallClock {
     return now + wait;
   }
 
-  // The true time at which it shows `time`, or would without a strobe and, where it stands still,
-  // if it went on from now. For a timer that is set once: within ten years, and as if it were never
-  // slower than a tenth.
+  // Estimates the true time at which the clock shows `time`, for a timer that is set only once. It
+  // ignores a strobe, and treats a frozen clock as if it resumed now. The distance is limited to
+  // ten years, and the speed to at least a tenth.
   constexpr std::int64_t when(std::int64_t time, std::int64_t now) const {
     constexpr std::int64_t million = 1'000'000, ten_years = 315'360'000'000'000'000;
     if (frozen != 0) return now + between(-ten_years, time - set_at - offset, ten_years);

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "checkers/evidence.hpp"
+#include "harness/sql_schedule.hpp"
 #include "harness/transcript.hpp"
 
 namespace faultrig {

@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/crash/exit_cause.hpp"
+#include "harness/crash/log_follower.hpp"
 #include "harness/plan/log_expression.hpp"
 #include "harness/plan/manifest.hpp"
 #include "harness/run/forwarding_cluster.hpp"

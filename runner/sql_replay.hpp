@@ -3,6 +3,7 @@
 
 #include <functional>
 
+#include "harness/sql_schedule.hpp"
 #include "harness/transcript.hpp"
 #include "runner/runner.hpp"
 

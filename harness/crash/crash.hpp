@@ -1,4 +1,5 @@
-// What a run records about failed processes and failed assertions, and how SDK assertions are read.
+// What a run records about processes that failed: crashes, tracebacks and failed assertions of the
+// system's own SDK. Failures with the same identity are one finding with a count.
 #pragma once
 
 #include <cstddef>
@@ -13,9 +14,6 @@
 #include "checkers/history/event.hpp"
 
 namespace faultrig {
-
-// What a run records about processes that failed: crashes, tracebacks and failed assertions of the
-// system's own SDK. Failures with the same identity are one finding with a count.
 
 // All occurrences of one failure. Text is already safe to print.
 struct Crash {
@@ -48,8 +46,11 @@ struct AssertionsRecord {
   std::vector<std::string> unread;       // nodes whose output was too large to read in full
 };
 
-// The message with every number, address and hexadecimal id replaced by '#'.
+// Returns the message with every number, address and hexadecimal id replaced by '#'.
 std::string crash_identity(std::string_view message);
+
+inline constexpr const char* sdk_output_variable = "ANTITHESIS_SDK_LOCAL_OUTPUT";
+inline constexpr const char* sdk_output_file = "assertions.jsonl";  // in the node's folder
 
 // Reads the assertions that programs built with an Antithesis SDK write to the file that
 // ANTITHESIS_SDK_LOCAL_OUTPUT names: one JSON object a line, such as
@@ -62,18 +63,14 @@ std::string crash_identity(std::string_view message);
 // the SDKs for Go and Python (github.com/antithesishq).
 //
 // Reading a line twice changes nothing. Cost: one JSON parse and one lookup for each line.
-
-inline constexpr const char* sdk_output_variable = "ANTITHESIS_SDK_LOCAL_OUTPUT";
-inline constexpr const char* sdk_output_file = "assertions.jsonl";  // in the node's folder
-
 class SdkAssertions {
  public:
-  // Lines that are not assertions are ignored, torn ones included.
+  // Parses one line of a node's SDK output. Truncated lines and other records are ignored.
   void take(const std::string& node, std::string_view line, Time now);
-  // Some of the node's lines were never read.
+  // Records that some of the node's output was skipped.
   void note_unread(const std::string& node) { unread_.insert(node); }
   bool has_failure() const { return !failed_.distinct.empty(); }
-  // Nothing if no node reported an assertion.
+  // Returns the summary for the run's record, or nullopt if no node reported an assertion.
   std::optional<AssertionsRecord> record() const;
 
  private:

@@ -18,6 +18,7 @@
 
 namespace faultrig {
 
+// One error report in a log, such as a panic or an exception with its stack trace.
 struct CrashReport {
   enum class Runtime : std::uint8_t {
     native,  // an assertion, a check of the C library or a signal
@@ -51,12 +52,12 @@ class CrashScanner {
   static constexpr std::size_t max_frames = 8;
   static constexpr std::size_t max_line_length = 1'000;  // the rest of a line is ignored
 
-  // `line` has no line break. Times never decrease.
+  // Scans the next line of the log, given without its line break. `now` must never decrease.
   void take(std::string_view line, Time now);
   // The reports so far, oldest first. The last one may still grow. The caller may remove any.
   std::deque<CrashReport>& reports() { return reports_; }
   const std::deque<CrashReport>& reports() const { return reports_; }
-  // How many lines were not blank.
+  // Returns the number of non-blank lines scanned so far.
   std::uint64_t lines() const { return lines_; }
 
  private:
@@ -77,8 +78,11 @@ class CrashScanner {
     Time at{};
   };
 
+  // Whether the line with this number is among the last few. False for 0.
   bool is_near(std::uint64_t line) const;
+  // Whether the candidate was printed only a few lines or a moment ago.
   bool is_in_burst(const Candidate& candidate) const;
+  // Whether the last report is recent enough that more lines may belong to it.
   bool is_unfinished() const;
   std::string_view without_group_margin(std::string_view line);
   bool continue_report(std::string_view line);
@@ -89,6 +93,7 @@ class CrashScanner {
   bool start_go_panic(std::string_view line);
   bool start_exception(std::string_view line);
   bool end_node_exception();
+  // Begins a new report.
   void open(CrashReport::Runtime runtime, CrashReport::Severity severity, std::string_view message,
             Expect next);
   void add_frame(std::string_view frame);
@@ -121,7 +126,7 @@ bool suggests_programming_error(std::string_view message);
 // Whether the message is one of the TypeErrors with which JavaScript's fetch() reports a failed
 // connection.
 bool is_failed_fetch(std::string_view message);
-// Replaces a mangled C++ name at the start of a frame.
+// Returns the stack frame with its leading C++ symbol demangled.
 std::string demangled(std::string_view frame);
 // Whether a frame has the mangled name of a function in namespace std.
 bool is_cpp_library_frame(std::string_view frame);

@@ -12,7 +12,8 @@
 
 namespace faultrig {
 
-// The line without its timestamp, its numbers and the folders of its paths. It is safe to print.
+// Returns the line without its timestamp, its numbers and the folders of its paths, so that repeats
+// of one message compare equal. The result is safe to print.
 std::string line_signature(std::string_view line);
 
 // Whether a logger gave the line the level "error" or a higher one.
@@ -26,7 +27,7 @@ std::string cause_of_exit(const std::vector<std::string>& last_lines,
 // The first occurrence of each distinct error line, by its signature.
 using ErrorLines = std::map<std::string, std::string>;
 inline constexpr std::size_t max_error_lines = 100;
-// Adds the line if it has an error level and there is room.
+// Adds the line if it has an error level and `lines` has fewer than `max_error_lines` entries.
 void note_error_line(std::string_view line, ErrorLines& lines);
 
 }  // namespace faultrig

@@ -1,10 +1,10 @@
-// Follows the log of a node, and explains why its process exited.
+// Decides why a node's process exited when no fault killed it: a crash, or one of the exits that a
+// correct system makes. The inputs are the exit status, the end of the log and the faults that the
+// process was exposed to. docs/crashes.md states the rules.
 #pragma once
 
 #include <cstdint>
 #include <deque>
-#include <filesystem>
-#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -16,10 +16,6 @@
 #include "harness/plan/log_expression.hpp"
 
 namespace faultrig {
-
-// Decides why a node's process exited when no fault killed it: a crash, or one of the exits that a
-// correct system makes. The inputs are the exit status, the end of the log and the faults that the
-// process lived through. docs/crashes.md states the rules.
 
 struct ExitStatus {
   int signal = 0;  // 0: the process called exit
@@ -35,7 +31,7 @@ std::optional<ExitStatus> parse_exit_status(std::string_view text);
 
 enum class ExitCause : std::uint8_t {
   crash,
-  allowed,         // by the manifest
+  allowed,         // the manifest allows this exit
   killed,          // by a SIGKILL that was not ours, which is what the OOM killer sends
   disk_fault,      // the process gave up on a disk that failed
   host_disk_full,  // the disk was full, and no fault had filled it
@@ -45,7 +41,7 @@ enum class ExitCause : std::uint8_t {
   unexplained,     // no sign of a crash, and none of these reasons
 };
 
-// What had been done to a process by the time that it exited.
+// The faults and circumstances that may excuse a process's exit.
 struct FaultExposure {
   bool disk_failed = false;
   bool data_corrupted = false;
@@ -55,8 +51,8 @@ struct FaultExposure {
   bool is_connecting = false;      // the same, and that service may have been out of reach
   bool is_restarting = false;      // it has just been restarted and has not served a client yet
   bool uses_host_disk = false;     // no fault has filled a disk, so a full one is the host's
-  bool is_host_disk_full = false;  // as measured
-  bool is_disk_failing = false;    // still, or until a moment ago
+  bool is_host_disk_full = false;  // the host's disk was measured to be full
+  bool is_disk_failing = false;    // a disk fault is active, or has only just ended
   // It is a worker that gets restarted, and a fault may have cut it off from its dependencies.
   bool may_have_lost_dependency = false;
 };
@@ -68,12 +64,16 @@ class ProcessLog {
   ProcessLog(std::string node, CrashList& tracebacks)
       : node_(std::move(node)), tracebacks_(&tracebacks) {}
 
+  // Adds the next line of output.
   void take(std::string_view line, Time now);
-  // The process was killed, or the run is over: nothing that it printed was a crash.
+  // Records all pending reports as tracebacks rather than crashes. Call it when the process was
+  // killed or the run is over.
   void flush();
-  // The exception that best explains a failure at `at`, and then its root cause; may be empty.
+  // Returns the exception that best explains a failure at `at`, followed by its root cause. The
+  // result is empty if there is none.
   std::vector<std::string> find_exception(Time at) const;
-  // The last `count` lines, after the exception that preceded the exit or an earlier error message.
+  // Returns the last `count` lines, preceded by the exception before the exit or by an earlier
+  // error message.
   std::vector<std::string> last_lines(std::size_t count) const;
 
   struct Outcome {
@@ -81,7 +81,7 @@ class ProcessLog {
     std::string exit;            // as ExitStatus::text, or the backend's own description
     std::optional<Crash> crash;  // present if the cause is a crash
   };
-  // The process exited at `at`; `how` is NodeStatus::how. Flushes the log.
+  // Classifies the exit of the process at time `at`, and flushes the log. `how` is NodeStatus::how.
   Outcome explain_exit(std::string_view how, Time at, const FaultExposure& faults,
                        const FailurePolicy& policy, const std::vector<LogExpression>& allowed);
 
@@ -90,8 +90,10 @@ class ProcessLog {
     Time at;
     std::string text;
   };
+  // Removes and returns the report that explains the exit, if there is one.
   std::optional<CrashReport> take_cause(const ExitStatus& status, Time at);
   Crash crash_of(const CrashReport& report) const;
+  // Moves a report that was not a crash from the scanner to `tracebacks_`.
   void retire(std::size_t index, const std::string& exit = "");
 
   std::string node_;
@@ -101,37 +103,6 @@ class ProcessLog {
   std::vector<std::string> exception_;  // set by explain_exit
   // A wrapper of ours exits with a status of its own, after it has logged that of the program.
   std::optional<ExitStatus> wrapped_status_;
-};
-
-// Follows a file that a node appends to, line by line, in bounded time and memory however much the
-// node writes.
-
-class LogFollower {
- public:
-  using Sink = std::function<void(std::string_view line)>;
-
-  // Lines are cut off after `max_line_length` bytes.
-  LogFollower(std::filesystem::path file, std::size_t max_line_length)
-      : file_(std::move(file)), max_line_length_(max_line_length) {}
-
-  // Passes on the lines that were completed since the last call. If there are more than `max_bytes`
-  // to read, the middle is skipped: a long crash report begins with its cause.
-  // Returns whether the file had changed in size.
-  bool read(std::uint64_t max_bytes, const Sink& sink);
-  // Passes on the last line if it has no line break; for a process that has exited.
-  void finish_line(const Sink& sink);
-  // The next read begins at the start of the file.
-  void rewind();
-  std::uint64_t skipped_bytes() const { return skipped_; }
-
- private:
-  void read_until(std::uint64_t limit, const Sink& sink);
-
-  std::filesystem::path file_;
-  std::size_t max_line_length_;
-  std::uint64_t offset_ = 0;
-  std::uint64_t skipped_ = 0;
-  std::string partial_;
 };
 
 }  // namespace faultrig

@@ -15,6 +15,7 @@
 
 namespace faultrig {
 
+// Threads of one process that are waiting at the same location.
 struct ThreadGroup {
   std::int64_t count = 1;
   std::string name;   // of the first thread; empty for goroutines
@@ -26,8 +27,9 @@ struct ThreadGroup {
   friend bool operator==(const ThreadGroup&, const ThreadGroup&) = default;
 };
 
-// The likely cause of a deadlock comes first, then the threads that wait for it, then running ones.
-// Threads without a frame of the program itself are left out, unless there are no others.
+// Parses a dump into groups. The likely cause of a deadlock comes first, then the threads that wait
+// for it, then running ones. Threads without a frame of the program itself are left out, unless
+// there are no others.
 std::vector<ThreadGroup> read_thread_dump(std::string_view dump);
 
 }  // namespace faultrig

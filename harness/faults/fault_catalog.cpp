@@ -199,7 +199,7 @@ std::vector<FaultDescription> packets() {
   return all;
 }
 
-// --- clocks: nemesis/clock.cpp says how each pushes them ---
+// --- clocks: nemesis/clock.cpp says how each shifts them ---
 
 FaultDescription clock(std::string name, std::string summary,
                        std::vector<FaultParameter> parameters) {
@@ -283,7 +283,7 @@ std::vector<FaultDescription> disks() {
           crash_point};
 }
 
-// --- who belongs to the system ---
+// --- membership ---
 
 FaultDescription membership(std::string name, std::string summary, Targets targets) {
   FaultDescription fault;
@@ -327,7 +327,7 @@ std::vector<FaultDescription> memberships() {
   return {leave, join, replace, at_leader};
 }
 
-// --- what operators do ---
+// --- operator actions ---
 
 std::vector<FaultDescription> maintenance() {
   FaultDescription action;

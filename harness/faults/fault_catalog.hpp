@@ -1,8 +1,9 @@
 // The catalog of faults and their properties. Schedules, the injector, live clocks, reports and the
 // command line look here, so that a new fault is a row of one table.
 //
-// Everything is said for a kind ("partition-leader"); kinds that are alike form a family, which
-// plans name as a whole. What strikes a cluster is in nemesis/, a class for each FaultSubject.
+// Each row describes one kind of fault, such as "partition-leader". Similar kinds form a family,
+// which a plan can name as a whole. The code that injects them is in nemesis/, with one class for
+// each FaultSubject. The directed links that network faults act on are defined here too.
 #pragma once
 
 #include <cstddef>
@@ -29,14 +30,14 @@ enum class FaultFamily {
   link
 };
 std::string_view to_string(FaultFamily family);
-// Nothing for a word that names no family.
+// Returns nullopt if no family has this name.
 std::optional<FaultFamily> fault_family_from(std::string_view word);
-// In this order families are healed, the lowest rank first: nodes are started again when they can
-// reach each other. Whatever has no rank comes last.
+// Returns the family's position in the healing order, lowest first, so that nodes restart only when
+// they can reach each other. Families without a rank come last.
 int heal_rank(FaultFamily family);
 
-// What a fault strikes, in the order in which healing brings it to rest: nodes start with links,
-// clocks and disks as they should be, and join again when the others run.
+// The part of the cluster that a fault acts on. Healing restores them in this order, so that nodes
+// restart with healthy links, clocks and disks, and rejoin once the other nodes are running.
 enum class FaultSubject {
   links,
   clocks,
@@ -52,47 +53,49 @@ inline constexpr FaultSubject fault_subjects[] = {
     FaultSubject::threads,   FaultSubject::crash_points, FaultSubject::actions,
     FaultSubject::processes, FaultSubject::members};
 
+// How explicitly a plan must ask for a kind of fault before it is injected.
 enum class FaultUse {
   ordinary,
-  unpromised,  // few systems promise to survive it: only where a plan names the kind itself, or
-               // allows it in a swarm
-  asked,  // only where a plan names it or its family, or allows it in a swarm: the system must be
-          // able to do something for it
-  named,  // only where a plan names the kind itself, never as one of its family
-  scripted,  // has to be told what chance cannot draw: only in a script
+  // Few systems claim to survive it, so a plan must name the kind itself or allow it in a swarm.
+  unpromised,
+  // It needs support from the system, so a plan must name it or its family, or allow it in a swarm.
+  asked,
+  named,     // a plan must name the kind itself; its family does not include it
+  scripted,  // only in a script, because its arguments cannot be chosen at random
 };
 
-// Whether a node that the fault names can reach none of its peers meanwhile.
-enum class Isolation { none, whole, as_listed };  // as_listed: the links of the order say it
+// Whether a fault cuts its target nodes off from all of their peers.
+enum class Isolation { none, whole, as_listed };  // as_listed: depends on the links it is given
 
-// What a fault that chooses its targets leaves of a majority that is up and in touch.
+// How a fault with default targets affects the majority of running, connected nodes.
 enum class QuorumEffect {
-  none,      // nodes go on, or are down one at a time
-  clients,   // only clients are kept from nodes
-  minority,  // it strikes a minority, where the cluster has one
+  none,      // nodes keep running, or go down one at a time
+  clients,   // it only separates clients from nodes
+  minority,  // it affects a minority, if the cluster is large enough to have one
   half,      // it cuts the cluster in two halves
-  majority   // none is left
+  majority   // no majority remains
 };
 
-// How strong a fault is: one of the whole numbers that a kind can be told.
+// An integer parameter that sets the strength of a fault.
 struct FaultParameter {
-  std::string name;  // "delay_ms"
-  std::int64_t fallback = 0;
-  std::int64_t low = 0;
+  std::string name;           // "delay_ms"
+  std::int64_t fallback = 0;  // the default
+  std::int64_t low = 0;       // `low` and `high` bound the values that a plan may give
   std::int64_t high = 0;
-  // Magnitudes that are worth a try. Where `low` is negative either sign is.
+  // The range of magnitudes for random values. If `low` is negative, the sign is random too.
   std::int64_t usual_low = 0;
-  std::int64_t usual_high = 0;  // 0: never left to chance
-  bool always_drawn = false;    // by the schedule, at every strike of which the plan does not say
+  std::int64_t usual_high = 0;  // 0: the parameter is never chosen at random
+  bool always_drawn = false;    // drawn for every injection, unless the plan sets it
 };
 
-// The fault in the sentences of a story; empty where it explains nothing.
+// Phrases for mentioning the fault in the explanation of an anomaly. Empty if it explains nothing.
 struct FaultPhrases {
   std::string_view state;      // "n2 was ... from 3 s to 6 s"
   std::string_view had_been;   // "n2 had ... for 0.2 s when it was asked"
   std::string_view had_ended;  // "n2 had ... 0.2 s before it was asked"
 };
 
+// One row of the catalog: the static properties of a kind of fault.
 struct FaultDescription {
   std::string name;  // "partition-leader"
   FaultFamily family{};
@@ -100,17 +103,17 @@ struct FaultDescription {
   std::string summary;  // one sentence
   std::vector<Capability> needs;
   FaultUse use = FaultUse::ordinary;
-  // The roles that it strikes when a plan names nobody. Empty: it draws its own shape or number.
+  // The roles that it targets by default. If empty, it picks its targets or its shape at random.
   std::vector<std::string> usual_targets = {};
-  bool takes_targets = true;
-  bool seeks_leader = false;  // also by its shape, as a partition does
-  bool in_turn = false;       // its targets one after the other, in steps
-  bool may_strike_all =
-      true;  // false: on every node at once it is an outage; chance leaves that out
-  std::size_t fewest_nodes = 1;  // with which it can do anything
+  bool takes_targets = true;  // a plan may give it `targets`
+  bool seeks_leader = false;  // it targets the leader, by role or by a partition's shape
+  bool in_turn = false;       // it affects its targets one at a time, in steps
+  // False if applying it to all nodes would be a plain outage, which random choice then avoids.
+  bool may_strike_all = true;
+  std::size_t fewest_nodes = 1;  // the smallest cluster on which it has any effect
   std::vector<FaultParameter> parameters = {};
   QuorumEffect quorum = QuorumEffect::none;
-  bool holds_down = false;  // its targets do not run while it is active, each or in turn
+  bool holds_down = false;  // its targets are down while it is active, together or in turn
   Isolation isolation = Isolation::none;
   FaultPhrases phrases = {};
   bool isolates_leader = false;  // a random schedule adds a `partition-leader` of the same length
@@ -118,37 +121,36 @@ struct FaultDescription {
   std::string family_name() const { return std::string(to_string(family)); }
 };
 
-// Families together, in the order in which they are listed.
+// Returns all kinds of fault, grouped by family, in the order in which they are listed to users.
 const std::vector<FaultDescription>& fault_catalog();
-// nullptr for a word that names no kind, also where an older or another program knows it.
+// Returns nullptr for an unknown kind, such as one from another version or another tool.
 const FaultDescription* find_fault(std::string_view kind);
-// Every family that has a kind, in the order of the catalogue.
+// Returns the names of all families that have a kind, in catalog order.
 std::vector<std::string> fault_families();
-// The kinds of a family that chance may draw: not those that a plan has to name or describe.
+// Returns the kinds of a family that a random schedule may pick, which excludes those whose
+// FaultUse is `named` or `scripted`.
 std::vector<std::string> drawable_kinds(std::string_view family);
 
-// The word by which a plan lets the seed choose among all kinds.
+// The entry in a plan's `faults` that lets the seed choose among all kinds.
 inline constexpr std::string_view swarm_word = "swarm";
 inline constexpr std::string_view swarm_summary =
     "The seed decides which faults a run has; any other faults listed restrict the choice.";
-// Every word that may stand in a plan's `faults`: the swarm, families and kinds.
+// Returns every valid entry for a plan's `faults`: "swarm", the families and the kinds.
 std::vector<std::string> fault_words();
-// Whether a run with these words may have faults that need it.
+// Returns whether a plan with these entries in `faults` may need the capability.
 bool may_need(Capability capability, const std::vector<std::string>& words);
 
-// A directed link, and the one place that writes and reads its text in plans and stored faults.
-
-// One direction between two endpoints (nodes or client machines).
+// One direction of the network between two endpoints, which are nodes or client hosts.
 struct Link {
   std::string from;
   std::string to;
   friend auto operator<=>(const Link&, const Link&) = default;
 };
 
-// "n1 -> n2"
+// Formats a link as plans and stored faults spell it: "n1 -> n2".
 inline std::string to_text(const Link& link) { return link.from + " -> " + link.to; }
 
-// Nothing for a text that is not of that form.
+// Parses "n1 -> n2". Returns nullopt if the text is malformed or both ends are the same.
 inline std::optional<Link> link_from(std::string_view text) {
   constexpr std::string_view arrow = " -> ";
   const auto at = text.find(arrow);

@@ -1,5 +1,5 @@
-// The port from the interpreter to the nemesis: it performs fault operations when the generator
-// asks for them, keeps a record of each with the evidence that it took effect, and undoes them all.
+// The interpreter's interface to the nemesis. An injector performs the fault operations that the
+// generator emits, records each fault with evidence that it took effect, and heals them all.
 #pragma once
 
 #include <optional>
@@ -11,20 +11,19 @@
 
 namespace faultrig {
 
-// What was seen of a fault: proof that it took effect, or why it did not.
-// Implemented in fault_evidence.cpp.
-
+// An observation that shows that a fault took effect, or why it did not. Its functions are in
+// fault_evidence.cpp.
 struct FaultEvidence {
-  std::string target;  // a node or a link, "n1 -> n2"; empty: all that the fault struck
+  std::string target;  // a node or a link ("n1 -> n2"); empty: all of the fault's targets
   std::string what;    // "1 process ended"
   friend bool operator==(const FaultEvidence&, const FaultEvidence&) = default;
 };
 
-// "n1: 1 process ended", as it is stored and listed.
+// Formats evidence as it is stored and listed: "n1: 1 process ended".
 std::string to_text(const FaultEvidence& evidence);
-// All of it in one line, with semicolons.
+// Joins all items into one line, separated by semicolons.
 std::string to_text(const std::vector<FaultEvidence>& evidence);
-// Back from that text, for a fault that struck `targets`.
+// Parses the text of one item of evidence, for a fault with the given `targets`.
 FaultEvidence fault_evidence_from(const std::string& text, const std::vector<std::string>& targets);
 
 // A reply that the fault `link-lost-reply` dropped.
@@ -39,17 +38,17 @@ struct FaultRecord {
   std::string family;                // "partition", "kill", "clock" ...
   std::string kind;                  // "partition-leader" ...
   std::vector<std::string> targets;  // nodes, or "n1 -> n2" for links
-  std::string detail;                // for people: "n2 | n1 n3 n4 n5"
+  std::string detail;                // a readable description: "n2 | n1 n3 n4 n5"
   Time started{};
-  std::optional<Time> ended;
-  bool took_effect = false;  // proven; stored as "bit"
+  std::optional<Time> ended;  // empty while the fault is active
+  bool took_effect = false;   // the evidence shows an effect; stored under the key "bit"
   std::vector<FaultEvidence> evidence;
-  // What was done, with everything that chance or roles decided filled in: the parameters of a
-  // script step that does exactly the same again ({"fault":...,"targets":[...],...}), its at_ms
-  // included; for_ms is what lies between `started` and `ended`.
+  // The script step that repeats this fault exactly ({"fault":...,"targets":[...],...}), with all
+  // roles and random choices resolved. It includes `at_ms`; `for_ms` follows from `started` and
+  // `ended`.
   Value order = {};
-  // The kind that was ordered, if it was aimed at the leader and hit another node. `kind` is then
-  // what really happened: "kill-one" for "kill-leader". Empty otherwise.
+  // The kind that was requested, if it was meant for the leader and hit another node; otherwise
+  // empty. `kind` is then what really happened, such as "kill-one" for "kill-leader".
   std::string asked_kind = {};
   std::vector<LostReply> lost_replies = {};
 };
@@ -61,41 +60,45 @@ struct CrashSite {
   std::uint64_t hits = 0;  // how often a node was killed there
 };
 
-// While it is active its targets are down on purpose, each or in turn.
+// Returns whether the fault keeps its targets down while it is active, together or in turn.
 bool holds_down(const FaultRecord& record);
+// Returns whether this is a clock fault.
 bool strikes_clocks(const FaultRecord& record);
 // Whether the name of the kind claims that it hit the leader.
 bool is_leader_kind(std::string_view kind);
-// Renames a fault of such a kind to the kind that hits any one node.
+// Relabels a fault that missed the leader as the kind that hits any one node.
 void note_missed_leader(FaultRecord& record);
 
-// A record as one JSON object, for faults.jsonl; and back. Throws JsonError.
+// Converts a record to its JSON object in faults.jsonl.
 Value to_value(const FaultRecord& record);
-// The same as a line of faults.jsonl, without its end.
+// Returns the record's line in faults.jsonl, without the newline.
 std::string to_stored_line(const FaultRecord& fault);
+// Reads a record from its JSON object. Throws JsonError.
 FaultRecord fault_record_from(const Value& value);
 
 class FaultInjector {
  public:
   virtual ~FaultInjector() = default;
-  // Performs one nemesis operation: f names the action ("start-partition"), value its parameters.
-  // ok with what was done; info with the error when the machine refused.
+  // Performs one nemesis operation, whose `f` is the action ("start-partition") and whose value has
+  // its parameters. Returns `ok` with what was done, or `info` with the error if the backend
+  // failed.
   virtual Completion apply(const Invocation& operation, Time now) = 0;
-  // Undoes every fault still in force. Safe to call at any time, also twice.
+  // Undoes every active fault. Safe to call at any time, and more than once.
   virtual void heal(Time now) = 0;
-  // Undoes what faults do to these nodes, and to the links between them and from and to clients;
-  // what strikes the others stays in force. Where an injector cannot tell, it heals everything.
+  // Heals only the `core` nodes, the links between them, and their links to clients. Faults on
+  // other nodes stay active. The default implementation heals everything.
   virtual void heal_within(const std::vector<std::string>& core, Time now) {
     (void)core;
     heal(now);
   }
-  // Goes on with what takes its time, as a node that joins does, in force or being undone. Called
-  // again and again during a run. Throws EnvironmentError.
+  // Advances slow work that a fault or its healing has started, such as a node joining the cluster.
+  // The run calls this periodically. Throws EnvironmentError.
   virtual void tend(Time now) { (void)now; }
-  // What a fault has changed and is not undone yet, though no fault is active: "n3 has not joined
-  // again"; empty: nothing.
+  // Describes what is still not undone although no fault is active, as in "n3 has not joined
+  // again". Returns "" if healing is complete.
   virtual std::string unsettled() const { return ""; }
-  // Nodes that do not belong to the system just now, which clients know.
+  // Returns the nodes that are currently not members of the cluster, so that clients can avoid
+  // them.
   virtual std::set<std::string> outside() const { return {}; }
   virtual const std::vector<FaultRecord>& records() const = 0;
   // Sorted by name; empty if the run has had no `crash-point` fault.

@@ -1,5 +1,5 @@
-// Which node plays which role, learnt from trace lines: the leader is the node whose last
-// leader event carries the highest term. Pure; fed by the run, read by the nemesis.
+// Tracks the current leader from trace events: it is the node whose last leader event has the
+// highest term. The run feeds it events, and the nemesis reads it. It does no I/O.
 #pragma once
 
 #include <cstdint>

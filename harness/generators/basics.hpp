@@ -1,4 +1,4 @@
-// Generators that make operations, and those that string them together: one, many, again, in order.
+// The basic generators, which create operations, and those that repeat or concatenate them.
 #pragma once
 
 #include <functional>
@@ -10,45 +10,44 @@
 
 namespace faultrig {
 
-// What to do, before it is known by whom and when.
+// An operation that has not been assigned a worker and a time yet.
 struct OperationSpec {
   std::string f;
   Value value = Value();
   std::optional<Value> key = std::nullopt;
 };
 
-// One operation, by any free worker, at once.
+// Emits a single operation, immediately, on any free worker.
 GeneratorPtr operation(std::string f, Value value = Value(),
                        std::optional<Value> key = std::nullopt);
 
-// Asks `function` for every operation, for ever; it ends the generator by returning nothing. An
-// offer may be thrown away, so a function that counts skips numbers: use from_state for those.
+// Calls `function` for each operation until it returns nullopt. Offers may be discarded, so a
+// function that counts would skip numbers; use `from_state` for that.
 GeneratorPtr from_function(
     std::function<std::optional<OperationSpec>(const GeneratorContext&)> function);
 
-// Makes each operation from a state, and moves the state on. `step` is
-// optional<OperationSpec>(State&, const GeneratorContext&) and ends the generator by returning
-// nothing. It is asked on a copy of the state, which counts once the operation is taken.
+// Generates operations from a state. `step` has the signature optional<OperationSpec>(State&, const
+// GeneratorContext&), and ends the generator by returning nullopt. It runs on a copy of the state,
+// which is kept only if the operation is taken.
 template <typename State, typename Step>
 GeneratorPtr from_state(State state, Step step);
 
-// The same where the state itself draws the worker, and sees events. It has
+// Like `from_state`, for a state that picks the worker itself and observes events. It needs:
 //   Offer next(const GeneratorContext&), which moves it on
 //   void see(const GeneratorEvent&)
 template <typename State>
 GeneratorPtr from_load(State state);
 
-// All of the first, then all of the second ... ; no waiting in between. Events go to the first that
-// has not ended.
+// Runs the parts one after another, without waiting for operations in flight in between. Events go
+// to the first part that is not exhausted.
 GeneratorPtr sequence(std::vector<GeneratorPtr> parts);
-// The first operation of `inner` again and again: its state does not move on.
+// Repeats the first operation of `inner` forever, without advancing `inner`.
 GeneratorPtr repeat(GeneratorPtr inner);
 
-// Offers `spec` by a free worker drawn at random, now; pending when none is free.
+// Offers `spec` now on a random free worker. Returns Pending if no worker is free.
 Offer offer_now(OperationSpec spec, const GeneratorContext& context);
 
-// --- implementation of the templates ---
-
+// The generator that `from_load` returns.
 template <typename State>
 class FromLoad final : public Generator {
  public:
@@ -63,7 +62,7 @@ class FromLoad final : public Generator {
 
  private:
   State state_;
-  State after_;  // the operation on offer
+  State after_;  // replaces `state_` if the last offer is taken
 };
 
 template <typename State>
@@ -71,6 +70,7 @@ GeneratorPtr from_load(State state) {
   return std::make_unique<FromLoad<State>>(std::move(state));
 }
 
+// The generator that `from_state` returns.
 template <typename State, typename Step>
 class FromState final : public Generator {
  public:
@@ -88,7 +88,7 @@ class FromState final : public Generator {
 
  private:
   State state_;
-  State after_;  // the operation on offer
+  State after_;  // replaces `state_` if the last offer is taken
   Step step_;
 };
 

@@ -1,12 +1,12 @@
 // Generators: what the clients and the nemesis do next.
 //
-// A generator is asked what it would do next and answers with an Offer: exhausted, pending (nothing
-// just now; ask again after an event), or an operation. The interpreter carries the operation out
-// when its time has come, and says so by `take`. Until then it may throw the offer away and ask
-// anew, so an offer changes nothing: only `take` and `update`, which tells of every event, move a
-// generator on. (What is pending or exhausted may note that at once.)
-// Each is owned by one combinator, or by the interpreter; who needs another copies it.
-// The algebra and its names are those of Jepsen's generators (jepsen-io/generator).
+// The interpreter polls a generator with `offer`, and gets an operation, Pending or Exhausted. When
+// the operation is due, the interpreter runs it and calls `take`. Until then it may discard the
+// offer and poll again, so offering an operation must not change the generator's state. Only `take`
+// and `update` advance it, though it may remember at once that it is pending or exhausted.
+//
+// Each generator has one owner, a combinator or the interpreter, and is copied rather than shared.
+// The combinators and their names are those of Jepsen (jepsen-io/generator).
 #pragma once
 
 #include <algorithm>
@@ -25,9 +25,9 @@
 
 namespace faultrig {
 
-// Worker ids in ascending order, immutable. A copy shares them; a part of them, like what is made
-// by `view_of`, only points to them and is good as long as they are. A generator is asked thousands
-// of times a second, so neither costs anything.
+// An immutable, sorted set of worker ids. Generators are polled thousands of times a second, so
+// neither copies nor subsets allocate. A copy shares ownership of the ids. A subset, or the result
+// of `view_of`, is a view that must not outlive them.
 class Workers {
  public:
   Workers() = default;
@@ -48,13 +48,13 @@ class Workers {
   WorkerId operator[](std::size_t place) const { return first_[place]; }
   bool contains(WorkerId id) const { return std::binary_search(begin(), end(), id); }
 
-  // The nemesis has the lowest id of all, so both are parts.
+  // The nemesis has the lowest id, so both of these subsets are contiguous.
   Workers clients() const {
     const std::size_t others = has_nemesis() ? 1 : 0;
     return Workers(first_ + others, count_ - others);
   }
   Workers nemesis() const { return Workers(first_, has_nemesis() ? 1 : 0); }
-  // That one, if it is among them.
+  // Returns the subset that has just `id`, which is empty if `id` is not in this set.
   Workers only(WorkerId id) const {
     const WorkerId* const at = std::lower_bound(begin(), end(), id);
     return Workers(at, at != end() && *at == id ? 1 : 0);
@@ -64,7 +64,7 @@ class Workers {
   Workers(const WorkerId* first, std::size_t count) : first_(first), count_(count) {}
   bool has_nemesis() const { return !empty() && front() == nemesis_worker; }
 
-  std::shared_ptr<const std::vector<WorkerId>> owned_;  // nullptr: by somebody else
+  std::shared_ptr<const std::vector<WorkerId>> owned_;  // null for a view
   const WorkerId* first_ = nullptr;
   std::size_t count_ = 0;
 };
@@ -74,13 +74,13 @@ struct RunFacts;  // harness/generators/run_facts.hpp
 // What a generator may look at.
 struct GeneratorContext {
   Time now{};
-  // Workers that could run an operation at once, in ascending order; the nemesis included as
-  // nemesis_worker when it is free. Combinators hand restricted copies to their parts.
+  // The idle workers, including `nemesis_worker` if it is idle. Combinators pass subsets to the
+  // generators that they wrap.
   Workers free;
   Workers all;
-  // Drawn from freely; the interpreter keeps the stream.
+  // The interpreter's random stream, from which any generator may draw.
   Random* random = nullptr;
-  const RunFacts* facts = nullptr;  // where somebody knows any
+  const RunFacts* facts = nullptr;  // null if the run provides none
 };
 
 // An operation on offer: for a free worker, at `time` (now or later).
@@ -92,11 +92,10 @@ struct OfferedOperation {
   Value value;
 };
 
-struct Exhausted {};  // for good
-// `wake`: ask again then even if nothing happens, later than now; empty: only an event changes its
-// mind.
+struct Exhausted {};  // the generator will never offer another operation
+// The generator has no operation yet, and should be polled again after the next event.
 struct Pending {
-  std::optional<Time> wake = std::nullopt;
+  std::optional<Time> wake = std::nullopt;  // a future time at which to poll even without an event
 };
 using Offer = std::variant<Exhausted, Pending, OfferedOperation>;
 
@@ -109,16 +108,17 @@ struct GeneratorEvent {
 class Generator {
  public:
   virtual ~Generator() = default;
-  // May draw from the chance of the context, anew each time.
+  // Proposes the next operation without committing to it. Each call may draw new random numbers.
   virtual Offer offer(const GeneratorContext& context) = 0;
-  // The operation that it offered last is executed; nothing has happened since.
+  // Commits to the operation that was offered last. No event has occurred since that offer.
   virtual void take() {}
+  // Informs the generator of an invocation or a completion.
   virtual void update(const GeneratorContext& context, const GeneratorEvent& event) {
     (void)context;
     (void)event;
   }
-  // Before then it offers nothing, whatever happens but an event of its own, and to ask it draws
-  // nothing. So whoever has something sooner need not ask.
+  // Returns a time before which the generator neither offers an operation nor draws random numbers,
+  // unless it gets an event of its own. A caller that has an earlier operation need not poll it.
   virtual Time quiet_until() const { return Time::min(); }
   virtual std::unique_ptr<Generator> clone() const = 0;
 
@@ -128,8 +128,8 @@ class Generator {
   Generator& operator=(const Generator&) = default;
 };
 
-// Owns a generator, as a value: a copy goes its own way. nullptr is the exhausted generator, which
-// may be asked like any other.
+// Owns a generator with value semantics: copying clones it. A null GeneratorPtr acts as an
+// exhausted generator, and may be polled like any other.
 class GeneratorPtr {
  public:
   GeneratorPtr(std::nullptr_t = nullptr) {}

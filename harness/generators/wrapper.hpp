@@ -10,7 +10,7 @@
 
 namespace faultrig {
 
-// A generator around one other, to which it passes on what it does not change.
+// The base of a combinator with one inner generator, to which it forwards `take` and `update`.
 class Wrapper : public Generator {
  public:
   explicit Wrapper(GeneratorPtr inner) : inner_(std::move(inner)) {}
@@ -26,28 +26,28 @@ class Wrapper : public Generator {
   GeneratorPtr inner_;
 };
 
-// The earlier of two instants, where none is the latest.
+// Returns the earlier of two times, where nullopt means never.
 std::optional<Time> earlier(std::optional<Time> a, std::optional<Time> b);
 
-// The soonest operation of several generators that are asked one after the other. Among equals each
-// ends up chosen with the same chance.
+// Picks the earliest operation among the offers of several generators. Ties are broken uniformly at
+// random.
 class Soonest {
  public:
   explicit Soonest(Random* random) : random_(random) {}
-  // Whether nothing that this one could offer would be sooner.
+  // Returns true if the generator cannot beat the best offer so far, and so need not be polled.
   bool may_skip(const GeneratorPtr& generator) const {
     return best_ && generator.quiet_until() > best_->time;
   }
-  // True when this is the soonest so far.
+  // Considers an offer, and returns true if it is now the best one.
   bool add(Offer&& offer);
-  // A generator that wakes before the soonest operation might offer a sooner one, so then the
-  // answer is pending.
+  // Returns the earliest operation, or Pending if some generator wakes before then and so might
+  // still offer an earlier one.
   Offer answer() &&;
 
  private:
   Random* random_;
   std::optional<OfferedOperation> best_;
-  std::uint64_t equals_ = 0;
+  std::uint64_t equals_ = 0;  // the number of offers tied for earliest
   bool is_pending_ = false;
   std::optional<Time> wake_;
 };

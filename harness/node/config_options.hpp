@@ -12,24 +12,26 @@
 
 namespace faultrig {
 
+// Binds an option to an integer member of `Config`, with its valid range.
 template <typename Config>
 struct ConfigOptionOf {
-  std::string name;  // of the flag: "election-min-ms"
+  std::string name;  // as a flag spells it: "election-min-ms"
   std::int64_t Config::*member;
   std::int64_t low;
   std::int64_t high;
 };
 
-// Flags are spelled with dashes, the manifest's options with underscores.
+// Converts a flag's name to the manifest's spelling, by replacing dashes with underscores.
 std::string manifest_name(std::string flag);
-// `value` as a number from low to high; throws UsageError.
+// Returns `value` as an integer. Throws UsageError unless it is in [low, high].
 std::int64_t checked_number(const std::string& name, const Value& value, std::int64_t low,
                             std::int64_t high);
+// Throws UsageError for an unknown option, suggesting the closest known name.
 [[noreturn]] void refuse_option(std::string_view target, const std::string& name,
                                 const std::vector<std::string>& known);
 
-// `name` as the manifest has it; `known` are the names that the caller has looked for already.
-// Throws UsageError for an unknown name, with the nearest, and a value out of range.
+// Sets the option `name`, in the manifest's spelling. `known` lists further valid names that the
+// caller handles itself. Throws UsageError for an unknown name or a value out of range.
 template <typename Config>
 void set_option(std::type_identity_t<Config>& config,
                 const std::vector<ConfigOptionOf<Config>>& options, std::string_view target,

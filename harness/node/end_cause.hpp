@@ -1,5 +1,5 @@
-// Why a node ended by itself, where whoever ran it can tell: what is asked for by rules and grades.
-// The words for people stand beside it (NodeStatus::how).
+// Why a node exited by itself, if its backend can tell. Rules and grading use this value, and
+// NodeStatus::how has the description for users.
 #pragma once
 
 #include <stdexcept>
@@ -11,16 +11,17 @@ namespace faultrig {
 
 enum class EndCause {
   unknown,
-  too_slow,          // it gave no answer for as long as it may take
-  endless_forks,     // it started processes without end
-  killed,            // by signal 9, as want of memory does it
-  differing_answers  // to the same inputs: it looks at more than it is handed
+  too_slow,          // it did not respond within its time limit
+  endless_forks,     // it kept starting processes
+  killed,            // by signal 9, as when it runs out of memory
+  differing_answers  // it is not deterministic: the same inputs gave different outputs
 };
 
-std::string_view to_string(EndCause cause);        // "too-slow"
-EndCause end_cause_called(std::string_view name);  // unknown where nothing is called so
+std::string_view to_string(EndCause cause);  // "too-slow"
+// Parses a name from `to_string`. Returns `unknown` for any other text.
+EndCause end_cause_called(std::string_view name);
 
-// What `step` of a node throws when the node cannot go on.
+// Thrown by Node::step when the node cannot continue.
 struct NodeFailure : std::runtime_error {
   explicit NodeFailure(const std::string& what, EndCause why = EndCause::unknown,
                        std::string printed = {})

@@ -11,7 +11,7 @@
 
 namespace faultrig {
 
-// The order of the two matters.
+// Mixes two hashes into one. The order of the arguments matters.
 constexpr std::uint64_t combine(std::uint64_t a, std::uint64_t b) {
   std::uint64_t x = (a ^ (b + 0x9e3779b97f4a7c15ULL + (a << 6) + (a >> 2))) * 0xff51afd7ed558ccdULL;
   x ^= x >> 32;

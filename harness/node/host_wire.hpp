@@ -1,5 +1,5 @@
-// What a run and the host of a node exchange beside the node's own messages, including message
-// counts.
+// The control messages between the runner and the host process of a node, and the message counts
+// that they report.
 #pragma once
 
 #include <algorithm>
@@ -14,13 +14,12 @@
 
 namespace faultrig {
 
-// How many messages a system sent, as authors of Maelstrom programs count them: what travels
-// between servers apart from what travels to and from clients, and every message once, lost or not.
-
+// The number of messages that a system sent, counted as Maelstrom does: server and client traffic
+// separately, and each message once, whether or not it was lost.
 struct MessageCounts {
   std::uint64_t nodes = 0;     // from node to node, also to itself
   std::uint64_t services = 0;  // to lin-kv and the like, and their answers
-  std::uint64_t clients = 0;   // requests of clients, and what is sent to them
+  std::uint64_t clients = 0;   // from and to clients
   std::uint64_t servers() const { return nodes + services; }
   MessageCounts& operator+=(const MessageCounts& other) {
     nodes += other.nodes;
@@ -31,8 +30,9 @@ struct MessageCounts {
   friend bool operator==(const MessageCounts&, const MessageCounts&) = default;
 };
 
-// By how many operations they are divided. Maelstrom reads once a client in the end; whoever reads
-// on until nothing changes any more would make every program look frugal.
+// Returns the denominator for "messages per operation": the operations of the main phase, plus at
+// most one final read for each client, as in Maelstrom. Counting all repeated final reads would
+// make every program look efficient.
 inline std::size_t operations_for_messages(std::span<const Operation> operations,
                                            std::optional<Time> main_ended, int clients) {
   const auto in_main =
@@ -42,34 +42,31 @@ inline std::size_t operations_for_messages(std::span<const Operation> operations
   return in_main + std::min(operations.size() - in_main, static_cast<std::size_t>(clients));
 }
 
-// What the runner and the host of a node say to each other beside the messages of the node.
-//
-// The runner comes to the host as a client does, once for itself and once in the name of each
-// service that it answers for (maelstrom_services.hpp):
+// The runner connects to a node's host as a client does, once under this name and once for each
+// service that it provides (maelstrom_services.hpp):
 //   {"src":"lin-kv","dest":"n1","body":{"type":"faultrig_greeting"}}
-// From then on the host sends there what is for that name. A greeting of the runner itself is
-// answered with how the node does: what it has sent so far, and what is wrong with its program.
-// `life` is another number after every start:
+// The host then sends messages for that name over this connection. It replies to the runner's own
+// greeting with the node's message counts and any problems with its program:
 //   {"src":"n1","dest":"faultrig","body":{"type":"faultrig_state","life":7,"nodes":12,
 //    "services":0,"clients":3,"remarks":["it closed its standard input"]}}
-
 inline constexpr const char* runner_name = "faultrig";
 inline constexpr const char* runner_greeting = "faultrig_greeting";
 inline constexpr const char* node_state = "faultrig_state";
 
+// Returns the message that registers a connection to `node` under `name`.
 inline Message greeting_from(const std::string& name, const std::string& node) {
   return {name, node, Value::map({{"type", runner_greeting}})};
 }
 
-// Tells the hosts of nodes how long messages between servers take beside the network's own time:
-// whole milliseconds in the environment of a node. Clients are as near as ever, as with Maelstrom's
-// --latency.
+// The environment variable that gives a node's host the extra latency between servers, in whole
+// milliseconds. As with Maelstrom's --latency, client messages are not delayed.
 inline constexpr const char* latency_variable = "FAULTRIG_LATENCY_MS";
 
+// What a host reports about its node, covering the time since the node last started.
 struct StateOfNode {
-  std::int64_t life = 0;
-  MessageCounts counts;              // of this life
-  std::vector<std::string> remarks;  // of this life
+  std::int64_t life = 0;  // changes with every start of the node
+  MessageCounts counts;
+  std::vector<std::string> remarks;  // problems with the node's program
 };
 
 inline Message to_message(const std::string& node, const StateOfNode& state) {
@@ -83,7 +80,7 @@ inline Message to_message(const std::string& node, const StateOfNode& state) {
                   {"remarks", Value(Value::List(state.remarks.begin(), state.remarks.end()))}})};
 }
 
-// Nothing where the message is another one.
+// Parses a host's report. Returns nullopt for any other message.
 inline std::optional<StateOfNode> state_in(const Message& message) {
   if (message.dest != runner_name || message.type() != node_state) return std::nullopt;
   const auto count = [&](const char* name) {
@@ -100,7 +97,7 @@ inline std::optional<StateOfNode> state_in(const Message& message) {
   return state;
 }
 
-// What is said of a program that looks at more than it is handed.
+// The description of a program that turned out not to be deterministic.
 inline constexpr const char* answers_differ = "it answered the same inputs differently";
 
 }  // namespace faultrig

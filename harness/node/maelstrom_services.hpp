@@ -17,22 +17,19 @@
 
 namespace faultrig {
 
-// The services that a Maelstrom network offers to its nodes, each by its name:
-//   lin-kv   a linearizable key-value store: read, write, cas
-//   seq-kv   a sequentially consistent one: who only reads may be shown an old state, though never
-//            an older one than it has seen
-//   lww-kv   replicas that take each other's values, the last write winning; others are lost
-//   lin-tso  a clock: `ts` is answered with 0, 1, 2 ...
+// The services that a Maelstrom network offers to its nodes:
+// - lin-kv is a linearizable key-value store with read, write and cas.
+// - seq-kv is sequentially consistent. A client that only reads may see a stale state, but never
+//   one older than it has seen before.
+// - lww-kv has replicas that merge by last write wins, so other writes are lost.
+// - lin-tso is a timestamp oracle, which answers `ts` with 0, 1, 2 ...
 //
-// One request, one answer; the state of all of them lives here and outlives every node. The carrier
-// of the messages owns this and calls it from one thread. Cost: O(log keys) a request.
 // Source: Maelstrom, doc/services.md and src/maelstrom/service.clj.
-
 inline constexpr std::array<std::string_view, 4> maelstrom_service_names = {"lin-kv", "seq-kv",
                                                                             "lww-kv", "lin-tso"};
 bool is_maelstrom_service(std::string_view name);
 
-// A store every state of which can still be read for a while.
+// A key-value store that keeps its recent states, numbered in order, for stale reads.
 class VersionedStore {
  public:
   // How many states can be read, the newest included.
@@ -40,26 +37,28 @@ class VersionedStore {
 
   std::int64_t newest() const { return newest_; }
   std::int64_t oldest() const { return newest_ < kept_states ? 0 : newest_ - kept_states + 1; }
-  // nullptr where the key did not exist in that state.
+  // Returns the key's value in the given state, or nullptr if it did not exist then.
   const Value* read(const Value& key, std::int64_t state) const;
   void write(const Value& key, Value value);  // makes a new state
 
  private:
   std::int64_t newest_ = 0;
-  // By key: the states in which it changed, and to what; of the old ones only what can be read.
+  // For each key, its (state, value) changes, back to the oldest one that can still be read.
   std::map<Value, std::deque<std::pair<std::int64_t, Value>>> changes_;
 };
 
+// Implements all of these services. Their state survives the restart of any node. The transport
+// owns this object, and calls it from one thread. Cost: O(log keys) for each request.
 class MaelstromServices {
  public:
-  // `random` decides which of the states that a service may show it shows.
+  // `random` chooses among the states that a weakly consistent service may return.
   explicit MaelstromServices(Random random) : random_(random) {}
-  // To a request for one of them, named as its `dest`. An error where it makes no sense.
+  // Returns the reply of the service `request.dest`, which is an error if the request is invalid.
   Message answer(const Message& request);
 
  private:
   struct Stamped {
-    std::int64_t time = 0;  // 0: nothing is there yet
+    std::int64_t time = 0;  // 0: never written
     Value value;
   };
   using Replicas = std::array<Stamped, 5>;
@@ -70,23 +69,23 @@ class MaelstromServices {
   Random random_;
   VersionedStore linearizable_;
   VersionedStore sequential_;
-  std::map<std::string, std::int64_t> seen_;  // by client: the latest state of `sequential_`
+  std::map<std::string, std::int64_t> seen_;  // the newest seq-kv state that each client saw
   std::map<Value, Replicas> replicas_;        // by key
-  std::int64_t next_time_ = 0;                // of lin-tso
+  std::int64_t next_time_ = 0;                // lin-tso's next timestamp
 };
 
-// Whom each node is told to talk to: the neighbours that Maelstrom's workload `broadcast` suggests
-// in its message `topology`, by the names of its flag --topology.
+// Returns the values of Maelstrom's --topology flag, which sets the neighbors that the `broadcast`
+// workload suggests to each node:
+// - grid: a grid that is as square as possible
+// - line: a chain
+// - total: a full mesh
+// - tree2 (or tree), tree3, tree4: a tree with that fan-out, rooted at the first node
 //
-//   grid   as square as can be        line   each with the next       total   each with all
-//   tree2, tree3, tree4   a tree of so many children a node, the first node on top; tree is tree2
-//
-// Pure; cost: O(edges). Source: Maelstrom, src/maelstrom/workload/broadcast.clj.
-
-// All names there are.
+// Source: Maelstrom, src/maelstrom/workload/broadcast.clj.
 const std::vector<std::string>& topology_names();
 
-// {"n0":["n1"],"n1":["n0"]}; nil for an unknown name.
+// Returns each node's neighbors, as in {"n0":["n1"],"n1":["n0"]}, or nil for an unknown topology.
+// Cost: O(edges).
 Value topology_of(std::string_view name, const std::vector<NodeName>& nodes);
 
 }  // namespace faultrig

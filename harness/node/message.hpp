@@ -16,21 +16,21 @@
 
 namespace faultrig {
 
-// A body in a target's own form, for messages between its nodes within one process: a simulation
-// hands it on as it is, which saves building and reading JSON for every message. Immutable and
-// shared. Whatever leaves the process is made of to_value().
+// A message body as a target's own C++ type, immutable and shared. A simulation passes it between
+// nodes directly, which saves building and parsing JSON. It is converted with `to_value` whenever
+// it leaves the process.
 class NativeBody {
  public:
   virtual ~NativeBody() = default;
   virtual Value to_value() const = 0;
-  // Equal bodies have equal digests, on every machine; for the digest of a simulated run.
+  // Returns a hash for the digest of a simulated run. Equal bodies hash equally on every host.
   virtual std::uint64_t digest() const = 0;
 };
 
 struct Message {
   std::string src;
   std::string dest;
-  Value body;  // nil when `native` says it
+  Value body;  // nil if `native` holds the body
   std::shared_ptr<const NativeBody> native = nullptr;
 
   Value wire_body() const { return native != nullptr ? native->to_value() : body; }
@@ -53,16 +53,17 @@ enum class ErrorCode {
   txn_conflict = 30,
 };
 
-// Codes that are not listed, 1000 and above included, are indefinite.
+// Returns whether the code means that the operation certainly did not take effect. Unlisted codes,
+// including 1000 and above, are indefinite.
 bool is_definite(std::int64_t code);
 std::string_view error_name(std::int64_t code);
 
-// The line without its newline.
+// Serializes the message as one line of JSON, without the newline.
 std::string to_line(const Message& message);
-// Throws JsonError, also when src, dest or body is missing or of the wrong kind.
+// Throws JsonError for invalid JSON, or if src, dest or body is missing or has the wrong type.
 Message message_from_line(std::string_view line);
 
-// The body with `in_reply_to` set from the request's msg_id (left out when the request has none).
+// Returns a reply with this body. It sets `in_reply_to` if the request has a `msg_id`.
 Message reply_to(const Message& request, Value::Map body);
 Message error_reply(const Message& request, ErrorCode code, std::string_view text);
 

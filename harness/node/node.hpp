@@ -1,15 +1,15 @@
 // The node contract: a member of a tested system as a deterministic state machine.
 //
-// step(clocks, input, effects): the driver (a real process in targets/host, a simulation in
-// harness/sim) hands in one input at a time and performs the effects in order. The node has no
-// clock but the one handed in, no randomness but what Start hands in, no thread, no file, no
-// socket; the same inputs give the same effects. Messages may be lost, repeated, reordered and
-// delayed without bound. Modelled on etcd raft's RawNode.
+// A driver (a real process in targets/host, or the simulation in harness/sim) passes one input at a
+// time to `step`, and performs the resulting effects in order. The node uses only the clocks and
+// the random stream that it is given, and has no threads, files or sockets, so the same inputs give
+// the same effects. Messages may be lost, duplicated, reordered and delayed without bound. The
+// design follows RawNode in etcd's raft.
 //
-// Durability: `persist` hands bytes to the disk; they are safe only when the Persisted input with
-// that id comes back (in order). A crash before it may lose them, or the tail of them. Nothing that
-// promises durability may be sent earlier. A persist with `sync` off is never acknowledged and sits
-// in a buffer that dies with the process.
+// Durability: bytes passed to `persist` are durable only when the Persisted input with their id
+// arrives, which happens in order. An earlier crash may lose them, or their tail, so the node must
+// not acknowledge them before then. A write with `sync` off is never confirmed, and waits in a
+// buffer that is lost with the process.
 #pragma once
 
 #include <algorithm>
@@ -31,11 +31,11 @@
 namespace faultrig {
 
 using NodeName = std::string;     // "n1" ...
-using NodeNumber = std::int64_t;  // of a node in Start::nodes, from 0
+using NodeNumber = std::int64_t;  // an index into Start::nodes
 inline constexpr NodeNumber no_node = -1;
-using NodeTime = std::chrono::nanoseconds;  // monotonic, of this node, epoch arbitrary
-// What the clocks of a node show at a step. Only the monotonic one measures lengths of time; the
-// wall clock is what people and time servers set, so it may jump, also backwards.
+using NodeTime = std::chrono::nanoseconds;  // a reading of a node's clock; the epoch is arbitrary
+// The readings of a node's clocks at one step. Use only the monotonic one to measure durations,
+// because the wall clock may jump in either direction.
 struct Clocks {
   NodeTime monotonic{};
   NodeTime wall{};
@@ -47,19 +47,21 @@ using TimerId = std::uint32_t;
 using PersistId = std::uint64_t;
 using DiskImage = std::map<std::string, std::string>;  // file name -> bytes
 
+// The first input of a node, after every start or restart.
 struct Start {
   NodeName self;
-  std::vector<NodeName> nodes;  // all members, self included, in one order for all
-  DiskImage disk;               // what survived; empty at the first start
+  std::vector<NodeName> nodes;  // all members including this one, in the same order on every node
+  DiskImage disk;               // the files that survived; empty at the first start
   Random random{0};
 };
 struct MessageReceived {
   Message message;
-  NodeNumber from = no_node;  // whose it is, where the driver knows; else its `src` says it
+  NodeNumber from = no_node;  // the sender; if `no_node`, use `message.src`
 };
 struct TimerFired {
   TimerId timer;
 };
+// Tells a node that its synced write is now durable.
 struct Persisted {
   PersistId id;
 };
@@ -78,7 +80,7 @@ struct DiskWrite {
   bool sync = true;
 };
 
-// What a node does, in order. Timers are one-shot; setting one that runs moves it.
+// Starts a one-shot timer, or reschedules it if it is already running.
 struct SetTimerEffect {
   TimerId timer;
   std::chrono::nanoseconds after;
@@ -86,35 +88,37 @@ struct SetTimerEffect {
 struct CancelTimerEffect {
   TimerId timer;
 };
-// To a client, a service, or a node by its name.
+// Sends a message to the client, service or node that `message.dest` names.
 struct SendEffect {
   Message message;
 };
+// Writes an event to the node's trace.
 struct TraceEffect {
   std::string event;  // "raft.become_leader"
   Value fields;       // a map
 };
 
-// Most of what nodes do is to talk to each other and to trace numbers. A simulation needs no texts
-// for that; `message` and `fields` make them when an effect is stored or leaves the process.
+// A faster SendEffect for messages between nodes, which are most of a simulation's work. It avoids
+// strings until the effect is stored or leaves the process.
 struct PeerSendEffect {
   NodeNumber from = 0;
   NodeNumber to = 0;
   std::shared_ptr<const NativeBody> body;
 
-  // `nodes` are Start::nodes.
+  // Converts it to an ordinary message. `nodes` is Start::nodes.
   Message message(const std::vector<NodeName>& nodes) const {
     return {nodes[static_cast<std::size_t>(from)], nodes[static_cast<std::size_t>(to)], Value(),
             body};
   }
 };
 struct TracedNumber {
-  std::string_view name;  // a literal
+  std::string_view name;  // must be a string literal
   std::int64_t number = 0;
 };
+// A faster TraceEffect for events that have only a few integer fields. It does not allocate.
 struct NumbersEffect {
   static constexpr std::size_t most = 4;
-  std::string_view event;  // a literal
+  std::string_view event;  // must be a string literal
   std::array<TracedNumber, most> numbers;
   std::size_t count = 0;
 
@@ -128,6 +132,7 @@ struct NumbersEffect {
 using Effect = std::variant<SendEffect, SetTimerEffect, CancelTimerEffect, DiskWrite, TraceEffect,
                             PeerSendEffect, NumbersEffect>;
 
+// Collects the effects of one step, in the order in which the driver must perform them.
 class Effects {
  public:
   void send(Message message);
@@ -136,11 +141,11 @@ class Effects {
   void cancel_timer(TimerId timer);
   void persist(DiskWrite write);
   void trace(std::string event, Value::Map fields);
-  // `event` and the names are literals; at most NumbersEffect::most numbers, in the order of their
-  // names.
+  // Traces an event without allocating. `event` and the names must be string literals. Pass at most
+  // `NumbersEffect::most` numbers, sorted by name.
   void trace_numbers(std::string_view event, std::initializer_list<TracedNumber> numbers);
   const std::vector<Effect>& all() const { return effects_; }
-  std::vector<Effect>& all() { return effects_; }  // so that a shell can move them out
+  std::vector<Effect>& all() { return effects_; }  // lets the driver move them out
   void clear() { effects_.clear(); }
 
  private:
@@ -150,23 +155,21 @@ class Effects {
 class Node {
  public:
   virtual ~Node() = default;
-  // The first input is Start, and only the first. Never throws for what a message says: a message
-  // that makes no sense is ignored or answered with an error body.
+  // Handles one input, and appends what the node does to `effects`. The first input, and no other,
+  // is Start. An invalid message must not throw: ignore it, or reply with an error.
   virtual void step(const Clocks& clocks, const Input& input, Effects& effects) = 0;
-  // One line of state for people: "leader term=3 commit=12".
+  // Summarizes the state in one line, such as "leader term=3 commit=12".
   virtual std::string describe() const = 0;
-  // A copy that goes on independently, for simulation.
+  // Returns an independent copy, for simulations.
   virtual std::unique_ptr<Node> clone() const = 0;
 };
 
-// How a node knows that it joins a system which is there already, in place of beginning one with
-// the others: its disk has nothing but this file when it starts.
-
+// If a node starts with only this file on its disk, it joins an existing cluster instead of forming
+// a new one.
 inline constexpr const char* joining_file = "joining";
 
-// The body of an answer that says why not, for replicated state that answers without knowing the
-// message: error_reply (message.hpp) is for whoever has it.
-
+// Returns the body of an error reply, for state machines that do not have the request at hand.
+// Otherwise, use `error_reply` in message.hpp.
 inline Value::Map error_body(ErrorCode code, std::string text) {
   return {{"type", "error"}, {"code", static_cast<std::int64_t>(code)}, {"text", std::move(text)}};
 }

@@ -1,5 +1,5 @@
-// Planted bugs of a reference system: the row of its table, the set of those switched on, and names
-// to switches. Each target has its own enumeration of them, in the order of its table.
+// The bugs that are planted in a reference system: their descriptions, the set of enabled ones, and
+// lookup by name. Each target has its own `Bug` enum, in the order of its table.
 #pragma once
 
 #include <bitset>
@@ -15,12 +15,13 @@ struct BugInfoOf {
   Bug bug;
   std::string_view name;     // "raft-double-vote"
   std::string_view summary;  // what the code does wrong, one sentence
-  std::string_view breaks;   // the guarantee
-  std::string_view shows;    // the anomaly in which it comes to light
-  std::string_view source;
-  std::string_view teaches;  // the right rule and why: "this looks like `raft-x`: ..."
+  std::string_view breaks;   // the guarantee that it violates
+  std::string_view shows;    // the anomaly that reveals it
+  std::string_view source;   // the paper or discussion that describes it
+  std::string_view teaches;  // the correct rule and its reason, shown as a hint
 };
 
+// The planted bugs that are enabled on a node.
 template <typename Bug, std::size_t count>
 class BugSetOf {
  public:
@@ -32,19 +33,19 @@ class BugSetOf {
   std::bitset<count> on_;
 };
 
-// The rows of a table that follows its enumeration.
+// Sets each row's `bug` from its index. The rows must be in the order of the enum.
 template <typename Bug>
 std::vector<BugInfoOf<Bug>> numbered(std::vector<BugInfoOf<Bug>> rows) {
   for (std::size_t i = 0; i < rows.size(); ++i) rows[i].bug = static_cast<Bug>(i);
   return rows;
 }
 
-// "a,b" as its names; of empty text none.
+// Splits a comma-separated list of names. Empty text gives an empty list.
 std::vector<std::string> bug_names_in(std::string_view text);
-// Throws UsageError with the nearest of the known names.
+// Throws UsageError for an unknown bug, suggesting the closest known name.
 [[noreturn]] void refuse_bug(const std::string& name, const std::vector<std::string>& known);
 
-// Throws UsageError with the nearest name.
+// Returns the set with the named bugs enabled. Throws UsageError for an unknown name.
 template <typename BugSet, typename Bug>
 BugSet bugs_named(const std::vector<std::string>& names, const std::vector<BugInfoOf<Bug>>& all) {
   BugSet bugs;

@@ -1,8 +1,5 @@
-// What a bundled target gives to a simulation: how to make one of its nodes, and who watches over
-// the promises its nodes make to each other.
-//
-// An observer sees every step from outside and must not influence it: a run with an observer is the
-// same run as one without. Pure; no clock, no randomness.
+// What a bundled target provides to a simulation: a factory for its nodes, and an observer that
+// checks its internal invariants.
 #pragma once
 
 #include <chrono>
@@ -22,40 +19,41 @@
 
 namespace faultrig {
 
-// A broken invariant: what must never happen inside a target, whatever clients saw of it.
-
+// A violation of a target's internal invariant, whether or not any client noticed it.
 struct Violation {
   std::string property;  // "election-safety"
-  std::string what;      // with nodes, terms and indices
-  // Facts about how it came about that tell one defect from another with the same effect:
-  // "restarted between the votes". Words of a fixed list per property.
+  std::string what;      // a description that names nodes, terms and indices
+  // Tags that distinguish bugs with the same symptom, such as "restarted between the votes". Each
+  // property has a fixed list of them.
   std::vector<std::string> circumstances = {};
-  // It is about what a client was told, as all are that an observer finds in a reply.
+  // True if it concerns a reply to a client, as does every violation found in `on_reply`.
   bool is_about_answer = false;
 };
 
+// Checks invariants across the nodes of a simulation, after every step. It must not influence the
+// run, and uses no clock, randomness or I/O.
 class ClusterObserver {
  public:
   virtual ~ClusterObserver() = default;
-  // nodes[stepped] has just taken a step; the others are as they were. A node that is down is
-  // nullptr. Called before what the step sent is seen by anybody.
+  // Called after nodes[stepped] has taken a step, before any of its messages are delivered. The
+  // other nodes are unchanged, and those that are down are null.
   virtual void after_step(std::size_t stepped, std::span<const Node* const> nodes) = 0;
-  // A client's request as it is sent; an answer to a client as it is sent.
+  // Called when a client sends a request, and when a node sends a reply to a client.
   virtual void on_request(const Message& request) = 0;
   virtual void on_reply(const Message& reply) = 0;
-  // Convergence, for targets that promise it: why the nodes that run do not agree yet, now that
-  // nothing disturbs them; empty when they do.
+  // Describes how the running nodes still differ after healing, for targets that guarantee
+  // convergence. Returns "" if they agree.
   virtual std::string disagreement(std::span<const Node* const> nodes) const {
     (void)nodes;
     return "";
   }
-  // While they do not agree: a node that lacks what another has; empty where nobody can tell.
+  // Returns a node that lags behind another while they disagree, or "" if that is unknown.
   virtual NodeName behind(std::span<const Node* const> nodes) const {
     (void)nodes;
     return "";
   }
-  // Everything was healed, clients have stopped, and the nodes were left alone for
-  // SimulatedTarget::rest: what should end by itself has ended. Not called when a run was cut
+  // Called once all faults are healed, the clients have stopped and the nodes have been idle for
+  // SimulatedTarget::rest, so all background work should be done. Not called if the run was cut
   // short.
   virtual void at_rest(std::span<const Node* const> nodes) { static_cast<void>(nodes); }
   // The first violation of each property, in the order of discovery.
@@ -65,43 +63,44 @@ class ClusterObserver {
 struct NodeSettings {
   std::vector<std::string> bugs;         // planted bugs switched on in this node
   std::map<std::string, Value> options;  // by the manifest's names
-  std::string workload = {};             // what clients do, as {workload} of a manifest
+  std::string workload = {};             // the workload's name, as in a manifest's {workload}
 };
 
-// What surrounds a node, and its options must fit.
+// The properties of a run against which a node's options are validated.
 struct Surroundings {
   std::size_t nodes = 0;
-  std::map<std::string, Value> workload_options;  // as the plan says them; no defaults
-  bool is_live = false;                           // the verdict rests on what clients see
-  std::chrono::milliseconds latency{};            // that the plan adds to each message
-  std::int64_t max_operations = 0;                // that the clients may send, roughly
+  std::map<std::string, Value> workload_options;  // only those that the plan sets
+  bool is_live = false;                           // if so, only what clients see is checked
+  std::chrono::milliseconds latency{};            // the plan's extra delay for each message
+  std::int64_t max_operations = 0;                // roughly how many the clients may send
 };
 
+// The functions through which a simulation creates, validates and observes a target's nodes.
 struct SimulatedTarget {
   std::string name;  // as the manifest says
-  // Throw UsageError for an unknown bug or a value out of range.
+  // Creates a node. Throws UsageError for an unknown bug or an option out of range.
   std::function<std::unique_ptr<Node>(const NodeSettings&)> make_node;
-  // Throws UsageError for options that no cluster of this kind can run with, on whatever backend:
-  // asked before anything is started.
+  // Throws UsageError if the target cannot run with these options. Called on every backend, before
+  // anything is started.
   std::function<void(const NodeSettings&, const Surroundings&)> check;
-  // What a live run adds to [convergence] for options that are slower than the defaults. May be
-  // empty.
+  // Returns the time that a live run adds to [convergence] for options that are slower than the
+  // defaults. May be null.
   std::function<std::chrono::milliseconds(const NodeSettings&, const Surroundings&)>
       convergence_delay;
-  // Why a live run with these options cannot check [convergence] and the rules with a deadline
-  // after healing; empty if it can. May be empty.
+  // Returns why a live run with these options cannot check [convergence] and the rules with a
+  // deadline after healing, or "" if it can. May be null.
   std::function<std::string(const NodeSettings&, const Surroundings&)> why_no_deadlines;
-  // May be empty: a target without invariants.
+  // Null for a target without invariants.
   std::function<std::unique_ptr<ClusterObserver>(const NodeSettings&)> make_observer;
-  // How long the nodes are left alone at the end of a run before at_rest; 0: it is not called.
+  // How long the nodes idle at the end of a run before `at_rest` is called. If 0, it is not called.
   std::chrono::nanoseconds rest{0};
-  // What a message between nodes, or a trace line, of that type is about, in the words of the
-  // violations: "term 3", "entry 96". Nothing for what is sent all the time. May be empty.
+  // Returns what a message or trace event refers to, in the terms that violations use, such as
+  // "term 3" or "entry 96". Routine traffic has no topics. May be null.
   std::function<std::vector<std::string>(std::string_view type, const Value& body)> topics;
 };
 
-// The configuration of a node from the names of a manifest and a plan; `workload` is set where a
-// Config has it. Throws UsageError.
+// Builds a node's Config from its named options, and sets `workload` if the Config has that member.
+// Throws UsageError.
 template <typename Config>
 Config config_from(const NodeSettings& settings, const std::vector<ConfigOptionOf<Config>>& options,
                    std::string_view target) {
@@ -113,8 +112,8 @@ Config config_from(const NodeSettings& settings, const std::vector<ConfigOptionO
   return config;
 }
 
-// A target whose nodes are made from a Config and a BugSet. Its Observer, unless that is `void`,
-// gets the Config if it takes one, but never learns which bugs are on.
+// Returns a target whose nodes are constructed from a Config and a BugSet. Its Observer, unless
+// that is `void`, gets the Config if it accepts one, but never learns which bugs are enabled.
 template <typename TheNode, typename Observer = void, typename Config, typename BugSet>
 SimulatedTarget simulated_target_of(std::string name,
                                     const std::vector<ConfigOptionOf<Config>>& options,
@@ -129,7 +128,7 @@ SimulatedTarget simulated_target_of(std::string name,
   };
   if constexpr (!std::is_void_v<Observer>) {
     target.make_observer = [name, &options, bugs_named](const NodeSettings& settings) {
-      bugs_named(settings.bugs);  // refused here as well
+      bugs_named(settings.bugs);  // throws for an unknown bug
       if constexpr (std::is_constructible_v<Observer,
                                             decltype(config_from(settings, options, name))>) {
         return std::make_unique<Observer>(config_from(settings, options, name));
@@ -142,8 +141,7 @@ SimulatedTarget simulated_target_of(std::string name,
   return target;
 }
 
-// The refusal of a program that was to be simulated and keeps its own threads or time.
-
+// Thrown if a program cannot be simulated because it uses its own threads or clock.
 struct NotStepped : UsageError {
   using UsageError::UsageError;
 };

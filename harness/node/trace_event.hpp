@@ -1,9 +1,9 @@
-// One line that a node wrote to its trace, and how whole the trace of a node is.
+// The events that a node writes to its trace, and the detection of gaps in a trace.
 //
-// A line is a JSON object {"t":ns,"node":"n1","seq":17,"event":"raft.commit",...}. `seq` counts
-// from 1 without a gap within one life of the process, which begins with host.start (targets/host/
-// trace_file). The clocks of two nodes are never compared: the only order is that of one node's
-// lines. Cost: a look-up by node for each line.
+// Each line is a JSON object: {"t":ns,"node":"n1","seq":17,"event":"raft.commit",...}. `seq` counts
+// up from 1 within one life of the process, which begins with the event host.start
+// (targets/host/trace_file). Events are ordered only within a node; the clocks of two nodes are
+// never compared. Cost: one lookup for each line.
 #pragma once
 
 #include <chrono>
@@ -18,29 +18,33 @@
 
 namespace faultrig {
 
+// The first event that a process traces after it starts.
 inline constexpr const char* life_begins = "host.start";
 
 struct TraceEvent {
   NodeName node;
   std::string event;
   Value fields;  // the whole object
-  // On the run's clock, where that is known: in a simulation.
+  // The time on the run's clock, which is known only in simulations.
   std::optional<std::chrono::nanoseconds> at = {};
 };
 
-// Nothing when the line is no JSON object with an `event`: torn by a kill, or not of a trace.
+// Parses a line. Returns nullopt unless it is a JSON object with an `event`, as when a kill has
+// truncated it.
 std::optional<TraceEvent> read_trace_line(const NodeName& node, std::string_view line);
 
-// Whether something is missing before a line of a node.
+// Detects missing lines in the nodes' traces from their sequence numbers.
 class TraceContinuity {
  public:
+  // How an event relates to the previous one from its node.
   enum class Place {
-    next,      // the line before it in this life was the last one seen
-    new_life,  // the process was started again; whatever it said before is there
-    gap,       // lines are missing, among them perhaps the start of a life
+    next,      // it directly follows that event
+    new_life,  // the process has restarted, and no earlier line is missing
+    gap,       // lines are missing, possibly including a restart
   };
+  // Records the next event of a node, and returns whether it follows a gap or a restart.
   Place take(const TraceEvent& event);
-  // No line was missing so far. What such a node does not say it has not done.
+  // Returns true if the node's trace has no gaps, so that an event that is absent did not happen.
   bool is_whole(const NodeName& node) const;
   std::vector<NodeName> with_gaps() const;
   std::uint64_t lines() const { return lines_; }

@@ -15,7 +15,8 @@ inline int clock_speed(const RunPlan& plan) {
       backend_options(plan, plan.backend).integer("speed", 1, 1, max_clock_speed));
 }
 
-// Starting a program takes CPU time, which does not shrink, so its timeout holds in real time.
+// Returns the startup timeout on the run's clock. Fast clocks do not make programs start sooner, so
+// it is scaled to stay the same in real time.
 inline std::chrono::milliseconds ready_timeout(const RunPlan& plan) {
   return plan.ready * clock_speed(plan);
 }

@@ -8,14 +8,15 @@
 
 namespace faultrig {
 
+// Which exits of a node are acceptable, and what is expected of the system after a failure.
 struct FailurePolicy {
   std::vector<int> allowed_statuses;          // as a shell reports them: 134 is SIGABRT
   std::vector<std::string> allowed_patterns;  // regular expressions for the last lines of the log
-  bool restarts = true;                       // a node that crashed
+  bool restarts = true;                       // a node that crashed is restarted
   bool prints_backtrace = true;               // live/backtrace is preloaded where it can be
   bool checks_recovery = true;
   std::chrono::milliseconds recovery_timeout{};  // 0: the default; see harness/run/run_record.hpp
-  bool needs_operator = false;                   // after the system has lost its quorum
+  bool needs_operator = false;  // it cannot recover by itself after losing its quorum
 };
 
 // How to read a node's position, such as its applied index. At most one source is given.

@@ -21,21 +21,22 @@ namespace faultrig {
 
 class LogExpression {
  public:
-  // Throws std::invalid_argument with the reason for a text that is no expression.
+  // Throws std::invalid_argument, with the reason, if the text is not a valid regular expression.
   explicit LogExpression(const std::string& text);
 
+  // Returns whether the expression matches anywhere in the line.
   bool is_in(std::string_view line) const;
-  // Nothing if it is not in the line; else the number with which its first group begins, and
-  // `otherwise` for an expression without a group or a group without a number.
+  // Returns the number at the start of the first group, or nullopt if the line does not match.
+  // Returns `otherwise` if there is no group, or it has no number.
   std::optional<std::int64_t> number_in(std::string_view line, std::int64_t otherwise) const;
-  // The first group if it is a whole number and nothing else. Commas may separate its thousands.
+  // Returns the first group if all of it is an integer. Commas may separate its thousands.
   std::optional<std::int64_t> whole_number_in(std::string_view line) const;
   bool has_group() const;
-  // Nothing if it is not in the line; else a map of its named groups that took part, numbers as
-  // numbers.
+  // Returns a map of the named groups that matched, with numeric text converted to numbers, or
+  // nullopt if the line does not match.
   std::optional<Value> fields_in(std::string_view line) const;
-  // The same, and whether the line was too expensive to search. The other functions treat such a
-  // line as one without a match.
+  // The result of `fields_in`, and whether the line was too expensive to search. The other
+  // functions treat such a line as one without a match.
   struct Search {
     std::optional<Value> fields;
     bool gave_up = false;

@@ -1,16 +1,18 @@
 // A target's manifest (target.toml): how to run one node of a system under test, and what the
-// system promises. The same for bundled systems and for anybody's.
+// system guarantees. Bundled systems and users' systems have the same format.
 //
 // Its keys are declared in harness/plan/keys/manifest_keys.cpp.
 //
-// Placeholders in command and environment: {bin} folder of faultrig's programs, {manifest} folder
-// of this file, {node}, {nodes} comma-separated names, {address} and {port} of this node,
-// {peers} comma-separated NAME=ADDRESS:PORT of all nodes, {data} its private folder, {trace} the
-// file for trace lines, {seed}, {bugs} comma-separated planted bugs on this node, {workload} what
-// clients do, {id} the number of this node, {packages}.
-// {peers:FORM} says every node in another form, {others:FORM} all but this one: NAME, ADDRESS and
-// ID stand for what a node has. Commas separate them, unless the form ends in a space or a line
-// end. {address:n1} is the address of that node.
+// Commands and environment variables may contain these placeholders:
+// - {bin}, {manifest}, {packages}: the folders of faultrig's programs, of the manifest, and of the
+//   unpacked packages
+// - {node}, {id}, {address}, {port}: this node's name, number, address and port
+// - {data}, {trace}: its private folder and its trace file
+// - {seed}, {workload}, {bugs}: the seed, the workload, and its planted bugs, separated by commas
+// - {nodes}, {peers}: all nodes, as NAME or as NAME=ADDRESS:PORT, separated by commas
+// - {peers:FORM}, {others:FORM}: all nodes, or all but this one, in a format that uses NAME,
+//   ADDRESS and ID. Commas separate them, unless the format ends in a space or a newline.
+// - {address:n1}: the address of another node
 #pragma once
 
 #include <chrono>
@@ -26,52 +28,56 @@
 
 namespace faultrig {
 
+// A deliberate bug that a plan can enable in the target.
 struct PlantedBug {
   std::string name;     // "raft-double-vote"
   std::string summary;  // what the code does wrong, one sentence
   std::string breaks;   // the guarantee: "election safety"
-  std::string shows;    // the anomaly in which it comes to light; may be empty
+  std::string shows;    // the anomaly that reveals it; may be empty
   std::string source;   // paper or thread
-  std::string teaches;  // the right rule and why, for whoever ran into the same; may be empty
-  // A node with it says what is not so. Where others have it not, clients ask those: the system
-  // promises nothing for the answers of a liar.
+  std::string teaches;  // the correct rule and its reason, shown as a hint; may be empty
+  // True if the bug makes a node Byzantine. Clients then use the other nodes, if there are any,
+  // because the system guarantees nothing about a Byzantine node's replies.
   bool lies = false;
 };
 
-// Something happens within `within` times the option `unit`, which is in milliseconds; not promised
-// when `unit` is empty, unless a fixed length is given.
+// A deadline that the system guarantees: either `fixed`, or `within` times the value of the option
+// named `unit`, which is in milliseconds. There is no deadline if neither is given.
 struct TimePromise {
   std::string unit;
   std::int64_t within = 0;
   std::chrono::milliseconds fixed{};
 };
 
-// What a node's container is made of; all empty: of the program of the command and nothing else.
+// How to build a node's container. If all fields are empty, it contains only the node's program.
 struct ContainerRecipe {
-  std::string image;                 // that the engine has
+  std::string image;                 // an image that the container engine already has
   std::string dockerfile;            // relative to the manifest's folder, or absolute
-  std::vector<std::string> command;  // instead of the node's; empty: the node's
+  std::vector<std::string> command;  // overrides the node's command, unless empty
 };
 
+// A file that is written for each node before it first starts.
 struct NodeFile {
   std::string path, text;  // with placeholders
 };
+// One of several programs that make up a node.
 struct NodeCommand {
   std::string name;
   std::vector<std::string> command;
 };
 
-// How a system is told that a node joins or leaves it: by a command on the machine of that node, or
-// by a request to one of the others. It is told again until it has agreed.
+// An administrative call, such as adding a member: either a command that runs on the node's host,
+// or a request. A membership request goes to one of the other nodes.
 struct MemberOrder {
   std::vector<std::string> command;  // with placeholders
-  Value request;                     // nil: by command; its texts have placeholders
+  Value request;                     // nil if `command` is used; strings may have placeholders
 
   bool is_given() const { return !command.empty() || !request.is_nil(); }
 };
+// How to add and remove nodes. Each call is retried until the system accepts it.
 struct Membership {
   MemberOrder add, remove;
-  bool keeps_data = false;    // whoever joins again has what it had; else it is another, empty node
+  bool keeps_data = false;    // a node rejoins with its old data, rather than as a new, empty node
   bool starts_first = false;  // a joining node may run before `add` has succeeded
   bool is_given() const { return add.is_given() && remove.is_given(); }
 };
@@ -80,7 +86,7 @@ struct Membership {
 struct StatusSources {
   std::string term_log, vote_log, state_log;  // regular expressions
   MemberOrder query;                          // is run on each node several times a second
-  bool infers_terms = true;  // without `term_log`, from lines that resemble those of `leader_log`
+  bool infers_terms = true;  // without `term_log`, read terms from lines like `leader_log`'s
 };
 
 // What an operator may do to a running node: a command or a request, like a membership change.
@@ -117,7 +123,7 @@ struct SqlInvariant {
 struct ConditionalGuarantee {
   std::map<std::string, Value::List> when;
   std::vector<std::string> models;
-  SourcePlace place;  // of the models
+  SourcePlace place;  // where `models` is written
 };
 
 struct Service;
@@ -127,37 +133,38 @@ struct TargetManifest {
   std::string name;
   std::string summary;
   std::vector<std::string> workloads;  // the first is the default
-  std::vector<std::string> promises;
+  std::vector<std::string> promises;   // the consistency models and other guarantees that it claims
   std::vector<ConditionalGuarantee> guarantees;
-  std::vector<std::string> lacks;    // operations that clients do not ask for
+  std::vector<std::string> lacks;    // unsupported operations, which clients do not send
   std::vector<std::string> command;  // program and arguments, with placeholders
   std::map<std::string, std::string> environment;
-  std::string directory;  // of a service's commands, with placeholders; empty: the data folder
-  std::vector<NodeCommand> processes;  // instead of `command`, which then is that of the first
-  // Units of systemd, as "etcd.service". The node runs already, and `command` only follows its
-  // journal.
+  // The working directory of a service's commands, with placeholders. If empty, the data folder.
+  std::string directory;
+  std::vector<NodeCommand> processes;  // if there are several; `command` is then the first one's
+  // The systemd units of a node that is already running, such as "etcd.service". `command` then
+  // only follows their journal.
   std::vector<std::string> units;
   std::vector<Service> services;  // instead of `command`; their replicas are the nodes
   std::vector<SqlInvariant> invariants;
   Options workload_options;
   std::vector<NodeFile> files;
-  int user = 0;  // the id as which programs run; 0: as they are
-  std::vector<std::string> setup;
+  int user = 0;                    // the user id that the programs run as; 0: unchanged
+  std::vector<std::string> setup;  // a command that runs before a node's first start
   std::chrono::milliseconds setup_within{60'000};
-  std::vector<std::string> bootstrap;  // retried until it succeeds, and then never run again
+  std::vector<std::string> bootstrap;  // forms the cluster; retried until it succeeds once
   int fewest_nodes = 1, most_nodes = 99;
-  std::vector<std::string> packages;
-  std::string packages_folder;  // where those are; filled in by who unpacked them
+  std::vector<std::string> packages;  // Debian packages to unpack
+  std::string packages_folder;        // where they are; set when they have been unpacked
   ProgramSources programs;
   Options client;
-  bool keeps_data = true;
-  std::vector<std::string> kept_logs;  // patterns of names
+  bool keeps_data = true;              // the nodes' data folders are kept after the run
+  std::vector<std::string> kept_logs;  // patterns for files to keep even if the data is deleted
   ContainerRecipe container;
   int port = 7000;
   bool ready_when_port_accepts = true;
   std::vector<std::string> ready_command;
   std::string ready_log;                     // a regular expression
-  std::chrono::milliseconds ready_within{};  // 0: what the plan says
+  std::chrono::milliseconds ready_within{};  // 0: use the plan's timeout
   std::string leader_event;                  // empty: roles are unknown
   std::string leader_log;                    // a regular expression, whose first group is the term
   std::vector<std::string> leader_command;
@@ -166,13 +173,13 @@ struct TargetManifest {
   FailurePolicy failures;
   CatchUpSource catch_up;
   Membership membership;
-  TimePromise progress;            // a client is served, a majority healed
-  TimePromise convergence;         // the nodes agree, all healed
-  std::vector<std::string> rules;  // not read yet
+  TimePromise progress;            // for a healed majority to serve a client
+  TimePromise convergence;         // for the nodes to agree once all faults are healed
+  std::vector<std::string> rules;  // rules for the nodes' events, not parsed yet
   SourcePlace rules_place;
   std::vector<std::string> live_rules;  // those that simulations do not check
   SourcePlace live_rules_place;
-  std::map<std::string, std::string> events;  // a name, and the expression of its lines in the log
+  std::map<std::string, std::string> events;  // event name -> regex for its log lines
   std::map<std::string, SourcePlace> event_places;
   std::vector<PlantedBug> bugs;
   Options options;
@@ -194,24 +201,24 @@ struct Service {
   bool is_spared = false;  // no fault targets its replicas, though its links may be disturbed
 };
 
-// Throw UsageError with file, line, column and the nearest known key.
+// These parse a manifest. They throw UsageError with the file, line, column and closest known key.
 TargetManifest read_manifest(std::string_view toml, const std::string& file);
 TargetManifest read_manifest_file(const std::string& path);
 
-// Roles by log or command come as this event, with a `term`.
+// The trace event, with a `term`, for a leader that was detected from a log line or by a command.
 inline constexpr const char* told_leader_event = "faultrig.leader";
 // The event has this field if the node did not name its term, so that `term` only orders events.
 inline constexpr const char* guessed_term = "guessed_term";
 
-// What {NAME:FORM} stands for; nothing for a name that takes no form.
+// Returns the value of a placeholder {NAME:FORM}, or nullopt if that name takes no format.
 using FormedValue =
     std::function<std::optional<std::string>(const std::string& name, const std::string& form)>;
-// `text` with every {placeholder} replaced, {{ and }} standing for single braces; throws UsageError
-// naming a placeholder that is unknown, and for a lone brace.
+// Returns `text` with every {placeholder} replaced. {{ and }} stand for literal braces. Throws
+// UsageError for an unknown placeholder or an unmatched brace.
 std::string substitute(std::string_view text, const std::map<std::string, std::string>& values,
                        const FormedValue& formed = nullptr);
 
-// A request with every text in it as `fill_in` has it.
+// Returns the request with `fill_in` applied to every string in it.
 Value filled_in(const Value& request,
                 const std::function<std::string(const std::string&)>& fill_in);
 

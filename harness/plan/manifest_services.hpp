@@ -33,9 +33,9 @@ void read_services(const TomlTable& root, const NodeReader& read_node, TargetMan
 void load_recipes(TargetManifest& manifest,
                   const std::function<TargetManifest(const std::string& name)>& find);
 
-// nullptr if there is no such service.
+// Returns nullptr if there is no such service.
 const Service* find_service(const TargetManifest& manifest, const std::string& name);
-// Throws UsageError at `place` instead.
+// Like `find_service`, but throws UsageError at `place` if there is no such service.
 const Service& named_service(const TargetManifest& manifest, const std::string& name,
                              const SourcePlace& place);
 // "db" for a single replica, otherwise "api-1", "api-2" and so on.
@@ -43,7 +43,7 @@ std::vector<std::string> replica_names(const Service& service);
 // Those among `nodes` whose names make them replicas of the service.
 std::vector<std::string> replicas_among(const std::vector<std::string>& nodes,
                                         const std::string& service);
-// What faultrig speaks to the service: its `client.protocol`, or else "http".
+// Returns the protocol for talking to the service: its `client.protocol`, or else "http".
 std::string protocol_of(const Service& service);
 
 // Who calls whom, as in "clients -> api" and "api -> db". Empty if no service is known to get

@@ -1,6 +1,5 @@
-// The words of a manifest, as its readers take them: commands and texts whose placeholders some run
-// can fill in, regular expressions, lengths of time. What is wrong is refused while its line is
-// still known.
+// Reads and validates single values of a manifest: commands and strings with placeholders, regular
+// expressions and durations. Mistakes are reported here, while their line is still known.
 #pragma once
 
 #include <chrono>
@@ -13,26 +12,30 @@
 
 namespace faultrig {
 
-// No option may have these names.
+// Returns the names of the built-in placeholders. No option may have one of these names.
 const std::vector<std::string>& placeholders();
-// Those and the options of the manifest, for check_placeholders.
+// Returns the built-in placeholders and the manifest's options, for `check_placeholders`.
 std::map<std::string, std::string> known_placeholders(const TargetManifest& manifest);
 
-// A placeholder in the value of an option, which nobody fills in: "`options.servers` has {peers}
-// ...". Empty: there is none. Some programs have such words of their own, so it is no error.
+// Returns a warning such as "`options.servers` has {peers} ..." if an option's value contains a
+// placeholder, which is not expanded there; otherwise "". It is not an error, because some programs
+// have placeholders of their own.
 std::string unfilled_placeholder(const TargetManifest& manifest);
 
-// All throw UsageError at the place of `name`.
+// Checks that `text` uses only known placeholders. This and the functions below throw UsageError at
+// the location of the key `name`.
 void check_placeholders(const Options& options, const char* name, const std::string& text,
                         const std::map<std::string, std::string>& known);
-// `what` says what the text is, where it is missing.
+// Reads a string that must be present. `what` describes it in the error message.
 std::string required_text(const Options& options, const char* name, const char* what);
 std::vector<std::string> read_command(const Options& options, const char* name,
                                       const TargetManifest& manifest);
+// Reads a regular expression, and checks that it compiles.
 std::string read_expression(const Options& options, const char* name);
+// Reads a duration with a unit, such as "30s".
 std::chrono::milliseconds read_length(const Options& options, const char* name,
                                       std::chrono::milliseconds fallback);
-// For a key whose default is declared.
+// Reads a duration whose default comes from the key's declaration.
 std::chrono::milliseconds read_length(const DeclaredOptions& options, const char* name);
 
 }  // namespace faultrig

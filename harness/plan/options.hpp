@@ -1,5 +1,5 @@
-// A table of named options from a plan, a manifest or flags: values that remember where they were
-// written, so that whoever understands an option can reject it with file, line and column.
+// A table of named options from a plan, a manifest or flags. Each value remembers where it was
+// written, so that the code that interprets it can report an error with file, line and column.
 #pragma once
 
 #include <chrono>
@@ -13,7 +13,7 @@
 
 namespace faultrig {
 
-// Where something was written, for whoever refuses it; empty for the command line.
+// A location in an input file, for error messages. It is empty for the command line.
 struct SourcePlace {
   std::string file;
   int line = 0;  // from 1; 0 when there is none
@@ -21,7 +21,8 @@ struct SourcePlace {
 
   UsageError error(std::string message, std::string hint = "") const;
 
-  // Returns what `read` returns. A UsageError that it throws gets this place, unless it has one.
+  // Calls `read` and returns its result. If it throws a UsageError without a location, adds this
+  // one.
   auto blame(const auto& read) const {
     try {
       return read();
@@ -38,37 +39,39 @@ class Options {
     Value value;
     int line = 0;
     int column = 0;
-    std::string file = {};  // empty: that of the table
+    std::string file = {};  // empty if it is the table's file
   };
 
   Options() = default;
-  // `table` is the path of the table in messages: "nemesis.partition"; line and column are its own.
+  // `table` is the table's path in messages, such as "nemesis.partition". `line` and `column`
+  // locate the table itself.
   Options(std::string file, std::string table, int line = 0, int column = 0);
 
   void set(std::string name, Value value, int line = 0, int column = 0);
-  // Those of `others` take the place of its own, and keep their places in their files.
+  // Merges `others` into this table, overriding equal names. The entries keep their source
+  // locations.
   void take(const Options& others);
   bool has(std::string_view name) const;
   const std::map<std::string, Entry, std::less<>>& entries() const { return entries_; }
   const std::string& table() const { return table_; }
 
-  // The option, or the fallback when it is absent. Throw UsageError for another kind or a value out
-  // of [low, high].
+  // These return an option, or `fallback` if it is absent. They throw UsageError if it has the
+  // wrong type or is outside [low, high].
   std::int64_t integer(std::string_view name, std::int64_t fallback, std::int64_t low,
                        std::int64_t high) const;
   bool boolean(std::string_view name, bool fallback) const;
   std::string text(std::string_view name, std::string_view fallback) const;
   std::vector<std::string> texts(std::string_view name, std::vector<std::string> fallback) const;
-  // Named *_ms in files; in [low, high].
+  // Reads an integer option named *_ms as a duration.
   std::chrono::milliseconds milliseconds(std::string_view name, std::chrono::milliseconds fallback,
                                          std::chrono::milliseconds low,
                                          std::chrono::milliseconds high) const;
 
-  // Throws UsageError naming the first option that is not in `known`, its place and the nearest.
+  // Throws UsageError for the first option that is not in `known`, suggesting the closest name.
   void expect_only(const std::vector<std::string>& known) const;
-  // The place of `name`, or of the table when `name` is absent.
+  // Returns the location of the option, or of the table if the option is absent.
   SourcePlace place(std::string_view name = "") const;
-  // A UsageError at that place.
+  // Returns a UsageError at the location of the option.
   UsageError error(std::string_view name, std::string message, std::string hint = "") const;
 
  private:

@@ -1,5 +1,6 @@
-// A plan: one experiment, complete. Read from TOML (or made from flags), defaults filled in, seed
-// fixed; written back to the run folder in the form it can be read again.
+// A plan is the complete description of one test. It is read from TOML or built from flags. Once
+// its defaults and seed are filled in, it is stored in the run folder, from which it can be read
+// again.
 //
 // Its keys are declared in harness/plan/keys/plan_keys.cpp.
 #pragma once
@@ -19,44 +20,46 @@
 
 namespace faultrig {
 
-// Whether a target is named by the path of its manifest: one that somebody brings along.
+// Returns whether the target is the path of a user's manifest.
 inline bool names_manifest(std::string_view target) { return has_file_ending(target, ".toml"); }
 
 struct RunPlan : PlanValues {
   std::string file;  // where it was read; empty when made from flags
-  // Where its tables and their plain values were written ("run", "run.nodes"), for error messages
-  // and for the scripts that lie beside that file. A value from a flag has an empty place.
+  // The source locations of its tables and plain values, by path ("run", "run.nodes"). They serve
+  // error messages, and finding scripts next to the file. A value from a flag has an empty
+  // location.
   std::map<std::string, SourcePlace, std::less<>> places;
-  // What the user or a search has chosen. Resolving the plan replaces none of it by a default.
+  // The values that the user or a search has set explicitly, which defaults never replace.
   std::vector<PlanMember> given;
   bool has_given_faults = false;
-  std::string name;  // of the run folder; letters, digits, - and _
+  std::string name;  // names the run folder; letters, digits, - and _
   // A bundled name, the path of a target.toml, or a program (runner/program_target.hpp).
   std::string target;
   std::optional<std::uint64_t> seed;  // fixed by resolve()
 
   std::vector<std::string> bugs;  // "NAME" or "NAME@node"
   Options target_options;
-  Options client_options;  // over those of the manifest
+  Options client_options;  // these override the manifest's
   Options workload_options;
   std::vector<Options> workload_script;
   std::map<std::string, Options> backend_options;  // by the name of the backend; see below
 
   std::vector<std::string> faults;     // families or kinds; empty: none
   Options nemesis_options;             // common to all families
-  std::vector<Options> fault_options;  // one a family: table() is "nemesis.FAMILY"
+  std::vector<Options> fault_options;  // one for each family; table() is "nemesis.FAMILY"
   std::vector<Options> fault_script;   // instead of a random schedule
 
+  // The checkers' budget: search steps, memory and threads.
   std::uint64_t check_steps = 200'000'000;
   std::uint64_t check_bytes = std::uint64_t{2} << 30;
   unsigned check_threads = 2;
 
-  // What a plan that ships with a planted bug promises to find.
+  // The result that the plan expects, as when it demonstrates a planted bug.
   std::string expected_verdict;  // "valid", "invalid" or empty
   std::string expected_checker;
   std::string expected_finding;  // the name of a finding, or of its checker
 
-  // For a plan that is derived from this one, and makes a single run.
+  // Removes the expected result, for a derived plan that makes a single run.
   void clear_expectation() {
     expected_verdict.clear();
     expected_checker.clear();
@@ -69,11 +72,11 @@ struct RunPlan : PlanValues {
 
 // The backends for which a plan may have a table of options.
 const std::vector<std::string>& backend_names();
-// What the plan says for a backend; empty when it says nothing.
+// Returns the plan's options for a backend, which may be empty.
 Options backend_options(const RunPlan& plan, const std::string& backend);
 
-// Where the plan says the value "run.nodes", for whoever refuses it. What it does not say is blamed
-// on its table, and on [run] where there is none.
+// Returns the source location of a value such as "run.nodes", for an error message. If the plan
+// does not set it, returns that of its table, or else that of [run].
 SourcePlace place_of(const RunPlan& plan, std::string_view path);
 
 // Whether the plan has no random faults, but only those of its script, which may be empty.
@@ -84,32 +87,33 @@ bool is_scripted(const RunPlan& plan);
 // enough.
 bool requires_all_faults(const RunPlan& plan);
 
-// Every word by which the plan names a fault, those of its script included.
+// Returns the names of all faults in the plan, including those in its script.
 std::vector<std::string> fault_words(const RunPlan& plan);
 
-// The name of the node at `place`, from 0: "n1", or "n0" where the plan counts from there.
+// Returns the name of the node with this zero-based index. The first node is "n1", or "n0" if the
+// plan's `first_node` is 0.
 std::string node_name(const RunPlan& plan, int place);
 
-// What a run folder may be named: letters, digits, - and _.
+// Returns whether the text is a valid name for a run folder: letters, digits, - and _.
 bool is_run_name(std::string_view text);
 
 // Where the target of a plan comes from.
 enum class TargetComes { in_the_plan, by_a_flag };
-// Throw UsageError with file, line, column and the nearest known key.
+// These parse a plan. They throw UsageError with the file, line, column and closest known key.
 RunPlan read_plan(std::string_view toml, const std::string& file);
 RunPlan read_plan_file(const std::string& path, TargetComes target = TargetComes::in_the_plan);
 // TOML that read_plan turns into an equal plan.
 std::string to_toml(const RunPlan& plan);
 
-// A table of a stored plan, or one of several of that name, as the steps of a script are.
+// One TOML table of a stored plan.
 struct PlanTable {
-  std::string name;  // "run", "nemesis.partition"
-  bool is_one_of_several = false;
+  std::string name;                // "run", "nemesis.partition"
+  bool is_one_of_several = false;  // an element of an array of tables, such as a script step
   std::vector<std::pair<std::string, Value>> values = {};
 
   std::string header() const;  // "[run]", "[[nemesis.script]]"
 };
-// All that a plan says, in the order in which to_toml writes it.
+// Returns the whole plan as tables, in the order in which `to_toml` writes them.
 std::vector<PlanTable> tables_of(const RunPlan& plan);
 
 }  // namespace faultrig

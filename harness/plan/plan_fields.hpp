@@ -1,5 +1,6 @@
-// Reads and writes the plain values of a plan by their table (harness/plan/plan_values.hpp): from a
-// file's options, from the texts of flags, and back.
+// Converts the plain values of a plan to and from options and flags, using the table in
+// harness/plan/plan_values.hpp. Also handles the argument of `--set`, TABLE.KEY=VALUE, which is the
+// form in which suites keep their cells' options too.
 #pragma once
 
 #include <chrono>
@@ -14,26 +15,26 @@
 
 namespace faultrig {
 
-// The fields of the table that `options` is; what it lacks stays. Throws UsageError with the place.
+// Sets the plan's fields that belong to the table `options`. Absent keys keep their values. Throws
+// UsageError with the location.
 void read_fields(const Options& options, RunPlan& plan);
+// Copies the plan's fields that belong to the table `options` into it.
 void write_fields(const RunPlan& plan, Options& options);
 
-// From the text of a flag; a switch (bool) takes none. Throws UsageError naming the flag.
+// Sets a field from a flag's argument; a boolean flag has none. Throws UsageError naming the flag.
 void set_field(const PlanField& field, const std::string& text, RunPlan& plan);
-// "TIME", "N", "NAME"; empty for a switch.
+// Returns the name of the flag's argument for help texts: "TIME", "N", "NAME", or "" for a boolean.
 std::string_view type_of(const PlanField& field);
-// "30s", as a flag would say it; empty where there is none.
+// Formats the field's value as a flag's argument, such as "30s". Returns "" for a boolean.
 std::string text_of(const PlanField& field, const RunPlan& plan);
 
-// "1500ms", "1.5s", "2m", "1h"; throws UsageError naming the flag otherwise.
+// Parses "1500ms", "1.5s", "2m" or "1h". Throws UsageError, naming the flag, for other text.
 std::chrono::milliseconds parse_duration(std::string_view text, std::string_view flag);
 
-// The argument of `--set`: TABLE.KEY=VALUE. Suites keep their cells' options in the same form.
-
-// JSON where it is JSON, else plain text: 5, true, ["a"], word.
+// Parses the VALUE of `--set` as JSON (5, true, ["a"]), or else takes it as a plain string.
 Value setting_value(std::string_view text);
 
-// Returns the setting unchanged if it has no secret.
+// Applies `replace` to the secrets in TABLE.KEY=VALUE. A setting without any is returned unchanged.
 std::string replace_secrets_in_setting(const std::string& setting, const SecretReplacer& replace);
 
 }  // namespace faultrig

@@ -1,4 +1,4 @@
-// A plan that is a part of another file: its tables, which keep their places there.
+// Reads a plan that is embedded in another TOML file.
 #pragma once
 
 #include <string>
@@ -8,7 +8,7 @@
 
 namespace faultrig {
 
-// As read_plan of a text.
+// Reads a plan from parsed tables. Errors point to their locations in `file`.
 RunPlan read_plan(const TomlTable& root, const std::string& file,
                   TargetComes target = TargetComes::in_the_plan);
 

@@ -1,8 +1,8 @@
-// The plain values of a plan: each is a member of PlanValues and a row of the table below, from
-// which follow its key in a plan's file, its flag, `--help`, the manual page and the command that
-// repeats a run. A new one touches this file alone, and whoever uses it.
+// The plain values of a plan. Each is a member of PlanValues and a row of `plan_fields`. Its TOML
+// key, its flag, `--help`, the manual page and the command that repeats a run all derive from that
+// row, so a new value is declared only here.
 //
-// What is no plain value stands elsewhere: names, seeds, faults, bugs, budgets, tables of options.
+// Names, seeds, faults, bugs, budgets and tables of options are in RunPlan.
 #pragma once
 
 #include <chrono>
@@ -18,44 +18,45 @@ struct PlanValues {
   std::string workload;  // empty: the target's default
   std::string backend = "local";
   int nodes = 5;
-  int first_node = 1;  // its number: 0 for n0, n1 ...; programs without a manifest have that
+  int first_node = 1;  // 0 gives n0, n1 ..., which programs without a manifest use
   int clients = 10;
   std::chrono::milliseconds duration{30'000};  // of the main phase
-  int rate = 500;                              // operations a second in all; 0: as fast as possible
+  int rate = 500;                              // total operations per second; 0: unlimited
   std::chrono::milliseconds timeout{1'000};    // of one client request
   std::chrono::milliseconds ready{10'000};     // for the target to get ready
-  // Time in which a majority must serve a client while the rest may stay broken; 0: not asked.
+  // How soon a healed majority must serve a client while the rest stay faulty; 0: not checked.
   std::chrono::milliseconds progress{0};
-  // Time after healing in which the nodes must come to agree; 0: not asked. Looked at inside the
-  // nodes where a backend can, and by the final reads of workloads that compare them.
+  // How soon after healing the nodes must agree; 0: not checked. It is checked on the nodes' state
+  // if the backend can inspect that, and by the final reads of workloads that compare nodes.
   std::chrono::milliseconds convergence{0};
-  std::chrono::milliseconds latency{0};  // of messages between servers, beside the network's own
+  std::chrono::milliseconds latency{0};      // extra delay for messages between servers
   std::chrono::milliseconds settle{20'000};  // for connectivity and the first success after healing
   bool capture = false;                      // write capture.pcapng
-  // A long run checks and drops what is older than this while it goes on. 0: all is kept.
+  // A long run checks and discards history older than this as it goes. If 0, it keeps everything.
   std::chrono::milliseconds keep_last{0};
   // What the history is checked against, a word of checkers/promises.hpp; "none"; empty: what the
   // workload is usually checked against.
   std::string promise;
-  std::string rules;             // more than the manifest has, with semicolons between them
-  std::string challenge;         // whose targets are checked (experiment/challenges.hpp): "3d"
-  std::string limits;            // on latency, errors and rate (experiment/service_limits.hpp)
-  std::string availability;      // "total", or the share of requests that must succeed
+  std::string rules;         // rules in addition to the manifest's, separated by semicolons
+  std::string challenge;     // a Gossip Glomers challenge, such as "3d" (experiment/challenges.hpp)
+  std::string limits;        // on latency, errors and rate (experiment/service_limits.hpp)
+  std::string availability;  // "total", or the share of requests that must succeed
   bool stop_on_anomaly = false;  // end the main phase at the first certain violation
-  // The runs (seed, seed+1, ...) within which a promised anomaly must be found.
+  // The number of runs (seed, seed+1, ...) within which the expected anomaly must be found.
   int expected_attempts = 1;
 };
 
 using PlanMember = std::variant<std::string PlanValues::*, bool PlanValues::*, int PlanValues::*,
                                 std::chrono::milliseconds PlanValues::*>;
 
+// Maps a member of PlanValues to its TOML key and its flag.
 struct PlanField {
   std::string_view table;  // "run"
   std::string_view key;    // "duration_ms"; times are whole milliseconds in a file
   std::string_view flag;   // "--duration"; empty: only in files
   PlanMember member;
   std::string_view help;  // for `--help` and the reference
-  std::int64_t low = 0;   // of numbers and times
+  std::int64_t low = 0;   // the valid range of a number or a duration
   std::int64_t high = 0;
 };
 

@@ -1,5 +1,18 @@
-// Passwords and tokens: a type that cannot be printed, and the references that plans hold in their
-// place.
+// Passwords and tokens: a type that cannot be printed, the definition of what is secret, and the
+// references that plans store instead.
+//
+// A value is secret if its key says so, as in `client.password` or `target.api_key`. A part of any
+// other text is secret if it is the password of a URL, or follows `password=`, `--password` or the
+// like.
+//
+// A reference has one of these forms:
+// - {secret:FAULTRIG_TARGET_PASSWORD}: an environment variable, which child processes inherit
+// - {secret:FAULTRIG_TARGET_PASSWORD@ID}: the same, or if it is not set, a file in the user's cache
+// - {secret:.../secrets/1f3a09bc/secret}: a private file, for a VM, which has no such environment
+// - {vary:2}: the second choice that the manifest's [vary] lists
+//
+// live/clients/secrets.hpp creates the first three. Plans are untrusted, so a reference to any
+// other variable or file is treated as ordinary text.
 #pragma once
 
 #include <filesystem>
@@ -16,13 +29,8 @@
 
 namespace faultrig {
 
-// Passwords and tokens: a type that cannot be printed, and the one definition of what is secret.
-//
-// A value is secret if its key says so, as in `client.password` or `target.api_key`. A part of any
-// other text is secret if it is the password of a URL, or follows `password=`, `--password` or the
-// like. Plans hold only references to secrets; see below.
-
-// It has no conversion to text or to a Value and no formatter, so printing one does not compile.
+// A password or token. It has no formatter and no conversion to text or to a Value, so printing one
+// does not compile.
 class Secret {
  public:
   Secret() = default;
@@ -40,7 +48,8 @@ class Secret {
 // Returns the text that takes the place of a secret.
 using SecretReplacer = std::function<std::string(const Secret&)>;
 
-// `key` is the value's name, with or without its table. A secret number is replaced by a string.
+// Returns the value with `replace` applied to its secrets. `key` is the value's name, with or
+// without its table. A secret number is replaced by a string.
 Value replace_secrets(std::string_view key, const Value& value, const SecretReplacer& replace);
 std::string replace_secrets(std::string_view text, const SecretReplacer& replace);
 
@@ -49,31 +58,21 @@ Value with_strings_changed(const Value& value,
                            const std::function<std::string(const std::string&)>& change);
 
 std::vector<Secret> secrets_in(std::string_view key, const Value& value);
-// A replacer for messages.
+// A SecretReplacer that masks the secret with asterisks, for messages.
 std::string secret_stars(const Secret& secret);
 
 // Whether the name of an HTTP header suggests that its value is a credential.
 bool is_secret_header(std::string_view name);
 
-// What a plan has in place of a secret, and how the secret is found again where it is needed.
-//
-//   {secret:FAULTRIG_TARGET_PASSWORD}    an environment variable, which child processes inherit
-//   {secret:FAULTRIG_TARGET_PASSWORD@ID} the same, or if that is not set, a file in the user's
-//   cache {secret:.../secrets/1f3a09bc/secret} a private file, for a VM, which has no such
-//   environment {vary:2}                             the second choice that the manifest's [vary]
-//   lists
-//
-// live/clients/secrets.hpp makes the first three. A plan may come from anybody, so a reference to
-// any other variable or file is ordinary text.
-
-// The folder of the private files, each of which is ID/secret.
+// Returns the folder of the private files that hold secrets, each at ID/secret.
 std::filesystem::path secrets_folder();
-// The value of "NAME" or "NAME@ID", as above. Nothing if it is not available.
+// Looks up "NAME" or "NAME@ID" in the environment, and then in the cache. Returns nullopt if the
+// secret is not available.
 std::optional<std::string> find_secret_variable(const std::string& name);
-// The NAME of either.
+// Returns the NAME part of "NAME" or "NAME@ID".
 std::string secret_variable_name(const std::string& name);
 
-// `source` is the name of a variable or the path of a file.
+// Returns "{secret:SOURCE}", where `source` is the name of a variable or the path of a file.
 std::string secret_reference(const std::string& source);
 // What a plan stores for one of the option's choices: the choice itself, unless it has a secret.
 Value stored_choice(const VariedOption& option, const Value& choice);
@@ -81,7 +80,8 @@ Value stored_choice(const VariedOption& option, const Value& choice);
 // These replace references by their secrets. They throw UsageError if a secret is not available.
 std::string with_secrets_revealed(std::string_view text);
 Options with_secrets_revealed(Options options);
-// The manifest's options with the plan's values over them. Also refuses unknown options.
+// Returns the manifest's options, overridden by the plan's, with secrets revealed. Also throws
+// UsageError for an unknown option.
 Options revealed_target_options(const RunPlan& plan, const TargetManifest& manifest);
 
 // The private files to which the plan refers.

@@ -1,4 +1,4 @@
-// The name of a service of systemd, as manifests, files of hosts and agents write it.
+// Validates the names of systemd services, for manifests, hosts files and agents.
 #pragma once
 
 #include <algorithm>
@@ -8,8 +8,8 @@
 
 namespace faultrig {
 
-// "etcd" is "etcd.service". Empty for what is no name: a pattern, an option, or anything that a
-// shell would read as more than a word.
+// Returns the full name of a unit: "etcd" becomes "etcd.service". Returns "" for a pattern, an
+// option, or anything that a shell would not read as one plain word.
 inline std::string unit_name(const std::string& text) {
   constexpr std::string_view suffix = ".service", signs = "_-.@:";
   constexpr std::size_t longest = 240;  // systemd takes 255 with the suffix

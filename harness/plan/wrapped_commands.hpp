@@ -1,5 +1,5 @@
-// Commands of nodes that run under one of our programs: over standard input and output, or
-// confined.
+// Builds the command lines that run a node's program under one of faultrig's wrappers: the adapter
+// for standard input and output, or the sandbox for untrusted code.
 #pragma once
 
 #include <algorithm>
@@ -9,15 +9,12 @@
 
 namespace faultrig {
 
-// Targets whose program speaks over its standard input and output (`node.stdio` of a manifest).
-//
-// Live, a program of ours stands between it and the world and runs it as a node; so the command of
-// such a target is ours, and behind `--` the program's own. By that it is known, as the bundled
-// targets are by theirs.
-
+// The adapter that connects a program to the network in live runs, if it exchanges messages over
+// standard input and output (`node.stdio` in a manifest). Such a target is recognized by its
+// command, which starts with the adapter and has the program's own command after `--`.
 inline constexpr const char* stdio_node_program = "{bin}/faultrig_stdio";
 
-// `options`: the names of the target's own.
+// Wraps the command `own` in the adapter. `options` names the target's options to pass on.
 inline std::vector<std::string> stdio_command(const std::vector<std::string>& own,
                                               const std::vector<std::string>& options) {
   std::vector<std::string> command = {stdio_node_program};
@@ -34,13 +31,13 @@ inline std::vector<std::string> stdio_command(const std::vector<std::string>& ow
   return command;
 }
 
-// Puts a flag of ours before the program's own command. Requires one that stdio_command made.
+// Adds a flag for the adapter to a command that `stdio_command` returned.
 inline void tell_stdio(std::vector<std::string>& command, const std::string& flag,
                        const std::string& value) {
   command.insert(std::find(command.begin(), command.end(), "--"), {flag, value});
 }
 
-// The program's own command; empty when `command` is none of these.
+// Returns the program's own command, or an empty one if `command` does not use the adapter.
 inline std::vector<std::string> behind_stdio(const std::vector<std::string>& command) {
   if (command.empty() || command.front() != stdio_node_program) return {};
   const auto end = std::find(command.begin(), command.end(), "--");
@@ -48,42 +45,42 @@ inline std::vector<std::string> behind_stdio(const std::vector<std::string>& com
                               : std::vector<std::string>(end + 1, command.end());
 }
 
-// Untrusted programs, such as students' submissions: their command begins with a program of ours
-// (live/confine), which takes away what they do not need and then becomes them.
-
+// The sandbox (live/confine) for untrusted programs, such as students' submissions. It drops the
+// privileges that they do not need, and then executes them.
 inline constexpr const char* confining_program = "faultrig_confine";
-// The environment variable by which whoever starts strangers' programs hands down a word that these
-// cannot guess. It is gone before they run.
+// The environment variable that passes the sandbox a token that untrusted programs cannot guess. It
+// is removed before they run.
 inline constexpr const char* confinement_mark = "FAULTRIG_CONFINE_MARK";
-// What it prints on standard error, in front of a reason, when the machine does not let it do its
-// work: then the stranger is not to blame. With the mark, so that no stranger can say the same.
+// Returns the prefix that the sandbox prints on standard error if the host does not let it work,
+// which is not the untrusted program's fault. It includes the token, so that it cannot be forged.
 inline std::string confinement_refused() {
   const char* mark = std::getenv(confinement_mark);
   const std::string who = "faultrig_confine";
   return (mark == nullptr ? who : who + "[" + mark + "]") + " cannot ";
 }
 
-// What it prints when asked how it would confine, if the kernel allows the strongest way.
+// How the sandbox describes its isolation if the kernel allows the strongest kind.
 inline constexpr const char* confined_in_namespaces = "in namespaces of its own";
 
-// Where a stranger's program finds those of the machine.
+// The PATH inside the sandbox.
 inline constexpr const char* confined_path =
     "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
+// The limits of a sandboxed program.
 struct Confinement {
-  std::string folder;               // where the program lies and works; all it sees of users' files
-  bool may_write = false;           // into that folder
-  std::vector<std::string> hidden;  // files and folders that it must not see, wherever they lie
-  std::string group;                // folder of a control group that it joins; empty: none
-  int processes = 512;              // and threads, of all its processes together
-  int memory_mb = 512;              // of each process
-  int cpu_s = 900;                  // processor time of each process
-  int disk_mb = 64;                 // its temporary files, and the largest file
-  int user = 65'534;                // as whom it runs where we are root
+  std::string folder;               // its working directory, and the only user files that it sees
+  bool may_write = false;           // whether `folder` is writable
+  std::vector<std::string> hidden;  // files and folders that it must not see
+  std::string group;                // the folder of a cgroup to join; empty: none
+  int processes = 512;              // the total of its processes and threads
+  int memory_mb = 512;              // for each process
+  int cpu_s = 900;                  // CPU time for each process
+  int disk_mb = 64;                 // for its temporary files, and for any single file
+  int user = 65'534;                // the user id to run as if faultrig is root
 };
 
-// `program`: the path of confining_program. `own` is looked for in the folder and in the usual
-// places for programs.
+// Wraps the command `own` in the sandbox, whose path is `program`. The command is looked up in
+// `limits.folder` and in the standard PATH.
 inline std::vector<std::string> confined_command(const std::string& program,
                                                  const Confinement& limits,
                                                  const std::vector<std::string>& own) {

@@ -19,6 +19,7 @@
 
 #include "harness/crash/crash.hpp"
 #include "harness/crash/exit_cause.hpp"
+#include "harness/crash/log_follower.hpp"
 #include "harness/errors.hpp"
 #include "harness/plan/manifest.hpp"
 #include "harness/run/forwarding_cluster.hpp"

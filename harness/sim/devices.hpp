@@ -12,11 +12,9 @@
 
 namespace faultrig::sim {
 
-// The two clocks of a simulated node: a monotonic one with an epoch of its own, and a wall clock.
-// Both may run too fast or too slow; only the wall clock can be set wrong, jump or stand still.
-//
-// All arithmetic is on whole nanoseconds, so that a run repeats on every machine.
-
+// The two clocks of a simulated node: a monotonic one with its own epoch, and a wall clock. Both
+// may drift, but only the wall clock can be offset, strobed or frozen. All arithmetic is on whole
+// nanoseconds, so that a run is reproducible on every host.
 class Clock {
  public:
   // `epoch`: what the monotonic clock shows at time zero of the run.
@@ -36,7 +34,7 @@ class Clock {
     return std::chrono::nanoseconds(wall.at(now.count())) - now;
   }
 
-  // The first instant at which the monotonic clock shows `then` or more.
+  // Returns the first true time at which the monotonic clock shows `then` or more.
   Time when(NodeTime then) const {
     const std::int64_t left = (then - monotonic_).count();
     if (left <= 0) return since_;
@@ -48,13 +46,13 @@ class Clock {
   }
 
   const ClockSetting& setting() const { return setting_; }
-  // A time server sets the wall clock right (or wrong) with every call; what drift had added is
-  // gone.
+  // Applies a new setting. The wall clock is reset to its offset, as by a time server, which
+  // discards the drift so far.
   void set(const ClockSetting& setting, Time now) {
     monotonic_ = monotonic(now);
     since_ = now;
     setting_ = setting;
-    // However many faults slow a clock down: the monotonic one never stands still or runs back.
+    // However many faults slow it down, the monotonic clock must keep advancing.
     setting_.drift_ppm = std::max(setting_.drift_ppm, slowest);
   }
 
@@ -68,42 +66,44 @@ class Clock {
   ClockSetting setting_;
 };
 
-// The disk of a simulated node: what is safe, and what is only on its way.
-//
-// A write passes three stages. Submitted: in the program or the kernel's queue. Written: the kernel
-// has it; a killed process leaves it, a power failure does not. Durable: synced, or written back by
-// the kernel in its own time. A sync makes all that was submitted before it durable. Stages and
-// delays are those of targets/host/disk.hpp (an unsynced write waits in the program for a second),
-// and Linux's write-back after some seconds.
-//
-// The promises of harness/node/node.hpp hold: a `replace` is the old content or the new one after
-// every crash, an append may be torn, a synced write that was acknowledged is never lost.
-// Implemented in disk.cpp.
-
+// The range from which the duration of a simulated sync is drawn.
 struct DiskTiming {
   Duration shortest_sync = std::chrono::microseconds(100);
   Duration longest_sync = std::chrono::microseconds(1'000);
 };
 
+// The disk of a simulated node, which tracks which writes are durable. Implemented in disk.cpp.
+//
+// A write passes through three stages:
+// - Submitted: it is buffered in the program, or queued for the kernel.
+// - Written: the kernel has it, so it survives a kill but not a power failure.
+// - Durable: it was synced, or the kernel has written it back.
+//
+// A sync makes all earlier writes durable. The delays follow targets/host/disk.hpp, which buffers
+// an unsynced write for a second, and Linux, which writes back after a few seconds.
+//
+// The guarantees of harness/node/node.hpp hold: a `replace` is atomic, an append may be torn, and
+// an acknowledged synced write is never lost.
 class Disk {
  public:
   Disk(DiskTiming timing, Random random) : timing_(timing), random_(random) {}
 
-  // When it will be durable; nothing for an unsynced write.
+  // Queues a write. Returns the time at which it will be durable, or nullopt if it is not synced.
   std::optional<Time> submit(DiskWrite write, Time now);
-  // The sync that was to be done now is done.
+  // Completes the sync of write `id`, which makes it and all earlier writes durable.
   void sync_done(PersistId id);
 
-  // The process ends; the kernel goes on.
+  // Simulates a process crash: only the writes that have reached the kernel survive.
   void crash(Time now);
-  // The process is about to end, and none of the syncs that are under way will be done.
+  // Discards all syncs in progress, for a process that is about to crash.
   void lose_syncs(Time now);
-  // Everything that was not durable is lost, but for what happened to get there: any number of the
-  // oldest writes, and a torn beginning of the next.
+  // Simulates a power failure. Writes that are not durable are lost, except for a random number of
+  // the oldest ones and a torn prefix of the next.
   PowerLoss lose_power(Time now);
+  // Flips random bits in the files. Returns `bits`, or 0 if the disk is empty.
   std::uint64_t flip_bits(std::uint64_t bits);
 
-  // Another disk, which has that much. Requires that no process uses it.
+  // Replaces the whole content of the disk. The node must be down.
   void replace(DiskImage content) {
     pending_.clear();
     durable_ = std::move(content);
@@ -118,6 +118,7 @@ class Disk {
     DiskWrite write;
     Time submitted{};
   };
+  // Makes the pending writes that are at least `age` old durable.
   void settle(Time now, Duration age);
   void apply(const DiskWrite& write);
 

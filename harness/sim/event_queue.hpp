@@ -1,9 +1,9 @@
-// What is going to happen in a simulation, in one total order: by time, and at one instant in the
-// order in which it was scheduled. So a simulation never depends on how a container orders equals.
+// The pending events of a simulation, ordered by time and then by when they were scheduled. The
+// order is total, so a run never depends on how a container breaks ties.
 //
-// Events are plain numbers; what they refer to (messages) lies with whoever scheduled them. Nothing
-// is ever taken out early: an event that has become void says so by an old number in `setting` or
-// `life`. Cost: O(log n) to schedule and to take.
+// Events hold only numbers; the caller stores the messages that they refer to. Events are never
+// cancelled. The caller recognizes a stale one by its old timer setting or `life`. Cost: O(log n)
+// to add or take an event.
 #pragma once
 
 #include <algorithm>
@@ -15,20 +15,21 @@
 
 namespace faultrig::sim {
 
+// The kind of a scheduled event.
 enum class Happening : std::uint8_t {
-  packet,     // arrives at its destination
-  timer,      // of a node is due
+  packet,     // a packet arrives at its destination
+  timer,      // a node's timer fires
   persisted,  // a synced write of a node is done
-  deadline,   // of a client's request
+  deadline,   // a client's request times out
 };
 
-// Half a cache line: thousands wait, and are moved about.
+// A pending event. It fits in half a cache line, because thousands may be queued and moved around.
 struct Scheduled {
   Time at{};
-  std::uint64_t order : 56 = 0;  // of scheduling
+  std::uint64_t order : 56 = 0;  // a sequence number, which breaks ties
   Happening what : 8 = Happening::packet;
   std::uint32_t who = 0;    // node or client
-  std::uint32_t life = 0;   // of the node, for timers and writes
+  std::uint32_t life = 0;   // the node's incarnation, for timers and writes
   std::uint64_t which = 0;  // packet slot, timer, write or request
 };
 static_assert(sizeof(Scheduled) == 32);
@@ -51,14 +52,14 @@ class EventQueue {
       if (near_.size() > max_near) put_off();
     }
   }
-  // nullptr when nothing waits. Good until something is added or taken.
+  // Returns the next event, or nullptr if there is none. `add` and `take` invalidate the pointer.
   const Scheduled* soonest() const {
     const Scheduled* const deadline = deadlines_.empty() ? nullptr : &deadlines_.front();
     if (near_.empty()) return deadline;
     const Scheduled* const near = &near_.back();
     return deadline != nullptr && is_later(*near, *deadline) ? deadline : near;
   }
-  // Takes out what `soonest` gives.
+  // Removes and returns the event that `soonest` has just returned.
   Scheduled take(const Scheduled* soonest) {
     const Scheduled taken = *soonest;
     if (near_.empty() || soonest != &near_.back()) {
@@ -76,12 +77,13 @@ class EventQueue {
 
  private:
   static constexpr std::size_t max_near = 32;
-  static constexpr std::uint64_t last_order = (std::uint64_t{1} << 56) - 1;  // a century away
+  // takes a century to reach
+  static constexpr std::uint64_t last_order = (std::uint64_t{1} << 56) - 1;
 
   static bool is_later(const Scheduled& a, const Scheduled& b) {
     return a.at != b.at ? a.at > b.at : a.order > b.order;
   }
-  // The later half of what is near.
+  // Moves the later half of `near_` to `far_`.
   void put_off() {
     const auto half = near_.begin() + max_near / 2;
     for (auto at = near_.begin(); at != half; ++at) {
@@ -90,6 +92,7 @@ class EventQueue {
     }
     near_.erase(near_.begin(), half);
   }
+  // Refills the empty `near_` with the earliest events of `far_`.
   void bring_near() {
     while (!far_.empty() && near_.size() < max_near / 2) {
       std::pop_heap(far_.begin(), far_.end(), is_later);
@@ -99,11 +102,11 @@ class EventQueue {
     std::reverse(near_.begin(), near_.end());
   }
 
-  // Most of the time some twenty events wait, half of them for a millisecond. So those that come
-  // next are in order, the soonest last; all others, which are later, are in a heap.
+  // Typically about twenty events are pending, half of them due within a millisecond. So `near_`
+  // keeps the next events sorted, earliest last, and `far_` is a heap of all later ones.
   std::vector<Scheduled> near_, far_;
-  // They are all as far away, so they come in the order in which they are set; and most of what
-  // waits is such.
+  // Request timeouts, which are the most numerous events. They all have the same length, so they
+  // expire in the order in which they were added.
   std::deque<Scheduled> deadlines_;
   std::uint64_t next_ = 0;
 };

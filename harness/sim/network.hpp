@@ -1,10 +1,10 @@
 // The simulated network: which packets arrive, and when. The same link rules as the live switch,
 // on messages instead of IP packets.
 //
-// The fate of packet number k on a link is a function of (seed, link, k) and of nothing else, like
-// the live switch's, so traffic on one link never shifts the fate of another. A packet is a message
-// of nominal size (for `rate`); a corrupted one does not pass its checksum, so the receiver throws
-// it away; a packet that is under way when its link is cut is dropped on arrival.
+// As in the live switch, what happens to packet number k on a link depends only on (seed, link, k),
+// so traffic on one link never affects another. Each message is one packet, with a nominal size for
+// rate limits. A corrupted packet fails its checksum and is discarded. A packet in flight when its
+// link is cut is dropped on arrival.
 #pragma once
 
 #include <cstdint>
@@ -16,39 +16,40 @@
 
 namespace faultrig::sim {
 
-// Without any rule: uniform in [shortest, longest]. A link keeps its order unless `reorders`.
+// The latency of a healthy link, uniform in [shortest, longest]. Links are FIFO unless `reorders`.
 struct NetworkTiming {
   Duration shortest = std::chrono::microseconds(200);
   Duration longest = std::chrono::microseconds(2'000);
   bool reorders = false;
-  bool near_clients = false;  // their links take the default times above, whatever the others take
+  bool near_clients = false;  // client links keep the default latency, whatever is set above
 };
 
-// A packet waiting somewhere else: whoever sends keeps its content under a number.
+// The index under which the caller stores a packet. The network never sees the content.
 using PacketSlot = std::uint64_t;
 using Endpoint = std::uint32_t;
 
 class Network {
  public:
-  // The first half of the endpoints are nodes, and the second the machines of clients.
+  // The first half of the endpoints are nodes, and the second half are client hosts.
   Network(std::size_t endpoints, std::uint64_t seed, NetworkTiming timing);
 
-  // The fate of packets that are sent from now on is that of another seed.
+  // Reseeds the network, which changes what happens to packets sent from now on.
   void turn(std::uint64_t seed) { seed_ = mix64(seed_ ^ mix64(seed)); }
 
+  // The result of sending a packet.
   struct Transit {
-    int copies = 0;  // 0: it will not arrive, unless it waits in a jam
-    Time at[2] = {};
-    bool rejected = false;  // the sender is told
+    int copies = 0;         // how many copies will arrive; 0 if it was dropped or jammed
+    Time at[2] = {};        // the arrival time of each copy
+    bool rejected = false;  // the sender gets an error
     bool jammed = false;    // the network keeps the slot until the jam ends
   };
   Transit send(Endpoint from, Endpoint to, PacketSlot slot, Time now);
-  // Asked when a packet arrives: false when its link has been cut meanwhile. `is_copy`: the second
-  // one of a duplicate, which is in no counter.
+  // Called when a packet arrives. Returns false if its link has been cut in the meantime. `is_copy`
+  // marks the second copy of a duplicated packet, which is not counted.
   bool lets_in(Endpoint from, Endpoint to, bool is_copy);
 
-  // What a jam that ends with this rule releases, in order, and when it arrives: not before what
-  // was under way when the jam began. The span holds until the next call.
+  // The packets that `set_rule` releases by ending a jam, in order. They arrive at `at`, no earlier
+  // than those that were in flight when the jam began. The span is valid until the next call.
   struct Released {
     Time at{};
     std::span<const PacketSlot> slots;
@@ -59,7 +60,7 @@ class Network {
   std::size_t endpoints() const { return endpoints_; }
 
  private:
-  // What every packet touches, in one cache line.
+  // The state of a link that every packet needs, in one cache line.
   struct alignas(64) LinkState {
     bool is_clear = true;
     std::uint64_t packets = 0;
@@ -69,12 +70,14 @@ class Network {
   // The state of a link that has, or had, a rule.
   struct LinkTrouble {
     LinkRule rule;
-    LinkCounters counters;  // but for the three above
-    Time busy_until{};      // while `rate` holds it back
+    LinkCounters counters;  // except for the three that LinkState has
+    Time busy_until{};      // when the rate limit allows the next packet
     std::vector<PacketSlot> jam;
   };
   std::size_t place(Endpoint from, Endpoint to) const { return from * endpoints_ + to; }
+  // Returns the time at which a packet would arrive on a healthy link.
   Time arrival(Endpoint from, Endpoint to, std::uint64_t draw, Time now) const;
+  // Returns the arrival time `due`, adjusted for the rule's delay, its rate limit and FIFO order.
   Time release(LinkState& at, LinkTrouble& trouble, const PacketFate& fate, Time due,
                Time now) const;
   std::uint64_t draw(Endpoint from, Endpoint to, std::uint64_t packet) const;
@@ -82,7 +85,7 @@ class Network {
   std::size_t endpoints_;
   std::uint64_t seed_;
   NetworkTiming timing_;
-  std::vector<LinkState> links_;  // by place
+  std::vector<LinkState> links_;  // indexed by `place`, as is `troubles_`
   std::vector<LinkTrouble> troubles_;
   std::vector<PacketSlot> released_;
 };

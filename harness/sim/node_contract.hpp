@@ -1,5 +1,5 @@
-// Holds a node to its contract (harness/node/node.hpp): what one step may do. A breach is a defect
-// of the target, whatever its clients saw, so it is named with the node and the step.
+// Checks that the effects of each step obey the node contract (harness/node/node.hpp). A breach is
+// a bug in the target even if no client notices it, and is reported with the node and the step.
 #pragma once
 
 #include <string>
@@ -11,12 +11,13 @@ namespace faultrig::sim {
 class NodeContract {
  public:
   explicit NodeContract(NodeName self) : self_(std::move(self)) {}
-  // A new life: write ids may begin again.
+  // Notes a restart of the node, after which write ids may start over.
   void restarted() { last_write_ = 0; }
-  // What is wrong with the effects of one step; empty when nothing is.
+  // Describes how the effects of one step break the contract. Returns "" if they do not.
   std::string breach(const Effects& effects);
 
  private:
+  // The fast path: returns true if the effect is valid, and records the id of a valid write.
   bool is_usual(const Effect& effect);
   std::string breach(const SendEffect& send) const;
   std::string breach(const DiskWrite& write) const;

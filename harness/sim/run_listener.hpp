@@ -1,7 +1,7 @@
-// Hears what happens in a simulation while it happens, for whoever sums up what a run was like.
+// Callbacks for the events of a running simulation, for code that summarizes a run's behavior.
 //
-// A run with a listener is the same run as one without. Called for every message and trace line,
-// some ten thousand times a run, so that a listener must be quick; times ascend.
+// A listener must not influence the run. It must be fast, because it is called for every message
+// and trace event, about ten thousand times in a run. Times never decrease.
 #pragma once
 
 #include <cstddef>
@@ -15,15 +15,15 @@ namespace faultrig::sim {
 class RunListener {
  public:
   virtual ~RunListener() = default;
-  // A node takes in a message. `from` is an endpoint: nodes first, then the machines of clients.
-  // `body` is nil where nodes talk to each other in a form of their own.
+  // A node receives a message. `from` is an endpoint index: nodes first, then client hosts. `body`
+  // is nil if the message has a NativeBody.
   virtual void on_message(Time now, std::size_t from, std::size_t node, const Value& body) = 0;
   // A node answers a client.
   virtual void on_answer(Time now, std::size_t node, const Value& body) = 0;
-  // A node says something of itself, in either form.
+  // A node traces an event.
   virtual void on_trace(Time now, std::size_t node, const TraceEffect& said) = 0;
   virtual void on_trace(Time now, std::size_t node, const NumbersEffect& said) = 0;
-  // The process of a node begins, or ends in whatever way.
+  // A node's process starts (`begins` is true), or ends for any reason.
   virtual void on_life(Time now, std::size_t node, bool begins) = 0;
 };
 

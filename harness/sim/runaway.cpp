@@ -53,7 +53,6 @@ std::string Runaway::words(Time now) const {
 }
 
 // Ends a simulation that would never end by itself.
-
 [[gnu::noinline]] bool Simulation::gets_on(const Scheduled& next) {
   if (!runaway_.is_noting()) {
     if (runaway_.gets_on(events_, now_)) return true;

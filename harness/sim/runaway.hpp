@@ -1,11 +1,10 @@
-// Detects a simulation that makes no progress. Nodes that answer every message with two, or a timer
-// that fires at once and is set again, make events without end, and virtual time hardly moves: such
-// a run would take all memory and never be over.
+// Detects a simulation that makes no progress. If nodes answer every message with two, or keep
+// setting a timer that fires at once, events multiply while virtual time hardly moves. Such a run
+// would exhaust memory and never end.
 //
-// Counted in events and virtual time, so it does not depend on the machine, and is the same for the
-// same seed. What is allowed is some hundred times what systems need (docs/limits.md): so many
-// events at once, as after a long pause, and so many in a second for good. Cost: nothing until all
-// of that is spent.
+// The limit is in events and virtual time, so it is deterministic. It allows a burst, as after a
+// long pause, and a sustained rate, both a few hundred times what systems need (docs/limits.md).
+// Cost: nothing until that budget is spent.
 #pragma once
 
 #include <cstddef>
@@ -21,12 +20,13 @@ class Runaway {
  public:
   Runaway(std::size_t nodes, std::size_t clients);
 
-  // The number of events from which on `gets_on` wants to be asked before each.
+  // Returns the event count from which `gets_on` must be called before each event.
   std::uint64_t next_look() const { return next_look_; }
-  // False when too many events have come in too little time.
+  // Returns false if too many events have occurred in too little virtual time. Otherwise renews the
+  // budget.
   bool gets_on(std::uint64_t events, Time now);
 
-  // Then told of some events, one by one, until they are enough to tell what they are.
+  // Once a runaway is detected, this many events are sampled with `note`, to show what they are.
   static constexpr std::uint64_t enough = 1'000;
   void note(const std::string& event) {
     ++kinds_[event];
@@ -34,17 +34,17 @@ class Runaway {
   }
   bool is_noting() const { return noted_ > 0; }
   bool has_noted_enough() const { return noted_ == enough; }
-  // "...: 155000 events came in 0.900 ms ...; of 1000 there were 512 `have` from n3 to n2, ...".
+  // Returns the error message, with the rate of events and the most frequent ones in the sample.
   std::string words(Time now) const;
 
  private:
-  std::uint64_t at_once_;
-  std::uint64_t a_second_;
+  std::uint64_t at_once_;   // the largest burst of events allowed
+  std::uint64_t a_second_;  // the events allowed per second of virtual time
   std::uint64_t next_look_;
   Time looked_at_{};
-  std::uint64_t events_ = 0;  // when last looked
-  std::uint64_t spent_ = 0;   // by events that came too fast ...
-  Duration spent_in_{};       // ... in this time
+  std::uint64_t events_ = 0;  // the event count at the last check
+  std::uint64_t spent_ = 0;   // the events between the last two checks
+  Duration spent_in_{};       // the virtual time between them
   std::map<std::string, std::uint64_t> kinds_;
   std::uint64_t noted_ = 0;
 };

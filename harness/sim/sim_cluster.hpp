@@ -1,7 +1,7 @@
-// Backend `sim`: the cluster port and the driver over one simulation.
+// The `sim` backend: implements Cluster and Driver on top of a Simulation.
 //
-// Everything that runs on this machine's processors in virtual time: a call is active at once,
-// and a wait costs nothing but what happens meanwhile.
+// Everything runs in virtual time, so calls take effect at once, and waiting costs only the events
+// that occur meanwhile.
 #pragma once
 
 #include <memory>
@@ -14,7 +14,7 @@
 
 namespace faultrig::sim {
 
-// Why this backend cannot do it; empty when it can, which is for everything there is.
+// Returns why the simulator lacks the capability, or "" if it is supported.
 std::string sim_cannot(Capability capability);
 
 class SimCluster final : public Cluster,
@@ -24,8 +24,8 @@ class SimCluster final : public Cluster,
                          public DiskControl,
                          public MemberControl {
  public:
-  // `simulation` is borrowed; `folder` too, and may be nullptr: then no trace files are written.
-  // `membership` is how the nodes are told who belongs to them, by requests.
+  // `simulation` and `folder` must outlive this. If `folder` is null, no trace files are written.
+  // `membership` has the requests that add and remove nodes.
   SimCluster(Simulation& simulation, const RunFolder* folder, Membership membership = {});
 
   std::string backend() const override { return "sim"; }
@@ -55,7 +55,7 @@ class SimCluster final : public Cluster,
   LinkRule link(const std::string& from, const std::string& to) const override;
   LinkCounters counters(const std::string& from, const std::string& to) const override;
   void heal_links() override;
-  // What a connection would find, without waiting for one.
+  // Computes what a probe would find, without letting time pass.
   Connectivity probe(std::chrono::milliseconds timeout) override;
   std::optional<std::string> disagreement() const override { return simulation_.disagreement(); }
   NodeName behind() const override { return simulation_.behind(); }
@@ -64,12 +64,12 @@ class SimCluster final : public Cluster,
  private:
   std::size_t node_number(const NodeName& node) const;
   Endpoint endpoint(const std::string& name) const;
-  // What an administrator tells the others, one after the other, until somebody has done it.
+  // A membership request that is sent to the other nodes in turn, until one accepts it.
   struct Telling {
     Value request;
-    std::size_t asked = 0;  // the number of the node that was asked last
-    bool is_asking = false;
-    Time next{};  // not before
+    std::size_t asked = 0;   // the number of the node that was asked last
+    bool is_asking = false;  // a request is in flight
+    Time next{};             // the earliest time for the next attempt
   };
   void ask_next(std::size_t node, Telling& telling);
 
@@ -78,16 +78,17 @@ class SimCluster final : public Cluster,
   Simulation& simulation_;
   const RunFolder* folder_;
   Membership membership_;
-  std::map<std::size_t, Telling> telling_;  // by the number of the node that it is about
-  std::vector<std::string> machines_;       // client machines
+  std::map<std::size_t, Telling> telling_;  // by the index of the node that joins or leaves
+  std::vector<std::string> machines_;       // the client hosts
   std::map<NodeName, std::unique_ptr<LineFile>> trace_files_;
 };
 
 class Steering;
 
+// Runs an interpreter's operations against a simulation, in virtual time.
 class SimDriver final : public Driver {
  public:
-  // Both are borrowed; `steering` is nullptr where chance decides.
+  // Both must outlive this. `steering` is null unless the run has an explicit order.
   explicit SimDriver(Simulation& simulation, Steering* steering = nullptr)
       : simulation_(simulation), steering_(steering) {}
   Time now() override { return simulation_.now(); }
@@ -101,7 +102,7 @@ class SimDriver final : public Driver {
 
   Simulation& simulation_;
   Steering* steering_;
-  std::vector<std::optional<Invocation>> asked_;  // by worker
+  std::vector<std::optional<Invocation>> asked_;  // each worker's operation in flight
 };
 
 }  // namespace faultrig::sim

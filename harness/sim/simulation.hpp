@@ -1,14 +1,13 @@
-// A distributed system in one thread and in virtual time: nodes by the contract of
-// harness/node/node.hpp, a network, a disk and two clocks for each, and clients that ask.
+// Simulates a distributed system in one thread and in virtual time: nodes that follow
+// harness/node/node.hpp, each with a disk and two clocks, a network, and clients.
 //
-// One queue of events in the order (time, scheduling) decides everything, and every chance comes
-// from streams of one seed, so a seed is a run, bit for bit. The simulated world is a little harder
-// than a real one where the node contract allows it: packets may overtake each other, what was in
-// flight to a dead process reaches its next life, syncs take their time.
+// A single event queue orders everything, and all randomness derives from one seed, so a seed
+// reproduces a run exactly. Where the node contract allows it, the simulation is a little harsher
+// than reality: packets may be reordered, a message to a dead process may reach it after its
+// restart, and syncs are slow.
 //
-// Clients behave like those of live over TCP: a connection is made first and ends with the
-// process at its other end; nothing is ever sent twice. Cost: O(log events) an event and what the
-// node's step costs.
+// Clients behave like live TCP clients: they connect first, lose the connection when the node's
+// process ends, and never resend. Cost: O(log events) for each event, plus the node's step.
 #pragma once
 
 #include <deque>
@@ -38,24 +37,24 @@
 
 namespace faultrig::sim {
 
-// Another future of the same moment: up to there a run is as without it, and from there on chance
-// decides otherwise what becomes of packets.
+// A point at which the network is reseeded. The run is unchanged until then, and afterwards its
+// packets get different delays and losses.
 struct Branch {
   Time at{};
-  std::uint64_t number = 0;  // one of as many futures
+  std::uint64_t number = 0;  // the seed that selects the branch
   friend bool operator==(const Branch&, const Branch&) = default;
 };
 
 struct SimulationSettings {
   std::uint64_t seed = 0;
-  // From then on every chance is that of another seed.
+  // A point at which all random streams are reseeded.
   struct Turn {
     Time at{};
     std::uint64_t seed = 0;
   };
   std::optional<Turn> turn;
-  std::vector<NodeSettings> nodes;  // one a node, n1 first; at least one
-  std::size_t clients = 1;          // workers; worker w sits on client machine w mod nodes
+  std::vector<NodeSettings> nodes;             // one for each node, n1 first; never empty
+  std::size_t clients = 1;                     // worker w runs on client host w mod nodes
   Duration timeout = std::chrono::seconds(1);  // of a request
   NetworkTiming network;
   DiskTiming disk;
@@ -63,10 +62,10 @@ struct SimulationSettings {
   // Trace lines to keep for Cluster::new_trace: those of these events, or all of them.
   std::set<std::string, std::less<>> kept_trace_events;
   bool keeps_all_trace = false;
-  RunTrace* recording = nullptr;  // every step and draw, for comparing two runs; borrowed
+  RunTrace* recording = nullptr;  // if not null, records every step and draw; not owned
 };
 
-// A broken promise inside the target, when and where it was seen.
+// An invariant violation, with when and where it was detected.
 struct SeenViolation {
   Violation violation;
   Time at{};
@@ -86,23 +85,24 @@ struct ClientResult {
 
 class Simulation {
  public:
-  // `target` is borrowed. Throws UsageError for settings that the target does not take.
+  // `target` must outlive this. Throws UsageError if the target rejects the settings.
   Simulation(const SimulatedTarget& target, SimulationSettings settings);
 
-  // From now on what is sent and traced goes there as well; borrowed.
+  // Records all further messages and trace events in `log`, which must outlive this.
   void note_messages(MessageLog& log) { messages_ = &log; }
-  // For streams outside of it that are to turn with its own; nullptr: none does.
+  // Returns the DrawLog through which outside random streams are reseeded together with the
+  // simulation's, or nullptr if this run is never reseeded.
   DrawLog* chance() { return settings_.turn ? &turn_ : nullptr; }
-  // From now on it hears what happens; borrowed.
+  // Reports all further events to `listener`, which must outlive this.
   void tell(RunListener& listener) { listener_ = &listener; }
 
   Time now() const { return now_; }
-  // Lets time pass until `limit`, or until an instant at which a request ended, whichever is first;
-  // everything that happens at that instant has then happened.
+  // Advances virtual time to `limit`, or until a request completes if that is earlier. All events
+  // at the final instant are processed.
   void advance(Time limit);
-  // Why nothing happens any more, though time goes on: the nodes did not let it pass (runaway.hpp),
-  // or there was no memory left. Empty while all is well. A run that is given up has shown nothing
-  // of its end, so it must be stopped and not checked by it.
+  // Returns why the simulation has stopped processing events, which is a runaway (runaway.hpp) or a
+  // lack of memory, or "" if it has not. Time still passes, so the caller must stop such a run and
+  // must not check its final state.
   const std::string& given_up() const { return given_up_; }
   // Tells the target's observer that the nodes have been left alone for long enough.
   void at_rest();
@@ -112,7 +112,7 @@ class Simulation {
   const std::vector<NodeName>& names() const { return names_; }
   std::optional<std::size_t> node_named(std::string_view name) const;
   void start(std::size_t node);
-  bool kill(std::size_t node);  // false when it did not run
+  bool kill(std::size_t node);  // returns false if the node was not running
   PowerLoss power_off(std::size_t node);
   bool pause(std::size_t node);
   bool resume(std::size_t node);
@@ -123,30 +123,34 @@ class Simulation {
   }
   Disk& disk(std::size_t node) { return machines_[node].disk; }
 
-  // --- links, by endpoint: nodes first, then client machines ---
+  // --- links, by endpoint: nodes first, then client hosts ---
   const Network& network() const { return network_; }
   void set_rule(Endpoint from, Endpoint to, const LinkRule& rule);
 
   // --- clients ---
-  // One request a worker at a time. `client` is its name in the message ("c7").
+  // Sends a request to a node. A worker may have only one in flight. `client` is the sender's name
+  // in the message, such as "c7".
   void request(WorkerId worker, const std::string& client, std::size_t node, Value body);
-  // Gives up what the worker has in flight and its connection.
+  // Abandons the worker's request in flight, and closes its connection.
   void disconnect(WorkerId worker);
-  // The administrator of a node asks another one, from the client machine of the same number, one
-  // request at a time; as clients do, but nobody checks it.
+  // Sends an administrative request to `node` on behalf of the node `administrator`, from the
+  // client host with that index. It works like a client's request, one at a time, but is not
+  // checked.
   void request_as_administrator(std::size_t administrator, std::size_t node, Value body);
-  // The answer, once there is one, or why there is none.
+  // Returns the reply or failure of that request, or nullopt while it is in flight.
   std::optional<ClientResult> take_administrators_result(std::size_t administrator);
   bool has_results() const { return !results_.empty(); }
   std::vector<ClientResult> take_results() { return std::exchange(results_, {}); }
 
-  // --- what was seen ---
+  // --- observations ---
   std::vector<TraceEvent> take_trace() { return std::exchange(trace_, {}); }
   const std::vector<SeenViolation>& violations() const { return violations_; }
-  // Empty when the nodes that run agree, or when the target promises nothing of the kind.
+  // Describes how the running nodes differ. Returns "" if they agree, or if the target does not
+  // guarantee convergence.
   std::string disagreement() const {
     return observer_ == nullptr ? "" : observer_->disagreement(states_);
   }
+  // Returns a node that lags behind another, or "" if that is unknown.
   NodeName behind() const { return observer_ == nullptr ? "" : observer_->behind(states_); }
   std::uint64_t steps() const { return steps_; }
   std::uint64_t events() const { return events_; }
@@ -154,36 +158,37 @@ class Simulation {
   const TraceDigest& digest() const { return digest_; }
 
  private:
-  friend class Steering;  // takes the place of chance and time
+  friend class Steering;  // overrides the order and timing of events
 
   struct Timer {
-    std::uint64_t setting = 0;  // a queued event of another setting is void
+    std::uint64_t setting = 0;  // a generation number; queued events with another one are stale
     bool is_set = false;
     NodeTime due{};     // on the node's monotonic clock
-    Time queued_for{};  // when its queued event comes
+    Time queued_for{};  // the time of its queued event
   };
+  // A node together with its simulated host.
   struct Machine {
     Machine(const NodeName& node_name, Clock node_clock, Disk node_disk)
         : name(node_name), clock(node_clock), disk(std::move(node_disk)), contract(node_name) {}
     NodeName name;
     std::unique_ptr<Node> node;  // null while it is down
-    Effects effects;             // of the step in progress; empty between two
-    // By hand_over: what came in a node's own form, by its sender, so that only the body changes;
-    // and all else.
+    Effects effects;             // those of the current step; empty between steps
+    // Inputs that `hand_over` reuses. `received` has one for each sender of native messages, so
+    // that only the body changes. `heard` is for all other messages.
     std::vector<Input> received;
     Input heard{MessageReceived{}};
     Clock clock;
     Disk disk;
     NodeContract contract;
     NodeState state = NodeState::stopped;
-    bool has_power = true;  // a machine without says nothing at all
-    std::string how;        // it ended by itself
+    bool has_power = true;  // a host without power sends no packets at all
+    std::string how;        // how the process ended, if it exited by itself
     EndCause cause = EndCause::unknown;
-    std::string output;  // as NodeStatus has it
-    std::uint32_t life = 0;
+    std::string output;            // as NodeStatus has it
+    std::uint32_t life = 0;        // the incarnation of the process
     std::vector<Timer> timers;     // by id
-    std::vector<Scheduled> held;   // came while it was paused
-    std::int64_t trace_lines = 0;  // in this life
+    std::vector<Scheduled> held;   // events that arrived while it was paused
+    std::int64_t trace_lines = 0;  // since the last start
   };
   enum class PacketKind : std::uint8_t {
     peer,       // node to node
@@ -193,22 +198,22 @@ class Simulation {
     request,
     reply,
     closed,   // the process at the other end is gone
-    service,  // node to a service; its answer is as one of a node
+    service,  // node to a service, whose reply is a `peer` packet
   };
   struct PacketHead {
     PacketKind kind = PacketKind::peer;
-    bool is_copy = false;
-    bool is_in = false;  // let in already: it waits for a paused process
+    bool is_copy = false;  // the second copy of a duplicated packet
+    bool is_in = false;    // it has arrived, and is waiting for a paused process
     Endpoint from = 0;
     Endpoint to = 0;
-    WorkerId worker = 0;     // of client packets
-    std::uint32_t life = 0;  // of the node, as the client knows it
+    WorkerId worker = 0;     // for packets from and to clients
+    std::uint32_t life = 0;  // the node's incarnation, as the client knows it
     std::uint64_t request = 0;
-    MessageLog::Number seen = 0;  // in messages_
+    MessageLog::Number seen = 0;  // its entry in `messages_`
   };
   struct Packet : PacketHead {
     Message message;
-    // Instead of a message: what one node says to another, whose names its ends have.
+    // Replaces `message` for a native message between the nodes `from` and `to`.
     std::shared_ptr<const NativeBody> native;
   };
   struct Client {
@@ -217,21 +222,22 @@ class Simulation {
     bool in_flight = false;
     bool sent = false;
     std::int64_t msg_id = 0;
-    std::size_t node = 0;  // asked, or connected with
+    std::size_t node = 0;  // the node that it is calling or connected to
     Message message;
     bool is_connected = false;
-    std::uint32_t life = 0;  // of the node it is connected with
+    std::uint32_t life = 0;  // that node's incarnation when it connected
   };
 
   // simulation.cpp
+  // The event loop behind `advance`.
   void carry_on(Time limit);
   void take_branches();
   void dispatch(const Scheduled& event);
   void on_timer(const Scheduled& event);
   void step(std::size_t node, const Input& input);
-  void perform(std::size_t node, Effect& effect);  // of which it takes what it needs
+  void perform(std::size_t node, Effect& effect);  // may move from `effect`
   void keep_trace(Machine& machine, const std::string& event, const Value& fields);
-  // Whether somebody will look at a line of that event.
+  // Returns whether trace events with this name need to be recorded.
   bool keeps_trace(std::string_view event) const {
     return messages_ != nullptr || settings_.keeps_all_trace ||
            settings_.kept_trace_events.contains(event);
@@ -239,12 +245,15 @@ class Simulation {
   void set_timer(std::size_t node, TimerId id, std::chrono::nanoseconds after);
   void queue_timer(std::size_t node, TimerId id);
   void end_process(std::size_t node);
+  // Ends a node's process because it failed by itself.
   void die(std::size_t node, std::string how, EndCause cause = EndCause::unknown,
            std::string output = {});
   void note_violations(std::size_t node, bool is_in_reply = false);
+  // Reports that the node has broken the node contract.
   void breach(std::size_t node, const std::string& what);
 
   // runaway.cpp
+  // Checks for a runaway before the next event. Returns false if the simulation has given up.
   bool gets_on(const Scheduled& next);
   void note_packets();
   std::string name_of(const Scheduled& event) const;
@@ -252,7 +261,8 @@ class Simulation {
   void give_up(std::string why);
 
   // packets.cpp
-  // One of that kind, to be filled in and sent. Its message may still say what it said last.
+  // Allocates a packet for the caller to fill in and send. A reused slot may still have its old
+  // message.
   PacketSlot new_packet(PacketKind kind, std::size_t from, std::size_t to);
   void send(PacketSlot slot);
   void transmit(PacketSlot slot);
@@ -261,7 +271,9 @@ class Simulation {
   void note_sent(Packet& packet);
   void note_lost(const Packet& packet);
   void on_packet(const Scheduled& event);
+  // `at_node`, `at_client` and `at_service` handle a packet that has reached its destination.
   void at_node(PacketSlot slot);
+  // Passes the packet's message to its node as an input, and frees the slot.
   void hand_over(PacketSlot slot);
   void at_client(const PacketHead& packet, Value body);
   void at_service(PacketSlot slot);
@@ -289,14 +301,14 @@ class Simulation {
   EventQueue queue_;
   std::vector<Packet> packets_;
   std::vector<PacketSlot> free_slots_;
-  std::vector<Client> clients_;  // administrators behind them, once there are any
+  std::vector<Client> clients_;  // workers first, then any administrators
   std::vector<ClientResult> results_;
   std::vector<ClientResult> results_of_administrators_;
-  MaelstromServices services_;  // on the first client machine
+  MaelstromServices services_;  // they run on the first client host
   MessageCounts message_counts_;
   std::vector<TraceEvent> trace_;
   std::vector<SeenViolation> violations_;
-  std::size_t known_violations_ = 0;  // of the observer's
+  std::size_t known_violations_ = 0;  // how many of the observer's have been recorded
   TraceDigest digest_;
   std::uint64_t steps_ = 0;
   std::uint64_t events_ = 0;

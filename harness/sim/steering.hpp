@@ -1,12 +1,11 @@
-// Carries a simulation on step by step as a Chooser says (order.hpp), in place of chance.
+// Runs a simulation in the order that a Chooser picks (order.hpp), instead of at random.
 //
-// Time stands still between steps: messages, syncs and the packets of clients take none, unless a
-// step lets it pass. So what a node does depends on what it was handed and not on what others did
-// meanwhile, and steps of different nodes commute exactly. Clocks stay right and no timer is early:
-// every order is one that a network could bring about.
+// Messages, syncs and client packets take no time; only certain steps advance the clock. What a
+// node does therefore depends only on its own inputs, and steps of different nodes commute exactly.
+// Clocks stay correct and no timer fires early, so a real network could produce every such order.
 //
-// A step is all that one node does upon one input: its syncs, what it sends to itself, and its
-// answers to clients, who see them at once. Cost: every step goes through the queue of events.
+// A step is everything that one node does for one input: its syncs, its messages to itself, and its
+// replies, which clients receive at once. Cost: each step scans the event queue.
 #pragma once
 
 #include <deque>
@@ -27,61 +26,71 @@ class Steering {
   // `simulation` and `chooser` are borrowed.
   Steering(Simulation& simulation, const OrderSettings& settings, Chooser& chooser);
 
-  // The load of the main phase, of which a client gets an operation when it is its turn. It ends
-  // with the order. Refers to this.
+  // Wraps the main phase's generator so that a client gets an operation only when the chooser picks
+  // it. The result ends when the order does, and must not outlive this.
   GeneratorPtr gate(GeneratorPtr load);
 
-  // In place of Simulation::advance: one step at most. The gate wants to be asked after each.
+  // Replaces Simulation::advance, and takes at most one step. Poll the gated generator after each
+  // call.
   void advance(Time limit);
-  // The phase is over: what is under way goes on by itself.
+  // Stops steering, and returns the messages in flight to the simulation.
   void let_go();
 
-  // The chooser wanted no more of this run.
+  // Returns whether the chooser abandoned this run.
   bool is_dropped() const { return is_dropped_; }
-  // For the record of the run, numbered behind those that it has.
+  // Appends a record for each crash that a step caused, with ids that continue those in `faults`.
   void add_crashes(std::vector<FaultRecord>& faults) const;
 
  private:
   class Gate;
   enum class Phase { closed, before, choosing, resting, over };
+  // A message that is held back until the chooser delivers it.
   struct Held {
     OfferedStep offer;
     Scheduled event;
   };
+  // One client's progress through its share of the operations.
   struct Turns {
     int all = 0, taken = 0;
-    int cause = -1;
-    bool is_stalled = false;  // the workload had nothing for it: it is asked again after a rest
-    bool has_waited = false;  // for nothing else
+    int cause = -1;           // the step that completed its last operation
+    bool is_stalled = false;  // the workload had no operation for it; retried after a rest
+    // it has had a rest with no request in flight, so it cannot stall again
+    bool has_waited = false;
   };
 
   std::vector<OfferedStep> offers() const;
   void take_step();
+  // Finishes an `ask` step, after the driver has polled the generator.
   void after_call();
   void deliver();
   void pass_to_next_timer();
   void begin_rest();
   void end_step();
+  // Moves queued messages between servers to `held_`, and the events of this step to `due_`.
   void gather();
+  // Processes events until none is due within this step.
   void settle();
   void dispatch(const Scheduled& event);
+  // Counts the crash points at this position. If the step selects one, crashes the node and returns
+  // true.
   bool crashes_here(std::size_t node, bool is_writing);
   void crash(std::size_t node, bool is_writing, bool loses_sent);
+  // Returns whether `node` sent the message during the current step.
   bool is_fresh_from(std::size_t node, const Held& held) const;
 
   Simulation& simulation_;
   Chooser& chooser_;
   Time from_;
   Phase phase_ = Phase::closed;
-  std::vector<Turns> turns_;  // by client
-  std::vector<Held> held_;    // messages under way, the oldest first
-  std::map<std::pair<Endpoint, Endpoint>, std::uint32_t> sent_;  // by link
-  std::deque<Scheduled> due_;                                    // within this step
-  int index_ = -1;                                               // of the step, from 0
+  std::vector<Turns> turns_;                                     // by client
+  std::vector<Held> held_;                                       // messages in flight, oldest first
+  std::map<std::pair<Endpoint, Endpoint>, std::uint32_t> sent_;  // message counts by link
+  std::deque<Scheduled> due_;                                    // events of the current step
+  int index_ = -1;                                               // the current step, from 0
   OrderStep step_;
   StepOutcome outcome_;
-  std::optional<WorkerId> called_;  // whose turn it is
-  bool was_given_ = false;          // an operation to that one
+  std::optional<WorkerId> called_;  // the client whose turn it is
+  bool was_given_ = false;          // whether that client got an operation
   Time rests_until_{};
   bool is_dropped_ = false;
   std::vector<FaultRecord> crashes_;

@@ -14,16 +14,15 @@
 
 namespace faultrig::sim {
 
-// One number for a whole simulated run, folded over (time, node, effect): two runs with one digest
-// did the same things in the same order. A digest, not a proof: 64 bits, not cryptographic.
-
+// A running hash of every (time, node, effect) in a simulated run. Runs with equal digests almost
+// certainly did the same things in the same order. It has 64 bits, and is not cryptographic.
 class TraceDigest {
  public:
   void fold(std::uint64_t word) {
     state_ = (state_ ^ word) * 0x9e3779b97f4a7c15ULL;
     state_ ^= state_ >> 29;
   }
-  // Eight bytes a step; the length takes part, so that "a" "b" and "ab" differ.
+  // Hashes eight bytes at a time, and the length, so that "a" "b" differs from "ab".
   void fold(std::string_view bytes) {
     fold(static_cast<std::uint64_t>(bytes.size()));
     // NOLINTNEXTLINE(bugprone-suspicious-stringview-data-usage): it reads exactly eight bytes.
@@ -32,8 +31,8 @@ class TraceDigest {
   }
   void fold(const Value& value);
   void fold(const Message& message);
-  // `nodes`: Start::nodes, by whose places a node names its peers in short. An effect counts the
-  // same in either form.
+  // `nodes` is Start::nodes, which resolves the indices in a PeerSendEffect. The fast and the
+  // ordinary form of an effect hash equally.
   void fold(const Effect& effect, const std::vector<NodeName>& nodes = {});
   std::uint64_t value() const { return state_; }
   // Sixteen hexadecimal digits.
@@ -42,14 +41,6 @@ class TraceDigest {
  private:
   std::uint64_t state_ = 0xcbf29ce484222325ULL;
 };
-
-// Why two runs of one seed differ: both are recorded step by step and draw by draw, and compared.
-//
-// A node that iterates over a hashed container, looks at an address or at a real clock gives other
-// effects for the same input; the step at which that happens first names it. A draw that differs
-// while all steps before agree names a stream of chance that something else disturbed. Cost: 24
-// bytes a step, 16 a draw.
-// Implemented in double_run.cpp.
 
 // One step of a node, as digests.
 struct StepTrace {
@@ -60,6 +51,13 @@ struct StepTrace {
   friend bool operator==(const StepTrace&, const StepTrace&) = default;
 };
 
+// Records every step and random draw of a run, to find out why two runs with one seed differ.
+//
+// A node that depends on hash order, on addresses or on a real clock gives different effects for
+// the same input, and the first such step identifies it. If a draw differs while all earlier steps
+// agree, something else has used that random stream.
+//
+// Cost: 24 bytes for each step, and 16 for each draw. Implemented in double_run.cpp.
 class RunTrace final : public DrawLog {
  public:
   void on_step(const StepTrace& step) { steps_.push_back(step); }
@@ -68,8 +66,6 @@ class RunTrace final : public DrawLog {
 
   const std::vector<StepTrace>& steps() const { return steps_; }
 
-  // Empty when the runs are the same. Otherwise the first step and the first draw that differ, in
-  // words: "step 4711, node n2 at 1.203 s: the same input, other effects".
   friend std::string first_difference(const RunTrace& a, const RunTrace& b);
 
  private:
@@ -82,9 +78,11 @@ class RunTrace final : public DrawLog {
 
   std::vector<StepTrace> steps_;
   std::vector<Draw> draws_;
-  std::map<std::uint64_t, std::string> names_;  // of streams: "run/node n2/0"
+  std::map<std::uint64_t, std::string> names_;  // the streams' names, such as "run/node n2/0"
 };
 
+// Describes the first step and the first draw that differ, as in "step 4711, node n2 at 1.203 s:
+// the same input, other effects". Returns "" if the runs are identical.
 std::string first_difference(const RunTrace& a, const RunTrace& b);
 
 }  // namespace faultrig::sim

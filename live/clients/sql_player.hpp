@@ -8,6 +8,7 @@
 
 #include <memory>
 
+#include "harness/sql_schedule.hpp"
 #include "harness/transcript.hpp"
 #include "live/client_network.hpp"
 #include "live/clients/client_run.hpp"

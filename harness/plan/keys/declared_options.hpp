@@ -15,9 +15,10 @@ namespace faultrig {
 
 struct TomlTable;
 
+// Options whose defaults and valid ranges come from the declaration of their table.
 class DeclaredOptions : public Options {
  public:
-  // Throws UsageError for the first unknown key, with its place and the nearest valid key. The
+  // Throws UsageError for the first unknown key, with its location and the closest valid key. The
   // declaration must outlive this object.
   DeclaredOptions(const Options& options, const Key& table);
   // The same for a table that may contain tables, whose names are checked too.

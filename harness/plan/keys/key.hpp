@@ -32,20 +32,23 @@ struct Key {
   std::string name;  // as it is stored; harness/plan/spellings.hpp has the name that users see
   KeyType type = KeyType::any;
   std::string summary = {};
-  Value fallback = {};            // nil if there is no fixed default
+  Value fallback = {};            // the default; nil if there is no fixed one
   std::string default_text = {};  // describes a default that depends on something else
   std::int64_t min = 0, max = 0;
-  std::vector<std::string> choices = {};  // of a text; empty if any text will do
+  std::vector<std::string> choices = {};  // the allowed strings; empty allows any
   std::string pattern = {};               // a regex that a text must match
   std::vector<Key> parts = {};
   std::string definition = {};   // names the shared declaration that has its contents
-  std::string replacement = {};  // of an old name that still works
+  std::string replacement = {};  // the current name, if this is an old one that still works
   bool is_required = false;
 
   friend bool operator==(const Key&, const Key&) = default;
 
+  // Returns a copy that is marked as required.
   Key required() const;
+  // Returns a copy whose default is documented by this text.
   Key default_is(std::string_view words) const;
+  // Returns an alias of this key under its former name.
   Key old_name(std::string_view old) const;
 
   // The keys of a table, or of the tables in a list or map. `at` throws std::logic_error for an
@@ -54,7 +57,7 @@ struct Key {
   const Key* find(std::string_view key) const;
   const Key& at(std::string_view key) const;
   std::vector<std::string> names() const;
-  std::vector<std::string> table_names() const;  // of the keys that may be written as [tables]
+  std::vector<std::string> table_names() const;  // the keys that may be written as [tables]
 
   // This key's value in `options`, or else its default: 0, false or "" if it has none. They throw
   // UsageError for a value of another type or out of range.
@@ -70,6 +73,7 @@ namespace declared {
 using Keys = std::vector<Key>;
 inline constexpr std::nullopt_t no_default = std::nullopt;
 
+// Each of these declares a key of one type. `fallback` is the key's default.
 Key any(std::string_view name, std::string_view summary);
 Key boolean(std::string_view name, bool fallback, std::string_view summary);
 Key integer(std::string_view name, std::optional<std::int64_t> fallback, std::int64_t min,
@@ -90,18 +94,20 @@ Key a_text();
 Key an_integer(std::int64_t min, std::int64_t max);
 Key a_list_of(Key item);
 
-// What a higher layer declares, or what several formats have in common.
+// These declare a key whose contents are defined elsewhere: by a higher layer, or once for several
+// formats.
 Key shared_table(std::string_view name, std::string_view summary);
 Key shared_text(std::string_view name, std::string_view definition, std::string_view summary);
 
-// One text or a list of them.
+// Declares a key that takes a string or a list of strings.
 Key one_or_more(std::string_view name, std::string_view summary);
-// Seeds as in "1..10", 7 or a list of both.
+// Declares a key that takes seeds: "1..10", 7, or a list of such values.
 Key seed_ranges(std::string_view name, std::string_view summary);
 
+// Concatenates the lists.
 Keys joined(std::initializer_list<Keys> lists);
-// Each name once, with a type that admits what any of its declarations does. Where they differ, it
-// has no default.
+// Merges the keys that have the same name into one, which accepts whatever any of them does. If
+// their declarations differ, it has no default.
 Keys merged(const Keys& keys);
 
 }  // namespace declared

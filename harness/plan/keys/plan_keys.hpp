@@ -8,8 +8,9 @@
 namespace faultrig::declared {
 
 const Key& plan();
+// Returns the declaration for a row of `plan_fields`.
 Key key_of_field(const PlanField& field);
-// A table of a plan, for a format that includes it.
+// Returns the declaration of one of a plan's tables, for another format that includes it.
 Key plan_table(std::string_view name);
 
 }  // namespace faultrig::declared

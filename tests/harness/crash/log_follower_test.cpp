@@ -1,4 +1,4 @@
-#include "harness/crash/exit_cause.hpp"
+#include "harness/crash/log_follower.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
